@@ -8,7 +8,7 @@ it.each([
   ['cast_vote', { ballot: 'n:0:1', voter: 2 }, { path: '/api/v1/ballots/n%3A0%3A1/votes', body: { voter: 2 } }],
   ['ballots', {}, { path: '/api/v1/ballots' }],
   ['ballots', { ballot: 'b' }, { path: '/api/v1/ballots/b' }],
-])('maps %s with %j to the HTTP request %j', (name, request, call) => {
+])('maps the API operation %s with the arguments %j to the HTTP request %j', (name, request, call) => {
   expect(httpCall(routeOf(name, request), request)).toEqual(call);
 });
 
@@ -18,9 +18,12 @@ it.each([
   ['get_ballot', { ballot: '' }, "ballot cannot be ''"],
   ['get_ballot_record', { ballot: '..' }, "ballot cannot be '..'"],
   ['get_partial_signature', {}, 'cluster.sign is available only over NATS'],
-])('refuses to map %s with %j to HTTP: %s', (name, request, message) => {
-  expect(() => httpCall(routeOf(name), request)).toThrow(new TypeError(message));
-});
+])(
+  'refuses to map the API operation %s with the arguments %j to an HTTP request, with the error "%s"',
+  (name, request, message) => {
+    expect(() => httpCall(routeOf(name), request)).toThrow(new TypeError(message));
+  },
+);
 
 it.each([
   ['get_history', {}, 5_000],
@@ -28,6 +31,6 @@ it.each([
   ['propose', { timeout_ms: 60_000 }, 65_000],
   ['propose', { timeout_ms: 'soon' }, 35_000],
   ['follow_decisions', { wait_ms: 2_000 }, 7_000],
-])('the response timeout of %s with %j is %d ms', (name, request, ms) => {
+])('the response timeout of the API operation %s with the arguments %j is %d ms', (name, request, ms) => {
   expect(responseTimeoutMs(routeOf(name), request)).toBe(ms);
 });

@@ -23,13 +23,16 @@ describe('the table of API operations', () => {
     expect(names.sort()).toEqual(Object.keys(OPERATIONS).sort());
   });
 
-  it.each(ALL_OPERATIONS)('$name has a valid name and an endpoint, and accepts its example', (operation) => {
-    const { name, http, verb, request, document, example, deprecated } = operation;
-    expect(name).toMatch(/^[a-z][a-z_]{2,63}$/);
-    expect(http ?? verb).toMatch(/\w/);
-    expect(Object.keys(OPERATIONS)).toContain(deprecated?.use ?? name);
-    expect(example && (document ?? request)?.safeParse(example).error).toBeUndefined();
-  });
+  it.each(ALL_OPERATIONS)(
+    'gives the operation $name a valid name, an endpoint, and a schema that accepts its example request',
+    (operation) => {
+      const { name, http, verb, request, document, example, deprecated } = operation;
+      expect(name).toMatch(/^[a-z][a-z_]{2,63}$/);
+      expect(http ?? verb).toMatch(/\w/);
+      expect(Object.keys(OPERATIONS)).toContain(deprecated?.use ?? name);
+      expect(example && (document ?? request)?.safeParse(example).error).toBeUndefined();
+    },
+  );
 
   it('has no request field named like an option of the Python client', () => {
     const all = ALL_OPERATIONS.flatMap(({ request, document }) => [request, document]);

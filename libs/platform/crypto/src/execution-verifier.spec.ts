@@ -59,7 +59,7 @@ function furtherEpochs(): Epochs {
   return epochs;
 }
 
-describe('verification of evidence during execution', () => {
+describe('verification of evidence of Byzantine behaviour when an ordered request is executed', () => {
   it.each([
     ["accepts evidence within the current epoch's size limits", [1, 2, 3], true],
     ["rejects evidence that fits only the next epoch's size limits", [1, 2, 3, 4, 5], false],

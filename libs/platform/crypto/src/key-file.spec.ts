@@ -83,15 +83,18 @@ it('never overwrites an existing key file', () => {
   expect(readdirSync(folder)).toEqual(['n0.key']);
 });
 
-it.each([0o640, 0o604, 0o620, 0o610, 0o666])('rejects a key file that other users can access (mode %o)', (mode) => {
-  createKeyFile(path, 'ed25519');
-  chmodSync(path, mode);
-  const error = failureOf(() => readKeyFile(path));
-  expect(error).toMatchObject({ code: 'exposed', path });
-  expect(error.message).toContain(`chmod 600 ${path}`);
-  chmodSync(path, 0o400);
-  expect(() => readKeyFile(path)).not.toThrow();
-});
+it.each([0o640, 0o604, 0o620, 0o610, 0o666])(
+  'rejects a key file that other users can access (file mode %o in decimal)',
+  (mode) => {
+    createKeyFile(path, 'ed25519');
+    chmodSync(path, mode);
+    const error = failureOf(() => readKeyFile(path));
+    expect(error).toMatchObject({ code: 'exposed', path });
+    expect(error.message).toContain(`chmod 600 ${path}`);
+    chmodSync(path, 0o400);
+    expect(() => readKeyFile(path)).not.toThrow();
+  },
+);
 
 it('checks the permissions of the key file that a symbolic link points to', () => {
   createKeyFile(path, 'ed25519');

@@ -66,7 +66,7 @@ describe('verification of certificates in PBFT messages (Q = quorum size)', () =
     { name: 'a NEW-VIEW with Q - 1 VIEW-CHANGEs', message: newView([0, 1], 1), code: 'bad_certificate' },
     { name: 'a NEW-VIEW entry not signed by the leader', message: newView([0, 1, 2], 2), code: 'bad_certificate' },
   ];
-  it.each(rows)('returns $code for $name', ({ message, code }) =>
+  it.each(rows)('returns the verdict "$code" for $name', ({ message, code }) =>
     expect(verifyCode(swarm.messageVerifier(), message)).toBe(code),
   );
 });
@@ -213,7 +213,7 @@ describe('verification of certificates in HotStuff messages (Q = quorum size)', 
       code: 'bad_certificate',
     },
   ];
-  it.each(rows)('returns $code for $name', ({ message, code }) =>
+  it.each(rows)('returns the verdict "$code" for $name', ({ message, code }) =>
     expect(verifyCode(linear.messageVerifier(), message)).toBe(code),
   );
 

@@ -56,7 +56,7 @@ const said = [
   ),
 ];
 
-it('the test fixtures include a message of every kind', () =>
+it('the test fixtures for message verification include a consensus message of every kind', () =>
   expect(new Set(said.map(({ kind }) => kind))).toEqual(new Set(Object.keys(MESSAGE_KINDS))));
 
 const openCode = (message: Signed, by = messageVerifier): string => openCodeBy(by, message);
@@ -204,7 +204,7 @@ describe('message verification', () => {
   it.each(rows)('rejects $name: $code', ({ message, code }) => expect(openCode(message)).toBe(code));
 });
 
-describe('verifyStatement', () => {
+describe("verification of a member's signed statement, such as a vote (verifyStatement)", () => {
   it('accepts only an unmodified statement that its sender signed in the current epoch', () => {
     const statement = swarm.statement('commit', 1, { sequence: 1 });
     const by = (signer: MemberSigner, change: Partial<Statement> = {}): boolean => {
@@ -260,12 +260,12 @@ describe('order of checks in message verification', () => {
   });
 });
 
-describe('verification of request envelopes', () => {
+describe('verification of envelopes (signed groups of requests)', () => {
   const { envelopes } = messages.requests;
   const byClient = envelopes[0]!;
   const byGateway = envelopes[1]!;
 
-  it('accepts an envelope signed by a client or a gateway', () => {
+  it("accepts an envelope signed by a client or by a member's API gateway", () => {
     for (const envelope of swarm.envelopes())
       expect(messageVerifier.verifyEnvelopeBytes(envelope.bytes)).toEqual(envelope);
   });
@@ -381,7 +381,7 @@ describe('memory use of message verification', () => {
   });
 });
 
-it('verifies all message kinds and envelopes with RSA-PSS signatures', () => {
+it('message verification accepts all kinds of consensus messages and signed requests with RSA-PSS signatures', () => {
   const rsa = new TestSwarm('rsa-pss-2048');
   const all = rsa.messages();
   const opens = rsa.messageVerifier();

@@ -9,7 +9,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('a signer for %s', (scheme) 
   const suite = signatureSuite(scheme);
   const domain = { swarmId: swarm.id, tableHash: swarm.committee.hash };
 
-  it('signs a statement with the domain separation prefix', () => {
+  it('signs a consensus vote with the domain separation prefix', () => {
     const statement = swarm.statement('commit', 1, { sequence: 3 });
     const signer = swarm.member(1);
     expect(signer.publicKey).toEqual(swarm.keys[1]!.publicKey);
@@ -18,7 +18,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('a signer for %s', (scheme) 
     );
   });
 
-  it("signs a member's gateway envelope, but refuses to sign in a client's name", () => {
+  it("signs a group of requests in its own member's name, but refuses to sign in a client's name", () => {
     const envelope = swarm.member(1).signEnvelope(gatewayBody('n1', 1n, 'x'));
     const signed = envelopeSigningBytes(swarm.id, envelope.bodyHash);
     expect(suite.verify(swarm.member(1).publicKey, signed, envelope.signature)).toBe(true);
@@ -27,7 +27,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('a signer for %s', (scheme) 
     expect(() => swarm.member(1).signEnvelope(body)).toThrow(InvariantError);
   });
 
-  it("signs a client envelope that contains the client's public key", () => {
+  it("includes the client's public key when it signs a group of requests for a client", () => {
     const envelope = swarm.client.signEnvelope({ firstNonce: 1n, requests: [request('x')] });
     expect(envelope.signer).toEqual({ kind: 'client', publicKey: swarm.client.publicKey });
     const signed = envelopeSigningBytes(swarm.id, envelope.bodyHash);

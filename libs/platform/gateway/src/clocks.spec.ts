@@ -46,6 +46,6 @@ it.each([
   [-HOUR_MS, 'its clock is 60 minutes behind the others'],
   [12_400, 'its clock is 12 seconds ahead of the others'],
   [-50 * 24 * HOUR_MS, 'its clock is 50 days behind the others'],
-])('describes a clock offset of %d ms in words', (ms, words) => {
+])('formats a member\'s clock offset of %d ms as a readable "ahead of" or "behind the others" message', (ms, words) => {
   expect(describeClockOffset(ms)).toBe(words);
 });

@@ -39,7 +39,7 @@ const well = {
   lose: false,
 };
 
-describe('connectivity analysis', () => {
+describe('analysis of the network connectivity between members', () => {
   const rows: readonly [string, Readonly<Record<number, readonly number[]>>, Partial<ReturnType<typeof told>>][] = [
     ['all links work', { 1: [], 2: [], 3: [] }, { lose: true }],
     [
@@ -79,7 +79,7 @@ describe('connectivity analysis', () => {
       { down: '2>1 3>2 1>3', oneWay: '2>1 3>2 1>3', able: '' },
     ],
   ];
-  it.each(rows)('reports links and groups when %s', (_, heard, expected) => {
+  it.each(rows)('reports any broken links and the groups of connected members when %s', (_, heard, expected) => {
     expect(told(picture(four, heard))).toEqual({ ...well, ...expected });
   });
 
@@ -107,7 +107,7 @@ describe('connectivity analysis', () => {
     expect(told(picture(four, { 1: [], 2: [] }, [2])).able).toBe('');
   });
 
-  it('lists the members that an observer reaches, but puts the observer in no group', () => {
+  it('lists the members that a non-voting observer reaches, but puts the observer in no group of connected members', () => {
     const seen = viewConnectivity({
       committee: committeeOf(four),
       self: memberIndex(0xffff),

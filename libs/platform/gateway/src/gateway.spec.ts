@@ -91,7 +91,7 @@ class Bench {
 const idsOf = (results: readonly (AcceptedProposal | Rejection)[]): string[] =>
   results.map((result) => (isRejection(result) ? result.code : result.proposalId));
 
-describe('proposals that the gateway signs for callers without a key', () => {
+describe("proposals that a member's API gateway signs in groups (envelopes) for callers without a signing key", () => {
   it('share one envelope if they arrive in the same event loop turn', async () => {
     const bench = new Bench();
     const answers = [bench.propose('a'), bench.propose('b', { proposer: 'planner' })];
@@ -131,7 +131,7 @@ describe('proposals that the gateway signs for callers without a key', () => {
     bench.proposals.onCommitted(blockOf(1, [envelope]), []);
   };
 
-  it('are accepted again once a lost proposal that blocked the nonce window expires', async () => {
+  it('are accepted again once a lost proposal expires that had blocked the limited range of in-flight nonces', async () => {
     const bench = new Bench();
     await proposeOne(bench);
     for (let i = 0; i < 7; i++) {
@@ -155,7 +155,7 @@ describe('proposals that the gateway signs for callers without a key', () => {
     expect([bench.gateway.outstanding, bench.proposals.size]).toEqual([0, 0]);
   });
 
-  it("are signed again with the same nonces if the epoch's key has changed", async () => {
+  it("are signed again with the same nonces if the member's signing key has changed with the epoch", async () => {
     const bench = new Bench();
     const verdicts = [reject('wrong_epoch', 'a key of the epoch before'), undefined];
     bench.verdict = () => Promise.resolve(verdicts.shift());
@@ -167,7 +167,7 @@ describe('proposals that the gateway signs for callers without a key', () => {
     expect(bench.gateway.outstanding).toBe(1);
   });
 
-  it('fail if their envelope cannot be signed again', async () => {
+  it('fail with the signing error if their envelope cannot be signed again after an epoch change', async () => {
     const bench = new Bench();
     bench.verdict = () => {
       // The envelope has been signed once by now. Make the second signing fail.
@@ -182,7 +182,7 @@ describe('proposals that the gateway signs for callers without a key', () => {
     expect(bench.gateway.outstanding).toBe(0);
   });
 
-  it('still occupy the nonce window after they are signed again', async () => {
+  it('still count towards the limit on in-flight nonces after they are signed again for a new epoch', async () => {
     const bench = new Bench();
     let refuse: (rejection: Rejection) => void = () => undefined;
     bench.verdict = () => new Promise((resolve) => (refuse = resolve));
@@ -232,7 +232,7 @@ describe('proposals that the gateway signs for callers without a key', () => {
     expect(bench.gateway.waiting).toBe(2);
   });
 
-  it('all get the rejection code when the pool rejects their envelope', async () => {
+  it('all get the rejection code when the pool of pending requests rejects their envelope', async () => {
     const bench = new Bench();
     bench.verdict = () => Promise.resolve(reject('pool_full', 'full'));
     const answers = [bench.propose(1), bench.propose(2)];
@@ -255,14 +255,14 @@ describe('proposals that the gateway signs for callers without a key', () => {
   });
 });
 
-describe("the gateway's nonce window", () => {
+describe("the API gateway's sliding window of in-flight request nonces", () => {
   const fill = async (bench: Bench, count: number): Promise<string[]> => {
     const answers = Array.from({ length: count }, (_, index) => bench.propose(index));
     bench.endTurn();
     return idsOf(await Promise.all(answers));
   };
 
-  it('rejects proposals while full, and advances when the oldest envelope is executed', async () => {
+  it('rejects proposals while full, and advances when the oldest requests are executed', async () => {
     const bench = new Bench();
     expect(await fill(bench, 10)).toEqual([
       ...[1, 2, 3, 4, 5, 6].map((nonce) => `n1:7:${String(nonce)}`),
@@ -275,7 +275,7 @@ describe("the gateway's nonce window", () => {
     expect(await fill(bench, 3)).toEqual(['n1:7:8', 'n1:7:9', 'n1:7:10']);
   });
 
-  it('includes nonces that the counter has skipped', async () => {
+  it('counts skipped nonces as used, and rejects a proposal whose nonce is beyond the window', async () => {
     const bench = new Bench();
     expect(await fill(bench, 1)).toEqual(['n1:7:1']);
     bench.nextNonce = 9n;
@@ -292,7 +292,7 @@ describe("the gateway's nonce window", () => {
   });
 });
 
-describe('envelopes signed by clients', () => {
+describe("client-signed groups of requests (envelopes) sent to a member's API gateway", () => {
   const own = clientEnvelope(5, 40, 'a', 'b');
   const open: Partial<GatewayPorts> = { openEnvelope: () => own };
 
@@ -354,9 +354,9 @@ describe('envelopes signed by clients', () => {
   });
 });
 
-describe('packLimits', () => {
+describe('the size limits for an envelope, a signed group of requests (packLimits)', () => {
   const table = { batchRequestsMax: 1000 } as Parameters<typeof packLimits>[0];
-  it('caps the requests and bytes per envelope, and lowers the caps for small batches', () => {
+  it('cap the number of requests and bytes, and are lower if the maximum consensus batch is small', () => {
     expect(packLimits(table, 500_000, 500)).toEqual({
       requestsMax: 100,
       sharedBytesMax: 32_768,

@@ -162,7 +162,7 @@ describe('swarm health as seen by one member', () => {
     expect([marginOf('pbft'), marginOf('hotstuff')]).toEqual([1, 0]);
   });
 
-  it('does not count an isolated member, even without local evidence against it', () => {
+  it('does not count a member as healthy once it is excluded from voting (isolated), even without local evidence against it', () => {
     const committee = committeeOf([1, 1, 1, 1, 1, 1, 1]);
     const members = committee.table.members.map((member, index) => ({ ...member, isolated: index === 6 }));
     const options = { self: memberIndex(0), silenceMaxMs: 1_000, lagMax: 20 };

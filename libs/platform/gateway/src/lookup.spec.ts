@@ -59,7 +59,7 @@ describe('proposal lookup', () => {
     [`${clientName}:41`, { status: 'rejected' }],
     [`${clientName}:42`, { status: 'rejected' }],
     ['n1:2:9', { status: 'active', progress: someProgress, proposer: 'me', requestIndex: 0 }],
-  ])('returns the status of proposal %s', async (id, expected) => {
+  ])('returns whether the proposal with the id %s is pending, decided, expired or rejected', async (id, expected) => {
     expect(await lookup.find(id)).toMatchObject({ proposalId: id, ...expected });
   });
 
@@ -94,7 +94,7 @@ describe('proposal lookup', () => {
     expect(oldest.oldestWaiting()).toBeUndefined();
   });
 
-  it('returns an execution result only for exactly the same envelope', async () => {
+  it('returns an execution result only for an identical signed group of requests, not for another with the same nonce', async () => {
     expect(await lookup.executionOf(client)).toMatchObject({ envelopeIndex: 1, outcomes: Uint8Array.of(0, 3, 1) });
     expect(await lookup.executionOf(clientEnvelope(1, 40, 'other', 'c1', 'c2'))).toBeUndefined();
     expect(await lookup.executionOf(clientEnvelope(2, 40, 'c0'))).toBeUndefined();
@@ -164,7 +164,7 @@ describe('decision history', () => {
   );
 });
 
-describe('lookup after pruning or state transfer', () => {
+describe('decision lookup after log pruning or state transfer', () => {
   it('reports a pruned decision as pruned, not as unknown', async () => {
     const dropped: DecisionsView = {
       find: () => Promise.resolve({ sequence: 7, envelopeIndex: 0, requestIndex: 0 }),
@@ -184,7 +184,7 @@ describe('lookup after pruning or state transfer', () => {
   });
 });
 
-describe('the decision count up to a sequence', () => {
+describe('the total number of requests decided up to a sequence number', () => {
   it('is kept only for recent sequences, and is the latest total for future sequences', () => {
     const totals = new DecidedTotals(10, 100, 3);
     totals.onCommitted(blockOf(11, [gateway], ['decided', 'expired']));

@@ -11,7 +11,7 @@ const key = (id: string): ProposalKey => {
 const fresh = (limits = {}): Proposals => new Proposals({ seenMax: 100, waitersMax: 100, ...limits });
 const idsOf = (found: readonly { id: string }[]): string[] => found.map(({ id }) => id);
 
-describe('tracked proposals', () => {
+describe('pending proposals that a member tracks', () => {
   const mine = gatewayEnvelope('n1', 5, 'a', 'b');
   const theirs = clientEnvelope(1, 5, 'a');
 
@@ -24,14 +24,14 @@ describe('tracked proposals', () => {
     ['n2:2:5', []],
     [`${theirs.signerKey.slice(2)}:5`, [theirs.id]],
     [`${theirs.signerKey.slice(2)}:6`, []],
-  ])('are returned only if they match the id %s', (id, found) => {
+  ])('are returned by a lookup of the id %s only if their own id is the same', (id, found) => {
     const proposals = fresh();
     for (const envelope of [mine, theirs, mine]) proposals.track(envelope);
     expect(idsOf(proposals.find(key(id)))).toEqual(found);
     expect(proposals.size).toBe(2);
   });
 
-  it('are both returned if two different envelopes use the same nonce', () => {
+  it('are both returned if two different signed requests use the same nonce', () => {
     const proposals = fresh();
     const other = clientEnvelope(1, 5, 'other');
     proposals.track(theirs);
@@ -55,7 +55,7 @@ describe('tracked proposals', () => {
   });
 });
 
-describe('callers that wait for an envelope to be executed', () => {
+describe('callers that wait for the execution of an envelope (a signed group of requests)', () => {
   const envelope = gatewayEnvelope('n1', 1, 'a', 'b');
   const filler = gatewayEnvelope('n2', 1, 'x', 'y', 'z');
 
@@ -92,7 +92,7 @@ describe('callers that wait for an envelope to be executed', () => {
     expect(await late).toBeDefined();
   });
 
-  it('keep an expired envelope tracked only until they time out', async () => {
+  it('delay the removal of an expired envelope from memory only until their wait times out', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     proposals.sweep(millis(1_000_000), millis(1_000_000));

@@ -7,7 +7,7 @@ const busy = (ms: number) => (): readonly [startMs: number, endMs: number] => {
   return [startMs, performance.now()];
 };
 
-it('LongWork pauses after a task for as long as the task ran, and continues after a task throws', async () => {
+it('the queue for CPU-heavy tasks pauses after a task for as long as the task ran, and continues after a task throws', async () => {
   const work = new LongWork();
   const failing = work.run(() => {
     throw new RangeError('no ballot');
@@ -19,7 +19,7 @@ it('LongWork pauses after a task for as long as the task ran, and continues afte
   expect(nextMs - endMs).toBeGreaterThanOrEqual(endMs - startMs - 2);
 });
 
-it('LongWork rejects a task with POOL_FULL while its queue is full', async () => {
+it('the queue for CPU-heavy tasks rejects a task with POOL_FULL while it is full', async () => {
   const work = new LongWork();
   const waiting = Array.from({ length: WAITING_MAX }, (_, at) => work.run(() => at));
   await expect(work.run(() => 0)).rejects.toMatchObject({ code: 'POOL_FULL' });

@@ -13,7 +13,7 @@ afterAll(removeTemporaryFolders);
 
 const open = (folder: string): Promise<DataFolder> => DataFolder.open(folder, { hash: portableHash });
 
-describe('DataFolder', () => {
+describe("a member's data directory", () => {
   let folder: string;
   beforeEach(() => {
     folder = join(temporaryFolder(), 'a', 'data');
@@ -49,17 +49,20 @@ describe('DataFolder', () => {
       rmSync(join(folder, name), { recursive: true });
   }
 
-  it.each([/^votes-/, /^(votes-.*|state)$/])('fails to open, with recovery advice, if %p is deleted', async (gone) => {
-    await (await used()).close();
-    lose(gone);
-    const refusal = {
-      name: 'StorageCorruption',
-      message: expect.stringContaining('a new key and an empty data directory') as string,
-    };
-    await expect(open(folder)).rejects.toMatchObject(refusal);
-    // The next attempt fails too, because the failed start has not created a new vote log.
-    await expect(open(folder)).rejects.toMatchObject(refusal);
-  });
+  it.each([/^votes-/, /^(votes-.*|state)$/])(
+    'fails to open, with recovery advice, if its vote log is lost (deleted files: %p)',
+    async (gone) => {
+      await (await used()).close();
+      lose(gone);
+      const refusal = {
+        name: 'StorageCorruption',
+        message: expect.stringContaining('a new key and an empty data directory') as string,
+      };
+      await expect(open(folder)).rejects.toMatchObject(refusal);
+      // The next attempt fails too, because the failed start has not created a new vote log.
+      await expect(open(folder)).rejects.toMatchObject(refusal);
+    },
+  );
 
   it('opens without its decision files, and reports the loss', async () => {
     await (await used()).close();
@@ -70,20 +73,23 @@ describe('DataFolder', () => {
     await opened.close();
   });
 
-  it.each([/^state$/, /^(state|index)$/])('never reuses a nonce after %p is deleted', async (gone) => {
-    const first = await used();
-    const last = await first.gatewayCounter.next(1000);
-    await first.close();
-    lose(gone);
-    const opened = await DataFolder.open(folder, { hash: portableHash, gatewayNumberAfterLoss: 1_000_000n });
-    const next = await opened.gatewayCounter.next();
-    expect(next).toBeGreaterThan(last + 999n);
-    // If the index still has a copy of the nonce counter, the counter continues from there. Otherwise it jumps to
-    // `gatewayNumberAfterLoss`.
-    expect(next >= 1_000_000n).toBe(gone.test('index'));
-    expect(opened.repairs).toEqual([expect.stringContaining('state was lost')]);
-    await opened.close();
-  });
+  it.each([/^state$/, /^(state|index)$/])(
+    'never reuses a request nonce after its counter database is lost (deleted directories: %p)',
+    async (gone) => {
+      const first = await used();
+      const last = await first.gatewayCounter.next(1000);
+      await first.close();
+      lose(gone);
+      const opened = await DataFolder.open(folder, { hash: portableHash, gatewayNumberAfterLoss: 1_000_000n });
+      const next = await opened.gatewayCounter.next();
+      expect(next).toBeGreaterThan(last + 999n);
+      // If the index still has a copy of the nonce counter, the counter continues from there. Otherwise it jumps to
+      // `gatewayNumberAfterLoss`.
+      expect(next >= 1_000_000n).toBe(gone.test('index'));
+      expect(opened.repairs).toEqual([expect.stringContaining('state was lost')]);
+      await opened.close();
+    },
+  );
 
   it('stays locked if its `state` directory is deleted while it is open', async () => {
     const first = await used();
@@ -119,7 +125,7 @@ describe('DataFolder', () => {
   });
 });
 
-describe('DataFolder and other processes', () => {
+describe("a member's data directory used by several processes", () => {
   let file: string;
   let folder: string;
   beforeAll(() => {

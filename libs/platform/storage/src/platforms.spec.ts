@@ -50,7 +50,7 @@ describe('a directory sync', () => {
   });
 });
 
-describe('on macOS', () => {
+describe('durable storage on macOS', () => {
   /** Replaces the `sync` method of Node.js file handles, which uses F_FULLFSYNC on macOS. */
   function onFullSync(sync: () => Promise<void>): void {
     const { open } = fsPromises;
@@ -67,7 +67,7 @@ describe('on macOS', () => {
     expect(stored).toEqual([true]);
   });
 
-  it('a failed flush fails the write of the log archive', async () => {
+  it("a write to the audit log's archive fails if flushing the drive's cache fails", async () => {
     const archive = await LogArchive.open(temporaryFolder());
     simulate('darwin');
     onFullSync(() => Promise.reject(new Error('EIO')));

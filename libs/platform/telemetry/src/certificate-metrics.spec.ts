@@ -9,7 +9,7 @@ import { createMeters } from './meters';
 
 const P256 = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
-describe('createCertificateMetrics', () => {
+describe('the metric for TLS certificate expiry', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-certificate-'));
   const file = join(folder, 'tls.pem');
   afterAll(() => rmSync(folder, { recursive: true }));

@@ -110,7 +110,7 @@ describe('createLogger', () => {
     { env: { LOG_LEVEL: '' }, level: 'info' },
     { env: { LOG_LEVEL: 'debug' }, level: 'debug' },
     { env: { LOG_LEVEL: 'SILENT' }, level: 'silent' },
-  ])('takes its level from $env', ({ env, level }) => {
+  ])('uses the level in LOG_LEVEL, or info by default, with the environment $env', ({ env, level }) => {
     expect(logger({ env }).log.level).toBe(level);
   });
 

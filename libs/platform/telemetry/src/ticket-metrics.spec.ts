@@ -61,7 +61,7 @@ function scraper() {
 }
 
 describe('ticket metrics', () => {
-  it('report open and ended tickets, the longest wait, budgets and halts', async () => {
+  it('report open and ended tickets, the longest wait, spending budgets and emergency stops (halts)', async () => {
     const [{ state, run, end }, scrape] = [stateOf(), scraper()];
     end('a', 30, 'done');
     end('b', 20, 'unsure');

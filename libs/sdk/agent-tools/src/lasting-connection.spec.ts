@@ -1,7 +1,7 @@
 import { type ConnectOptions, StateError, type SwarmClient, UnreachableError } from '@concordat/client';
 import { LastingConnection } from './lasting-connection';
 
-describe('LastingConnection', () => {
+describe('a long-lived client connection to the members (LastingConnection)', () => {
   let servers: string[];
   let version: string;
   let closed: unknown[];

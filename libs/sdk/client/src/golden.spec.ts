@@ -442,7 +442,7 @@ beforeAll(() => {
 const fieldsOf = (file: string): Record<string, unknown> =>
   (read('sdk/client', 'golden', file) as { fields: Record<string, unknown> }).fields;
 
-describe('golden files', () => {
+describe('golden files of certificates and proofs', () => {
   it('the directory contains exactly the expected files', () =>
     expect(readdirSync(FOLDER).sort()).toEqual(Object.keys(goldens).sort()));
 

@@ -75,7 +75,7 @@ function logOfGuard() {
   };
 }
 
-describe('golden files of guards', () => {
+describe('golden files of the signed messages and logs of guards (monitoring services)', () => {
   it.each([
     ['note', noteOfGuard()],
     ['log', logOfGuard()],

@@ -96,7 +96,7 @@ describe('verification of a certificate with an independently built BLS aggregat
       'quorum certificate: the aggregate signature is invalid',
     ],
   ];
-  it.each(rows)('returns the expected verdict for an aggregate %s: %s', (_, signatures, verdict) => {
+  it.each(rows)('accepts only a valid signature of a quorum, given an aggregate %s', (_, signatures, verdict) => {
     const justify: QuorumCertificate = { ...block, signatures };
     const sync = swarm.signMessage(2, {
       kind: 'syncInfo',
@@ -130,7 +130,7 @@ describe('BLS signature shares', () => {
     ['outside the subgroup', encodeG2(forged(1).add(strayG2()))],
     ['not a curve point', new Uint8Array(96)],
   ];
-  it.each(wrong)('are identified as invalid: %s', (_, signature) =>
+  it.each(wrong)('are reported as invalid during aggregation if they are %s', (_, signature) =>
     expect(add(said, [shareOf(0), { sender: memberIndex(1), signature }, shareOf(3)])).toEqual([1]),
   );
 });

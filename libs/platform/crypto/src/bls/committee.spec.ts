@@ -191,7 +191,7 @@ it('an aggregate from any subset of 40 members is valid for exactly that subset'
   );
 });
 
-describe('findBad', () => {
+describe('the search for invalid signatures in a BLS aggregate (findBad)', () => {
   const wrong = signers.map((signer, who) => vote(who, signer.sign(OTHER)));
 
   it('returns exactly the invalid signatures, and the rest form a valid aggregate', () => {

@@ -73,7 +73,7 @@ describe('BLS public key validation', () => {
     });
   });
 
-  it('accepts the canonical encoding of the key used in the non-canonical test', () => {
+  it('accepts the canonical encoding x of a key that also has a non-canonical encoding x + p', () => {
     expect(isBlsRefusal(readPublicKey(roomyBytes))).toBe(false);
   });
 

@@ -34,13 +34,13 @@ it('generates a new BLS key that a signer can load', () => {
   expect(generateBlsKey().privateKey).not.toEqual(privateKey);
 });
 
-it('creates a correct proof of possession after the caller overwrites the public key buffer', () => {
+it('a BLS signer creates a correct proof of possession after the caller overwrites the public key buffer', () => {
   const signer = createBlsSigner(privateKeyOf(0));
   signer.publicKey.fill(0);
   expect(signer.provePossession()).toEqual(member(0).possession);
 });
 
-it('refuses to sign a message that is reserved for proofs of possession', () => {
+it('a BLS signer refuses to sign a message that is reserved for proofs of possession', () => {
   const signer = createBlsSigner(privateKeyOf(0));
   expect(() => signer.sign(possessionMessage(signer.publicKey))).toThrow('proofs of possession');
   expect(() => signer.sign(text(POSSESSION_PURPOSE))).toThrow('proofs of possession');

@@ -111,7 +111,7 @@ it('all Ed25519 backends agree on randomly corrupted signatures', () => {
   );
 });
 
-it('selects sodium-native if it loads, and reuses that backend', () => {
+it('Ed25519 backend selection picks sodium-native if it loads, and returns the same instance on each call', () => {
   expect(fastestEd25519().name).toBe('sodium-native');
   expect(fastestEd25519()).toBe(fastestEd25519());
 });

@@ -5,7 +5,7 @@ jest.mock('sodium-native', () => {
   throw new Error('No native build was found');
 });
 
-it('falls back to node:crypto if the libsodium binary is missing', () => {
+it('Ed25519 backend selection falls back to node:crypto if the libsodium binary is missing', () => {
   expect(sodiumBackend()).toBeUndefined();
   expect(fastestEd25519().name).toBe('node:crypto');
   expect(fastestEd25519()).toBe(fastestEd25519());

@@ -300,7 +300,7 @@ describe('diagnosis of a pending proposal in PBFT', () => {
   });
 });
 
-describe('diagnosis of an ordered proposal', () => {
+describe("the explanation of a proposal's outcome after consensus has ordered it", () => {
   const committee = committeeOf([1, 1, 1, 1]);
   const block = blockOf(
     4,
@@ -338,7 +338,7 @@ describe('diagnosis of an ordered proposal', () => {
     [2, 'rejected', rejected, ['Propose it again as a new request.']],
     [3, 'rejected', rejected, ['Propose it again as a new request.']],
   ] as const)(
-    'reports the status, reason and advice for request %i of a batch',
+    'says whether request %i of a batch was decided, expired or rejected, with the reason and any advice',
     (requestIndex, status, reason, help) => {
       const executed = executedIn(record, 0);
       const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);

@@ -65,7 +65,7 @@ describe('a JetStream stream after a broker restart', () => {
   describe.each([
     ['older', true],
     ['whole', false],
-  ])("with the %s copy of the broker's disk, hasLost returns %s", (disk, hasLost) => {
+  ])("with the %s copy of the broker's disk restored, the check for lost messages returns %s", (disk, hasLost) => {
     it('for a writer that has since appended after another writer', async () => {
       await restart(disk);
       await append(await open(), 'of another writer');

@@ -15,7 +15,7 @@ function pipe() {
 
 const turn = (): Promise<void> => Promise.resolve().then(() => undefined);
 
-describe('OutboundLimit', () => {
+describe('the limit on unacknowledged bytes sent to the NATS broker (OutboundLimit)', () => {
   it('admits bytes up to the limit, and frees capacity when bytes are acknowledged', async () => {
     const { budget, probes } = pipe();
     for (let sent = 0; sent < 8; sent += 1) budget.onSent(100);

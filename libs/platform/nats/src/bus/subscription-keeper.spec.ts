@@ -88,7 +88,7 @@ describe('an exceeded subscription limit on the broker', () => {
   });
 });
 
-describe('a denied subscription', () => {
+describe('a subscription that the NATS broker denies', () => {
   it('is reported for a queue group until a broker reload restores the permission', async () => {
     await start({});
     listen(['a', 'b'], { queue: 'q' });

@@ -9,7 +9,7 @@ const delays = (random: () => number, attempts: number): number[] => {
   });
 };
 
-describe('Backoff', () => {
+describe('exponential backoff between connection attempts', () => {
   it.each([
     { name: 'the highest jitter', random: () => 1 - Number.EPSILON, expected: [100, 200, 400, 800, 1600, 2000, 2000] },
     { name: 'the lowest jitter', random: () => 0, expected: [50, 100, 200, 400, 800, 1000, 1000] },

@@ -23,7 +23,10 @@ it.each([
   ['fd00::2', ['fd00::1', 'localhost'], false],
   ['::1', ['localhost', '127.0.0.1'], false],
   ['a.example.org', ['*.example.org'], true],
-])('checks whether host %s matches a TLS certificate for %j', async (host, listed, isValid) => {
-  const { cert } = await issueCertificate(folder, listed);
-  expect(checkBrokerIdentity([host], new X509Certificate(cert).toLegacyObject()) === undefined).toBe(isValid);
-});
+])(
+  'accepts the broker host %s only if it matches a name or address in a TLS certificate for %j',
+  async (host, listed, isValid) => {
+    const { cert } = await issueCertificate(folder, listed);
+    expect(checkBrokerIdentity([host], new X509Certificate(cert).toLegacyObject()) === undefined).toBe(isValid);
+  },
+);

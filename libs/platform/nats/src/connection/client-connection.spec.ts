@@ -27,7 +27,7 @@ it('connects and reconnects to a broker at localhost without querying a DNS serv
   await second.stop();
 });
 
-it('completes a request without allocating an Error, and leaves no pending request behind', async () => {
+it('the NATS connection completes a request without allocating an Error, and leaves no pending request behind', async () => {
   const broker = await startBroker();
   const connection = await connectClient({ servers: `nats://127.0.0.1:${broker.port}`, noAsyncTraces: true });
   try {
@@ -106,29 +106,32 @@ describe('a TLS connection to a broker', () => {
       (error: unknown) => (error as Error).message,
     );
 
-  describe.each([undefined, 'first'] as const)('with the TLS handshake mode %s', (greeting) => {
-    it.each([
-      ['a name, with a certificate for it', 'localhost', ['localhost'], /^connected$/],
-      [
-        'a name, with a certificate for its address',
-        'localhost',
-        ['elsewhere', '127.0.0.1'],
-        /not valid for localhost: it lists DNS:elsewhere/,
-      ],
-      ['an address, with a certificate for it', '127.0.0.1', ['127.0.0.1'], /^connected$/],
-      [
-        'an address, with a certificate for localhost',
-        '127.0.0.1',
-        ['localhost', '10.0.0.1'],
-        /not valid for 127\.0\.0\.1: it lists DNS:localhost/,
-      ],
-    ])('verifies the certificate against the configured host: %s', async (_, host, listed, expected) => {
-      const certificate = await issueCertificate(folder, listed);
-      const { port, names } = await serve(certificate, greeting && { greeting });
-      expect(await outcomeOf(`tls://${host}:${port}`, { tls: { caFile: certificate.certFile } })).toMatch(expected);
-      expect([...new Set(names)]).toEqual(host === 'localhost' ? [host] : []);
-    });
-  });
+  describe.each([undefined, 'first'] as const)(
+    'with the handshake mode %s (first: TLS starts before the NATS greeting; undefined: after it)',
+    (greeting) => {
+      it.each([
+        ['a name, with a certificate for it', 'localhost', ['localhost'], /^connected$/],
+        [
+          'a name, with a certificate for its address',
+          'localhost',
+          ['elsewhere', '127.0.0.1'],
+          /not valid for localhost: it lists DNS:elsewhere/,
+        ],
+        ['an address, with a certificate for it', '127.0.0.1', ['127.0.0.1'], /^connected$/],
+        [
+          'an address, with a certificate for localhost',
+          '127.0.0.1',
+          ['localhost', '10.0.0.1'],
+          /not valid for 127\.0\.0\.1: it lists DNS:localhost/,
+        ],
+      ])('verifies the certificate against the configured host: %s', async (_, host, listed, expected) => {
+        const certificate = await issueCertificate(folder, listed);
+        const { port, names } = await serve(certificate, greeting && { greeting });
+        expect(await outcomeOf(`tls://${host}:${port}`, { tls: { caFile: certificate.certFile } })).toMatch(expected);
+        expect([...new Set(names)]).toEqual(host === 'localhost' ? [host] : []);
+      });
+    },
+  );
 
   it.each([
     ['an address', '127.0.0.1', ['127.0.0.1']],

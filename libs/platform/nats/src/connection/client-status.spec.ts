@@ -3,7 +3,7 @@ import { faultOf } from './client-status';
 
 const connection = (protocol?: unknown): NatsConnection => ({ protocol }) as unknown as NatsConnection;
 
-describe('faultOf', () => {
+describe('classification of NATS client errors (faultOf)', () => {
   it.each([
     { data: 'AUTHORIZATION_VIOLATION', code: 'authentication_failed' },
     { data: 'AUTHENTICATION_EXPIRED', code: 'authentication_failed' },

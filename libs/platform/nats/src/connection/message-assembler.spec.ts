@@ -5,7 +5,7 @@ function assembled(...chunks: readonly string[]): string[] {
   return chunks.flatMap((chunk) => assembler.push(Buffer.from(chunk))).map((bytes) => Buffer.from(bytes).toString());
 }
 
-it('returns a message that spans several reads in one buffer', () => {
+it('NATS message reassembly returns a message that spans several socket reads in one buffer', () => {
   expect(assembled('PING\r\nMSG a 1 6\r\nab', 'cd', 'ef\r\nPONG\r\n')).toEqual([
     'PING\r\n',
     'MSG a 1 6\r\nabcdef\r\n',
@@ -13,7 +13,7 @@ it('returns a message that spans several reads in one buffer', () => {
   ]);
 });
 
-it('returns all bytes in order and never splits a payload, for any read boundaries', () => {
+it('NATS message reassembly returns all bytes in order and never splits a payload, for any socket read boundaries', () => {
   const payload = 'x\r\nMSG b 2 999\r\n';
   const withHeaders = 'NATS/1.0\r\n\r\n77';
   const stream = [
@@ -33,7 +33,7 @@ it('returns all bytes in order and never splits a payload, for any read boundari
   }
 });
 
-it('forwards an oversized payload without buffering, and assembles the next message', () => {
+it('NATS message reassembly forwards an oversized payload without buffering, and still assembles the next message', () => {
   expect(assembled(`MSG a 1 ${ASSEMBLED_BYTES_MAX}\r\nx`)).toHaveLength(0);
   const large = [`MSG a 1 ${ASSEMBLED_BYTES_MAX + 1}\r\nx`, 'x'.repeat(ASSEMBLED_BYTES_MAX)];
   expect(assembled(...large, '\r\nMSG a 1 2\r\na', 'b\r\n')).toEqual([...large, '\r\n', 'MSG a 1 2\r\nab\r\n']);

@@ -14,7 +14,7 @@ import { FAILED_SERVERS_MAX, REASON_LENGTH_MAX, ReconnectFailures } from './reco
 const tls = ({ certFile, keyFile }: TestCertificate, more = ''): string =>
   `tls { cert_file: "${certFile}", key_file: "${keyFile}" ${more} }`;
 
-describe('a bus with a TLS broker', () => {
+describe('a message bus client that connects to a NATS server over TLS', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-reconnect-'));
   const log: string[] = [];
   let valid: TestCertificate;
@@ -106,7 +106,7 @@ describe('a bus with a TLS broker', () => {
   });
 });
 
-it('ReconnectFailures limits the number of servers, and truncates and sanitises each reason', () => {
+it('the record of NATS reconnect failures keeps a limited number of servers, each with a truncated, sanitised reason', () => {
   const failures = new ReconnectFailures();
   for (let index = 0; index <= FAILED_SERVERS_MAX; index++) failures.add(`s${index}`, new Error('old'));
   failures.add('s0', new Error(`\u001b\n${'x'.repeat(REASON_LENGTH_MAX + 1)}`));

@@ -91,12 +91,12 @@ it.each([
   expect(run([CUT_OFF], random).switches).toEqual([{ atMs, to: 'c' }]);
 });
 
-it('finds a better server within 5 s, however long the outage has lasted', () => {
+it('a cut-off member switches to a better-connected NATS server within about 5 s, even after an hour-long outage', () => {
   const outage = { ms: HOUR_MS, trouble: everywhere('cut-off'), scores: EQUAL };
   expect(run([outage, { ...CUT_OFF, ms: 5_250 }], 0.99).route).toBe('c');
 });
 
-describe('a stall while all NATS servers appear equally healthy', () => {
+describe('a consensus stall while all NATS servers appear equally healthy', () => {
   const stall: Phase = { ms: 10_000, trouble: everywhere('stalled'), scores: EQUAL, isUnexplained: true };
 
   it('causes a limited number of server switches, even if the stall is intermittent', () => {

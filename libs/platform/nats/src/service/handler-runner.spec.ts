@@ -6,7 +6,7 @@ const failing = (error: unknown) => (): void => {
   throw error;
 };
 
-describe('HandlerRunner', () => {
+describe('error handling for NATS message handlers (HandlerRunner)', () => {
   const outside: (() => void)[] = [];
   beforeEach(() => {
     outside.length = 0;

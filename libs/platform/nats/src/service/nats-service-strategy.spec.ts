@@ -93,7 +93,7 @@ const refusal = (status: number, code: string, message: string, details?: unknow
   message: message.replace(/\s+/g, ' '),
 });
 
-describe('NATS service requests', () => {
+describe('request handling in a NATS service', () => {
   beforeEach(async () => {
     await swarm.member(Api);
   });
@@ -157,7 +157,7 @@ describe('NATS service errors', () => {
   it.each([
     { kind: 'failed', log: 'Error: password of the database is hunter2 | handler failed' },
     { kind: 'no json', log: 'TypeError: Do not know how to serialize a BigInt | handler failed' },
-  ])('logs an unexpected error, and returns only a generic 500: $kind', async ({ kind, log }) => {
+  ])('logs an unexpected handler error (case "$kind"), and returns only a generic 500', async ({ kind, log }) => {
     const { logged } = await swarm.member(Api);
     expect(await swarm.ask('bft.s1.api.propose', JSON.stringify({ kind }))).toEqual(
       refusal(500, 'INTERNAL', 'internal error'),

@@ -6,7 +6,7 @@ import { BARE_GUARD } from '../testing/bare-guard';
 
 afterEach(() => jest.restoreAllMocks());
 
-describe("a guard's readiness and liveness probes", () => {
+describe('the readiness and liveness probes of a guard (monitoring service)', () => {
   const reasons: string[] = [];
   let app: NestFastifyApplication;
   beforeAll(async () => {

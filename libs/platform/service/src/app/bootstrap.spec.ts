@@ -72,7 +72,7 @@ class StoreModule {}
 })
 class AppModule {}
 
-describe("a guard's lifecycle", () => {
+describe('the process of a guard (monitoring service)', () => {
   let nats: NatsServer;
   beforeAll(async () => {
     nats = await startNatsServer({ binary: findNatsServer(process.env)! });
@@ -111,7 +111,7 @@ describe("a guard's lifecycle", () => {
     fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
 
   it.each([undefined, 'drain', 'leave NATS', 'stop guard', 'close bus'])(
-    'starts and stops in order (failing step: %s)',
+    'runs all startup and shutdown steps in order (shutdown step that throws, if any: %s)',
     async (name) => {
       const running = await start();
       expect(steps.splice(0)).toEqual([...OPENING, 'serve NATS', 'listen']);
@@ -128,13 +128,13 @@ describe("a guard's lifecycle", () => {
     ['create guard', [...OPENING.slice(0, -1), 'close bus', 'close store']],
     ['start guard', [...OPENING, 'leave NATS', 'close bus', 'close store']],
     ['serve NATS', [...OPENING, 'serve NATS', 'leave NATS', 'stop guard', 'close bus', 'close store']],
-  ])('closes only what is open if it cannot %s', async (name, expected) => {
+  ])('closes only the resources opened so far if the startup step "%s" fails', async (name, expected) => {
     failing = name;
     await expect(start()).rejects.toThrow(`cannot ${name}`);
     expect(steps).toEqual(expected);
   });
 
-  it('closes everything without a drain if its port is taken', async () => {
+  it('closes all its resources without waiting for in-flight requests if its HTTP port is taken', async () => {
     const other = createServer().listen(0, '127.0.0.1');
     await once(other, 'listening');
     const starting = start((other.address() as AddressInfo).port).finally(() => other.close());
@@ -142,7 +142,7 @@ describe("a guard's lifecycle", () => {
     expect(steps).toEqual([...OPENING, 'serve NATS', 'leave NATS', 'stop guard', 'close bus', 'close store']);
   });
 
-  it('continues to respond after the stop notice, and reports that it is not ready', async () => {
+  it('still serves its readiness probe after shutdown is announced, and reports that it is not ready', async () => {
     const running = await start();
     try {
       expect(running).toMatchObject({ drainMs: 1_000, notice: { delayMs: 7 } });

@@ -1,6 +1,6 @@
 import { Cleanup } from './cleanup';
 
-describe('Cleanup', () => {
+describe('a list of cleanup steps for shutdown (Cleanup)', () => {
   it('runs each step once, in reverse order, and waits for each', async () => {
     const cleanup = new Cleanup();
     const closed: string[] = [];
@@ -11,7 +11,7 @@ describe('Cleanup', () => {
     expect(closed).toEqual(['second', 'first']);
   });
 
-  it('continues after failures, and rejects with the first', async () => {
+  it('runs the remaining steps after a step fails, and rejects with the first error', async () => {
     const cleanup = new Cleanup();
     const close = jest.fn();
     cleanup.add(close);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LocalControl } from './local-control';
 
-describe("the live page's client for the control socket", () => {
+describe("the web dashboard's client for the socket that controls locally running members", () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-control-'));
   const path = join(folder, 'up.sock');
   const uncaught = jest.fn();

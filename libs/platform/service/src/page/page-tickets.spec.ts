@@ -24,7 +24,7 @@ function membersThat(answer: (name: string, question: Fields) => object) {
   return { asked, members: { ofMembers } as Pick<PageAnswers, 'ofMembers'> };
 }
 
-describe("the live page's ticket list", () => {
+describe("the web dashboard's ticket list", () => {
   const ticket = (id: number, kind: string) => ({ id, kind, policy: 'p', policy_version: 1, waiting_for: ['a', 'b'] });
   const recorded = {
     rule: 2,
@@ -68,7 +68,7 @@ describe("the live page's ticket list", () => {
   });
 });
 
-describe("the live page's vote relay", () => {
+describe("the web dashboard's relay for approvers' votes on tickets", () => {
   const members = ['n0', 'n1', 'n2', 'n3'].map((name) => ({
     nodeId: nodeId(name),
     publicKey: portableHash(asciiBytes(name)),
@@ -94,9 +94,12 @@ describe("the live page's vote relay", () => {
   });
 
   it.each([
-    ['an envelope with both a vote and a write', () => signed('state', VOTE, { op: 'put', key: 'a', value: '' })],
+    [
+      'a signed group of requests with both a vote and a write',
+      () => signed('state', VOTE, { op: 'put', key: 'a', value: '' }),
+    ],
     ['a proposal that looks like a vote', () => signed('general', VOTE)],
-    ['a malformed envelope', () => new Uint8Array(3)],
+    ['a malformed signed request', () => new Uint8Array(3)],
   ])('rejects %s', async (_, envelope) => {
     const swarm = membersThat(() => ({}));
     await expect(passVoteOn(swarm.members, genesis, envelope())).rejects.toMatchObject({ code: 'MALFORMED_ENVELOPE' });

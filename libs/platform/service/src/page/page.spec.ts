@@ -18,7 +18,7 @@ const OTHER = 'http://127.0.0.1:8003';
 const genesis = { swarm: 'test', local: true, table: { members: [{ nodeId: 'n0' }, { nodeId: 'n1' }] } };
 const status = { executed_sequence: 3, node_statuses: [{ node_id: 'n0' }, { node_id: 'n1' }] };
 
-describe('the live page', () => {
+describe('the web dashboard (live page)', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-page-'));
   const apps: NestFastifyApplication[] = [];
   let control: Server;
@@ -98,7 +98,7 @@ describe('the live page', () => {
     expect((await app.inject('/')).json()).toMatchObject({ error: { code: 'NOT_FOUND' } });
   });
 
-  it('returns null for each service that does not respond', async () => {
+  it('returns its overview with null in place of the data of each service that does not respond', async () => {
     const app = await serve((verb) => (verb === 'log.status' ? Promise.resolve({ size: 2 }) : nobody(verb)));
     const { statusCode, json } = await app.inject('/api/v1/page');
     expect([statusCode, json()]).toEqual([

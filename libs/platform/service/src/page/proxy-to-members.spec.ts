@@ -12,7 +12,7 @@ const REQUEST = [
   'Upgrade: websocket',
 ];
 
-describe("a guard's WebSocket proxy to members", () => {
+describe('the WebSocket proxy from a guard (monitoring service) to members', () => {
   const servers: Server[] = [];
   const listen = async (server: Server): Promise<string> => {
     servers.push(server);

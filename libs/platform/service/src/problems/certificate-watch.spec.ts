@@ -33,7 +33,7 @@ function fileWith(...certificates: readonly X509Certificate[]): string {
 }
 
 it.each(['HTTP_TLS_CERT_FILE', 'NATS_TLS_CERT_FILE', 'NATS_TLS_CA_FILE'])(
-  'reports the certificate in %s from two weeks before its expiry',
+  'warns about the TLS certificate in %s from two weeks before its expiry',
   async (setting) => {
     const problemsAt = async (days: number) => certificateProblems({ [setting]: fileWith(await issue(days)) }, []);
     const message = expect.stringContaining(setting) as string;
@@ -43,7 +43,7 @@ it.each(['HTTP_TLS_CERT_FILE', 'NATS_TLS_CERT_FILE', 'NATS_TLS_CA_FILE'])(
   },
 );
 
-it('reports an intermediate certificate that expires first', async () => {
+it('warns about an intermediate TLS certificate that expires soon, although the leaf certificate does not', async () => {
   expect(certificateProblems({}, [await issue(99), await issue(1, 'CN=authority', 'CN=root')])).toHaveLength(1);
 });
 
@@ -57,7 +57,7 @@ it("checks the expiry of only the newest certificate of the broker's CA in a CA 
   expect(problemsWith(old, await issue(99, 'CN=authority'))).toEqual([]);
 });
 
-it('detects renewed certificates, and probes the broker only while its certificate expires soon', async () => {
+it("the TLS expiry check detects renewed certificates, and probes the broker only while the broker's certificate expires soon", async () => {
   const renewed = await issue(99);
   let broker = [await issue(1)];
   const refreshBrokerCertificates = jest.fn(() => {

@@ -43,7 +43,7 @@ describe('the generated reference tables of settings', () => {
     expect(() => settingsTables({ member, uncommented })).toThrow('the setting NEW needs a doc comment');
   });
 
-  it('show what each profile changes', () => {
+  it('show which defaults each profile (a named preset of settings) overrides', () => {
     const table = profilesTable({ fast: { PORT: '3' }, slow: { MODE: 'b' } }, member.defaults);
     expect(rowsIn(table)).toEqual(['| `PORT` | `1` | `3` |  |', '| `MODE` | `a` |  | `b` |']);
   });

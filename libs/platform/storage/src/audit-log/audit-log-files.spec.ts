@@ -109,7 +109,7 @@ it('flushes all buffered audit log entries with one fsync', async () => {
   expect([bench.log.durableSize, bench.disk.count('sync') - before]).toEqual([500, 1]);
 });
 
-it('rejects further appends after a failed fsync', async () => {
+it('the audit log rejects further appends after a failed fsync', async () => {
   bench = await begun(3);
   bench.disk.fault = (operation) => (operation === 'sync' ? platformError('EIO') : undefined);
   bench.log.append(event(4), 0, false);
@@ -154,8 +154,8 @@ describe('audit log damage detection', () => {
 
   it.each([
     ['is tolerated if no entries were pruned', false],
-    ['prevents opening if it contained pruning receipts', true],
-  ])('a damaged archive %s', async (_, isPruned) => {
+    ['prevents opening the log if it contained the signed records of earlier pruning', true],
+  ])('a damaged archive of pruned entries %s', async (_, isPruned) => {
     bench = await begun(20);
     const before = await bench.texts();
     if (isPruned)
@@ -173,7 +173,7 @@ describe('audit log damage detection', () => {
     }
   });
 
-  it('detects a removed last entry by comparison with a known log head', async () => {
+  it('detects a removed last entry by comparison with a previously known log size and Merkle root', async () => {
     bench = await begun(20);
     const head = { size: 20, root: toHex(bench.log.chain.tree.root()) };
     const last = bench.files.at(-1)!;
@@ -190,7 +190,7 @@ describe('audit log pruning', () => {
   const retention: Retention = { before: 12, criticalBefore: 0, bytesMax: 1 << 20, witnessed: 20 };
   const signer = { swarmId: digest('a'.repeat(64)), log: 'logger', signer: key, now: 99 };
 
-  it('issues a receipt, archives critical entries with inclusion proofs, and keeps the Merkle root', async () => {
+  it('issues a signed record of the pruning, archives critical entries with inclusion proofs, and keeps the Merkle root', async () => {
     bench = await begun(20);
     const root = toHex(bench.log.chain.tree.root());
     const receipt = await bench.log.prune(retention, signer);
@@ -207,7 +207,7 @@ describe('audit log pruning', () => {
     expect((await bench.texts()).map((text) => (readEntry(text) as LogEntry).index)[0]).toBe(size);
   });
 
-  it('removes archived entries by age or size limit, together with unneeded receipts', async () => {
+  it('removes archived entries by age or size limit, together with pruning records that are no longer needed', async () => {
     bench = await begun(40);
     for (const before of [12, 24]) await bench.log.prune({ ...retention, before, witnessed: 40 }, signer);
     const indexes = async (): Promise<number[]> => (await bench.log.archive.kept(0, 100)).map(({ index }) => index);

@@ -5,7 +5,7 @@ import { readLogKey } from './log-key';
 
 afterAll(removeTemporaryFolders);
 
-it('leaves no partial log key on a full disk, and creates the key at the next start', () => {
+it('the audit log leaves no partial key file on a full disk, and creates its key at the next start', () => {
   const folder = temporaryFolder();
   const path = join(folder, 'log-key');
   const write = fs.writeFileSync;

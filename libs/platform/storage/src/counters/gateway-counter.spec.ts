@@ -8,7 +8,7 @@ jest.setTimeout(120_000);
 
 afterAll(removeTemporaryFolders);
 
-describe('GatewayCounter', () => {
+describe('the durable counter for request nonces (GatewayCounter)', () => {
   let level: Level;
   const reopen = async (): Promise<void> => {
     const { location } = level;

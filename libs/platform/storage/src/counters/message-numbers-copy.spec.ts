@@ -11,7 +11,7 @@ const HOUR_MS = 3_600_000;
 /** Returns the number that the node's `firstMessageNumber` would compute for a start at this hour. */
 const firstAt = (hour: number): bigint => BigInt(1_700_000_000_000 + hour * HOUR_MS) << 20n;
 
-it('does not reuse message numbers after the data directory is restored from a backup', async () => {
+it('a member does not reuse the serial numbers of its messages after its data directory is restored from a backup', async () => {
   const folder = temporaryFolder();
   const start = async (name: string, hour: number): Promise<bigint> => {
     const level = await openLevel(join(folder, name), 1 << 20, folder);

@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => level.close());
 
-it('starts each run with higher message numbers than all earlier runs, for any requested start', async () => {
+it('a restarted member numbers its messages higher than in all earlier runs, even if a lower first number is requested', async () => {
   const first = await MessageNumbers.open(level, 7_000n);
   const second = await MessageNumbers.open(level, 1n);
   const third = await MessageNumbers.open(level, 9_000n);

@@ -75,64 +75,73 @@ async function again(
   return open(options);
 }
 
-describe('a gap of skipped sequences in the decision store', () => {
-  it.each(WAYS)('reads as missing decisions, without an error (store: %s)', async (way) => {
-    let store = await open();
-    append(store, 1, 3);
-    store.appendGap({ from: 4, through: 9 });
-    append(store, 10, 12);
-    store = await again(store, way);
-    expect(store.gaps).toEqual([{ from: 4, through: 9 }]);
-    expect([store.lastSequence, store.oldestSequence]).toEqual([12, 10]);
-    expect(sequencesOf(await store.read(1, 12, ALL))).toEqual([1, 2, 3]);
-    expect(await store.read(4, 12, ALL)).toEqual([]);
-    expect(await store.read(9, 12, ALL)).toEqual([]);
-    expect(sequencesOf(await store.read(10, 12, ALL))).toEqual([10, 11, 12]);
-    expect(await store.get(5)).toBeUndefined();
-    expect([3, 4, 9, 10, 13].map((at) => store.lacks(at))).toEqual([false, true, true, false, false]);
-    expect(await newest(store)).toEqual([12, 11, 10, 3, 2, 1]);
-    expect(await newest(store, 4)).toEqual([12, 11, 10, 3]);
-    expect(await newest(store, 2, 8)).toEqual([3, 2]);
-    expect(await newest(store, 2, 11)).toEqual([10, 3]);
-    expect(store.statistics.requests.decided).toBe(6);
-    expect(await store.find('g:gateway', nonceOf(11))).toMatchObject({ sequence: 11 });
-    expect(await store.find('g:gateway', nonceOf(5))).toBeUndefined();
-    append(store, 13);
-    expect(await newest(store, 2)).toEqual([13, 12]);
-  });
+describe('a gap of skipped sequence numbers in the on-disk log of decisions', () => {
+  it.each(WAYS)(
+    'reads as missing decisions, without an error (state of the store before the check: %s)',
+    async (way) => {
+      let store = await open();
+      append(store, 1, 3);
+      store.appendGap({ from: 4, through: 9 });
+      append(store, 10, 12);
+      store = await again(store, way);
+      expect(store.gaps).toEqual([{ from: 4, through: 9 }]);
+      expect([store.lastSequence, store.oldestSequence]).toEqual([12, 10]);
+      expect(sequencesOf(await store.read(1, 12, ALL))).toEqual([1, 2, 3]);
+      expect(await store.read(4, 12, ALL)).toEqual([]);
+      expect(await store.read(9, 12, ALL)).toEqual([]);
+      expect(sequencesOf(await store.read(10, 12, ALL))).toEqual([10, 11, 12]);
+      expect(await store.get(5)).toBeUndefined();
+      expect([3, 4, 9, 10, 13].map((at) => store.lacks(at))).toEqual([false, true, true, false, false]);
+      expect(await newest(store)).toEqual([12, 11, 10, 3, 2, 1]);
+      expect(await newest(store, 4)).toEqual([12, 11, 10, 3]);
+      expect(await newest(store, 2, 8)).toEqual([3, 2]);
+      expect(await newest(store, 2, 11)).toEqual([10, 3]);
+      expect(store.statistics.requests.decided).toBe(6);
+      expect(await store.find('g:gateway', nonceOf(11))).toMatchObject({ sequence: 11 });
+      expect(await store.find('g:gateway', nonceOf(5))).toBeUndefined();
+      append(store, 13);
+      expect(await newest(store, 2)).toEqual([13, 12]);
+    },
+  );
 
-  it.each(WAYS)('can be filled with decisions if it is at the end (store: %s)', async (way) => {
-    let store = await open();
-    append(store, 1, 3);
-    store.appendGap({ from: 4, through: 9 });
-    store = await again(store, way);
-    expect([store.lastSequence, store.oldestSequence]).toEqual([9, 10]);
-    append(store, 4, 5);
-    store = await again(store, way);
-    expect(store.gaps).toEqual([]);
-    expect([store.lastSequence, store.oldestSequence]).toEqual([5, 1]);
-    expect(sequencesOf(await store.read(1, 12, ALL))).toEqual([1, 2, 3, 4, 5]);
-    expect(store.statistics.requests.decided).toBe(5);
-    expect(() => append(store, 10)).toThrow('cannot append block 10: the last stored sequence is 5');
-  });
+  it.each(WAYS)(
+    'can be filled with decisions if it is at the end of the log (state of the store before the check: %s)',
+    async (way) => {
+      let store = await open();
+      append(store, 1, 3);
+      store.appendGap({ from: 4, through: 9 });
+      store = await again(store, way);
+      expect([store.lastSequence, store.oldestSequence]).toEqual([9, 10]);
+      append(store, 4, 5);
+      store = await again(store, way);
+      expect(store.gaps).toEqual([]);
+      expect([store.lastSequence, store.oldestSequence]).toEqual([5, 1]);
+      expect(sequencesOf(await store.read(1, 12, ALL))).toEqual([1, 2, 3, 4, 5]);
+      expect(store.statistics.requests.decided).toBe(5);
+      expect(() => append(store, 10)).toThrow('cannot append block 10: the last stored sequence is 5');
+    },
+  );
 
-  it.each(WAYS)('can be extended at the end, and be followed by another gap (store: %s)', async (way) => {
-    let store = await open();
-    store.appendGap({ from: 1, through: 8 });
-    store.appendGap({ from: 1, through: 16 });
-    append(store, 17);
-    store.appendGap({ from: 18, through: 32 });
-    store = await again(store, way);
-    append(store, 33);
-    store = await again(store, way);
-    expect(store.gaps).toEqual([
-      { from: 1, through: 16 },
-      { from: 18, through: 32 },
-    ]);
-    expect(store.oldestSequence).toBe(33);
-    expect(await newest(store)).toEqual([33, 17]);
-    expect(store.statistics.requests.decided).toBe(2);
-  });
+  it.each(WAYS)(
+    'can be extended at the end of the log, and be followed by another gap (state of the store before the check: %s)',
+    async (way) => {
+      let store = await open();
+      store.appendGap({ from: 1, through: 8 });
+      store.appendGap({ from: 1, through: 16 });
+      append(store, 17);
+      store.appendGap({ from: 18, through: 32 });
+      store = await again(store, way);
+      append(store, 33);
+      store = await again(store, way);
+      expect(store.gaps).toEqual([
+        { from: 1, through: 16 },
+        { from: 18, through: 32 },
+      ]);
+      expect(store.oldestSequence).toBe(33);
+      expect(await newest(store)).toEqual([33, 17]);
+      expect(store.statistics.requests.decided).toBe(2);
+    },
+  );
 
   it('must start directly after the last stored sequence', async () => {
     const store = await open();
@@ -166,7 +175,7 @@ describe('a gap of skipped sequences in the decision store', () => {
   });
 });
 
-describe('reopening a gap in the decision store after an incomplete state transfer', () => {
+describe('rewinding the log of decisions to a gap of skipped sequence numbers after an incomplete state transfer', () => {
   const options = { segmentBytesMax: 200 };
 
   /**
@@ -195,7 +204,7 @@ describe('reopening a gap in the decision store after an incomplete state transf
   }
 
   it.each(WAYS.filter((way) => way !== 'without its index'))(
-    'discards later records so that the gap can be filled (store: %s)',
+    'discards later records so that the gap can be filled (state of the store before the check: %s)',
     async (way) => {
       let store = await again(await withMuchBehind(), way, options);
       await store.reopenGap(6);
@@ -212,19 +221,22 @@ describe('reopening a gap in the decision store after an incomplete state transf
     },
   );
 
-  it.each(WAYS)('lets the gap be extended if only another gap followed it (store: %s)', async (way) => {
-    let store = await open();
-    store.appendGap({ from: 1, through: 8 });
-    store.appendGap({ from: 9, through: 16 });
-    store = await again(store, way);
-    await store.reopenGap(1);
-    store.appendGap({ from: 1, through: 24 });
-    append(store, 25);
-    store = await again(store, way);
-    expect(store.gaps).toEqual([{ from: 1, through: 24 }]);
-    expect(await newest(store)).toEqual([25]);
-    expect(store.statistics.requests.decided).toBe(1);
-  });
+  it.each(WAYS)(
+    'lets the gap be extended if only another gap followed it (state of the store before the check: %s)',
+    async (way) => {
+      let store = await open();
+      store.appendGap({ from: 1, through: 8 });
+      store.appendGap({ from: 9, through: 16 });
+      store = await again(store, way);
+      await store.reopenGap(1);
+      store.appendGap({ from: 1, through: 24 });
+      append(store, 25);
+      store = await again(store, way);
+      expect(store.gaps).toEqual([{ from: 1, through: 24 }]);
+      expect(await newest(store)).toEqual([25]);
+      expect(store.statistics.requests.decided).toBe(1);
+    },
+  );
 
   it('allows appending from a sequence inside the gap', async () => {
     let store = await open(options);
@@ -283,28 +295,31 @@ describe('reopening a gap in the decision store after an incomplete state transf
 });
 
 describe('decision store retention', () => {
-  it.each(WAYS)('deletes the files below a sequence, and keeps the later decisions (store: %s)', async (way) => {
-    const options = { segmentBytesMax: 200 };
-    let store = await open(options);
-    append(store, 1, 9);
-    await store.dropBelow(6);
-    expect(disk.list(folder).filter((name) => name.startsWith('decisions-1.'))).toEqual([]);
-    store = await again(store, way, options);
-    expect([store.oldestSequence, store.lastSequence]).toEqual([6, 9]);
-    expect(await store.get(5)).toBeUndefined();
-    expect(store.lacks(5)).toBe(true);
-    expect(await store.read(1, 9, ALL)).toEqual([]);
-    expect(sequencesOf(await store.read(6, 9, ALL))).toEqual([6, 7, 8, 9]);
-    expect(await newest(store)).toEqual([9, 8, 7, 6]);
-    if (way !== 'without its index') {
-      expect(store.statistics.requests.decided).toBe(9);
-      expect(await store.find('g:gateway', nonceOf(2))).toMatchObject({ sequence: 2 });
-    }
-    append(store, 10);
-    await store.dropBelow(100);
-    // The newest file is never dropped.
-    expect(await newest(store)).toEqual([10]);
-  });
+  it.each(WAYS)(
+    'deletes the files below a sequence number, and keeps the later decisions (state of the store before the check: %s)',
+    async (way) => {
+      const options = { segmentBytesMax: 200 };
+      let store = await open(options);
+      append(store, 1, 9);
+      await store.dropBelow(6);
+      expect(disk.list(folder).filter((name) => name.startsWith('decisions-1.'))).toEqual([]);
+      store = await again(store, way, options);
+      expect([store.oldestSequence, store.lastSequence]).toEqual([6, 9]);
+      expect(await store.get(5)).toBeUndefined();
+      expect(store.lacks(5)).toBe(true);
+      expect(await store.read(1, 9, ALL)).toEqual([]);
+      expect(sequencesOf(await store.read(6, 9, ALL))).toEqual([6, 7, 8, 9]);
+      expect(await newest(store)).toEqual([9, 8, 7, 6]);
+      if (way !== 'without its index') {
+        expect(store.statistics.requests.decided).toBe(9);
+        expect(await store.find('g:gateway', nonceOf(2))).toMatchObject({ sequence: 2 });
+      }
+      append(store, 10);
+      await store.dropBelow(100);
+      // The newest file is never dropped.
+      expect(await newest(store)).toEqual([10]);
+    },
+  );
 
   it('keeps old decisions that share a file with newer ones', async () => {
     const store = await open();

@@ -54,7 +54,7 @@ const found = (sequence: number, envelopeIndex: number, requestIndex: number, ou
   outcome: OUTCOMES[outcome as keyof typeof OUTCOMES],
 });
 
-describe('DecisionStore', () => {
+describe('the on-disk log of decisions (DecisionStore)', () => {
   let folder: string;
   let disk: MemoryFileSystem;
   beforeEach(() => {
@@ -62,32 +62,35 @@ describe('DecisionStore', () => {
     disk = new MemoryFileSystem();
   });
 
-  it.each(['pending', 'indexed', 'reopened', 'reindexed'])('returns appended decisions (state: %s)', async (state) => {
-    let store = await open(folder, disk, { segmentBytesMax: 1500 });
-    const records = [1, 2, 3, 4, 5, 6, 7].map((n) => sketchDecision(n, n === 4 ? [] : [decided(n * 10, 3)], n >> 1));
-    for (const record of records) store.append(record);
-    if (state !== 'pending') await store.settle();
-    if (state.startsWith('re')) await store.close();
-    if (state === 'reindexed') rmSync(join(folder, 'index'), { recursive: true });
-    if (state.startsWith('re')) store = await open(folder, disk);
-    expect(disk.list(folder).length).toBeGreaterThan(2);
-    expect(store.lastSequence).toBe(7);
-    for (const record of records) expect(await store.get(record.sequence)).toEqual(record);
-    expect([await store.get(0), await store.get(8)]).toEqual([undefined, undefined]);
-    expect(await store.read(2, 6, Number.POSITIVE_INFINITY)).toEqual(records.slice(1, 6));
-    expect(await store.recent(3)).toEqual(records.slice(4).reverse());
-    expect(await store.recent(2, 3)).toEqual([records[1], records[0]]);
-    expect(await store.recent(5, 1)).toEqual([]);
-    expect(await store.find('g:gateway', 51n)).toEqual(found(5, 0, 1));
-    expect(await store.find('g:gateway', 53n)).toBeUndefined();
-    expect(await store.find('g:gatewa', 51n)).toBeUndefined();
-    expect([...store.statistics.decidedByView]).toEqual([
-      [0, 3],
-      [1, 6],
-      [2, 3],
-      [3, 6],
-    ]);
-  });
+  it.each(['pending', 'indexed', 'reopened', 'reindexed'])(
+    'reads back appended decisions unchanged (indexing state: %s)',
+    async (state) => {
+      let store = await open(folder, disk, { segmentBytesMax: 1500 });
+      const records = [1, 2, 3, 4, 5, 6, 7].map((n) => sketchDecision(n, n === 4 ? [] : [decided(n * 10, 3)], n >> 1));
+      for (const record of records) store.append(record);
+      if (state !== 'pending') await store.settle();
+      if (state.startsWith('re')) await store.close();
+      if (state === 'reindexed') rmSync(join(folder, 'index'), { recursive: true });
+      if (state.startsWith('re')) store = await open(folder, disk);
+      expect(disk.list(folder).length).toBeGreaterThan(2);
+      expect(store.lastSequence).toBe(7);
+      for (const record of records) expect(await store.get(record.sequence)).toEqual(record);
+      expect([await store.get(0), await store.get(8)]).toEqual([undefined, undefined]);
+      expect(await store.read(2, 6, Number.POSITIVE_INFINITY)).toEqual(records.slice(1, 6));
+      expect(await store.recent(3)).toEqual(records.slice(4).reverse());
+      expect(await store.recent(2, 3)).toEqual([records[1], records[0]]);
+      expect(await store.recent(5, 1)).toEqual([]);
+      expect(await store.find('g:gateway', 51n)).toEqual(found(5, 0, 1));
+      expect(await store.find('g:gateway', 53n)).toBeUndefined();
+      expect(await store.find('g:gatewa', 51n)).toBeUndefined();
+      expect([...store.statistics.decidedByView]).toEqual([
+        [0, 3],
+        [1, 6],
+        [2, 3],
+        [3, 6],
+      ]);
+    },
+  );
 
   it('limits a read to the requested bytes, but returns at least one decision', async () => {
     const store = await open(folder, disk);
@@ -247,64 +250,67 @@ describe('DecisionStore', () => {
     });
   });
 
-  describe.each([{ indexed: false }, { indexed: true }])('find (indexed: $indexed)', ({ indexed }) => {
-    async function storeOf(...blocks: readonly (readonly EnvelopeSketch[])[]): Promise<DecisionStore> {
-      const store = await open(folder, disk);
-      for (const [i, sketches] of blocks.entries()) store.append(sketchDecision(i + 1, sketches));
-      if (indexed) await store.settle();
-      return store;
-    }
-    const duplicate = (firstNonce: number, count = 1): EnvelopeSketch => ({
-      firstNonce,
-      outcomes: new Array<'duplicate'>(count).fill('duplicate'),
-    });
+  describe.each([{ indexed: false }, { indexed: true }])(
+    'lookup of a request by signer and nonce (index already written: $indexed)',
+    ({ indexed }) => {
+      async function storeOf(...blocks: readonly (readonly EnvelopeSketch[])[]): Promise<DecisionStore> {
+        const store = await open(folder, disk);
+        for (const [i, sketches] of blocks.entries()) store.append(sketchDecision(i + 1, sketches));
+        if (indexed) await store.settle();
+        return store;
+      }
+      const duplicate = (firstNonce: number, count = 1): EnvelopeSketch => ({
+        firstNonce,
+        outcomes: new Array<'duplicate'>(count).fill('duplicate'),
+      });
 
-    it('returns the position where a request was decided, not that of a later duplicate', async () => {
-      const store = await storeOf([decided(1), decided(5, 4)], [duplicate(5, 4)], [duplicate(7, 2)]);
-      expect(await store.find('g:gateway', 7n)).toEqual(found(1, 1, 2));
-      expect(await store.find('g:gateway', 8n)).toEqual(found(1, 1, 3));
-    });
+      it('returns the position where a request was decided, not that of a later duplicate', async () => {
+        const store = await storeOf([decided(1), decided(5, 4)], [duplicate(5, 4)], [duplicate(7, 2)]);
+        expect(await store.find('g:gateway', 7n)).toEqual(found(1, 1, 2));
+        expect(await store.find('g:gateway', 8n)).toEqual(found(1, 1, 3));
+      });
 
-    it('distinguishes overlapping envelopes with the same first nonce', async () => {
-      const store = await storeOf(
-        [decided(5, 2)],
-        [{ firstNonce: 5, outcomes: ['duplicate', 'duplicate', 'decided', 'expired'] }],
-      );
-      expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 1));
-      expect(await store.find('g:gateway', 7n)).toEqual(found(2, 0, 2));
-      expect(await store.find('g:gateway', 8n)).toEqual(found(2, 0, 3, 'expired'));
-    });
+      it('distinguishes overlapping signed groups of requests that start at the same nonce', async () => {
+        const store = await storeOf(
+          [decided(5, 2)],
+          [{ firstNonce: 5, outcomes: ['duplicate', 'duplicate', 'decided', 'expired'] }],
+        );
+        expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 1));
+        expect(await store.find('g:gateway', 7n)).toEqual(found(2, 0, 2));
+        expect(await store.find('g:gateway', 8n)).toEqual(found(2, 0, 3, 'expired'));
+      });
 
-    it('finds a decision however often a leader orders the envelope again', async () => {
-      const again = Array.from({ length: 100 }, () => [
-        duplicate(5),
-        { firstNonce: 6, outcomes: ['expired'] as const },
-      ]);
-      const store = await storeOf([decided(5, 3)], ...again);
-      expect(await store.find('g:gateway', 5n)).toEqual(found(1, 0, 0));
-      expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 1));
-    });
+      it('finds a decision however often a leader orders the same request again', async () => {
+        const again = Array.from({ length: 100 }, () => [
+          duplicate(5),
+          { firstNonce: 6, outcomes: ['expired'] as const },
+        ]);
+        const store = await storeOf([decided(5, 3)], ...again);
+        expect(await store.find('g:gateway', 5n)).toEqual(found(1, 0, 0));
+        expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 1));
+      });
 
-    it('prefers the outcome expired to refused or duplicate for an undecided request', async () => {
-      const store = await storeOf([
-        { firstNonce: 4, outcomes: ['refused', 'expired', 'duplicate'] },
-        { firstNonce: 3, outcomes: ['duplicate', 'expired', 'duplicate'] },
-      ]);
-      expect(await store.find('g:gateway', 3n)).toEqual(found(1, 1, 0, 'duplicate'));
-      expect(await store.find('g:gateway', 4n)).toEqual(found(1, 1, 1, 'expired'));
-      expect(await store.find('g:gateway', 5n)).toEqual(found(1, 0, 1, 'expired'));
-      expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 2, 'duplicate'));
-    });
+      it('returns "expired" rather than "refused" or "duplicate" for a request that was ordered twice with different outcomes', async () => {
+        const store = await storeOf([
+          { firstNonce: 4, outcomes: ['refused', 'expired', 'duplicate'] },
+          { firstNonce: 3, outcomes: ['duplicate', 'expired', 'duplicate'] },
+        ]);
+        expect(await store.find('g:gateway', 3n)).toEqual(found(1, 1, 0, 'duplicate'));
+        expect(await store.find('g:gateway', 4n)).toEqual(found(1, 1, 1, 'expired'));
+        expect(await store.find('g:gateway', 5n)).toEqual(found(1, 0, 1, 'expired'));
+        expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 2, 'duplicate'));
+      });
 
-    it('distinguishes signers even if one name is a prefix of another', async () => {
-      const store = await storeOf([
-        { ...decided(7), gateway: 'a' },
-        { ...decided(7), gateway: 'ab' },
-      ]);
-      expect(await store.find('g:a', 7n)).toEqual(found(1, 0, 0));
-      expect(await store.find('g:ab', 7n)).toEqual(found(1, 1, 0));
-      expect(await store.find('g:b', 7n)).toBeUndefined();
-      expect(await store.find('g:a', 0xffff_ffff_ffff_ffffn)).toBeUndefined();
-    });
-  });
+      it('distinguishes signers even if one name is a prefix of another', async () => {
+        const store = await storeOf([
+          { ...decided(7), gateway: 'a' },
+          { ...decided(7), gateway: 'ab' },
+        ]);
+        expect(await store.find('g:a', 7n)).toEqual(found(1, 0, 0));
+        expect(await store.find('g:ab', 7n)).toEqual(found(1, 1, 0));
+        expect(await store.find('g:b', 7n)).toBeUndefined();
+        expect(await store.find('g:a', 0xffff_ffff_ffff_ffffn)).toBeUndefined();
+      });
+    },
+  );
 });

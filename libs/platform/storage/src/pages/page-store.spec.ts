@@ -48,7 +48,7 @@ async function work(store: PageStore, named: number[], through = VERSIONS.length
   }
 }
 
-describe('the store of Merkle tree pages', () => {
+describe("the on-disk store of the state's Merkle tree nodes (pages)", () => {
   it('writes only the changed pages of each version, and loads the versions after a crash', async () => {
     const disk = new MemoryFileSystem();
     const store = open(disk, 1 << 20);
@@ -93,7 +93,7 @@ describe('the store of Merkle tree pages', () => {
   });
 
   it.each<Operation>(['create', 'syncFolder', 'write', 'sync', 'remove'])(
-    'fails permanently, without data loss, if any %s finds the disk full',
+    'fails permanently, without data loss, if any "%s" file operation finds the disk full',
     async (failing) => {
       const whole = new MemoryFileSystem();
       await work(open(whole), [], 11);
@@ -139,7 +139,7 @@ describe('the store of Merkle tree pages', () => {
     expect(digestsOf(await open(disk).load([{ sequence: 1, pages: version.digest }]))).toEqual([version.digest]);
   });
 
-  it('keeps the newest version when a later checkpoint is stable', async () => {
+  it('keeps the newest version of the tree even if it is older than the stable checkpoint', async () => {
     const disk = new MemoryFileSystem();
     const store = open(disk, 1000);
     store.keep(0, VERSIONS[0]!);
@@ -158,17 +158,20 @@ describe('the store of Merkle tree pages', () => {
     expect(pathsOf(disk).length).toBeLessThanOrEqual(2);
   });
 
-  it.each([0, 10, 36, 100, -1])('reports a page with byte %i corrupted, unless an intact copy exists', async (at) => {
-    const disk = new MemoryFileSystem();
-    await work(open(disk, 1 << 20), [], 0);
-    const bytes = disk.contents(pathsOf(disk)[0]!);
-    bytes[at < 0 ? bytes.length + at : at]! ^= 1;
-    const load = () => open(disk).load(rootsOf([0]));
-    await expect(load()).rejects.toThrow(StorageCorruption);
-    await expect(load()).rejects.toThrow(/page [0-9a-f]{64} .*replace-node/);
-    await work(open(disk, 1 << 20), [], 0);
-    await expect(load()).resolves.toHaveLength(1);
-    disk.put(pathsOf(disk)[1]!.replace('2.log', '3.log'), bytes);
-    await expect(load()).resolves.toHaveLength(1);
-  });
+  it.each([0, 10, 36, 100, -1])(
+    'fails to load a page if the byte at offset %i of its file is corrupted, unless an intact copy exists',
+    async (at) => {
+      const disk = new MemoryFileSystem();
+      await work(open(disk, 1 << 20), [], 0);
+      const bytes = disk.contents(pathsOf(disk)[0]!);
+      bytes[at < 0 ? bytes.length + at : at]! ^= 1;
+      const load = () => open(disk).load(rootsOf([0]));
+      await expect(load()).rejects.toThrow(StorageCorruption);
+      await expect(load()).rejects.toThrow(/page [0-9a-f]{64} .*replace-node/);
+      await work(open(disk, 1 << 20), [], 0);
+      await expect(load()).resolves.toHaveLength(1);
+      disk.put(pathsOf(disk)[1]!.replace('2.log', '3.log'), bytes);
+      await expect(load()).resolves.toHaveLength(1);
+    },
+  );
 });

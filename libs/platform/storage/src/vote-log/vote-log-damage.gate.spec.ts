@@ -36,7 +36,7 @@ async function threeFiles(): Promise<MemoryFileSystem> {
   return disk;
 }
 
-describe('a damaged vote log', () => {
+describe("a damaged vote log (a member's write-ahead log)", () => {
   it.each([1, 2, 3])('is rejected, or loses at most its last write, if any bit of file %i flips', async (number) => {
     const whole = await threeFiles();
     const bytes = whole.contents(path(number));
@@ -103,7 +103,7 @@ describe('a damaged vote log', () => {
   });
 });
 
-it('is rejected if the initial records of the newest file are corrupted, even with no later records', async () => {
+it('a write-ahead vote log fails to open if the initial records of its newest file are corrupted, even with no later records', async () => {
   const disk = new MemoryFileSystem();
   const log = await open(disk);
   log.rotate([record(1)]);
@@ -112,7 +112,7 @@ it('is rejected if the initial records of the newest file are corrupted, even wi
   expect(disk.list(FOLDER)).toContain('votes-2.log');
 });
 
-it('reports a torn write at every start while nothing new is written', async () => {
+it('a write-ahead vote log reports a torn write at every start while nothing new is written', async () => {
   const disk = await threeFiles();
   disk.put(path(3), disk.contents(path(3)).subarray(0, -5));
   for (let start = 0; start < 3; start++) {
@@ -124,7 +124,7 @@ it('reports a torn write at every start while nothing new is written', async () 
   expect(log.tornTail).toBe(true);
 });
 
-it('stops reporting a torn write once a new record is written', async () => {
+it('a write-ahead vote log stops reporting a torn write once a new record is written', async () => {
   const disk = await threeFiles();
   disk.put(path(3), disk.contents(path(3)).subarray(0, -5));
   const log = await open(disk);
@@ -136,7 +136,7 @@ it('stops reporting a torn write once a new record is written', async () => {
   expect((await open(disk)).tornTail).toBe(false);
 });
 
-it('never restores records that followed a torn write', async () => {
+it('a write-ahead vote log never restores records that followed a torn write', async () => {
   const disk = new MemoryFileSystem();
   const log = await open(disk);
   disk.holdsSyncs = true;

@@ -21,7 +21,7 @@ async function appendAndSync(log: VoteLog, ...numbers: number[]): Promise<void> 
   await untilSynced((done) => log.sync(done));
 }
 
-describe('VoteLog', () => {
+describe("a member's write-ahead log of votes (VoteLog)", () => {
   it('starts empty, and reports isNew only at the first start', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);

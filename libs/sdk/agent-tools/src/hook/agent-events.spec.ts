@@ -67,7 +67,7 @@ describe('approval hook for Claude Code tool calls', () => {
   });
   afterEach(() => endpoint.close());
 
-  it("starts the ticket of an approved call without overriding the user's permission settings", async () => {
+  it("marks the ticket of an approved call as started, without overriding the user's permission settings", async () => {
     const answer = await send('PreToolUse');
     expect(await states()).toEqual(['started']);
     expect(answer.hookSpecificOutput).toBeUndefined();
@@ -99,12 +99,17 @@ describe('approval hook for Claude Code tool calls', () => {
 
   const notice = 'The call is still running after 120s. It was moved to the background as task k1.';
   it.each<[string, string, Fields, string]>([
-    ['Bash', 'an exit', { tool_response: { ...EXITED, stdout: notice } }, 'done'],
-    ['Bash', 'Ctrl+B', { tool_response: { ...EXITED, backgroundedByUser: true } }, 'unsure'],
+    ['Bash', 'a normal exit', { tool_response: { ...EXITED, stdout: notice } }, 'done'],
+    [
+      'Bash',
+      'that the user moved it to the background',
+      { tool_response: { ...EXITED, backgroundedByUser: true } },
+      'unsure',
+    ],
     ['Bash', 'an interrupt', { tool_response: { ...EXITED, interrupted: true } }, 'unsure'],
     ['Bash', 'an added background flag', { tool_input: { command: 'deploy', run_in_background: true } }, 'unsure'],
     ['PowerShell', 'a background task', { tool_response: { ...EXITED, backgroundTaskId: 'b' } }, 'unsure'],
-    ['Agent', 'a launch', { tool_response: { status: 'async_launched' } }, 'unsure'],
+    ['Agent', 'an asynchronous launch', { tool_response: { status: 'async_launched' } }, 'unsure'],
     ['mcp__a__b', 'a result', { tool_response: [{ type: 'text', text: 'ok' }] }, 'done'],
     ['mcp__a__b', 'a background task', { tool_response: [{ type: 'text', text: notice }] }, 'unsure'],
     ['Bash', 'an exit code', { error: 'Exit code 1\nssh: connection timed out', is_interrupt: false }, 'failed'],
@@ -113,18 +118,21 @@ describe('approval hook for Claude Code tool calls', () => {
     ['PowerShell', 'no exit code', { error: 'The shell was lost' }, 'unsure'],
     ['mcp__a__b', 'an error result', { error: 'No such account' }, 'failed'],
     ['mcp__a__b', 'a timeout', { error: 'MCP error -32001: Request timed out' }, 'unsure'],
-  ])('records a final outcome only if the call has certainly ended: %s with %s', async (tool, _, report, state) => {
-    await send('PreToolUse', { tool_name: tool });
-    await send('error' in report ? 'PostToolUseFailure' : 'PostToolUse', { tool_name: tool, ...report });
-    expect(await states()).toEqual([state]);
-  });
+  ])(
+    'records done or failed only if the call has certainly ended, and otherwise an unknown outcome: the tool %s reports %s',
+    async (tool, _, report, state) => {
+      await send('PreToolUse', { tool_name: tool });
+      await send('error' in report ? 'PostToolUseFailure' : 'PostToolUse', { tool_name: tool, ...report });
+      expect(await states()).toEqual([state]);
+    },
+  );
 
   it.each([
     ['the same rule', 'deploy --force', true],
     ['a rule for another ticket kind', 'migrate', true],
     ['no ticket rule', 'echo secret', false],
   ])(
-    'marks the ticket unsure if another hook changed the approved input to match %s',
+    "records the ticket's outcome as unknown if another hook changed the approved input to match %s",
     async (_, command, isRestarted) => {
       await send('PreToolUse');
       if (isRestarted) await restart();
@@ -142,7 +150,7 @@ describe('approval hook for Claude Code tool calls', () => {
     expect(await states()).toEqual(['done']);
   });
 
-  it('explains how to settle a ticket that stays started because no completion event arrived', async () => {
+  it('explains how to record the outcome manually for a ticket that stays started because no completion event arrived', async () => {
     await send('PreToolUse');
     const [ticket] = await tickets();
     expect(await denialOf({ tool_use_id: 'again' })).toContain(`ticket settle ${ticket?.id} no_effect --force`);
@@ -150,14 +158,14 @@ describe('approval hook for Claude Code tool calls', () => {
     expect(await denialOf({ tool_use_id: 'once more' })).toBeUndefined();
   });
 
-  it("releases the resource of a call that Claude Code's auto mode denied", async () => {
+  it("unlocks the exclusive resource of a call that Claude Code's auto mode denied", async () => {
     await send('PreToolUse');
     expect(await send('PermissionDenied', { reason: 'Blocked by classifier' })).toEqual({});
     expect(await states()).toEqual(['no_effect']);
     expect(await denialOf(secondDeploy)).toBeUndefined();
   });
 
-  it('also protects Monitor and PowerShell with the example rules from the docs', async () => {
+  it('also protects calls of the Monitor and PowerShell tools with the example rules from the docs', async () => {
     const page = readFileSync(join(__dirname, '../../../../../docs/mcp.md'), 'utf8');
     await restart(JSON.parse(/^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(page)![1]!));
     const push = { tool_input: { command: 'git push' } };

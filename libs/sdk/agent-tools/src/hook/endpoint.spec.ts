@@ -29,7 +29,7 @@ const decided = (permissionDecision: string, words: string, status = 200) => ({
   },
 });
 
-describe('HTTP endpoint of the approval hook', () => {
+describe("HTTP endpoint of the approval hook for an AI agent's tool calls", () => {
   const before = jest.fn<Promise<Verdict>, Parameters<Gate['before']>>();
   const after = jest.fn<ReturnType<Gate['after']>, Parameters<Gate['after']>>();
   let told: CallLogEntry[];
@@ -67,11 +67,14 @@ describe('HTTP endpoint of the approval hook', () => {
       { ...decided('deny', 'WAIT: why'), systemMessage: 'Concordat: ticket 7 is waiting; the call has not run.' },
     ],
     ['pass', { status: 200 }],
-  ])('returns the hook response for the verdict "%s", and does not log the tool input', async (decision, answer) => {
-    before.mockResolvedValue({ decision, reason: 'why', ticket: 7 });
-    expect(await send()).toEqual(answer);
-    expect(JSON.stringify(told)).not.toContain('secret');
-  });
+  ])(
+    'translates the approval check\'s verdict "%s" into a response for the agent, without logging the tool input',
+    async (decision, answer) => {
+      before.mockResolvedValue({ decision, reason: 'why', ticket: 7 });
+      expect(await send()).toEqual(answer);
+      expect(JSON.stringify(told)).not.toContain('secret');
+    },
+  );
 
   it.each<[string, Sent, string]>([
     ['invalid JSON', { body: '{"a": secret' }, 'must be JSON'],

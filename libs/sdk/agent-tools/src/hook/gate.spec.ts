@@ -19,7 +19,7 @@ const callOf = (tool: string, input: ToolCall['tool_input'] = {}, more: Partial<
   ...more,
 });
 
-describe("the hook's approval check for tool calls", () => {
+describe("the hook that checks an AI agent's tool calls for approval", () => {
   let member: LoneMember;
   let hook: SwarmClient;
   let approver: SwarmClient;
@@ -59,9 +59,12 @@ describe("the hook's approval check for tool calls", () => {
     ['Bash', { command: 'rm -r x' }, 'deny'],
     ['Bash', { command: 'git \\\n push' }, 'wait'],
     ['Bash', { command: ['git', 'push'] }, 'wait'],
-  ])('applies the first matching rule to %s %j', async (tool, input, decision) => {
-    expect(await before(callOf(tool, input))).toMatchObject({ decision });
-  });
+  ])(
+    'lets the first matching rule decide whether a call of the tool %s with the input %j runs, waits or is denied',
+    async (tool, input, decision) => {
+      expect(await before(callOf(tool, input))).toMatchObject({ decision });
+    },
+  );
 
   it('rejects a rule with a fractional cost, and suggests counting in cents', () => {
     const rules = [{ tool: 'Pay', ticket: { kind: 'act', cost: 19.99 } }];
@@ -173,7 +176,7 @@ describe("the hook's approval check for tool calls", () => {
     expect(await newest()).toMatchObject({ state: 'granted' });
   });
 
-  it('denies a call if starting its ticket took longer than the receipt is valid', async () => {
+  it("denies a call if the members' signed confirmation of its ticket's start arrives too late to be valid", async () => {
     await setPolicy({ rule: 0, receipt_ms: 500 });
     const [start, now] = [hook.tickets.start.bind(hook.tickets), performance.now.bind(performance)];
     jest
@@ -223,13 +226,13 @@ describe("the hook's approval check for tool calls", () => {
     await expect(before(callOf('Write', { content: 'x'.repeat(1024 * 1024) }))).rejects.toThrow('1 MiB');
   });
 
-  it("in protocol 2, rejects a large input with too many fields for the approvers' preview", async () => {
+  it("in protocol version 2, rejects a large input with too many fields for the approvers' preview", async () => {
     await found(2);
     const fields = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`a${at}`, 'x'.repeat(1100)]));
     await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
   });
 
-  it('in protocol 2, previews the start and end of a large input, but binds the approval to all of it', async () => {
+  it('in protocol version 2, previews the start and end of a large input, but binds the approval to all of it', async () => {
     await found(2);
     const write = (middle: string) => ({
       content: `A${'😀'.repeat(9000)}${middle}${'\0'.repeat(9000)}Z`,
@@ -250,7 +253,7 @@ describe("the hook's approval check for tool calls", () => {
   });
 });
 
-describe('rules file of the approval hook', () => {
+describe('the rules file that says which tool calls of an AI agent need approval', () => {
   it.each([
     [[], 'the file: '],
     [{ rules: [{ tool: '(', pass: true }] }, 'rules.0.tool: must be a regular expression'],
@@ -268,15 +271,18 @@ describe('rules file of the approval hook', () => {
     ['Bash|PowerShell', '.*', ['Monitor']],
     ['Bash|PowerShell|Monitor', '.*', []],
     ['Bash', 'Bash|Read', []],
-  ])('with a ticket rule for %s and a pass rule for %s, reports %j as unprotected', (guarded, passed, tools) => {
-    const rules = [
-      { tool: guarded, input: { command: 'push' }, ticket: { kind: 'push' } },
-      { tool: passed, pass: true },
-    ];
-    expect(unrestrictedTools(parseRules({ rules }, 'rules.json'))).toEqual(tools);
-  });
+  ])(
+    'if %s needs approval and %s is otherwise allowed, reports the shell tools %j as able to bypass approval',
+    (guarded, passed, tools) => {
+      const rules = [
+        { tool: guarded, input: { command: 'push' }, ticket: { kind: 'push' } },
+        { tool: passed, pass: true },
+      ];
+      expect(unrestrictedTools(parseRules({ rules }, 'rules.json'))).toEqual(tools);
+    },
+  );
 
-  it('reports PowerShell and Monitor as unprotected even if every Bash command needs a ticket', () => {
+  it('reports the tools PowerShell and Monitor as able to bypass approval even if every Bash command needs a ticket', () => {
     const rules = [
       { tool: 'Bash', ticket: { kind: 'run' } },
       { tool: '.*', pass: true },

@@ -136,11 +136,14 @@ describe('MCP server tools', () => {
     [{ value: '{"a": [1]}', value_is_json: true }, { a: [1] }],
     [{ value: '42', value_is_json: 'true' }, 42],
     [{ value: { a: 1 }, value_is_json: true }, { a: 1 }],
-  ])('convert the decide arguments %j to the proposed value %j', async (given, decided) => {
-    const decide = jest.spyOn(agent, 'decide').mockResolvedValue({ proposalId: 'p', sequence: 1 } as Decision);
-    await call('decide', { ...given, idempotency_key: 'k' });
-    expect(decide.mock.calls.map(([proposed]) => proposed)).toEqual([decided]);
-  });
+  ])(
+    'convert the arguments %j of the "decide" tool to the value %j that is proposed for consensus',
+    async (given, decided) => {
+      const decide = jest.spyOn(agent, 'decide').mockResolvedValue({ proposalId: 'p', sequence: 1 } as Decision);
+      await call('decide', { ...given, idempotency_key: 'k' });
+      expect(decide.mock.calls.map(([proposed]) => proposed)).toEqual([decided]);
+    },
+  );
 
   it('return a value or a list without paging if it fits in one response', async () => {
     const value = '7'.repeat(23_900);

@@ -35,7 +35,7 @@ async function settled<T>(work: Promise<T>): Promise<T> {
 
 afterEach(() => jest.useRealTimers());
 
-describe('MCP tools for the shared state', () => {
+describe('MCP tools for the replicated keys, locks and decisions', () => {
   let member: LoneMember;
   let agent: SwarmClient;
   let call: Server;
@@ -124,7 +124,7 @@ describe('MCP tools for the shared state', () => {
     expect((await agent.state.holders('issue')).held).toBe(1);
   });
 
-  it('decide proposes only once for calls with the same idempotency key', async () => {
+  it('the "decide" tool proposes a value only once for calls with the same idempotency key', async () => {
     const proposed = jest.spyOn(agent, 'decide').mockResolvedValue(decision);
     const answers = await Promise.all([call('decide', decide), call('decide', decide)]);
     answers.push(await serverOf(agent)('decide', { ...decide, value: { b: 2, a: 1 } }));
@@ -132,7 +132,7 @@ describe('MCP tools for the shared state', () => {
     expect(proposed).toHaveBeenCalledTimes(1);
   });
 
-  it('decide does not resend a value that a crashed MCP server may have proposed', async () => {
+  it('the "decide" tool does not resend a value that a crashed MCP server may have proposed', async () => {
     jest.useFakeTimers();
     const proposed = jest.spyOn(agent, 'decide').mockResolvedValue(decision);
     proposed.mockImplementationOnce(() => new Promise(() => undefined));
@@ -142,7 +142,7 @@ describe('MCP tools for the shared state', () => {
     expect(proposed).toHaveBeenCalledTimes(1);
   });
 
-  it('a retry of a failed decide returns the original error', async () => {
+  it('a retry of a failed call of the "decide" tool returns the original error', async () => {
     jest.spyOn(agent, 'decide').mockRejectedValue(new UnreachableError('no answer'));
     for (const server of [call, serverOf(agent)])
       expect(await server('decide', decide)).toMatchObject({ error: 'UNKNOWN_OUTCOME', message: 'no answer' });

@@ -10,7 +10,7 @@ const lampIn = (environment: string): Partial<ProxyOptions> => ({
   waitMs: 0,
 });
 
-describe('proxied MCP servers that differ only in their environment variables', () => {
+describe('two MCP servers behind approval proxies that differ only in their environment variables', () => {
   it('do not share an approval', async () => {
     const hall = await scene.proxy(lampIn('hall'), { rule: 1 });
     const cellar = await scene.proxy(lampIn('cellar'), { rule: 1 });
@@ -23,14 +23,14 @@ describe('proxied MCP servers that differ only in their environment variables', 
     expect(await cellar.call()).toMatchObject({ status, ticket });
   });
 
-  it('both run an identical call if the first result was delivered', async () => {
+  it("each run an identical tool call if the first server's result has reached the client", async () => {
     const hall = await scene.proxy(lampIn('hall'));
     await hall.call();
     await hall.stop();
     expect((await (await scene.proxy(lampIn('cellar'))).call()).result).toEqual(DONE);
   });
 
-  it('share an undelivered result, with a warning, because they may be one restarted server', async () => {
+  it('count as one restarted server if a result never reached the client: a retry gets the stored result with a warning', async () => {
     await (await scene.proxy(lampIn('before'))).lose();
     const after = await scene.proxy(lampIn('after'));
     expect((await after.call()).text).toMatch(/stored result.*other environment variables.*"isError":true/);
@@ -38,7 +38,7 @@ describe('proxied MCP servers that differ only in their environment variables', 
     expect((await after.call()).result).toEqual(DONE);
   });
 
-  it('both block a call with an unknown outcome until its ticket is settled', async () => {
+  it('both block the retry of a tool call with an unknown outcome until the outcome is recorded manually', async () => {
     const before = await scene.proxy(lampIn('before'));
     before.result = undefined;
     before.start();

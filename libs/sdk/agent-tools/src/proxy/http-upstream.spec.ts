@@ -168,7 +168,7 @@ describe('MCP proxy between the official MCP client and an HTTP server', () => {
     ['a redirect', 'no_effect', () => new Response(null, { status: 307, headers: { location: '/other' } })],
     ['a gateway timeout', 'unsure', () => new Response(null, { status: 504 })],
     ['an empty stream', 'unsure', () => events('')],
-  ])('after %s from the server, records the ticket as %s', async (_, state, response) => {
+  ])('after %s from the server, records the outcome of the approved tool call as "%s"', async (_, state, response) => {
     const { proxy } = await connected();
     const responses = jest.fn(response);
     override = (__, body) => (body.includes('tools/call') ? responses() : undefined);

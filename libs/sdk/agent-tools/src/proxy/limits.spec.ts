@@ -28,7 +28,7 @@ describe('time and size limits of the MCP proxy', () => {
     expect((await proxy.call()).result).toEqual(DONE);
   });
 
-  it('marks a running call unsure 60 s after the MCP client disconnects', async () => {
+  it('records the outcome of a running tool call as unknown 60 s after the MCP client disconnects', async () => {
     const proxy = await scene.proxy();
     proxy.result = undefined;
     proxy.start();

@@ -46,7 +46,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect((await proxy.call()).result).toEqual(DONE);
   });
 
-  it('runs again when it is repeated after its result was delivered', async () => {
+  it('is executed a second time if the client sends the same call after it has received the first result', async () => {
     const proxy = await scene.proxy();
     for (const to of ['on', 'off', 'on']) await proxy.call(to);
     expect(proxy.calls).toEqual([{ to: 'on' }, { to: 'off' }, { to: 'on' }]);
@@ -163,7 +163,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
   });
 
   it.each(['done', 'failed', 'no_effect'] as const)(
-    'has an unknown outcome after a server crash until its ticket is settled as %s',
+    'has an unknown outcome after a server crash until the outcome is manually recorded as %s',
     async (outcome) => {
       const proxy = await scene.proxy();
       proxy.result = undefined;
@@ -180,7 +180,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     },
   );
 
-  it('waits for a busy resource', async () => {
+  it('waits while its exclusive resource is in use', async () => {
     const rules = parseRules({ rules: [{ tool: 'set', ticket: { kind: 'mcp.set', resource: 'hall' } }] }, 'a test');
     const proxy = await scene.proxy({ rules }, { exclusive: true });
     proxy.result = undefined;
@@ -193,7 +193,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect((await second).result).toEqual(DONE);
   });
 
-  it('returns the command that creates a policy if none exists', async () => {
+  it('returns the command that creates an approval policy if none exists', async () => {
     const proxy = await scene.proxy({}, { kinds: [] });
     expect((await proxy.call()).text).toContain(`ticket policy set mcp.set --requester ${scene.client.tickets.id!}`);
   });

@@ -12,7 +12,7 @@ const callWith = (params: string): string => `{"jsonrpc":"2.0","id":1,"method":"
 const SET = callWith('{"name":"set"}');
 const GET = { name: 'get' };
 
-describe('message relay of the MCP proxy', () => {
+describe('message relay of the MCP proxy that requires approval for protected tools', () => {
   it('forwards messages that need no approval unchanged in both directions, even without a swarm', async () => {
     const proxy = await scene.proxy({ swarm: { use: () => Promise.reject(new Error('no swarm')) } });
     expect(await proxy.call()).toMatchObject({ status: 'error', result: { isError: true } });
@@ -64,13 +64,16 @@ describe('message relay of the MCP proxy', () => {
     expect(await scene.states()).toEqual(['done']);
   });
 
-  it.each([1e21, '\ud800'])('denies the invalid argument %j without suggesting a retry', async (to) => {
-    const { status, text } = await (await scene.proxy()).call('', { arguments: { to } });
-    expect(status).toBe('denied');
-    expect(text).not.toContain('Repeat');
-  });
+  it.each([1e21, '\ud800'])(
+    'denies a tool call with the invalid argument %j without suggesting a retry',
+    async (to) => {
+      const { status, text } = await (await scene.proxy()).call('', { arguments: { to } });
+      expect(status).toBe('denied');
+      expect(text).not.toContain('Repeat');
+    },
+  );
 
-  it("reports the MCP client's root directories, from a response or from inputResponses", async () => {
+  it("learns the MCP client's root directories from a response or from a tool call's inputResponses field", async () => {
     const onRoot = jest.fn();
     const proxy = await scene.proxy({ onRoot });
     proxy.host.send({ id: 1, result: { roots: [{ uri: 'file:///my%20work' }, { uri: 'other:a' }, null] } });

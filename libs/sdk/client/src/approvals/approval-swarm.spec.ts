@@ -13,16 +13,19 @@ it.each([
   [{}, 1],
   [{ servers: ['member:2'] }, 2],
   [{ genesis: 'second' }, 2],
-])('approval calls share a connection only if the local swarm is unchanged: %j', async (change, connections) => {
-  const close = jest.fn();
-  jest.mocked(connect).mockResolvedValue({ close } as never);
-  jest.mocked(readLocalSwarm).mockReturnValue(SWARM);
-  await withApprovalSwarm('local', () => {
-    jest.mocked(readLocalSwarm).mockReturnValue({ ...SWARM, ...change });
-    return withApprovalSwarm('local', () => Promise.resolve());
-  });
-  expect(close).toHaveBeenCalledTimes(connections);
-});
+])(
+  "two approval requests share a connection only if the local cluster's addresses and genesis are unchanged (changed fields: %j)",
+  async (change, connections) => {
+    const close = jest.fn();
+    jest.mocked(connect).mockResolvedValue({ close } as never);
+    jest.mocked(readLocalSwarm).mockReturnValue(SWARM);
+    await withApprovalSwarm('local', () => {
+      jest.mocked(readLocalSwarm).mockReturnValue({ ...SWARM, ...change });
+      return withApprovalSwarm('local', () => Promise.resolve());
+    });
+    expect(close).toHaveBeenCalledTimes(connections);
+  },
+);
 
 describe('a call that waits for approval from a local swarm', () => {
   beforeEach(() => jest.useFakeTimers());

@@ -82,7 +82,7 @@ describe('a function wrapped by requireApproval', () => {
     expect(await second.pay.with({ resource: 'second' }).call(second, 'EUR')).toBe('second EUR');
   });
 
-  it('warns that a stored result differs from the original, even with an explicit ticket key', async () => {
+  it('warns if a repeated call returns a result that was not stored exactly (a BigInt), even with an explicit idempotency key', async () => {
     const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
     effect.mockReturnValue(1n);
     await pay({ key: 'invoice-17' })(PAYMENT);
@@ -177,9 +177,12 @@ describe('a function wrapped by requireApproval', () => {
     [{ kind: 'deploy' }, /concordat ticket policy set deploy --requester (\S+) --executor \1/],
     [{ key: () => undefined }, 'key: must be a string'],
     [{ cost: () => undefined }, 'cost: must be a number'],
-  ])('rejects a call with %p', async (options, message) => {
-    await expect(pay(options as never)(PAYMENT)).rejects.toThrow(message);
-  });
+  ])(
+    'fails with an explanation if the option %p has no approval policy or yields no value',
+    async (options, message) => {
+      await expect(pay(options as never)(PAYMENT)).rejects.toThrow(message);
+    },
+  );
 });
 
 describe('requireApproval', () => {

@@ -16,14 +16,14 @@ function certified(options: DecidedOptions = {}) {
 }
 const overWire = (certificate: BatchCertificate): unknown => JSON.parse(JSON.stringify(certificate));
 
-describe('batch certificate creation and verification', () => {
+describe('creation and verification of the commit certificate of a batch', () => {
   const place = { holds: true, epoch: 0, sequence: 12, view: 3 };
   it.each([
     ['a PBFT batch', {}, 1_700_000_000_000, false],
     ['a HotStuff batch', { engine: 'hotstuff' }, 1_700_000_000_000, false],
     ['a batch with an aggregate signature', { certificateForm: 'bls-aggregate' }, 1_700_000_000_000, false],
-    ['a batch that contains only audit log heads', { category: 'log_head' }, 1_700_000_000_000, true],
-    ['the null batch', { isNull: true }, undefined, true],
+    ['a batch that contains only audit log heads (Merkle roots)', { category: 'log_head' }, 1_700_000_000_000, true],
+    ['an empty (no-op) batch', { isNull: true }, undefined, true],
   ] as const)('returns the log position and timestamp of %s', (_, options, time, isIdle) => {
     const { whole, verify, batch } = certified(options);
     expect(verify(overWire(whole))).toEqual({ ...place, batch, time, isIdle });
@@ -58,14 +58,14 @@ describe('batch certificate creation and verification', () => {
   });
 });
 
-it('rejects a certificate that presents ordinary requests as audit log heads', () => {
+it('rejects a batch certificate that presents ordinary requests as audit log heads (Merkle roots of the audit log)', () => {
   const { whole, verify, envelopes } = certified();
   expect(verify({ ...whole, log_heads: envelopes })).toMatchObject({
     reason: 'log_heads contain a request that is not a log head',
   });
 });
 
-it('keeps the certificate small for a batch with 1 MB of audit log heads', () => {
+it('a batch certificate stays small for a batch with 1 MB of audit log heads (Merkle roots of the audit log)', () => {
   const { committee, certificate, batch } = new Decided({ category: 'log_head' });
   const [envelope] = batch.envelopes;
   if (envelope === undefined) throw new Error('the batch is empty');

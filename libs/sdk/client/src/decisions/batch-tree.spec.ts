@@ -8,7 +8,7 @@ const BODY = { signer: { kind: 'client', publicKey: new Uint8Array(32) }, firstN
 const envelopeOf = (index: number): Envelope =>
   assembleEnvelope(nativeHash, BODY, Uint8Array.of(index), new Uint8Array(64));
 
-describe('Merkle tree of a batch', () => {
+describe('Merkle tree over the envelopes (signed groups of requests) of a batch', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 31, 32, 33, 100])(
     'returns RFC 9162 inclusion proofs for %i envelopes',
     (count) => {

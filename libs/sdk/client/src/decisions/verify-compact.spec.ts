@@ -178,14 +178,14 @@ describe('a threshold-signed checkpoint proof', () => {
   const proof = checkpointProof(committee, history.swarmId, checkpoint, signer.sign(bytes));
   const check = (value: unknown) => verifyCheckpointProof(value, key, history.genesis, primitives, across);
 
-  it('is valid with the swarm key of its epoch', () => {
+  it('is valid with the threshold public key of its epoch', () => {
     expect(check(proof)).toMatchObject({ holds: true, epoch: 2, sequence: 80, state_digest: '7'.repeat(64) });
     expect(verifySwarmSignedText(JSON.stringify(proof), key, history.genesis, primitives, across)).toEqual(
       check(proof),
     );
   });
 
-  it('is rejected after any change', () => {
+  it('is rejected after any modification of its content', () => {
     const held = [...mutants(proof as unknown as Json)].filter(({ value }) => check(value).holds);
     expect(held).toEqual([]);
   });

@@ -15,10 +15,10 @@ const reasonOf = (verdict: DecisionVerdict): string => (verdict.holds ? 'holds' 
 
 describe('a PBFT decision certificate', () => {
   const rows: readonly [string, number, number, unknown, string][] = [
-    ["a gateway's first request", 0, 0, { action: 'one' }, 'n2:0:7'],
-    ["a gateway's second request", 0, 1, 'two', 'n2:0:8'],
+    ['the first request that a member signed for its callers', 0, 0, { action: 'one' }, 'n2:0:7'],
+    ['the second request that a member signed for its callers', 0, 1, 'two', 'n2:0:8'],
     ["a client's request", 1, 0, [1, 2.5, 'three'], `${decided.batch.envelopes[1]?.signerKey.slice(2) ?? ''}:40`],
-    ['the last envelope of the batch', 4, 0, 3, 'n2:0:11'],
+    ['a request at the end of the batch', 4, 0, 3, 'n2:0:11'],
   ];
   it.each(rows)('proves that %s was decided', (_, envelope, request, value, id) => {
     expect(verify(decided.decision(envelope, request))).toMatchObject({
@@ -209,7 +209,7 @@ describe('a modified PBFT decision certificate', () => {
     },
   );
 
-  it('is rejected if its envelope was signed by a gateway outside the swarm', () => {
+  it('is rejected if its request was signed by the API gateway of a non-member', () => {
     const other = new Decided();
     const foreign = { ...whole, envelope: other.decision(0).envelope };
     expect(reasonOf(verify(foreign))).toMatch(/signature of its gateway is invalid/);

@@ -4,17 +4,20 @@ import { changeRequest } from './change-request';
 
 const approvals = [{ publicKey: new Uint8Array(32), signature: new Uint8Array(64).fill(1) }];
 
-it.each(OPERATION_KINDS)('changeRequest encodes the operation %s and its approvals as an API request', (kind) => {
-  const operation = { kind, nonce: 7, node_id: 'n1', behavior_score: 1 } as Operation;
-  const { path, verb, body, headers } = changeRequest(operation, approvals);
-  expect(endpointsOf('member')).toContain(verb);
-  expect(path).toBe(`/api/v1/${verb.replace('.', '/')}`);
-  expect({ kind, ...body }).toEqual(operation);
-  expect(body).not.toHaveProperty('kind');
-  expect(parseApprovalsText(headers[SIGNATURE_HEADER] ?? '')).toEqual(approvals);
-});
+it.each(OPERATION_KINDS)(
+  'changeRequest encodes the administrative operation "%s" and its operator signatures as an API request',
+  (kind) => {
+    const operation = { kind, nonce: 7, node_id: 'n1', behavior_score: 1 } as Operation;
+    const { path, verb, body, headers } = changeRequest(operation, approvals);
+    expect(endpointsOf('member')).toContain(verb);
+    expect(path).toBe(`/api/v1/${verb.replace('.', '/')}`);
+    expect({ kind, ...body }).toEqual(operation);
+    expect(body).not.toHaveProperty('kind');
+    expect(parseApprovalsText(headers[SIGNATURE_HEADER] ?? '')).toEqual(approvals);
+  },
+);
 
-it('changeRequest builds a body that parses back to the original operation', () => {
+it('changeRequest builds an API request body that parses back to the original administrative operation', () => {
   const { body } = changeRequest({ kind: 'leave', nonce: 1, node_id: 'n1', f: 0 }, approvals);
   expect(parseOperation({ kind: 'leave', ...body })).toEqual({ kind: 'leave', nonce: 1, node_id: 'n1', f: 0 });
 });

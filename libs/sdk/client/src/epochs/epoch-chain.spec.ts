@@ -34,7 +34,7 @@ const lastMade = (options: ChangeOptions, table = tableOf(3)): unknown => ({
   changes: whole.changes.with(2, epochChangeToJson(history.change(table, options), history.committee(2))),
 });
 
-describe('decision verification across epochs', () => {
+describe('decision verification with an epoch chain (the certificates of membership changes)', () => {
   it.each([0, 1, 2, 3])('accepts a decision of epoch %i with the epoch chain from the genesis', (of) => {
     expect(verify(history.decision(of))).toMatchObject({ holds: true, epoch: of, trusted_epoch: 0 });
   });
@@ -68,7 +68,7 @@ describe('decision verification across epochs', () => {
     }
   });
 
-  it('omits isolated members from the reported signers and their weight', () => {
+  it('omits members that are excluded from voting (isolated) from the reported signers and their weight', () => {
     const signers = [0, 1, 2, 3, 4];
     const proof = verify(history.decision(3, { signers }));
     expect(proof).toMatchObject({ holds: true, committed_by: ['n0', 'n1', 'n2', 'n4'], weight: 4 });
@@ -167,7 +167,7 @@ describe('decision verification across epochs', () => {
 /** These tests try every seventh change. epoch-chain.full.spec.ts tries all changes. */
 const STRIDE = 7;
 
-describe('verification of a tampered epoch chain', () => {
+describe('verification of a tampered epoch chain (the certificates of membership changes)', () => {
   it(
     'rejects a change to any character, number, key or list item',
     () => {
@@ -306,7 +306,7 @@ describe('epoch changes with random signers, keys and member tables', () => {
   );
 });
 
-describe('fetchEpochChain', () => {
+describe('fetching the chain of certified membership changes (fetchEpochChain)', () => {
   const askedIn =
     (size: number, from = history) =>
     (after: number) =>

@@ -10,7 +10,7 @@ const upgraded = (table: EpochTable): EpochTable => ({
   members: table.members.map((member) => ({ ...member, protocol: NEXT })),
 });
 
-describe('EpochFollower', () => {
+describe("a client's tracking of membership epochs (EpochFollower)", () => {
   it('stops before an epoch with an unsupported protocol version, and reports the failure once', async () => {
     const failures: string[] = [];
     let learnt = 0;

@@ -104,7 +104,7 @@ describe('a succession record (handover to a new swarm)', () => {
   });
 });
 
-it('certifiedState returns the end of the previous epoch if the current epoch has no checkpoint', () => {
+it('the last quorum-certified state is the end of the previous epoch if the current epoch has no checkpoint', () => {
   const history = new EpochHistory();
   expect(certifiedState(history.epochs, undefined)).toMatchObject({ epoch: 2, checkpoint: { sequence: 96 } });
   expect(certifiedState(epochs, undefined)).toBeUndefined();

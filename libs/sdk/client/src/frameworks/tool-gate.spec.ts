@@ -8,7 +8,7 @@ import { GATE, type ToolApprovalOptions, ToolGate, waitForAll } from './tool-gat
 
 const CALL = { id: 'call-1', input: PAYMENT };
 
-describe('ToolGate', () => {
+describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () => {
   let scene: ApprovalScene;
   let store: string;
   const effect = jest.fn((input: unknown) => input);
@@ -34,7 +34,7 @@ describe('ToolGate', () => {
     expect(tickets.map((id, _, all) => all.indexOf(id))).toEqual([0, 1, 2, 0]);
   });
 
-  it('runs a tool once per user-supplied ticket key, even with different call ids', async () => {
+  it('runs a tool once per user-supplied idempotency key, even with different call ids', async () => {
     const gate = gateWith({ key: 'invoice-17', onWaiting: scene.approve });
     const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     await gate.run(CALL, effect);
@@ -43,7 +43,7 @@ describe('ToolGate', () => {
     expect(write.mock.calls).toEqual([[expect.stringContaining('returns the stored result')]]);
   });
 
-  it('reports an exceeded budget to the resumed call, instead of pausing again', async () => {
+  it('fails a resumed call if the spending budget ran out while it waited, instead of requesting approval again', async () => {
     const gate = gateWith({ cost: 600 });
     const id = await gate.waitingTicket(CALL);
     await gateWith({ cost: 600, key: 'other', onWaiting: scene.approve }).run(CALL, effect);
@@ -68,7 +68,7 @@ describe('ToolGate', () => {
   });
 });
 
-describe('SiblingCalls', () => {
+describe("the tracker of an agent's parallel tool calls (SiblingCalls)", () => {
   it('is idle only after every call has ended, including one that began during the wait', async () => {
     const siblings = new SiblingCalls();
     let ended = 0;

@@ -39,7 +39,7 @@ describe.each([
   });
 });
 
-describe('verifyEvidence', () => {
+describe('verification of evidence that a member is Byzantine', () => {
   const json = jsonOf(equivocation);
   const rows: readonly [string, () => unknown, string][] = [
     [

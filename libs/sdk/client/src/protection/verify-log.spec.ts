@@ -38,7 +38,7 @@ const header: LogFile['header'] = {
 const log: LogFile = { header, entries };
 const receipt = pruningReceipt(id, 'logger', chain, { size: 5, at: 9 }, logger);
 
-describe('an audit log file', () => {
+describe('an audit log file with a log head (its signed size and Merkle root)', () => {
   const judge = (file: LogFile, heads: KnownHeads = [headAt(4).value]) =>
     verifyLogFile(file, genesis, primitives, heads);
 
@@ -85,7 +85,7 @@ describe('an audit log file', () => {
       /appointment is for a different key/,
     ],
     [
-      'a logger that no operator appointed',
+      'a log signing key that no operator authorised',
       { header: { ...header, head: headAt(9, thief), appointment: appointed(thief, thief) }, entries },
       /not signed by an operator/,
     ],
@@ -116,7 +116,7 @@ describe('an audit log file', () => {
   );
 });
 
-describe('inclusion proof of an audit log entry', () => {
+describe('inclusion proof of an audit log entry under a log head (the signed size and Merkle root)', () => {
   const proof = {
     format: ENTRY_PROOF_FORMAT,
     entry: JSON.parse(entries[3]!) as object,

@@ -22,7 +22,7 @@ describe('Merkle proof of a stored key', () => {
     expect(verifyKeyProof(proof, HISTORY, portablePrimitives('ed25519'))).toEqual(shown);
   });
 
-  it.each(['a', 'k/1000', 'z'])('proves that the key %s is absent', (key) => {
+  it.each(['a', 'k/1000', 'z'])('proves that the key "%s" is absent', (key) => {
     expect(verdictOf(link.prove(key))).toMatchObject({ holds: true, key, entry: null, revision: 301 });
   });
 
@@ -31,10 +31,18 @@ describe('Merkle proof of a stored key', () => {
   });
 
   it.each<[string, object, RegExp]>([
-    ['a leaf of another version', { pages: [...proof.pages.slice(0, -1), later.pages.at(-1)] }, /^pages/],
-    ['pages and root of another version', { pages: later.pages, state: later.state }, /^state does not match/],
+    [
+      'a leaf from another version of the state',
+      { pages: [...proof.pages.slice(0, -1), later.pages.at(-1)] },
+      /^pages/,
+    ],
+    [
+      'tree nodes and a root from another version of the state',
+      { pages: later.pages, state: later.state },
+      /^state does not match/,
+    ],
     ['no leaf', { pages: proof.pages.slice(0, -1) }, /^pages/],
-    ['no pages', { pages: [] }, /^pages/],
+    ['no tree nodes', { pages: [] }, /^pages/],
     ['the name of a key in another leaf', { key: 'k/399' }, /^pages/],
     ['the claim that nothing was written', { pages: [], state: ofNothing.state }, /^state does not match/],
     ['a later revision', { state: { ...proof.state, revision: 301 } }, /^state does not match/],
@@ -50,7 +58,7 @@ describe('Merkle proof of a stored key', () => {
     });
   });
 
-  it('from a later epoch is valid only if the verifier knows that epoch', () => {
+  it('is valid for a later epoch only if the verifier knows that epoch', () => {
     const moved = new StateLink();
     moved.epoch = 2;
     const ofEpoch: KeyProof = moved.prove('k');

@@ -4,7 +4,7 @@ import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import type { SwarmState } from './swarm-state';
 
-describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol) => {
+describe.each([2, 3])('a client that uses leases and locks, in protocol version %i', (protocol) => {
   let link: StateLink;
   let client: SwarmClient;
   let state: SwarmState;
@@ -76,7 +76,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     }
   });
 
-  it('renews a lease even while pending writes fill the send window', async () => {
+  it('renews a lease even while pending writes have reached the limit of in-flight requests', async () => {
     const lease = await settled(state.lease(1_500));
     link.all(at('put', silent));
     const puts = Promise.allSettled(
@@ -170,7 +170,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     expect([link.state.lock('a').waiting, link.state.leases.size]).toEqual([0, 1]);
   });
 
-  it('gets the lock even if the change that granted it was compacted', async () => {
+  it('gets the lock even if the watch event that announced the grant was lost to history compaction', async () => {
     const held = await settled(state.lock('a'));
     link.all(async ({ verb, honest }) => {
       if (verb !== 'state.watch') return honest();

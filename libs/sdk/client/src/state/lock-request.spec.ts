@@ -34,7 +34,7 @@ describe.each([
   ['signs', () => link.client()],
   ['does not sign', () => new SwarmClient({ link })],
 ])('a lock call of a client that %s its requests', (_, connect) => {
-  it('needs one request for a free lock, one for a held lock, and one for the release', async () => {
+  it('sends one request each to acquire a free lock, to try a held lock, and to release a lock', async () => {
     link.all(execute);
     const { state } = connect();
     const held = await settled(state.lock('a'));
@@ -100,17 +100,20 @@ describe.each([
 });
 
 describe('a lock call of a client that does not know the protocol version', () => {
-  it.each(['NOT_SUPPORTED', 'INVALID_FIELD'])('falls back to two requests after %s, until an upgrade', async (code) => {
-    onLock(() => Promise.reject(new RefusedRequest(400, code, code)));
-    const { state } = new SwarmClient({ link });
-    const requestsOfOneCall = async (): Promise<string[]> => {
-      await settled(state.withLock('a', () => undefined));
-      return link.asked.splice(0).map(operationOf);
-    };
-    expect(await requestsOfOneCall()).toEqual(['lock', 'grant', 'acquire', 'revoke']);
-    expect(await requestsOfOneCall()).toEqual(['grant', 'acquire', 'revoke']);
-    link.all(execute);
-    await jest.advanceTimersByTimeAsync(60_000);
-    expect(await requestsOfOneCall()).toEqual(['lock', 'revoke']);
-  });
+  it.each(['NOT_SUPPORTED', 'INVALID_FIELD'])(
+    'sends separate lease and acquire requests after the combined request fails with %s, until the members are upgraded',
+    async (code) => {
+      onLock(() => Promise.reject(new RefusedRequest(400, code, code)));
+      const { state } = new SwarmClient({ link });
+      const requestsOfOneCall = async (): Promise<string[]> => {
+        await settled(state.withLock('a', () => undefined));
+        return link.asked.splice(0).map(operationOf);
+      };
+      expect(await requestsOfOneCall()).toEqual(['lock', 'grant', 'acquire', 'revoke']);
+      expect(await requestsOfOneCall()).toEqual(['grant', 'acquire', 'revoke']);
+      link.all(execute);
+      await jest.advanceTimersByTimeAsync(60_000);
+      expect(await requestsOfOneCall()).toEqual(['lock', 'revoke']);
+    },
+  );
 });

@@ -5,7 +5,7 @@ import { linkOfProtocol, type MemberBehavior, requestsIn, type StateLink } from 
 import type { SwarmState } from './swarm-state';
 import type { HeldLock } from './types';
 
-describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
+describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (protocol) => {
   let link: StateLink;
   let state: SwarmState;
   beforeEach(() => {
@@ -53,7 +53,7 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
     expect(await requestsPerWaiter(waiters, permits)).toBeLessThan(7);
   });
 
-  it('join a long queue with at most 24 requests per envelope', async () => {
+  it('join a long queue with at most 24 requests in each signed message', async () => {
     void Promise.allSettled(Array.from({ length: 60 }, () => state.lock('a')));
     await pass(100);
     const joins = link.asked.map(
@@ -97,21 +97,24 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
   it.each<[string, MemberBehavior | undefined]>([
     ['this version', undefined],
     ['version 0.2.0', refusesLease],
-  ])('get a lock that was granted before their own response arrived, with members of %s', async (_, conduct) => {
-    const first = await settled(link.client().state.semaphore('a', 1));
-    link.all(async (asked) => {
-      const answer = await (conduct?.(asked) ?? asked.honest());
-      if (requestsIn(asked.question).some((request) => 'value' in request)) await pause(500, undefined);
-      return answer;
-    });
-    const slow = state.elect('a', 'slow');
-    await pass(50);
-    void state.lock('a').catch(() => undefined);
-    await pass(50);
-    await settled(first.release());
-    const held = await settled(slow);
-    expect([held.fence, performance.now() < 1_500]).toEqual([link.state.fenceOf('a', held.lease), true]);
-  });
+  ])(
+    'get a lock that was granted before the response to their lock request arrived, with members of %s',
+    async (_, conduct) => {
+      const first = await settled(link.client().state.semaphore('a', 1));
+      link.all(async (asked) => {
+        const answer = await (conduct?.(asked) ?? asked.honest());
+        if (requestsIn(asked.question).some((request) => 'value' in request)) await pause(500, undefined);
+        return answer;
+      });
+      const slow = state.elect('a', 'slow');
+      await pass(50);
+      void state.lock('a').catch(() => undefined);
+      await pass(50);
+      await settled(first.release());
+      const held = await settled(slow);
+      expect([held.fence, performance.now() < 1_500]).toEqual([link.state.fenceOf('a', held.lease), true]);
+    },
+  );
 
   it.each<[string, () => Promise<HeldLock>]>([
     ['a lock', () => state.lock('a')],
