@@ -19,7 +19,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        "starts the ticket of an approved call without overriding the user's permission settings",
+        "marks the ticket of an approved call as started, without overriding the user's permission settings",
       ),
     ],
   },
@@ -55,7 +55,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        'marks the ticket unsure if another hook changed the approved input to match the same rule',
+        "records the ticket's outcome as unknown if another hook changed the approved input to match the same rule",
       ),
     ],
   },

@@ -80,7 +80,9 @@ export const AGGREGATES = [
     patches: [
       patch('crypto/bls/aggregates', 'const signers = keys.verifyAggregate(message, sum);', 'const signers = [];'),
     ],
-    killers: [test('crypto/bls/aggregates', 'are identified as invalid: signed by another member')],
+    killers: [
+      test('crypto/bls/aggregates', 'are reported as invalid during aggregation if they are signed by another member'),
+    ],
   },
   {
     name: 'spoiled-votes-stand',
@@ -88,8 +90,14 @@ export const AGGREGATES = [
     rule: 'A vote that was dropped for an invalid signature share is accepted when it arrives again.',
     patches: [patch('member/context', 'forget(vote.sender);', '')],
     killers: [
-      test('consensus/attack/shares', 'counts a resent COMMIT after its BLS share was corrupted in transit'),
-      test('consensus/attack/shares', 'counts a resent HotStuff vote after its BLS share was corrupted in transit'),
+      test(
+        'consensus/attack/shares',
+        'a member counts a resent COMMIT after the BLS signature share of the first copy was corrupted in transit',
+      ),
+      test(
+        'consensus/attack/shares',
+        'a member counts a resent HotStuff vote after the BLS signature share of the first copy was corrupted in transit',
+      ),
     ],
   },
   {
@@ -136,6 +144,8 @@ export const AGGREGATES = [
     section: '0.6',
     rule: 'A vote with an invalid signature share still counts as evidence if its sender later signs a conflicting vote.',
     patches: [patch('member/context', 'this.signedVotes.onForgotten(vote);', '')],
-    killers: [test('consensus/attack/shares', 'reports a double vote even if the first vote had an invalid BLS share')],
+    killers: [
+      test('consensus/attack/shares', 'a member reports a double vote even if the first vote had an invalid BLS share'),
+    ],
   },
 ];

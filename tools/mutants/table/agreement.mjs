@@ -41,7 +41,7 @@ export const AGREEMENT = [
       seeds(40, ['agreement', 'certificate'], liar(0, 'equivocating-leader')),
       test(
         'simulator/attack/splits.full',
-        'keeps agreement and decides all requests while member 0 runs as two copies (scenario 4)',
+        'keeps agreement and decides all requests while member 0 runs as two copies',
       ),
     ],
   },
@@ -89,7 +89,7 @@ export const AGREEMENT = [
         'if (votes.length < committee.quorumWeight) return TOO_FEW;',
       ),
     ],
-    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence (scenario 2)')],
+    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence')],
   },
   {
     name: 'any-member-proposes',
@@ -140,7 +140,7 @@ export const AGREEMENT = [
         'if (certificate?.digest === slot.proposal?.digest && certificate !== undefined) this.decide(slot, certificate);',
       ),
     ],
-    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one (scenario 1)')],
+    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one')],
   },
   {
     name: 'late-commit',
@@ -191,7 +191,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A member stores no message for a sequence above the window (h + L).',
     patches: [patch('pbft/agreement', '|| sequence > this.context.windowTop) {', '|| sequence > 2 ** 40) {')],
-    killers: [attack('votes beyond the sequence window are not stored (scenario 24)')],
+    killers: [attack('votes beyond the sequence window are not stored')],
   },
   {
     name: 'double-vote-unpunished',
@@ -204,7 +204,7 @@ export const AGREEMENT = [
         'if (earlier.view < 0 && earlier.digest !== vote.digest) return',
       ),
     ],
-    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence (scenario 2)')],
+    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence')],
   },
   {
     name: 'two-proposals-unpunished',
@@ -251,7 +251,10 @@ export const AGREEMENT = [
     rule: 'A member never votes again on a sequence at or below the stable checkpoint.',
     patches: [patch('pbft/agreement', 'if (sequence <= this.context.stable ||', 'if (sequence < 0 ||')],
     killers: [
-      test('consensus/member/checkpoints', 'become stable and advance the window on a quorum of matching CHECKPOINTs'),
+      test(
+        'consensus/member/checkpoints',
+        'makes a checkpoint stable and advances the watermarks on a quorum of matching CHECKPOINTs',
+      ),
     ],
   },
   {

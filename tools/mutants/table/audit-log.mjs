@@ -55,7 +55,7 @@ export const AUDIT_LOG = [
     rule: 'Only gateways may submit log heads.',
     patches: [patch('modules/log-heads/log-heads', "if (signer.kind !== 'gateway')", 'if (signer.kind === undefined)')],
     killers: [
-      test('modules/log-heads/log-heads', "accepts a head from a member's gateway, but not directly from a client"),
+      test('modules/log-heads/log-heads', 'accepts a head submitted through a member, but not directly by a client'),
     ],
   },
   {
@@ -78,7 +78,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'modules/log-heads/log-heads',
-        'audit log heads are stored in a deterministic order and survive a state restore',
+        'audit log heads (size and Merkle root) are stored in a deterministic order and survive a state restore',
       ),
     ],
   },
@@ -94,7 +94,12 @@ export const AUDIT_LOG = [
     section: '12',
     rule: 'A reader verifies that the log matches the Merkle root of every head that the reader knows.',
     patches: [patch('audit-log/verify', 'if (toHex(tree.root(head.size)) !== head.root)', "if (head.root === '')")],
-    killers: [test('audit-log/verify', 'detects all of 10,000 random modifications, given one earlier log head')],
+    killers: [
+      test(
+        'audit-log/verify',
+        'detects all of 10,000 random modifications, given one earlier size and Merkle root of the log',
+      ),
+    ],
   },
   {
     name: 'damage-taken-for-a-power-loss',
@@ -129,7 +134,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'client/decisions/batch-certificate',
-        'rejects a certificate that presents ordinary requests as audit log heads',
+        'rejects a batch certificate that presents ordinary requests as audit log heads (Merkle roots of the audit log)',
       ),
     ],
   },
@@ -139,7 +144,10 @@ export const AUDIT_LOG = [
     rule: 'A logger records a decision as lost only if all members report the loss, or all but f after a timeout.',
     patches: [patch('memory-logger/feeds/decision-feed', 'if (oldest.length < needed)', 'if (oldest.length === 0)')],
     killers: [
-      test('memory-logger/feeds/decision-feed', 'logs no gap if only one member claims that the decisions are pruned'),
+      test(
+        'memory-logger/feeds/decision-feed',
+        'the audit logger logs no gap if only one member claims that the decisions are pruned',
+      ),
     ],
   },
 ];

@@ -154,7 +154,7 @@ export const BALLOT_LOG = [
     rule: 'A ballot id is never reused, because votes for the first ballot would be valid in the second.',
     patches: [patch('modules/ballots/ballots', "return signer.kind === 'gateway'", 'return value.length > 0')],
     killers: [
-      state("can be opened only through a member's gateway, not directly by a client"),
+      state('can be created only by a request that a member signs, not directly by a client'),
       test('modules/ballots/module', 'a request that is replayed two days later cannot open the same ballot again'),
     ],
   },

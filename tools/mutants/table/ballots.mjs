@@ -25,7 +25,7 @@ export const BALLOTS = [
       ),
     ],
     killers: [
-      choice('rejects a proof whose challenge hash omits the ciphertexts (scenario 32)'),
+      choice('rejects a proof whose challenge hash omits the ciphertexts'),
       choice("rejects a re-randomised copy of another voter's vote"),
     ],
   },

@@ -44,7 +44,7 @@ export const CALLS = [
     killers: [
       test(
         'client/swarm/swarm-client',
-        'reports a request as expired even if another request in its envelope was decided',
+        'reports a request as expired even if another request in its signed batch was decided',
       ),
     ],
   },
@@ -61,7 +61,10 @@ export const CALLS = [
     rule: "An operator does not sign a change again with a higher nonce because of one member's response.",
     patches: [patch('tooling/change-requester', 'this.genesis.local === true', 'highest > 0')],
     killers: [
-      test('cli/commands/membership/membership', 'exceed a previously used future-dated nonce only with --nonce-above'),
+      test(
+        'cli/commands/membership/membership',
+        'sign with a nonce above an already used, future-dated timestamp nonce only if --nonce-above is given',
+      ),
     ],
   },
 ];

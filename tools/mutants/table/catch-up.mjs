@@ -38,10 +38,7 @@ export const CATCH_UP = [
         'consensus/member/transfer/catch-up',
         'fetches decisions from one peer after another while it makes no progress',
       ),
-      test(
-        'consensus/attack/bounds',
-        'B5 requests decisions from each peer that is ahead, even while a batch is missing',
-      ),
+      test('consensus/attack/bounds', 'requests decisions from each peer that is ahead, even while a batch is missing'),
     ],
   },
   {
@@ -50,10 +47,7 @@ export const CATCH_UP = [
     rule: 'If a peer does not respond to a fetch, the member asks another peer.',
     patches: [patch('member/transfer/decided-fetch', 'this.choose(able)', 'able[0]')],
     killers: [
-      test(
-        'consensus/attack/bounds',
-        'B5 requests decisions from each peer that is ahead, even while a batch is missing',
-      ),
+      test('consensus/attack/bounds', 'requests decisions from each peer that is ahead, even while a batch is missing'),
     ],
   },
   {
@@ -81,14 +75,14 @@ export const CATCH_UP = [
     section: '11',
     rule: 'A member drops slots that are both stable and executed.',
     patches: [patch('pbft/slots', 'if (sequence <= low || far || beyond) this.slots.delete(sequence);', '')],
-    killers: [liveness('a member that was down through many checkpoints catches up and votes again (scenario 22)')],
+    killers: [liveness('a member that was down through many checkpoints catches up and votes again')],
   },
   {
     name: 'fetches-unbounded',
     section: '11',
     rule: 'A member limits the rate of FETCHes that it serves for each peer.',
     patches: [patch('member/transfer/answer-bounds', 'return period.fetches <= FETCHES_PER_PERIOD;', 'return true;')],
-    killers: [test('consensus/attack/bounds', 'B2 rate-limits responses to the FETCH requests of one member')],
+    killers: [test('consensus/attack/bounds', 'rate-limits responses to the FETCH requests of one member')],
   },
   {
     name: 'gives-decisions-up-when-cut-off',
@@ -98,7 +92,7 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/attack/bounds',
-        'B11 requests a state transfer if a live peer ignores fetches, but not while disconnected',
+        'requests a state transfer if a live peer ignores fetches, but not while disconnected',
       ),
     ],
   },
@@ -108,8 +102,8 @@ export const CATCH_UP = [
     rule: 'A replayed STATUS or FETCH is rejected.',
     patches: [patch('member/message-routing', 'if (context.isReplay(message)) return;', '')],
     killers: [
-      test('consensus/attack/bounds', 'B9 does not treat a replayed STATUS as a sign that its sender is alive'),
-      test('consensus/attack/bounds', "B10 does not count replayed FETCH requests against their signer's rate limit"),
+      test('consensus/attack/bounds', 'does not treat a replayed heartbeat as a sign that its sender is alive'),
+      test('consensus/attack/bounds', "does not count replayed FETCH requests against their signer's rate limit"),
     ],
   },
   {
@@ -120,7 +114,7 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/member/replay-filter',
-        'after a restart, rejects message numbers up to the highest one seen before',
+        'after a restart, the replay filter rejects message numbers up to the highest one seen before',
       ),
     ],
   },
@@ -165,7 +159,7 @@ export const CATCH_UP = [
     section: '10',
     rule: 'A member fetches a missing batch by its digest once the batch is proposed or decided.',
     patches: [patch('pbft/pbft-catch-up', 'this.slots.missingBatches(FETCH_ITEMS_MAX)', '[]')],
-    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one (scenario 1)')],
+    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one')],
   },
   {
     name: 'votes-sent-once',

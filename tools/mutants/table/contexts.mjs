@@ -45,7 +45,9 @@ export const CONTEXTS = [
     section: '13',
     rule: "A context's operator key does not sign a request that the user makes as a client.",
     patches: [patch(CHOICE, 'asOperator !== true', 'false')],
-    killers: [test(CHOICE, 'ticket revoke 1 gets the operator key of undefined')],
+    killers: [
+      test(CHOICE, '`ticket revoke 1` selects the operator key of this cluster (undefined means no key): undefined'),
+    ],
   },
   {
     name: 'server-follows-changed-context',

@@ -16,7 +16,7 @@ export const CONTROL = [
     section: '12.1',
     rule: 'Only an operator in the member table can appoint a guard.',
     patches: [patch('guards/appointment', 'toBase64Url(operator) === key', 'true')],
-    killers: [noted('rejects a note from a guard appointed by a non-operator')],
+    killers: [noted('rejects a note from a guard authorized by a non-operator')],
   },
   {
     name: 'notes-said-again',
@@ -131,7 +131,7 @@ export const CONTROL = [
     killers: [
       test(
         'evidence/evaluate',
-        'evidence can isolate a member only until the end of the next epoch, but stays verifiable',
+        'evidence of misbehaviour can exclude a member from voting only until the end of the next epoch, but stays verifiable',
       ),
     ],
   },

@@ -74,7 +74,7 @@ export const DURABILITY = [
         'context.promisedView = context.view;',
       ),
     ],
-    killers: [schedule('a member that restarts after its VIEW-CHANGE does not vote in the old view (scenario 12)')],
+    killers: [schedule('a member that restarts after its VIEW-CHANGE does not vote in the old view')],
   },
   {
     name: 'proposals-forgotten',
@@ -88,7 +88,7 @@ export const DURABILITY = [
       ),
     ],
     killers: [
-      schedule('member 0 never equivocates if it crashes at after-sync of each vote write (scenario 12)'),
+      schedule('member 0 never equivocates if it crashes at after-sync of each vote write'),
       test('consensus/pbft/recovery', 'as leader, continues after the last sequence that it proposed'),
     ],
   },
@@ -147,7 +147,12 @@ export const DURABILITY = [
         '(earlier.view === view && earlier.digest.length > 0);\n    invariant(\n      sound',
       ),
     ],
-    killers: [test('host/vote-registry', 'after a restart, a second proposal for the same slot (allowed: false)')],
+    killers: [
+      test(
+        'host/vote-registry',
+        'decides after a restart whether a member that has voted may sign a second proposal for the same slot (allowed: false)',
+      ),
+    ],
   },
   {
     name: 'old-copy-trusted',
@@ -170,7 +175,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/fast-path-restarts',
-        'in protocol 2 stops if restored from a backup that lacks 20 sequences, even after proposing',
+        'in protocol version 2 stops itself if restored from a backup that lacks 20 log entries, even after proposing',
       ),
     ],
   },
@@ -188,7 +193,12 @@ export const DURABILITY = [
     section: '6',
     rule: 'The host stops a member that runs on an outdated copy of its data, before the engine gets the message.',
     patches: [patch('host/replica-host', 'if (unknown !== undefined) {', 'if (unknown === null) {')],
-    killers: [test('host/halt', 'before processing a message with its own vote that is missing from its vote log')],
+    killers: [
+      test(
+        'host/halt',
+        "before processing a message that contains this member's own vote, if its write-ahead log lacks that vote",
+      ),
+    ],
   },
   {
     name: 'forgetful-folder-trusted-again',
@@ -214,7 +224,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/behind-after-restart.gate',
-        'catches up if members [0,1] restarted while their newest checkpoint was not yet stable',
+        'catches up when peers may have restarted before their newest checkpoint was stable (restarted peers: [0,1])',
       ),
     ],
   },
@@ -229,7 +239,12 @@ export const DURABILITY = [
         'Math.ceil(windowSize / windowSize)',
       ),
     ],
-    killers: [test('simulator/attack/middle-state.gate', 'succeeds if the window spans more than two checkpoints')],
+    killers: [
+      test(
+        'simulator/attack/middle-state.gate',
+        'lets a lagging member catch up if the low and high water marks span more than two checkpoints',
+      ),
+    ],
   },
   {
     name: 'votes-in-stable-slots',
@@ -281,7 +296,7 @@ export const DURABILITY = [
     killers: [
       test(
         'storage/counters/message-numbers-copy',
-        'does not reuse message numbers after the data directory is restored from a backup',
+        'a member does not reuse the serial numbers of its messages after its data directory is restored from a backup',
       ),
     ],
   },

@@ -107,7 +107,10 @@ export const EPOCHS = [
       ),
     ],
     killers: [
-      test('simulator/attack/handover', 'is dropped if its gateway rotated its key, even if the member skips an epoch'),
+      test(
+        'simulator/attack/handover',
+        'is dropped if the member that signed it for a client rotated its key, even if the member holding it skips an epoch',
+      ),
     ],
   },
   {
@@ -117,7 +120,7 @@ export const EPOCHS = [
     patches: [
       patch('consensus/handover', 'if (outlivesEpoch(envelope, before, now)) return undefined;', 'return undefined;'),
     ],
-    killers: [test('simulator/attack/handover', 'is rejected if its gateway has a new key')],
+    killers: [test('simulator/attack/handover', 'is rejected if the member that signed it for a client has a new key')],
   },
   {
     name: 'observers-vote',
@@ -180,7 +183,7 @@ export const EPOCHS = [
     killers: [
       test(
         'consensus/membership/membership',
-        'is fixed by the first change, and later changes go into the same pending table',
+        'is fixed by the first change, and later changes take effect at the same point',
       ),
     ],
   },
@@ -235,7 +238,10 @@ export const EPOCHS = [
       ),
     ],
     killers: [
-      test('host/stable', 'is synced after the gap in the decisions is flushed, and before any message is sent'),
+      test(
+        'host/stable',
+        'is synced to disk after the range of skipped decisions is recorded, and before any message is sent',
+      ),
     ],
   },
   {
@@ -259,7 +265,10 @@ export const EPOCHS = [
       patch('evidence/evidence-codec', 'const limits = limitsOf(epoch);', 'const limits = limitsOf(0 as Epoch);'),
     ],
     killers: [
-      test('evidence/evidence-codec', 'decodes evidence with the sequence window of the epoch that it belongs to'),
+      test(
+        'evidence/evidence-codec',
+        'checks decoded sequence numbers against the valid range of the epoch that the evidence belongs to',
+      ),
     ],
   },
   {
@@ -287,7 +296,7 @@ export const EPOCHS = [
     killers: [
       test(
         'simulator/attack/epochs.gate',
-        'an observer falls back to members that reported pruned logs when its only supplier crashes',
+        'a non-voting node catches up from members that reported pruned logs after the only peer with a full log crashes',
       ),
     ],
   },
@@ -358,7 +367,7 @@ export const EPOCHS = [
     killers: [
       test(
         'protocol/protocol-version',
-        'reports an unsupported protocol version only once all members have upgraded to it',
+        'an old release reports an unsupported protocol version only once all members of the epoch have upgraded to that version',
       ),
       test(
         'client/epochs/epoch-follower',

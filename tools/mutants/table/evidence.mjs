@@ -95,7 +95,7 @@ export const EVIDENCE = [
     killers: [
       seeds(100, ['evidence-owed'], liar(0, 'equivocating-leader')),
       told('accuses the signer of conflicting COMMITs'),
-      told('accuses every member that signed two conflicting certificates for one slot'),
+      told('the equivocation check accuses every member that signed two conflicting certificates for one slot'),
     ],
   },
   {
@@ -131,7 +131,11 @@ export const EVIDENCE = [
     section: '11',
     rule: 'A member does not keep signed votes that are far above the window or below the stable checkpoint.',
     patches: [patch('member/signed-votes', ' && sequence <= stable + 2 * committee.table.windowSize', '')],
-    killers: [told('keeps a bounded number of votes per member, and drops those up to the stable checkpoint')],
+    killers: [
+      told(
+        'the equivocation check keeps a bounded number of votes per member, and drops those up to the stable checkpoint',
+      ),
+    ],
   },
   {
     name: 'judge-lets-the-lowest-view-win',
@@ -177,6 +181,11 @@ export const EVIDENCE = [
     section: '8',
     rule: 'Without the fast path, a VIEW-CHANGE that contains votes is not valid in evidence.',
     patches: [patch('evidence/evaluate', '!committee.hasFastPath && viewChanges', 'committee.n < 0 && viewChanges')],
-    killers: [test('evidence/evaluate', 'may contain last votes only in a protocol with the fast path: protocol 1')],
+    killers: [
+      test(
+        'evidence/evaluate',
+        "may include a VIEW-CHANGE that lists its sender's latest votes only from protocol version 2 on: version 1",
+      ),
+    ],
   },
 ];

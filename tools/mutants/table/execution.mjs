@@ -22,7 +22,7 @@ export const EXECUTION = [
     ],
     killers: [
       seeds(10, ['prefix', 'agreement']),
-      schedule('a decision that arrives by both catch-up and a new view is executed once (scenario 8)'),
+      schedule('a decision that arrives by both catch-up and a new view is executed once'),
     ],
   },
   {
@@ -47,7 +47,7 @@ export const EXECUTION = [
     killers: [
       test(
         'consensus/whole-envelopes',
-        'gives an expired, invalid or duplicate request its own outcome within an envelope',
+        'the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle',
       ),
     ],
   },
@@ -59,7 +59,7 @@ export const EXECUTION = [
     killers: [
       test(
         'consensus/whole-envelopes',
-        'gives an expired, invalid or duplicate request its own outcome within an envelope',
+        'the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle',
       ),
     ],
   },
@@ -71,7 +71,7 @@ export const EXECUTION = [
     killers: [
       test(
         'consensus/whole-envelopes',
-        'gives an expired, invalid or duplicate request its own outcome within an envelope',
+        'the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle',
       ),
     ],
   },
@@ -94,7 +94,7 @@ export const EXECUTION = [
       ),
     ],
     killers: [
-      test('consensus/attack/bounds', 'E1 executes a request once even if it is signed again with a later deadline'),
+      test('consensus/attack/bounds', 'executes a request once even if it is signed again with a later deadline'),
     ],
   },
   {
@@ -108,14 +108,14 @@ export const EXECUTION = [
         'if (nonce < 0n) return',
       ),
     ],
-    killers: [test('consensus/ledger', 'a nonce below the window is refused')],
+    killers: [test('consensus/ledger', 'a nonce too far below the highest nonce of its client is refused')],
   },
   {
     name: 'never-expires',
     section: '9',
     rule: 'A request whose deadline is before the log time is not executed.',
     patches: [patch('consensus/ledger', 'if (request.expiresAt < this.time) return OUTCOMES.expired;', '')],
-    killers: [attack('cannot move log time backwards to execute an expired request')],
+    killers: [attack('cannot move the agreed time backwards to execute an expired request')],
   },
   {
     name: 'log-time-goes-back',
@@ -124,7 +124,7 @@ export const EXECUTION = [
     patches: [
       patch('consensus/ledger', 'if (batch !== undefined && batch.time > this.time)', 'if (batch !== undefined)'),
     ],
-    killers: [attack('cannot move log time backwards to execute an expired request')],
+    killers: [attack('cannot move the agreed time backwards to execute an expired request')],
   },
   {
     name: 'clock-at-execution',
@@ -198,7 +198,7 @@ export const EXECUTION = [
       patch('member/checkpoints', 'groups.get(message.digest) ?? []', "groups.get('') ?? []"),
       patch('member/checkpoints', 'groups.set(message.digest, group);', "groups.set('', group);"),
     ],
-    killers: [attack('a CHECKPOINT for a different state does not count toward a quorum (scenario 27)')],
+    killers: [attack('a CHECKPOINT for a different state does not count toward a quorum')],
   },
   {
     name: 'stable-without-quorum',
@@ -212,8 +212,11 @@ export const EXECUTION = [
       ),
     ],
     killers: [
-      attack('a CHECKPOINT for a different state does not count toward a quorum (scenario 27)'),
-      test('consensus/member/checkpoints', 'become stable and advance the window on a quorum of matching CHECKPOINTs'),
+      attack('a CHECKPOINT for a different state does not count toward a quorum'),
+      test(
+        'consensus/member/checkpoints',
+        'makes a checkpoint stable and advances the watermarks on a quorum of matching CHECKPOINTs',
+      ),
     ],
   },
   {
@@ -236,7 +239,7 @@ export const EXECUTION = [
     patches: [
       patch('consensus/deduplication', '|| this.clients.size < this.clientsMax;', '|| this.clients.size >= 0;'),
     ],
-    killers: [test('consensus/ledger', 'a new client is refused when the client table is full')],
+    killers: [test('consensus/ledger', 'a new client is refused when the limit on tracked clients is reached')],
   },
   {
     name: 'state-by-order-of-arrival',
@@ -249,6 +252,11 @@ export const EXECUTION = [
         'this.sortedKeys ??= [...this.clients.keys()];',
       ),
     ],
-    killers: [test('consensus/ledger', 'encodes the client table independently of the order in which clients arrived')],
+    killers: [
+      test(
+        'consensus/ledger',
+        'encodes the table of used nonces per client independently of the order in which clients arrived',
+      ),
+    ],
   },
 ];

@@ -108,7 +108,11 @@ export const FAST_PATH = [
     section: '3',
     rule: "A leader's VIEW-CHANGE includes the entries of its own NEW-VIEW, even if that NEW-VIEW is not yet durable.",
     patches: [patch('pbft/own-votes', "if (draft.kind === 'newView') this.promiseEntries(draft);", '')],
-    killers: [row("reports the entries of the leader's own NEW-VIEW as votes before they are durable")],
+    killers: [
+      row(
+        'makes a leader report the entries of its own NEW-VIEW as votes in its next VIEW-CHANGE, even before they are on disk',
+      ),
+    ],
   },
   {
     name: 'voted-batch-dropped',
@@ -197,7 +201,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'in protocol 1 makes progress if a Byzantine member reports certificates and withholds the batches',
+        'in protocol version 1 makes progress if a Byzantine member reports certificates in a view change and withholds the batches',
       ),
     ],
   },
@@ -209,7 +213,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'in protocol 2 executes an acknowledged request again after a power loss, without the leader',
+        'in protocol version 2 restores an acknowledged decision that a power loss erased, while the leader stays down',
       ),
     ],
   },

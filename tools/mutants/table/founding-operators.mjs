@@ -19,13 +19,20 @@ export const FOUNDING_OPERATORS = [
     section: '16',
     rule: "A local swarm does not touch a member's files unless it has the keys to complete the change.",
     patches: [patch('local-swarm/members/local-operators', ' || this.keyFiles.length < this.threshold', '')],
-    killers: [test('local-swarm/members/local-operators', 'cannot start a change with too few distinct operator keys')],
+    killers: [
+      test(
+        'local-swarm/members/local-operators',
+        'cannot start an administrative change with too few distinct operator keys',
+      ),
+    ],
   },
   {
     name: 'local-swarm-reappoints-dismissed-guard',
     section: '16',
     rule: 'A local swarm does not appoint a guard that the operators have dismissed.',
     patches: [patch('local-swarm/members/guard-listing', '!tables.some(', '!tables.slice(-1).some(')],
-    killers: [test('local-swarm/members/local-operators', 'do not appoint a dismissed guard again')],
+    killers: [
+      test('local-swarm/members/local-operators', 'do not authorize a monitoring service again after it was dismissed'),
+    ],
   },
 ];

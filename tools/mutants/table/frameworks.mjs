@@ -23,7 +23,7 @@ export const FRAMEWORKS = [
     section: '15',
     rule: "A tool runs at most once for the user's key.",
     patches: [patch(GATE, 'this.options.key ?? this.callKey(call)', 'this.callKey(call)')],
-    killers: [test(GATE, 'runs a tool once per user-supplied ticket key, even with different call ids')],
+    killers: [test(GATE, 'runs a tool once per user-supplied idempotency key, even with different call ids')],
   },
   {
     name: 'adapter-interrupts-running-sibling',

@@ -13,7 +13,7 @@ export const GUARD_AUTHORITY = [
     section: '12.1',
     rule: "Above a threshold of 1, one operator's appointment is invalid.",
     patches: [patch('guards/appointment', 'threshold > 1', 'threshold < 1')],
-    killers: [test('guards/note', 'rejects a note from a guard that a single operator appointed')],
+    killers: [test('guards/note', 'rejects a note from a monitoring service that only one operator authorized')],
   },
   {
     name: 'one-operator-commands',
@@ -27,7 +27,7 @@ export const GUARD_AUTHORITY = [
     section: '12.1',
     rule: 'A guard of the member table expires.',
     patches: [patch('guards/appointment', ' || nowMs > guard.until', '')],
-    killers: [test('guards/note', 'rejects a guard whose entry in the member table has expired')],
+    killers: [test('guards/note', 'rejects a monitoring service whose entry in the cluster configuration has expired')],
   },
   {
     name: 'heads-ignore-the-threshold',
@@ -37,7 +37,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'modules/log-heads/log-heads',
-        'with an operator threshold above 1, only a logger in the member table can record audit log heads',
+        "if several operators must approve changes, only an audit logger listed in the cluster configuration can record its log's Merkle root",
       ),
     ],
   },
@@ -49,7 +49,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'cli/log/check-log',
-        'checkLog requires the audit logger to be in the member table after its appointing operator was removed',
+        'audit log verification trusts the logging service only if the member table lists that service, after the operator who authorized it was removed',
       ),
     ],
   },
@@ -59,7 +59,10 @@ export const GUARD_AUTHORITY = [
     rule: 'A log that is pruned beyond a known head does not match that head.',
     patches: [patch('cli/log/check-log', 'head.size < verdict.oldest', 'false')],
     killers: [
-      test('cli/log/check-log', 'checkLog rejects an audit log that is pruned beyond the head that members recorded'),
+      test(
+        'cli/log/check-log',
+        'audit log verification rejects a log that is pruned beyond the checkpoint (size and root hash) that members recorded',
+      ),
     ],
   },
   {
@@ -67,14 +70,21 @@ export const GUARD_AUTHORITY = [
     section: '12.7',
     rule: 'The head of a log is final once the log is restored.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.has(next)', 'false')],
-    killers: [test('modules/log-heads/log-heads', 'freezes the last head of the log that it replaces')],
+    killers: [
+      test(
+        'modules/log-heads/log-heads',
+        'prevents further Merkle roots from being recorded for the log that it replaces',
+      ),
+    ],
   },
   {
     name: 'restores-skip-numbers',
     section: '12.7',
     rule: 'Restored logs are numbered consecutively.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.has(previous)', 'true')],
-    killers: [test('modules/log-heads/log-heads', 'must use the next restore number, up to the limit')],
+    killers: [
+      test('modules/log-heads/log-heads', 'must be numbered consecutively, up to the maximum number of restores'),
+    ],
   },
   {
     name: 'any-logger-restores',
@@ -95,7 +105,12 @@ export const GUARD_AUTHORITY = [
     section: '12.7',
     rule: 'A restored log records each gap.',
     patches: [patch('audit-log/restore-gap', '(missing === 0 || isPruned)', 'true')],
-    killers: [test('cli/log/check-log', 'checkLog rejects a restored audit log that does not record its gap')],
+    killers: [
+      test(
+        'cli/log/check-log',
+        'audit log verification rejects a log restored from backup that does not declare its lost entries',
+      ),
+    ],
   },
   {
     name: 'restores-unwitnessed',
@@ -103,7 +118,10 @@ export const GUARD_AUTHORITY = [
     rule: 'A verifier rejects a restore that the members have not witnessed.',
     patches: [patch('cli/log/check-log', 'heads[restores] === undefined', 'false')],
     killers: [
-      test('cli/log/check-log', 'checkLog rejects a restored audit log whose head the members have not recorded'),
+      test(
+        'cli/log/check-log',
+        'audit log verification rejects a restored log whose checkpoint (size and root hash) the members have not recorded',
+      ),
     ],
   },
   {
@@ -114,7 +132,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'memory-logger/memory-logger',
-        'appends nothing to a rolled-back log, even if the members respond only after the logger has started',
+        'the audit logger appends nothing to a rolled-back log, even if the members respond only after the logger has started',
       ),
     ],
   },
@@ -126,7 +144,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'orchestrator/respond/approved-overrides',
-        'executes each approved operator override once, also across a restart',
+        'the threat response service executes each manual command that operators approved once, also across a restart',
       ),
     ],
   },
@@ -136,7 +154,10 @@ export const GUARD_AUTHORITY = [
     rule: 'An approved command to members expires.',
     patches: [patch('orchestrator/respond/overrides', 'time > COMMAND_AGE_MAX_MS', 'time > Infinity')],
     killers: [
-      test('orchestrator/respond/approved-overrides', 'does not execute a command that is older than a minute'),
+      test(
+        'orchestrator/respond/approved-overrides',
+        'the threat response service does not execute a manual command that operators approved more than a minute ago',
+      ),
     ],
   },
   {
@@ -153,6 +174,11 @@ export const GUARD_AUTHORITY = [
     section: '12.1',
     rule: 'A change of the operators does not record a dismissed guard again.',
     patches: [patch('cli/guards/keep-guards', 'tables.some(', '[newest].some(')],
-    killers: [test('cli/guards/keep-guards', 'guardsToRecord, on a change of operators, skips a dismissed guard')],
+    killers: [
+      test(
+        'cli/guards/keep-guards',
+        'keeping guards (monitoring services) authorized through the member table when the operators change: skips a dismissed guard',
+      ),
+    ],
   },
 ];

@@ -108,7 +108,12 @@ export const HOST = [
     section: '6',
     rule: 'If a transferred state did not become durable, the member resumes below the gap that it had recorded.',
     patches: [patch('host/recovery', 'decisions.reopenGap(next, finish);', 'finish();')],
-    killers: [test('node/member/gap-behind', 'resumes at the old sequence, and can catch up with decisions')],
+    killers: [
+      test(
+        'node/member/gap-behind',
+        'resumes at the sequence number from before the transfer, and can catch up by fetching decisions',
+      ),
+    ],
   },
   {
     name: 'own-block-taken-for-an-echo',

@@ -45,13 +45,13 @@ export const HOSTILE_OPERATORS = [
     'transaction-keys-are-no-subjects',
     'An approved write cancels the approvals of transactions that write the same key.',
     patch('shared-state/changes/subject', "op !== 'get'", 'false'),
-    'cannot undo a later write from the branch then of a transaction',
+    'no longer counts if its transaction\'s "then" branch would overwrite a later write',
   ),
   mutant(
     'distant-approval-becomes-valid',
     'An approval that was rejected for its distant expiry never becomes valid.',
     inHandler('this.cancel(id, [signer], time);\n    return fail(', 'return fail('),
-    'stays invalid if it was rejected for its distant expiry',
+    'stays invalid after it was rejected for expiring too far in the future',
   ),
   mutant(
     'combined-change-counts-as-one-step',

@@ -129,7 +129,7 @@ export const LINEAR = [
     killers: [
       test(
         'simulator/scenarios/liveness-schedules',
-        'a request that a HotStuff leader censors is ordered by the next leader (scenario 21)',
+        'a request that a HotStuff leader censors is ordered by the next leader',
       ),
     ],
   },
@@ -372,7 +372,7 @@ export const LINEAR = [
         'timeout?.view ?? ROOT_VIEW) as View',
       ),
     ],
-    killers: [engine('still abstains after a torn write and a second restart (log rotated: false)')],
+    killers: [engine('still refuses to vote after a torn write and a second restart (log rotated: false)')],
   },
   {
     name: 'linear-own-block-not-durable',
@@ -387,7 +387,7 @@ export const LINEAR = [
     rule: 'A member durably reserves a view before it proposes in that view.',
     patches: [patch('hotstuff/proposer', 'if (view <= this.reserved) return;', 'if (view > ROOT_VIEW) return;')],
     killers: [
-      engine('persists a reservation of its current and next leader views when it proposes'),
+      engine('records on disk, when it proposes, that it may have proposed in any view up to its next turn as leader'),
       seeds(100, ['durable-first'], { engine: 'hotstuff' }),
     ],
   },
@@ -397,7 +397,7 @@ export const LINEAR = [
     rule: 'A restarted member does not propose in a view that it had reserved before the restart.',
     patches: [patch('hotstuff/proposer', 'if (view <= this.barred) {', 'if (view === ROOT_VIEW) {')],
     killers: [
-      engine('times out at once, without proposing, in a view reserved before the restart'),
+      engine('times out at once, without proposing, in a view in which it may have proposed before the restart'),
       seeds(2000, ['one-vote'], { engine: 'hotstuff', profile: 'harsh' }),
     ],
   },

@@ -31,7 +31,7 @@ export const LOCK_REQUESTS = [
     'lock-call-of-other-client',
     'A call id identifies a lease only for its owner.',
     [LOCKS, ' && all.get(claim.lease)?.owner === caller.id', ''],
-    [LOCKS, "cannot use or cancel another client's call"],
+    [LOCKS, "cannot take over or cancel another client's request by using the same call id"],
   ),
   mutant(
     'lock-ignores-namespace',

@@ -27,7 +27,10 @@ export const MCP_AND_HOOK = [
     rule: 'Only the call that stored the idempotency marker submits the proposal.',
     patches: [patch('agent-tools/mcp/state-tools', 'if (repeated) proposed', 'if (marker.note !== null) proposed')],
     killers: [
-      test('agent-tools/mcp/state-tools', 'decide does not resend a value that a crashed MCP server may have proposed'),
+      test(
+        'agent-tools/mcp/state-tools',
+        'the "decide" tool does not resend a value that a crashed MCP server may have proposed',
+      ),
     ],
   },
   {
@@ -76,7 +79,10 @@ export const MCP_AND_HOOK = [
     rule: "The hook does not allow a tool call after the receipt of the ticket's start has expired.",
     patches: [patch('agent-tools/hook/gate', 'performance.now() - askedMs <', '0 <')],
     killers: [
-      test('agent-tools/hook/gate', 'denies a call if starting its ticket took longer than the receipt is valid'),
+      test(
+        'agent-tools/hook/gate',
+        "denies a call if the members' signed confirmation of its ticket's start arrives too late to be valid",
+      ),
     ],
   },
   {
@@ -87,7 +93,7 @@ export const MCP_AND_HOOK = [
     killers: [
       test(
         'agent-tools/hook/gate',
-        'in protocol 2, previews the start and end of a large input, but binds the approval to all of it',
+        'in protocol version 2, previews the start and end of a large input, but binds the approval to all of it',
       ),
     ],
   },

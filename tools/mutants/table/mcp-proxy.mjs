@@ -73,7 +73,10 @@ export const MCP_PROXY = [
     rule: 'A retry after a change of the environment does not run again.',
     patches: [patch('agent-tools/proxy/protected-calls', "state === 'no_effect'", 'true')],
     killers: [
-      test('agent-tools/proxy/environments', 'both block a call with an unknown outcome until its ticket is settled'),
+      test(
+        'agent-tools/proxy/environments',
+        'both block the retry of a tool call with an unknown outcome until the outcome is recorded manually',
+      ),
     ],
   },
   {
@@ -82,7 +85,10 @@ export const MCP_PROXY = [
     rule: 'A call after a delivered result gets a new ticket.',
     patches: [patch('agent-tools/proxy/host', 'delivery.record.release()', 'delivery.record.keep()')],
     killers: [
-      test('agent-tools/proxy/protected-calls', 'runs again when it is repeated after its result was delivered'),
+      test(
+        'agent-tools/proxy/protected-calls',
+        'is executed a second time if the client sends the same call after it has received the first result',
+      ),
     ],
   },
   {
@@ -122,7 +128,10 @@ export const MCP_PROXY = [
     rule: 'A call that the server may have processed is unsure.',
     patches: [patch('agent-tools/proxy/http-exchange', '!REFUSALS.includes(statusCode)', 'false')],
     killers: [
-      test('agent-tools/proxy/http-upstream', 'after a gateway timeout from the server, records the ticket as unsure'),
+      test(
+        'agent-tools/proxy/http-upstream',
+        'after a gateway timeout from the server, records the outcome of the approved tool call as "unsure"',
+      ),
     ],
   },
 ];

@@ -23,14 +23,18 @@ export const MODULES = [
     section: '9',
     rule: 'At most one module has pages, because the state digest covers only one page tree.',
     patches: [patch(STATES, 'paged.length <= 1', 'paged.length >= 0')],
-    killers: [engine('is rejected if two modules use a page tree')],
+    killers: [engine('is rejected if two modules use the Merkle tree store')],
   },
   {
     name: 'unclaimed-request-decided',
     section: '9',
     rule: 'A request that members must interpret is invalid if no module claims its category.',
     patches: [patch('consensus/ledger', 'ORDINARY.has(request.category)', 'ORDINARY.size > 0')],
-    killers: [engine('without a module for its category, a general request is decided and a reserved one is invalid')],
+    killers: [
+      engine(
+        'if no state machine module handles its category, an ordinary request is decided, and a request of a system-reserved category is invalid',
+      ),
+    ],
   },
   {
     name: 'module-outcome-ignored',
@@ -51,7 +55,7 @@ export const MODULES = [
     section: '9',
     rule: "A state with bytes after those of the member's last module is not restored.",
     patches: [patch(STATES, 'reader.left > 0', 'reader.left < 0')],
-    killers: [engine('is rejected if it was written with one more module, and the ledger stays as it was')],
+    killers: [engine('is rejected if it was written with one more module, and the current state is unchanged')],
   },
   {
     name: 'modules-not-restored',
@@ -61,7 +65,7 @@ export const MODULES = [
     killers: [
       test(
         'simulator/examples/counter',
-        'keeps its count through a crash, a state transfer and an epoch change, alone',
+        'keeps its count through a crash, a state transfer and an epoch change, as the only module',
       ),
     ],
   },
@@ -80,7 +84,9 @@ export const MODULES = [
       patch('consensus/ledger', 'this.modules.endBatch();', 'if (batch !== undefined) this.modules.endBatch();'),
     ],
     killers: [
-      engine('executes only the fresh and unexpired requests of its categories, and sees the end of every sequence'),
+      engine(
+        'executes only the unexpired, non-duplicate requests of its categories, and is notified at the end of every batch',
+      ),
     ],
   },
   {
@@ -89,7 +95,10 @@ export const MODULES = [
     rule: 'Each epoch generates its own swarm key.',
     patches: [patch('modules/swarm-key/module', 'agreement = agreementOf(next);', '')],
     killers: [
-      test('modules/swarm-key/module', 'the ledger discards key generation dealings when the next epoch starts'),
+      test(
+        'modules/swarm-key/module',
+        'the state machine discards contributions to key generation when the next epoch starts',
+      ),
     ],
   },
   {
@@ -97,7 +106,9 @@ export const MODULES = [
     section: '12',
     rule: 'Witnessed heads carry over into the next epoch.',
     patches: [patch('modules/log-heads/module', 'logHeadsOf(next, heads.all)', 'logHeadsOf(next, [])')],
-    killers: [test('modules/log-heads/log-heads', 'audit log heads carry over into the next epoch')],
+    killers: [
+      test('modules/log-heads/log-heads', 'audit log heads (size and Merkle root) carry over into the next epoch'),
+    ],
   },
   {
     name: 'shared-state-misses-the-epoch',
@@ -111,6 +122,8 @@ export const MODULES = [
     section: '14',
     rule: 'The requests of one envelope share one work limit.',
     patches: [patch('modules/shared-state/module', 'if (open?.envelope !== envelope) open =', 'open =')],
-    killers: [test('modules/shared-state/module', 'limits the work of each envelope separately')],
+    killers: [
+      test('modules/shared-state/module', 'limits the response size separately for each signed group of requests'),
+    ],
   },
 ];

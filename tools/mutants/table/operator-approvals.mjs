@@ -109,21 +109,33 @@ export const OPERATOR_APPROVALS = [
     section: '16',
     rule: 'An approval may not name a future revision.',
     patches: [patch('shared-state/changes/change-handler', 'revision > store.revision', 'false')],
-    killers: [test('modules/shared-state/approvals', 'may not name a future revision or a distant expiry')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is rejected if it names a future state revision or expires too far in the future',
+      ),
+    ],
   },
   {
     name: 'approval-never-expires',
     section: '16',
     rule: 'The life of an approval is limited.',
     patches: [patch('shared-state/changes/change-handler', 'expiresAt <= latest', 'true')],
-    killers: [test('modules/shared-state/approvals', 'may not name a future revision or a distant expiry')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is rejected if it names a future state revision or expires too far in the future',
+      ),
+    ],
   },
   {
     name: 'approval-outlives-later-change',
     section: '16',
     rule: 'A change cancels the pending changes of its subject.',
     patches: [patch('shared-state/changes/change-handler', 'prune(time, subjects)', 'prune(time)')],
-    killers: [test('modules/shared-state/approvals', 'is cancelled by another change of the same item')],
+    killers: [
+      test('modules/shared-state/approvals', 'is cancelled when another change of the same setting is applied'),
+    ],
   },
   {
     name: 'expired-approval-counts',

@@ -78,7 +78,9 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'Members approve only changes of the members.',
     patches: [patch('shared-state/changes/change-handler', '!isMemberChange(change)', 'false')],
-    killers: [test('modules/shared-state/table-changes', 'may not approve a change of the kind operators')],
+    killers: [
+      test('modules/shared-state/table-changes', 'may not approve a change of the operator-only kind "operators"'),
+    ],
   },
   {
     name: 'members-count-as-operators',
@@ -108,7 +110,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/table-changes',
-        'rejects the isolation of a member with invalid evidence at the last approval',
+        'rejects, at the last approval, the exclusion of a member if the evidence of misbehaviour is invalid',
       ),
     ],
   },
@@ -120,7 +122,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/table-changes',
-        'that send a request while the client table is full get, in protocol 3, the status: ok',
+        'that send a request while the maximum number of clients is reached get, in protocol version 3, the status: ok',
       ),
     ],
   },
@@ -179,6 +181,6 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'The table hash covers the threshold.',
     patches: [patch('protocol/epochs/epoch-table-codec', 'writer.u16(operatorThreshold)', 'writer.u16(2)')],
-    killers: [test('protocol/epochs/operators', 'are covered by the table hash')],
+    killers: [test('protocol/epochs/operators', 'are covered by the configuration hash')],
   },
 ];

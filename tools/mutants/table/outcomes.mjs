@@ -81,7 +81,7 @@ export const OUTCOMES = [
     rule: 'A cap is a share of the total weight after capping, so a group that is capped at half cannot decide alone.',
     patches: [patch('ballots/weights', 'rest -= group;', '')],
     killers: [
-      outcome('prevent one model provider from deciding alone, even with 900 of 902 voters'),
+      outcome('prevent the agents of one AI model provider from deciding alone, even with 900 of 902 voters'),
       outcome('reduce a group to its allowed share of the resulting total weight'),
     ],
   },
@@ -121,7 +121,10 @@ export const OUTCOMES = [
       ),
     ],
     killers: [
-      test('modules/ballots/ballots', 'on a proposed value must list exactly the non-isolated members as voters'),
+      test(
+        'modules/ballots/ballots',
+        'that approves a proposed value must list as voters exactly the members that are not excluded for misbehaviour',
+      ),
     ],
   },
   {
@@ -152,7 +155,10 @@ export const OUTCOMES = [
       patch('cli/ballots/cast-vote', 'if (terms === undefined && !mayBeSeen)', "if (terms === undefined && id === '')"),
     ],
     killers: [
-      test('cli/commands/coordination/ballot', '`cast` sends a vote and its reason only if the voter passes --open'),
+      test(
+        'cli/commands/coordination/ballot',
+        '`cast` sends a vote and its reason only if the voter consents to a public vote with --open',
+      ),
     ],
   },
 ];

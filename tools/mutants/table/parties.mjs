@@ -38,7 +38,7 @@ export const PARTIES = [
     'founded-twice',
     'The genesis of a member that has run never changes.',
     ['found-party', "existsSync(folder.path('member', 'key.json.voting-state'))", 'false'],
-    'can be repeated only until the member has run',
+    'can be repeated only until the local member has run for the first time',
   ),
   mutant(
     'any-host',
@@ -98,7 +98,7 @@ export const PARTIES = [
     'minority-threshold',
     'Adding a party keeps the threshold a majority.',
     ['party-change', 'majorityOf(table.operators.length + 1)', '1'],
-    'raises the operator threshold to remain a majority',
+    'raises the number of required operator approvals to remain a majority',
   ),
   mutant(
     'change-without-quorum',

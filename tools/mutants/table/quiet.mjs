@@ -16,13 +16,18 @@ export const QUIET = [
     section: '10.1',
     rule: 'A STATUS announces at most 1 s.',
     patches: [patch('protocol/messages/catch-up-codec', ' || intervalMs > QUIET_INTERVAL_MS', '')],
-    killers: [test('protocol/messages/codec.gate', 'rejects a quiet interval outside 1 to 1,000 ms')],
+    killers: [
+      test(
+        'protocol/messages/codec.gate',
+        'rejects a status message whose idle heartbeat interval is outside 1 to 1,000 ms',
+      ),
+    ],
   },
   {
     name: 'quiet-interval-in-protocol-2',
     section: '10.1',
     rule: 'A member announces no quiet interval before protocol 3.',
     patches: [patch('member/quiet-mode', 'hasQuietMode(context.committee.table) &&', '')],
-    killers: [test(SWARM, 'is not used in protocol 2')],
+    killers: [test(SWARM, 'is not used in the older protocol version 2')],
   },
 ];

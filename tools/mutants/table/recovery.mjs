@@ -63,7 +63,9 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'The swarm id covers the initial state.',
     patches: [patch('protocol/epochs/predecessor', '.digest(initialState)', '')],
-    killers: [test('recovery/snapshot', 'has a swarm id that depends on every predecessor field of the genesis')],
+    killers: [
+      test('recovery/snapshot', 'has an id that depends on every genesis field that describes the old cluster'),
+    ],
   },
   {
     name: 'successor-starts-from-any-state',
@@ -84,7 +86,12 @@ export const RECOVERY = [
     section: '7.13',
     rule: "A successor's revision does not exceed the clock.",
     patches: [patch('cli/snapshot/found-successor', '  checkNotInFuture(stoppedAt, snapshot);', '')],
-    killers: [test('cli/snapshot/recovery', 'rejects --stopped-at 2200-01-01T00:00:00Z')],
+    killers: [
+      test(
+        'cli/snapshot/recovery',
+        'fails with a usage error for the unusable option --stopped-at 2200-01-01T00:00:00Z',
+      ),
+    ],
   },
   {
     name: 'successor-jumps-fixed-amount',
@@ -139,7 +146,10 @@ export const RECOVERY = [
     rule: 'Every open ticket becomes unsure.',
     patches: [patch('shared-state/tickets/inherit', "ticket.state === 'unsure'", "ticket.state !== 'started'")],
     killers: [
-      test('shared-state/successor-state', 'lets only operators record the outcome of a ticket that was granted'),
+      test(
+        'shared-state/successor-state',
+        'lets only operators record the outcome of a ticket that had the state "granted" in the snapshot',
+      ),
     ],
   },
   {
@@ -148,7 +158,10 @@ export const RECOVERY = [
     rule: 'Every unsure ticket reserves its cost.',
     patches: [patch('shared-state/tickets/inherit', 'budgets.reserve(ticket, time);', '')],
     killers: [
-      test('shared-state/successor-state', 'lets only operators record the outcome of a ticket that was asked'),
+      test(
+        'shared-state/successor-state',
+        'lets only operators record the outcome of a ticket that had the state "asked" in the snapshot',
+      ),
     ],
   },
   {
@@ -157,7 +170,10 @@ export const RECOVERY = [
     rule: "No ticket is settled while the old swarm's receipt may be valid.",
     patches: [patch('shared-state/tickets/inherit', ' + policies.recordedIn(ticket).receipt_ms', '')],
     killers: [
-      test('shared-state/successor-state', 'lets only operators record the outcome of a ticket that was granted'),
+      test(
+        'shared-state/successor-state',
+        'lets only operators record the outcome of a ticket that had the state "granted" in the snapshot',
+      ),
     ],
   },
   {
@@ -175,7 +191,7 @@ export const RECOVERY = [
     killers: [
       test(
         'client/tickets/successor-store',
-        'withTicket returns the stored result instead of running again after the swarm id has changed',
+        'withTicket returns the stored result instead of repeating an approved action after the cluster id has changed',
       ),
     ],
   },
@@ -197,7 +213,10 @@ export const RECOVERY = [
     rule: 'A succession needs the operator threshold.',
     patches: [patch('client/epochs/verify-succession', 'signers.length >= threshold', 'signers.length >= 1')],
     killers: [
-      test('cli/snapshot/recovery', 'in the single-signature format is valid only for threshold 1 (threshold 2)'),
+      test(
+        'cli/snapshot/recovery',
+        "is valid in the single-signature format only if one operator's approval suffices (approvals required: 2)",
+      ),
     ],
   },
   {

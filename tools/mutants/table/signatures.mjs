@@ -55,7 +55,10 @@ export const SIGNATURES = [
       ),
     ],
     killers: [
-      test('protocol/epochs/genesis', 'the swarm id is a hash of the genesis name, random value and member table'),
+      test(
+        'protocol/epochs/genesis',
+        'the swarm (cluster) id is a hash of the name, random value and member table in the genesis file',
+      ),
     ],
   },
   {

@@ -79,7 +79,7 @@ export const SIMULATED_READS = [
     section: '14.11',
     rule: 'The read barrier is at least the stable checkpoint.',
     patches: [patch('member/member-replica', 'Math.max(context.stable, engine.highestVoted)', 'engine.highestVoted')],
-    killers: [scripted('covers votes that an adopted checkpoint has replaced, also after a restart')],
+    killers: [scripted("is not lowered when a stable checkpoint replaces the member's votes, even after a restart")],
   },
   {
     name: 'read-answered-at-boundary',

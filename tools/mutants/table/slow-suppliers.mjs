@@ -16,21 +16,23 @@ export const SLOW_SUPPLIERS = [
     section: '10',
     rule: 'A supplier whose response was lost is asked again.',
     patches: [patch(REQUESTS, 'pace.onLost();', 'source.availableAt = Infinity;')],
-    killers: [test(SPEC, 'retries honest peers although the Byzantine peer sends one valid page per FETCH')],
+    killers: [
+      test(SPEC, 'retries honest peers although the Byzantine peer sends one valid piece of the state per request'),
+    ],
   },
   {
     name: 'parts-reserved-for-good',
     section: '10',
     rule: 'An overdue part of the state is also requested from the next supplier.',
     patches: [patch(REQUESTS, 'now - askedAt < RESERVED_TICKS', 'askedAt >= 0')],
-    killers: [test(SPEC, 'is not delayed by a Byzantine member that repeats the same valid page')],
+    killers: [test(SPEC, 'is not delayed by a Byzantine member that keeps sending the same valid piece of the state')],
   },
   {
     name: 'liars-occupy-all-requests',
     section: '10',
     rule: 'At least f + 1 suppliers are asked for parts at a time.',
     patches: [patch(REQUESTS, 'Math.max(REQUESTS_MAX, this.faultsMax + 1)', 'REQUESTS_MAX')],
-    killers: [test(REQUESTS, 'go to f + 1 suppliers at a time, so that at least one is honest')],
+    killers: [test(REQUESTS, 'go to f + 1 peers at a time, so that at least one is honest')],
   },
   {
     name: 'slow-state-never-left',
@@ -44,7 +46,7 @@ export const SLOW_SUPPLIERS = [
     section: '10',
     rule: 'A member that is far behind keeps fetching decisions, even while single decisions arrive.',
     patches: [patch('member/transfer/decided-fetch', 'this.request === undefined ? farAhead : []', '[]')],
-    killers: [test(SPEC, "is not slowed to the Byzantine peer's rate of one decision per tick")],
+    killers: [test(SPEC, "is not slowed to the Byzantine peer's rate of one decision per retry interval")],
   },
   {
     name: 'slow-supplier-gets-every-turn',

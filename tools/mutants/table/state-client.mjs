@@ -17,7 +17,7 @@ export const STATE_CLIENT = [
     'client-believes-results',
     'A client accepts a result only with the signatures of f + 1 members.',
     [SIGNED, '!isAttested({ committee, verify }, bytes, attestations)', 'false'],
-    [SIGNED, 'sends the same envelope to the next member'],
+    [SIGNED, 'sends the same signed request to the next member'],
   ),
   mutant(
     'client-believes-old-epoch',
@@ -91,7 +91,7 @@ export const STATE_CLIENT = [
     'key-proof-of-other-state',
     "A key's proof must start at the root of the state that its checkpoint certifies.",
     ['state/key-proof', 'stateDigest(hash, shape) === content.stateDigest', 'true'],
-    ['state/key-proof', 'is rejected with pages and root of another version'],
+    ['state/key-proof', 'is rejected with tree nodes and a root from another version of the state'],
   ),
   mutant(
     'holder-counts-from-grant',
@@ -109,7 +109,7 @@ export const STATE_CLIENT = [
     'renewal-behind-writes',
     "A client's renewals do not wait behind its writes.",
     [SIGNED, "op === 'renew' && createSession !== undefined", 'false'],
-    [LEASES, 'renews a lease even while pending writes fill the send window'],
+    [LEASES, 'renews a lease even while pending writes have reached the limit of in-flight requests'],
   ),
   mutant(
     'lock-with-lost-lease',

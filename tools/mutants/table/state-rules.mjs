@@ -23,7 +23,12 @@ export const STATE_RULES = [
     section: '14',
     rule: "A client's request cannot make the state exceed its limits.",
     patches: [patch('shared-state/keys', 'return store.lackOfRoom(bytes, keys);', 'return undefined;')],
-    killers: [test('shared-state/keys', 'need keys to be at least 4 to allow {"op":"put","key":"c","value":"v"}')],
+    killers: [
+      test(
+        'shared-state/keys',
+        'need the limit "keys" to be at least 4 to allow the request {"op":"put","key":"c","value":"v"}',
+      ),
+    ],
   },
   {
     name: 'request-in-two-writings',
@@ -186,7 +191,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'modules/shared-state/module',
-        'cannot be restored if the Merkle pages are missing or belong to another state',
+        'cannot be restored if the Merkle tree nodes are missing or belong to another state',
       ),
     ],
   },
@@ -210,7 +215,9 @@ export const STATE_RULES = [
         'false',
       ),
     ],
-    killers: [test('protocol/log/shared-state', 'require protocol 2: in protocol 1 the rejection code is malformed')],
+    killers: [
+      test('protocol/log/shared-state', 'require protocol version 2: in version 1 the rejection code is malformed'),
+    ],
   },
   {
     name: 'state-whole-without-pages',
@@ -296,7 +303,10 @@ export const STATE_RULES = [
       ),
     ],
     killers: [
-      test('node/api/attested', "triggers no request for a peer's signature if it is forged or the pool is full"),
+      test(
+        'node/api/attested',
+        'does not make the member ask a peer to co-sign the result if the request is forged or the request pool is full',
+      ),
     ],
   },
   {

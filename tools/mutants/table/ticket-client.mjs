@@ -226,7 +226,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'does not run a paused call after a later ticket has used its exclusive resource',
+        'skips the action in a stalled call after a later ticket has used the same exclusive resource',
       ),
     ],
   },
@@ -235,7 +235,9 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'An executor that was paused does not act on an expired receipt.',
     patches: [patch('client/tickets/with-ticket', 'if (reason !== undefined) return noEffect(reason);', '')],
-    killers: [test('client/tickets/with-ticket', 'does not run a paused call whose receipt has expired')],
+    killers: [
+      test('client/tickets/with-ticket', 'skips the action if the signed approval expires while the call is stalled'),
+    ],
   },
   {
     name: 'guarded-by-slow-clock',
@@ -251,7 +253,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        "expires a receipt by elapsed time if the local clock is behind the swarm's clock",
+        "detects an expired approval by elapsed time if the local clock is behind the cluster's clock",
       ),
     ],
   },
@@ -269,7 +271,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'does not run a paused call after a second call reported no effect because of a halt',
+        'skips the action in a stalled call after a second call closed the ticket as not executed because of an emergency stop',
       ),
     ],
   },
@@ -290,7 +292,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'returns the stored result to an executor removed from the policy only for the same arguments',
+        'returns the stored result to a client that lost permission to execute, but only for the same arguments',
       ),
     ],
   },
@@ -308,7 +310,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'marks the ticket unsure after an unexpected error, hides its message, and does not run again',
+        "records an unexpected error as an unknown outcome without the error's message, and does not repeat the action",
       ),
     ],
   },

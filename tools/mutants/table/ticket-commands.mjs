@@ -45,7 +45,7 @@ export const TICKET_COMMANDS = [
     killers: [
       test(
         'tooling/ticket-following',
-        'lists all pages, then watches from the revision of the first page so that no change is missed',
+        "reads the whole paginated list, then watches from the first page's revision so that no update is missed",
       ),
     ],
   },
@@ -57,7 +57,7 @@ export const TICKET_COMMANDS = [
     killers: [
       test(
         'cli/ticket/webhook',
-        'moves to the next ticket after the retry limit, and retries the failed ticket in the next round',
+        'moves to the next ticket after the retry limit, and retries the failed ticket at the next scan of pending tickets',
       ),
     ],
   },

@@ -48,7 +48,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/transaction-store',
-        'fails with UNSURE if the action hides the rollback and returns normally',
+        'fails with UNSURE (outcome unknown) if the action hides the rollback and returns normally',
       ),
     ],
   },
@@ -140,7 +140,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'cli/ticket/run-once',
-        '`ticket run` waits for a command that is still running although its ticket is marked "unsure"',
+        '`ticket run` (runs a command once, after approval) waits for a command that is still running although its ticket is marked "unsure"',
       ),
     ],
   },

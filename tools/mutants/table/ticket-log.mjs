@@ -11,21 +11,33 @@ export const TICKET_LOG = [
     section: '15',
     rule: 'The logger accepts a ticket change only with the signatures of f + 1 members.',
     patches: [patch(PAGES, 'if (!isAttested(', 'if (epoch < 0 && !isAttested(')],
-    killers: [test(FEED, 'logs the correct ticket changes although one Byzantine member invents a change')],
+    killers: [
+      test(FEED, 'the audit logger logs the correct ticket changes although one Byzantine member invents a change'),
+    ],
   },
   {
     name: 'ticket-gap-on-one-word',
     section: '15',
     rule: 'The logger skips revisions only if f + 1 members have compacted them.',
     patches: [patch(PAGES, '[this.options.follower.epochs.newest.f]', '[0]')],
-    killers: [test(FEED, 'logs the history gap that f + 1 members confirm, although one member claims a larger gap')],
+    killers: [
+      test(
+        FEED,
+        'the audit logger logs the history gap that f + 1 members confirm, although one member claims a larger gap',
+      ),
+    ],
   },
   {
     name: 'ticket-logger-asks-one-member',
     section: '15',
     rule: 'One member with stale data cannot keep a ticket change out of the audit log.',
     patches: [patch(PAGES, 'this.turn++', 'this.turn')],
-    killers: [test(FEED, 'logs the correct ticket changes although one Byzantine member returns a stale response')],
+    killers: [
+      test(
+        FEED,
+        'the audit logger logs the correct ticket changes although one Byzantine member returns a stale response',
+      ),
+    ],
   },
   {
     name: 'ticket-logged-twice',
@@ -35,7 +47,10 @@ export const TICKET_LOG = [
       patch(PLACE, '(await newestFinding(files, size, (text) => revisionIn(text, of))) ?? revision', 'revision'),
     ],
     killers: [
-      test(PLACE, 'resumes ticket logging after the last ticket entry or the saved revision, whichever is later'),
+      test(
+        PLACE,
+        'the audit logger resumes ticket logging after the last ticket entry or the saved revision, whichever is later',
+      ),
     ],
   },
 ];

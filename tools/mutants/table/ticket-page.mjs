@@ -19,6 +19,6 @@ export const TICKET_PAGE = [
     section: '15',
     rule: "The live page's server submits only votes on tickets.",
     patches: [patch('service/page/page-tickets', 'requests.every(isVote)', 'requests.some(isVote)')],
-    killers: [test('service/page/page-tickets', 'rejects an envelope with both a vote and a write')],
+    killers: [test('service/page/page-tickets', 'rejects a signed group of requests with both a vote and a write')],
   },
 ];

@@ -8,7 +8,10 @@ export const TICKET_RULES = [
     rule: 'A started ticket cannot be started again with another store.',
     patches: [patch('shared-state/tickets/lifecycle', ' && ticket.store === store', '')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "started" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -19,7 +22,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'can be repeated only by the same executor, and only in the state started',
+        'can be retried only by the client that started it, and only while the ticket is in the state "started"',
       ),
     ],
   },
@@ -35,7 +38,7 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state asked allows only the transitions defined for that state'),
+      test('shared-state/tickets/lifecycle', 'in the state "asked" allows only the transitions defined for that state'),
     ],
   },
   {
@@ -50,7 +53,10 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state revoked allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "revoked" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -65,7 +71,10 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state lapsed allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "lapsed" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -88,21 +97,21 @@ export const TICKET_RULES = [
         'resource !== ticket.resource',
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another digest')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for a digest of other arguments')],
   },
   {
     name: 'ticket-starts-as-other-kind',
     section: '15',
     rule: 'A ticket starts only for the approved kind.',
     patches: [patch('shared-state/tickets/lifecycle', 'kind !== ticket.kind || ', '')],
-    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another kind')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for an action kind other than the approved one')],
   },
   {
     name: 'ticket-starts-above-cost',
     section: '15',
     rule: 'A ticket does not start with a cost above `cost_max`.',
     patches: [patch('shared-state/tickets/lifecycle', 'if (cost > ticket.cost_max)', 'if (false)')],
-    killers: [test('shared-state/tickets/lifecycle', 'is rejected for a higher cost')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for a cost above the approved one')],
   },
   {
     name: 'ticket-key-used-twice',
@@ -110,7 +119,7 @@ export const TICKET_RULES = [
     rule: 'A ticket key gets a new ticket only if the previous ticket ended without an effect.',
     patches: [patch('shared-state/tickets/lifecycle', ' && WITHOUT_EFFECT.includes(known.state)', '')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state done allows only the transitions defined for that state'),
+      test('shared-state/tickets/lifecycle', 'in the state "done" allows only the transitions defined for that state'),
     ],
   },
   {
@@ -123,7 +132,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'with the `again` option creates only one new ticket, even if it is repeated',
+        'that explicitly replaces a revoked ticket creates only one new ticket, even if the request is retried',
       ),
     ],
   },
@@ -132,7 +141,7 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'A request that reuses a ticket key with different arguments is rejected.',
     patches: [patch('shared-state/tickets/lifecycle', 'known.digest === digest && ', '')],
-    killers: [test('shared-state/tickets/lifecycle', 'is rejected with a used ticket key and other arguments')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected with a used idempotency key and other arguments')],
   },
   {
     name: 'ticket-outlives-policy',
@@ -149,7 +158,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'while a deploy ticket runs on web, starting a pay ticket on web returns RESOURCE_BUSY',
+        'while a "deploy" ticket runs on the resource "web", starting a "pay" ticket on "web" returns RESOURCE_BUSY',
       ),
     ],
   },
@@ -191,7 +200,10 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state failed allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "failed" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -200,7 +212,10 @@ export const TICKET_RULES = [
     rule: 'A vote does not change a ticket that is in a final state.',
     patches: [patch('shared-state/tickets/lifecycle', "if (ticket.state !== 'asked') return wrongState(ticket);", '')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state revoked allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "revoked" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -215,7 +230,10 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "started" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -232,7 +250,7 @@ export const TICKET_RULES = [
     section: '15',
     rule: "Only the ticket's executor or an operator may finish a ticket.",
     patches: [patch('shared-state/tickets/lifecycle', '!isExecutor && !caller.isOperator', 'false')],
-    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another executor')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for an executor that did not start the action')],
   },
   {
     name: 'ticket-settled-while-started',
@@ -246,7 +264,10 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "started" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -257,7 +278,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        "is allowed for an operator only after the executor's receipt has expired",
+        "is allowed for an operator only after the executing client's signed permission to act has expired",
       ),
     ],
   },
@@ -267,7 +288,10 @@ export const TICKET_RULES = [
     rule: 'A started ticket becomes unsure when its time limit passes.',
     patches: [patch('shared-state/tickets/lifecycle', "else if (ticket.state === 'started')", 'else if (false)')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'in the state "started" allows only the transitions defined for that state',
+      ),
     ],
   },
   {
@@ -289,7 +313,10 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'ignores expiry votes for the waiting period once the ticket has started'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'ignores expiry votes about the deadline to start once the ticket has started',
+      ),
     ],
   },
   {
@@ -298,7 +325,10 @@ export const TICKET_RULES = [
     rule: 'An expiry vote counts only for the fence that it names.',
     patches: [patch('shared-state/tickets/lifecycle', 'timed?.renewals === fence', 'timed !== undefined')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'ignores expiry votes for the waiting period once the ticket has started'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'ignores expiry votes about the deadline to start once the ticket has started',
+      ),
     ],
   },
   {
@@ -339,7 +369,10 @@ export const TICKET_RULES = [
     rule: 'The work limit never delays a halt or the expiry of a ticket.',
     patches: [patch('shared-state/work-limit', "request.op === 'expire_tickets' || request.op === 'halt'", 'false')],
     killers: [
-      test('shared-state/tickets/ticket-registry', 'exempt halts and expiry votes from the work limit of an envelope'),
+      test(
+        'shared-state/tickets/ticket-registry',
+        'exempt emergency halts and expiry votes from the processing quota of a signed group of requests',
+      ),
     ],
   },
   {
@@ -376,7 +409,10 @@ export const TICKET_RULES = [
     rule: 'A ticket and its key are kept for `keep_ms`.',
     patches: [patch('shared-state/tickets/ticket-registry', 'if (reader.u64() > time) return;', 'reader.u64();')],
     killers: [
-      test('shared-state/tickets/ticket-registry', 'can be found by id and ticket key for keep_ms after it ended'),
+      test(
+        'shared-state/tickets/ticket-registry',
+        'can be found by id and idempotency key during its retention time (keep_ms)',
+      ),
     ],
   },
   {
@@ -387,7 +423,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/ticket-registry',
-        'is deleted without affecting a newer ticket with the same ticket key',
+        'is deleted without affecting a newer ticket with the same idempotency key',
       ),
     ],
   },

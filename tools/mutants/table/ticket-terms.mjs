@@ -12,7 +12,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for all tickets blocks only matching requests and starts, until it is lifted',
+        'for all tickets blocks requesting and starting only the tickets in that scope, until it is lifted',
       ),
     ],
   },
@@ -24,7 +24,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for the requester blocks only matching requests and starts, until it is lifted',
+        'for the requester blocks requesting and starting only the tickets in that scope, until it is lifted',
       ),
     ],
   },
@@ -36,7 +36,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for the executor blocks only matching requests and starts, until it is lifted',
+        'for the executor blocks requesting and starting only the tickets in that scope, until it is lifted',
       ),
     ],
   },
@@ -161,7 +161,12 @@ export const TICKET_TERMS = [
         "(isFinal(change.state) || change.state === 'unsure') && RESERVING",
       ),
     ],
-    killers: [test('shared-state/tickets/budgets', 'releases a reservation only once when a settlement is repeated')],
+    killers: [
+      test(
+        'shared-state/tickets/budgets',
+        'releases a reservation only once when the resolution of an unknown outcome is repeated',
+      ),
+    ],
   },
   {
     name: 'reservation-never-ends',
@@ -175,7 +180,12 @@ export const TICKET_TERMS = [
     section: '15',
     rule: 'A ticket that was never granted releases no budget reservation.',
     patches: [patch('shared-state/tickets/lifecycle', ' && RESERVING.includes(from.state)', '')],
-    killers: [test('shared-state/tickets/budgets', 'counts a ticket in state refused as 0 spent and 0 reserved')],
+    killers: [
+      test(
+        'shared-state/tickets/budgets',
+        'counts a ticket of cost 100 in the state "refused" as 0 spent and 0 reserved',
+      ),
+    ],
   },
   {
     name: 'grant-by-half',
@@ -237,7 +247,7 @@ export const TICKET_TERMS = [
     section: '15',
     rule: 'A vote counts only for the digest that its approver was shown.',
     patches: [patch('shared-state/tickets/lifecycle', 'digest !== ticket.digest || costMax', 'costMax')],
-    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another digest')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for a digest of other arguments')],
   },
   {
     name: 'grant-under-newest-policy',

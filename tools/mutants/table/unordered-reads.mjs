@@ -18,8 +18,10 @@ const MEMBER = 'node/state/unordered-reads';
 const READER = 'client/state/quorum-reader';
 const QUEUE = 'client/state/read-queue';
 const ONE_AHEAD = 'accepts no revision if one member of a minimal quorum is ahead of the others';
-const TRUE_RANGE = 'matches an ordered read at every revision that it reports (restarts: false)';
-const AFTER_RESTART = 'matches an ordered read at every revision that it reports (restarts: true)';
+const TRUE_RANGE =
+  'returns the same result as a read through consensus, at every revision that it reports (restarts: false)';
+const AFTER_RESTART =
+  'returns the same result as a read through consensus, at every revision that it reports (restarts: true)';
 
 /** Mutants of the rules for the revision of an unordered read, and of the member's and the client's checks. */
 export const UNORDERED_READS = [

@@ -21,7 +21,7 @@ export const VALIDITY = [
         '.u8(MESSAGE_KINDS.prepare)\n    .u16(statement.sender)',
       ),
     ],
-    killers: [attack('a commit certificate with PREPARE signatures is rejected (scenario 9)')],
+    killers: [attack('a commit certificate with PREPARE signatures is rejected')],
   },
   {
     name: 'view-not-signed',
@@ -92,7 +92,7 @@ export const VALIDITY = [
     ],
     killers: [
       attack('a commit certificate with only one signature is rejected'),
-      attack('a VIEW-CHANGE does not count if its prepared certificate has no quorum (scenario 7)'),
+      attack('a VIEW-CHANGE does not count if its prepared certificate has no quorum'),
     ],
   },
   {
@@ -108,9 +108,7 @@ export const VALIDITY = [
     ],
     killers: [
       attack('a commit certificate with forged signatures is rejected'),
-      attack(
-        'a VIEW-CHANGE does not count if its prepared certificate has signatures that its signers did not make (scenario 7)',
-      ),
+      attack('a VIEW-CHANGE does not count if its prepared certificate has signatures that its signers did not make'),
     ],
   },
   {

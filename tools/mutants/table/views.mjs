@@ -136,7 +136,7 @@ export const VIEWS = [
         'if (senders.length === 0) return',
       ),
     ],
-    killers: [attack('a NEW-VIEW without a quorum of VIEW-CHANGEs is rejected (scenario 7)')],
+    killers: [attack('a NEW-VIEW without a quorum of VIEW-CHANGEs is rejected')],
   },
   {
     name: 'proposes-over-entries',
@@ -178,14 +178,14 @@ export const VIEWS = [
         'if (above.length === 0 && !context.committee.hasHonest(',
       ),
     ],
-    killers: [attack('VIEW-CHANGEs from a single member make no other member leave its view (scenario 24)')],
+    killers: [attack('VIEW-CHANGEs from a single member make no other member leave its view')],
   },
   {
     name: 'joins-the-largest',
     section: '3',
     rule: 'If f + 1 members request different higher views, a member joins the smallest of these views.',
     patches: [patch('pbft/view-changes', 'Math.min(...above.map', 'Math.max(...above.map')],
-    killers: [attack('members join the lowest of the views that f + 1 members request (scenario 17)')],
+    killers: [attack('members join the lowest of the views that f + 1 members request')],
   },
   {
     name: 'request-not-relayed',
@@ -199,14 +199,14 @@ export const VIEWS = [
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members if the leader does not propose it.',
     patches: [patch('member/relay', 'this.send(due);', '')],
-    killers: [test('member/relay', 'is broadcast if the leader does not propose it within a status interval')],
+    killers: [test('member/relay', 'is broadcast if the leader does not propose it within a heartbeat interval')],
   },
   {
     name: 'requests-told-out-of-order',
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members after a fixed delay, not at a heartbeat.',
     patches: [patch('member/relay', 'this.wakeAt(dueAt);\n        break;', 'break;')],
-    killers: [test('member/relay', 'is broadcast after exactly one status interval')],
+    killers: [test('member/relay', 'is broadcast after exactly one heartbeat interval')],
   },
   {
     name: 'request-stays-with-old-leader',
@@ -223,14 +223,14 @@ export const VIEWS = [
       patch('member/relay', 'context.pool.setCommon(envelope.id, false);', ';'),
       patch('member/relay', 'pool.setCommon(id, false);', ';'),
     ],
-    killers: [test('member/relay', 'starts the progress timer when it is broadcast')],
+    killers: [test('member/relay', 'starts the view-change timer when it is broadcast')],
   },
   {
     name: 'told-request-untimed',
     section: '3',
     rule: 'The progress timer for a request starts once the request is relayed to all members.',
     patches: [patch('member/relay', 'context.pool.setCommon(envelope.id, true);', ';')],
-    killers: [test('member/relay', 'starts the progress timer when it is broadcast')],
+    killers: [test('member/relay', 'starts the view-change timer when it is broadcast')],
   },
   {
     name: 'leader-keeps-requests',
@@ -251,7 +251,7 @@ export const VIEWS = [
     section: '3',
     rule: 'Only the execution of the oldest waiting request stops its timer.',
     patches: [patch('pbft/progress', 'if (id !== this.timed) return;', '')],
-    killers: [liveness('a leader that omits one request is replaced, although it decides others (scenario 21)')],
+    killers: [liveness('a leader that omits one request is replaced, although it decides others')],
   },
   {
     name: 'reputation-ignored',
@@ -292,7 +292,7 @@ export const VIEWS = [
     section: '3',
     rule: 'The view timeout is reset once the timed request is executed.',
     patches: [patch('pbft/progress', 'if (this.context.active) this.failedViews = 0;', '')],
-    killers: [liveness('the view timeout does not keep growing across separate leader failures (scenario 16)')],
+    killers: [liveness('the view timeout does not keep growing across separate leader failures')],
   },
   {
     name: 'new-view-clock-too-soon',
@@ -314,7 +314,7 @@ export const VIEWS = [
     patches: [patch('pbft/pbft-catch-up', 'this.forward(message.sender, held);', 'continue;')],
     killers: [
       seeds(400, ['liveness'], liar(0, 'silent')),
-      liveness('lost VIEW-CHANGEs are resent until the view starts (scenario 18)'),
+      liveness('lost VIEW-CHANGEs are resent until the view starts'),
     ],
   },
   {
@@ -322,7 +322,7 @@ export const VIEWS = [
     section: '1',
     rule: 'A NEW-VIEW is resent to a peer that lacks it.',
     patches: [patch('pbft/pbft-catch-up', 'this.forward(message.sender, viewChanges.current);', '')],
-    killers: [liveness('a lost NEW-VIEW is resent to the member that lacks it (scenario 18)')],
+    killers: [liveness('a lost NEW-VIEW is resent to the member that lacks it')],
   },
   {
     name: 'proposes-without-state',
@@ -357,7 +357,7 @@ export const VIEWS = [
     killers: [
       test(
         'consensus/pbft/view-changes',
-        'a new leader requests a missing batch from f + 1 members, not counting isolated members',
+        'a new leader requests a missing batch from f + 1 members, not counting members excluded as Byzantine',
       ),
     ],
   },

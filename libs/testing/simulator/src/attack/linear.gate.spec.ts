@@ -40,7 +40,7 @@ function expectWell(swarm: Cluster): void {
   expect(swarm.nodes.flatMap((node) => node.accused)).toEqual([]);
 }
 
-describe('HotStuff with crashed members (scenario 12)', () => {
+describe('HotStuff with crashed members', () => {
   it.each([0, 1, 2, 3])('decides each request within a second while member %i of four is down', (down) => {
     const swarm = swarmOf(4);
     swarm.run(300);
@@ -189,7 +189,7 @@ describe('a HotStuff leader that crashes after sending a block but before storin
 });
 
 describe('HotStuff with selective message loss', () => {
-  it('keeps agreement when every third proposal is hidden from the next leader (scenario 5)', () => {
+  it('keeps agreement when every third proposal is hidden from the next leader', () => {
     const swarm = swarmOf(4);
     swarm.run(300);
     // In every third view, the proposal and the certificate that it carries do not reach the member that leads next.
@@ -216,7 +216,7 @@ describe('HotStuff with selective message loss', () => {
     expectWell(swarm);
   });
 
-  it('keeps agreement when members are disconnected in turn over eleven views (scenario 6)', () => {
+  it('keeps agreement when members are disconnected in turn over eleven views', () => {
     const swarm = swarmOf(4);
     swarm.run(300);
     // For each view, the member that is disconnected in that view. Three certified blocks decide a batch only if their
@@ -236,7 +236,7 @@ describe('HotStuff with selective message loss', () => {
   });
 });
 
-describe('HotStuff with clocks that run at different speeds (scenario 12)', () => {
+describe('HotStuff with clocks that run at different speeds', () => {
   it.each([0.25, 0.5, 2, 4])("keeps deciding when one member's timeouts last %d times as long", (speed) => {
     const swarm = swarmOf(4);
     swarm.slowness = (index) => (index === 2 ? speed : 1);

@@ -121,7 +121,7 @@ describe('simulated membership changes', () => {
     scene.settle();
   });
 
-  it('a member that missed two epochs recovers by state transfer and votes again (scenario 22)', () => {
+  it('a member that missed two epochs recovers by state transfer and votes again', () => {
     const scene = new Scene({
       ...CHANGING,
       membership: { ...MEMBERSHIP, observers: 1, retain: 2 },

@@ -134,7 +134,7 @@ describe('proposals from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('do not stop a member with a conflicting proposal from deciding the committed one (scenario 1)', () => {
+  it('do not stop a member with a conflicting proposal from deciding the committed one', () => {
     const scene = new HostileScene(0);
     const [decided, twin] = [scene.batch(), scene.batch()];
     scene.impose(lost({ kinds: ['decided'] }), lost({ to: [3], kinds: ['status'] }));
@@ -180,7 +180,7 @@ describe('proposals from a Byzantine member', () => {
 });
 
 describe('votes and certificates from a Byzantine member', () => {
-  it('repeated COMMITs count once, and conflicting COMMITs become evidence (scenario 2)', () => {
+  it('repeated COMMITs count once, and conflicting COMMITs become evidence', () => {
     const scene = new HostileScene(3);
     const twin = scene.batch().digest;
     scene.impose(lost({ kinds: ['commit'], from: [0, 1, 2] }));
@@ -216,7 +216,7 @@ describe('votes and certificates from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('a commit certificate with PREPARE signatures is rejected (scenario 9)', () => {
+  it('a commit certificate with PREPARE signatures is rejected', () => {
     const scene = new HostileScene(0);
     const batch = scene.batch();
     scene.impose(lost({ from: [1, 2, 3], kinds: ['commit'] }));
@@ -233,7 +233,7 @@ describe('votes and certificates from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('a CHECKPOINT for a different state does not count toward a quorum (scenario 27)', () => {
+  it('a CHECKPOINT for a different state does not count toward a quorum', () => {
     const scene = new HostileScene(3);
     scene.impose(lost({ from: [2], kinds: ['checkpoint'] }));
     scene.decide(4, 0);
@@ -245,7 +245,7 @@ describe('votes and certificates from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('votes beyond the sequence window are not stored (scenario 24)', () => {
+  it('votes beyond the sequence window are not stored', () => {
     const scene = new HostileScene(3);
     for (let sequence = 1; sequence <= 1500; sequence++) {
       const slot = { view: FIRST.view, sequence: sequence as Sequence, digest: SOME_DIGEST };
@@ -266,7 +266,7 @@ describe('view changes with a Byzantine member', () => {
     prepared,
   });
 
-  it('VIEW-CHANGEs from a single member make no other member leave its view (scenario 24)', () => {
+  it('VIEW-CHANGEs from a single member make no other member leave its view', () => {
     const scene = new HostileScene(3);
     scene.tell(scene.honest, asking(1), asking(5), asking(1_000_000));
     scene.run(100);
@@ -274,7 +274,7 @@ describe('view changes with a Byzantine member', () => {
     scene.settle();
   });
 
-  it('members join the lowest of the views that f + 1 members request (scenario 17)', () => {
+  it('members join the lowest of the views that f + 1 members request', () => {
     const scene = new HostileScene(3);
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.tell(scene.honest, asking(1_000_000));
@@ -284,7 +284,7 @@ describe('view changes with a Byzantine member', () => {
     scene.settle();
   });
 
-  it('a NEW-VIEW without a quorum of VIEW-CHANGEs is rejected (scenario 7)', () => {
+  it('a NEW-VIEW without a quorum of VIEW-CHANGEs is rejected', () => {
     const scene = new HostileScene(1);
     scene.impose(lost({ to: [2, 3], kinds: ['commit'], view: 0 }));
     scene.submit(0);
@@ -303,7 +303,7 @@ describe('view changes with a Byzantine member', () => {
   });
 
   it.each(['signatures that its signers did not make', 'no quorum'])(
-    'a VIEW-CHANGE does not count if its prepared certificate has %s (scenario 7)',
+    'a VIEW-CHANGE does not count if its prepared certificate has %s',
     (fault) => {
       const scene = new HostileScene(3);
       // Nothing is prepared in view 0. Member 0's VIEW-CHANGE is lost, so the new view needs the Byzantine member's

@@ -10,7 +10,7 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 
-  it('a leader that omits one request is replaced, although it decides others (scenario 21)', () => {
+  it('a leader that omits one request is replaced, although it decides others', () => {
     const scene = new Scene();
     // Every member except the leader knows the request, while the leader keeps deciding its own clients' requests.
     scene.impose(lost({ to: [0], kinds: ['requests', 'status'] }), lost({ from: [0], kinds: ['fetch'] }));
@@ -25,7 +25,7 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 
-  it('a request that a HotStuff leader censors is ordered by the next leader (scenario 21)', () => {
+  it('a request that a HotStuff leader censors is ordered by the next leader', () => {
     const scene = new Scene({ engine: 'hotstuff', liars: [{ member: 0, strategy: 'censor' }] });
     const isCensored = (): boolean => scene.state(2)?.leader === 0;
     for (let round = 0; round < 6; round++) {
@@ -68,7 +68,7 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 
-  it('the view timeout does not keep growing across separate leader failures (scenario 16)', () => {
+  it('the view timeout does not keep growing across separate leader failures', () => {
     const scene = new Scene({ replica: { ...CALM.replica, viewChangeTimeoutMaxMs: 100_000 } });
     const outages: number[] = [];
     for (let round = 0; round < 8; round++) {
@@ -88,7 +88,7 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 
-  it('lost VIEW-CHANGEs are resent until the view starts (scenario 18)', () => {
+  it('lost VIEW-CHANGEs are resent until the view starts', () => {
     const scene = new Scene();
     const rule = lost({ kinds: ['viewChange'] });
     scene.impose(rule, lost({ from: [0], kinds: ['prePrepare'] }));
@@ -99,7 +99,7 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 
-  it('a lost NEW-VIEW is resent to the member that lacks it (scenario 18)', () => {
+  it('a lost NEW-VIEW is resent to the member that lacks it', () => {
     const scene = new Scene();
     const rule = lost({ to: [3], kinds: ['newView'] });
     scene.impose(rule, lost({ from: [0], kinds: ['prePrepare'] }));
@@ -132,7 +132,7 @@ describe('liveness scenarios', () => {
     },
     { name: "a member's incoming traffic", decides: true, rules: [lost({ to: [2] })] },
     { name: "the leader's outgoing traffic", decides: true, rules: [lost({ from: [0] })] },
-  ])('with $name cut off, only a quorum decides, and all agree after healing (scenario 19)', ({ rules, decides }) => {
+  ])('with $name cut off, only a quorum decides, and all agree after healing', ({ rules, decides }) => {
     const scene = new Scene();
     scene.impose(...rules);
     scene.submit(1);
@@ -143,7 +143,7 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 
-  it('all members agree after a flapping partition heals (scenario 19)', () => {
+  it('all members agree after a flapping partition heals', () => {
     const scene = new Scene();
     for (let round = 0; round < 8; round++) {
       const rules = cutOff(round % 4);
@@ -157,7 +157,7 @@ describe('liveness scenarios', () => {
     expect(scene.cluster.requests.decidedCount).toBeGreaterThanOrEqual(8);
   });
 
-  it('a member that was down through many checkpoints catches up and votes again (scenario 22)', () => {
+  it('a member that was down through many checkpoints catches up and votes again', () => {
     // Use a timeout that is longer than the catch-up takes. Otherwise the lagging member would request a view change,
     // which is not the subject of this test.
     const scene = new Scene({ replica: { ...CALM.replica, batchSize: 1, phaseTimeoutMs: 10_000 } });

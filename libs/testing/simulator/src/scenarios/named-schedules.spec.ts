@@ -59,7 +59,7 @@ describe('PBFT fault scenarios', () => {
     scene.settle();
   });
 
-  it('requests are decided after four views in which only one member prepared (scenario 5)', () => {
+  it('requests are decided after four views in which only one member prepared', () => {
     const scene = new Scene();
     for (let view = 0; view < 4; view++) {
       const witness = (view + 2) % 4;
@@ -201,7 +201,7 @@ describe('PBFT fault scenarios', () => {
     expect(proofs).toBeGreaterThan(0);
   });
 
-  it('a member that restarts after its VIEW-CHANGE does not vote in the old view (scenario 12)', () => {
+  it('a member that restarts after its VIEW-CHANGE does not vote in the old view', () => {
     const scene = new Scene();
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.submit(2);
@@ -223,33 +223,30 @@ describe('PBFT fault scenarios', () => {
     { point: 'before-sync', member: 1 },
     { point: 'during-sync', member: 1 },
     { point: 'after-sync', member: 1 },
-  ] as const)(
-    'member $member never equivocates if it crashes at $point of each vote write (scenario 12)',
-    ({ point, member }) => {
-      for (let vote = 0; vote < 4; vote++) {
-        const scene = new Scene({ disk: { ...CALM.disk, tornRate: 0.5 } }, vote + 1);
-        scene.submit(0);
-        for (let round = 0; round <= vote; round++) {
-          const victim = scene.cluster.member(member);
-          let sprung = false;
-          const spring = (): void => {
-            sprung = true;
-            scene.cluster.crash(member, 30);
-          };
-          victim.setTrap({ point, step: undefined, spring });
-          // A member that finds a torn record in its vote log leaves its view, and then writes nothing until the next
-          // checkpoint. Decide enough requests to reach that checkpoint.
-          if (round > 0 && scene.promisedView(member) > scene.view(member))
-            for (let i = 0; i < 4; i++) scene.decide(1, 2);
-          scene.until(() => sprung);
-          scene.until(() => victim.isUp);
-          scene.submit(1);
-          scene.submit(2);
-        }
-        scene.settle();
+  ] as const)('member $member never equivocates if it crashes at $point of each vote write', ({ point, member }) => {
+    for (let vote = 0; vote < 4; vote++) {
+      const scene = new Scene({ disk: { ...CALM.disk, tornRate: 0.5 } }, vote + 1);
+      scene.submit(0);
+      for (let round = 0; round <= vote; round++) {
+        const victim = scene.cluster.member(member);
+        let sprung = false;
+        const spring = (): void => {
+          sprung = true;
+          scene.cluster.crash(member, 30);
+        };
+        victim.setTrap({ point, step: undefined, spring });
+        // A member that finds a torn record in its vote log leaves its view, and then writes nothing until the next
+        // checkpoint. Decide enough requests to reach that checkpoint.
+        if (round > 0 && scene.promisedView(member) > scene.view(member))
+          for (let i = 0; i < 4; i++) scene.decide(1, 2);
+        scene.until(() => sprung);
+        scene.until(() => victim.isUp);
+        scene.submit(1);
+        scene.submit(2);
       }
-    },
-  );
+      scene.settle();
+    }
+  });
 
   it('a batch prepared before a long outage is decided afterwards despite its old timestamp', () => {
     const scene = new Scene();
@@ -266,7 +263,7 @@ describe('PBFT fault scenarios', () => {
     scene.settle();
   });
 
-  it('a decision that arrives by both catch-up and a new view is executed once (scenario 8)', () => {
+  it('a decision that arrives by both catch-up and a new view is executed once', () => {
     const scene = new Scene();
     // Only member 2 decides the batch in view 0. The next view proposes the same batch again, while member 3 also
     // receives the decision through catch-up.
