@@ -54,7 +54,7 @@ export class StateChecker {
    * at a revision that no client request shows.
    */
   private readonly leased = new Set<string>();
-  /** The latest lease of each `lock` call. */
+  /** The latest lease of each `lock` call, until it releases the lock. */
   private readonly calls = new Map<string, number | 'cancelled'>();
   private readonly written: Written[] = [];
 
@@ -136,6 +136,9 @@ export class StateChecker {
       const lease = this.calls.get(operation.call_id);
       if (typeof lease === 'number') this.leases.delete(lease);
       this.calls.set(operation.call_id, 'cancelled');
+    } else if (operation.op === 'release') {
+      // A released lease stays alive, but leaves the queue. A delayed copy of its `lock` call then gets a new lease.
+      for (const [call, lease] of this.calls) if (lease === operation.lease) this.calls.delete(call);
     } else if (operation.op === 'revoke') this.leases.delete(operation.lease);
     else if (operation.op === 'renew' && 'ended' in result) {
       for (const id of operation.leases) {

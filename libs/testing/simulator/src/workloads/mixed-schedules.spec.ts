@@ -36,6 +36,10 @@ describe('a simulation that combines several client workloads', () => {
     TIMEOUT_MS,
   );
 
+  it('violates no invariant when a delayed copy of a lock request is executed after the release', () => {
+    expect(runSchedule(350_637_323, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
+  });
+
   it.each([true, false])(
     'has f Byzantine members and injects no fault after the fault period ends (operator workload enabled: %s)',
     (operators) => {
