@@ -60,7 +60,7 @@ describe('the compiled-code cache', () => {
     ['a changed bit', (bytes: Buffer) => bytes.with(-1, (bytes.at(-1) ?? 0) ^ 1)],
     ['a missing end', (bytes: Buffer) => bytes.subarray(0, -1)],
     ['an incomplete length', (bytes: Buffer) => bytes.subarray(0, 2)],
-  ])('replaces a cache file with %s', (_, damage) => {
+  ])('replaces a corrupt cache file that has %s', (_, damage) => {
     run(1);
     writeFileSync(file, damage(readFileSync(file)));
     expect(run(1)).toEqual({ value: 1, isCached: false });

@@ -17,7 +17,7 @@ describe('a command-line duration argument', () => {
     expect(() => duration(500, 3 * DAY_MS)(text)).toThrow('(ms, s, m, h or d), such as 10s, from 500ms to 3d');
   });
 
-  it('is accepted by an option that counts seconds, within its range', () => {
+  it("is converted to seconds for an option measured in seconds, and rejected if it exceeds that option's maximum", () => {
     const seconds = orDuration(1_000, integer(1, 259_200));
     expect(['3d', '20'].map(seconds)).toEqual([259_200, 20]);
     expect(() => seconds('4d')).toThrow('from 1 to 259200');

@@ -6,7 +6,7 @@ import { COMMAND_MODULES, loadAllCommands } from './command-table';
 
 describe('the table of lazily loaded commands', () => {
   it.each(COMMAND_MODULES)(
-    "has the same command names and aliases, $names, that the command's module registers when loaded",
+    'lists the same names and aliases that a command module registers when it is loaded: $names',
     async ({ names, load }) => {
       const surroundings = new CapturedSurroundings();
       const program = new Command();

@@ -101,7 +101,7 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     ['CONCORDAT_CONTEXT={test.file} status', 'test: token-of-test'],
     ['CONCORDAT_CONTEXT=prod status --context test', 'test: token-of-test'],
     ['CONCORDAT_URL={prod.servers} --context test status', 'test: token-of-test'],
-  ])('`%s` contacts only one cluster, with the expected token ("cluster: token" is "%s")', async (line, expected) => {
+  ])('runs `%s` with only the cluster and access token "%s"', async (line, expected) => {
     expect(await run(...parse(line))).toMatchObject({ exitCode: EXIT.done, err: '' });
     expect(contacted()).toEqual([expected]);
   });
@@ -179,7 +179,7 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     expect(contacted()).toEqual([]);
   });
 
-  it("uses the context's broker and minimum trusted epoch if the context lists no members", async () => {
+  it("connects through the profile's message broker, with the profile's minimum trusted epoch, if the profile lists no member addresses", async () => {
     changeProd({ servers: [], nkey: undefined, pinEpoch: '3' });
     const { command, session } = await resolved('state get color');
     const reach = await reachOf(command.opts<StateOptions>(), session, brokerOf);
@@ -189,7 +189,7 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
   it.each([
     ['state id', 'prod'],
     ['CONCORDAT_KEY_FILE={test.key} state id', 'test'],
-  ] as const)('%s signs with the key of %s', async (line, name) => {
+  ] as const)('runs `%s` with the client signing key of the "%s" cluster', async (line, name) => {
     expect((await run(...parse(`${line} --json`))).out).toContain(swarms[name].context.key);
   });
 
@@ -200,7 +200,7 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     ['leave --node-id n --operator-key {test.operatorKey}', 'test'],
     ['leave --node-id n --member-key key.json', undefined],
     ['ticket revoke 1', undefined],
-  ] as const)('`%s` selects the operator key of this cluster (undefined means no key): %s', async (line, name) => {
+  ] as const)('runs `%s` with the operator key of the expected cluster, if any (expected: %s)', async (line, name) => {
     const { command } = await resolved(line);
     expect(command.getOptionValue('operatorKey')).toBe(name && swarms[name].context.operatorKey);
   });
@@ -247,9 +247,12 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     it.each([
       ['CONCORDAT_CONTEXT=prod state id', 'prod'],
       ['CONCORDAT_CONTEXT=prod state id --swarm local', undefined],
-    ])('`%s` selects this context (undefined means none): %s', async (line, name) => {
-      expect((await resolved(line)).session.target.context?.name).toBe(name);
-    });
+    ])(
+      'uses the profile named in CONCORDAT_CONTEXT unless --swarm selects the local cluster: `%s` (profile used: %s)',
+      async (line, name) => {
+        expect((await resolved(line)).session.target.context?.name).toBe(name);
+      },
+    );
 
     it.each(['down', 'replace-node --node-id n'])(
       '`%s` reports an error instead of silently acting on the local swarm',

@@ -37,7 +37,7 @@ it.each<[given: Result[], best: Result, timeoutMs: number]>([
   [['foreign'], 'foreign', NEVER_MS],
   [['silent'], 'silent', 50],
 ])(
-  'when the CLI chooses a server and the probe results are %j, it prefers the "%s" one (foreign means in another cluster)',
+  'among servers whose health checks give %j, the CLI prefers the "%s" server (a "foreign" server belongs to another cluster)',
   async (given, best, timeoutMs) => {
     const ranked = await rankMembers(given.map(urlOf), ID, { timeoutMs });
     expect(ranked).toHaveLength(given.length);

@@ -132,7 +132,7 @@ describe('local swarm discovery', () => {
     },
   );
 
-  it('selects the running swarm for a file with its swarm id, and otherwise the default swarm', async () => {
+  it("selects a running cluster if the command's input file contains that cluster's id, and otherwise the default cluster", async () => {
     writeFileSync('old.json', (await lay({ name: 'local', state: 'stopped' })).id);
     writeFileSync('new.json', (await lay(a)).id);
     expect(await find({ main: 'genesis', file: 'old.json' })).toBe('local');

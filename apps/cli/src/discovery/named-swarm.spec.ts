@@ -200,7 +200,7 @@ describe('members not started by `concordat up`', () => {
     expect([...found].filter(([, where]) => !isOf(production, where))).toEqual([]);
   });
 
-  it("are paired with a matching local genesis, but not with that swarm's service addresses", async () => {
+  it("make the CLI use a local genesis file with their cluster id, but not the local cluster's service addresses", async () => {
     const id = identityIn(local.genesis)?.id;
     const proxy = await FakeServer.listen({ 'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }) });
     const found = await partsFound({ CONCORDAT_URL: proxy.url }).finally(() => proxy.close());

@@ -58,7 +58,7 @@ it('audit log verification rejects a log restored from backup that does not decl
   expect(checkLog(silent, trusting(lost, silent))).toEqual(refusal('do not match its name'));
 });
 
-it('audit log verification reports the log size that members recorded when a restored log understates its lost entries', () => {
+it('audit log verification uses the log size that members recorded when a log restored from backup understates how many entries were lost', () => {
   const modest = logOf(RESTORED, [...events(1, 2), restoreEvent({ ...headOf(lost), size: 3 })]);
   expect(checkLog(modest, trusting(lost, modest))).toMatchObject({ gaps: [{ index: 2, size: 5 }] });
 });
@@ -76,7 +76,7 @@ it('audit log verification rejects a restored log whose checkpoint (size and roo
   expect(checkLog(restored, trusting(lost))).toEqual(refusal('have not witnessed'));
 });
 
-it('audit log verification rejects a log that a restored log has superseded, unless the check is for an import', () => {
+it('audit log verification rejects an old log as out of date once a restore from backup has replaced it, unless the old log is being imported', () => {
   expect(checkLog(lost, trusting(lost, restored))).toEqual(refusal('out of date'));
   expect(checkLog(exported, trusting(lost, restored), true)).toMatchObject({ holds: true });
 });
@@ -85,7 +85,7 @@ it.each([
   ['the number of required operator approvals was raised', { operatorThreshold: 2 }],
   ['the operator who authorized it was removed', { operators: operators.slice(1) }],
 ])(
-  'audit log verification trusts the logging service only if the member table lists that service, after %s',
+  'after %s, audit log verification trusts the logging service only if the membership configuration lists that service',
   (_, change) => {
     const trustedTable = { ...genesis.table, epoch: 1 as Epoch, ...change };
     expect(checkLog(lost, { genesis, across: { trustedTable } })).toEqual(refusal('operator'));

@@ -27,7 +27,7 @@ describe('the command line of the MCP proxy', () => {
     expect(plan({}, line.split(' ')).server.shown.name).toBe(name);
   });
 
-  it('identifies an unnamed server also by its environment, ignoring shell session variables', () => {
+  it('distinguishes upstream servers without a --name by their environment variables, except shell session variables', () => {
     const bound = (env: Record<string, string>, flags = {}) =>
       planProxy({ requireApproval: ['pay'], wait: 0, ...flags }, ['bank'], env).server.environment;
     expect(bound({ DB: 'test' })).not.toBe(bound({ DB: 'live' }));

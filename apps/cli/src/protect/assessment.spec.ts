@@ -74,7 +74,7 @@ describe('grouping of security events into threats', () => {
   });
 });
 
-describe('a security assessment', () => {
+describe("the security report on a cluster's detected threats", () => {
   it('counts a threat once, however often it was reported', () => {
     const told = ['it is over', 'worse', 'seen'].map((detail) =>
       event('threat', 'slow-leader', { level: detail === 'worse' ? 'high' : 'low', members: ['n1'], detail }),
@@ -84,7 +84,7 @@ describe('a security assessment', () => {
     });
   });
 
-  it('summarizes threats and countermeasures, and reports a quorum of six for nine members', () => {
+  it('summarizes the threats, the countermeasures and the deployment (nine members, quorum of six)', () => {
     expect(assessment.deployment_summary).toMatchObject({
       total_nodes: 9,
       byzantine_threshold: 2,

@@ -46,7 +46,7 @@ async function disaster(operatorThreshold: number) {
   };
 }
 
-describe("the operators' approval of a successor swarm (disaster recovery)", () => {
+describe("the operators' signed approval of a new cluster that replaces a lost one (disaster recovery)", () => {
   it('needs signatures from the threshold number of distinct operators', async () => {
     const { sign, verify, signed, verdictOn } = await disaster(2);
     expect(await sign(0)).toMatchObject({ exitCode: 6, out: text('1 more of operator-2, operator-3') });
@@ -78,7 +78,7 @@ describe("the operators' approval of a successor swarm (disaster recovery)", () 
     },
   );
 
-  it('cannot be verified or signed if it omits a known epoch', async () => {
+  it('cannot be verified or signed if the lost cluster is known to have reached a later epoch than the approval states', async () => {
     const { swarm, sign, verify } = await disaster(1);
     await sign(0);
     const epochs = ['--epochs', fileWith(JSON.stringify(swarm.endEpoch().beginEpoch().snapshot().header['epochs']))];
@@ -107,7 +107,7 @@ describe("the operators' approval of a successor swarm (disaster recovery)", () 
     expect(existsSync(out)).toBe(false);
   });
 
-  it('is not signed for a wrong initial state or a second successor', async () => {
+  it("is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster", async () => {
     const { sign, next, out, found, signed, verdictOn } = await disaster(2);
     const changed = (change: object) => ({ ...next, predecessor: { ...next.predecessor!, ...change } });
     const forged = fileWith(genesisText(changed({ initialState: ZERO_DIGEST })));

@@ -45,19 +45,22 @@ describe('a command run under an approval ticket', () => {
     ['is killed by a signal without a name', ['sh', '-c', 'kill -40 $$'], 'failed', 168],
     ['was not found', [at('secret')], 'no_effect', 127],
     ['cannot be run', [folder.path], 'no_effect', 126],
-  ] as const)('reports its exit code for the ticket when it %s', async (_, words, outcome, exitCode) => {
-    const thrown = (await run(words).catch((error: unknown) => error)) as Error;
-    expect(thrown).toMatchObject({ outcome });
-    expect(thrown.message).not.toContain(folder.path);
-    expect(exitCodeIn(ticketOf({ state: outcome, reason: thrown.message }))).toBe(exitCode);
-  });
+  ] as const)(
+    "has its exit code included in the ticket's outcome when the command %s",
+    async (_, words, outcome, exitCode) => {
+      const thrown = (await run(words).catch((error: unknown) => error)) as Error;
+      expect(thrown).toMatchObject({ outcome });
+      expect(thrown.message).not.toContain(folder.path);
+      expect(exitCodeIn(ticketOf({ state: outcome, reason: thrown.message }))).toBe(exitCode);
+    },
+  );
 
   it('does not start after an abort signal', async () => {
     await expect(run(['touch', at('late')], AbortSignal.abort())).rejects.toMatchObject({ outcome: 'no_effect' });
     expect(existsSync(at('late'))).toBe(false);
   });
 
-  it('leaves no child process running when it is killed', async () => {
+  it('leaves no child process running after being killed by a signal', async () => {
     const script = 'sleep 20 & echo $! > "$0"; kill $$';
     await expect(run(['sh', '-c', script, at('child')])).rejects.toThrow('exit code 143');
     expect(processTable()?.map(({ pid }) => pid)).not.toContain(Number(readFileSync(at('child'), 'utf8')));
@@ -71,6 +74,6 @@ it.each<[TicketState, string, number | undefined]>([
   ['no_effect', 'exit code 0', undefined],
   ['revoked', 'exit code 127', undefined],
 ])(
-  'the command exit code recovered from a finished ticket in state %s with reason "%s" is %s',
+  'for a command whose ticket ended in state %s with reason "%s", the CLI infers the exit code %s',
   (state, reason, exitCode) => expect(exitCodeIn(ticketOf({ state, reason }))).toBe(exitCode),
 );

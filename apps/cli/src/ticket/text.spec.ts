@@ -19,7 +19,7 @@ describe('the terminal display of a ticket', () => {
     }
   });
 
-  it('shows the size of large arguments instead of labelling them private', () => {
+  it('shows the size of action arguments that were omitted for being large, instead of labelling them private', () => {
     expect(ticketText(ticketOf({ arguments: null, arguments_bytes: 20_000 }))).toMatch(/^arguments +20000 bytes/m);
   });
 });

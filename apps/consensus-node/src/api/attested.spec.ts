@@ -71,7 +71,7 @@ describe("a client's signed key-value request", () => {
     expect((await answer).body['attestations']).toMatchObject([{ node_id: 'n1' }, { node_id: 'n2' }]);
   });
 
-  it('does not wait for a member that did not respond to the previous request', async () => {
+  it('is not sent for co-signing to a peer that did not respond for the previous request', async () => {
     const { sharing } = calls.member;
     sharing.faults = { n2: 'silent' };
     await submit(PUT);
@@ -89,12 +89,12 @@ describe("a client's signed key-value request", () => {
     expect(member.decisions.records).toHaveLength(1);
   });
 
-  it('fails with BEHIND on a member that no longer has the result', async () => {
+  it("fails with the error BEHIND if the receiving member no longer stores the request's result", async () => {
     jest.spyOn(calls.member.sharing, 'execute').mockReturnValue([]);
     expect(await submit(PUT)).toMatchObject(refused(503, 'BEHIND'));
   });
 
-  it('fails with POOL_FULL instead of NOT_EXECUTED if it was refused at execution and the table of known clients is full', async () => {
+  it('fails with POOL_FULL (at capacity), not the generic NOT_EXECUTED, if execution refuses it while the cluster is at its limit of clients', async () => {
     const { member } = calls;
     member.outcomeOf = () => OUTCOMES.refused;
     jest.spyOn(member.sharing, 'execute').mockReturnValue([]);
@@ -146,7 +146,7 @@ describe('a long-polling watch on a key prefix', () => {
     expect((await answer).body).toEqual({ revision: 1, changes: [] });
   });
 
-  it('returns early, before writes to other keys compact its start revision', async () => {
+  it("returns early with no changes, before writes to other keys push the watch's start revision out of the retained history", async () => {
     await setLimit(10_000);
     const { answer } = await calls.waiting('state/watch?prefix=b&after=1&wait_ms=5000&attest=true');
     for (let count = 0; count < 5; count++) await submit({ ...PUT, value: 'x'.repeat(3000) });

@@ -106,7 +106,7 @@ describe("a member's control endpoint", () => {
     expect(await member.gateway.propose({ ...own, category: 'system' })).toHaveProperty('proposalId');
   });
 
-  it('approves the isolation of a member only with valid evidence against that member', async () => {
+  it("approves suspending a member's voting rights only with valid evidence of that member's misbehaviour", async () => {
     const proof = toBase64Url(encodeEvidence(member.equivocation(3, 'commit', 7)));
     const isolate = { kind: 'approve-isolation', node_id: 'n3', proof } as const;
     const { approval } = await ask(isolate);
@@ -120,7 +120,7 @@ describe("a member's control endpoint", () => {
     expect(await ask({ ...isolate, proof: forged })).toMatchObject({ status: 409, approval: undefined });
   });
 
-  it('returns an isolation approval that forms a well-formed membership request', async () => {
+  it("returns a signed approval to suspend a member's voting rights, from which a well-formed membership change can be built", async () => {
     const proof = toBase64Url(encodeEvidence(member.equivocation(3, 'commit', 7)));
     const { approval } = await ask({ kind: 'approve-isolation', node_id: 'n3', proof });
     if (approval === undefined) throw new Error('it approves');
@@ -130,7 +130,7 @@ describe("a member's control endpoint", () => {
     expect(isRefusal(request)).toBe(false);
   });
 
-  it('does not approve the release of a member that is not isolated', async () => {
+  it("refuses to approve restoring a member's voting rights if they are not suspended", async () => {
     const release = { kind: 'approve-release', node_id: 'n3' } as const;
     expect((await ask(release)).text).toMatch(/n3 is not isolated/);
   });

@@ -43,7 +43,7 @@ describe('the REST API for evidence of misbehaviour', () => {
     expect(Object.keys(first ?? {})).toEqual('id node_id kind message epoch view sequence bytes'.split(' '));
   });
 
-  it('returns evidence whose digest is its id, and that verifies against only the accused member', async () => {
+  it('returns evidence that hashes to its id, and that proves misbehaviour by the accused member and by no other member', async () => {
     const { swarmId, epochs } = member;
     const judge = createExecutionVerifier({ swarmId, hash: nativeHash, suite: signatureSuite('ed25519') });
     for (const entry of await listed()) {
@@ -56,7 +56,7 @@ describe('the REST API for evidence of misbehaviour', () => {
     }
   });
 
-  it('returns evidence that an isolate request accepts', async () => {
+  it("returns evidence that is accepted in a request to suspend the accused member's voting rights", async () => {
     const [entry] = await listed('?node_id=n3');
     const { node_id, proof } = await proofOf(entry?.id ?? '');
     const { body, header } = signedChange(member.swarmId, { kind: 'isolate', nonce: 1, node_id, proof }, OPERATOR);

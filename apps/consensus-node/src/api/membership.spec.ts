@@ -120,7 +120,7 @@ describe('the membership REST API', () => {
     expect((await call('GET', 'health')).body).toMatchObject({ epoch: 0, epoch_ends_at: 48, votes: true });
   });
 
-  it('applies a leave, a key rotation, an isolation and a release', async () => {
+  it("removes a member, rotates a key, and suspends and restores a member's voting rights", async () => {
     const key = suite.generate();
     expect((await ask({ kind: 'leave', nonce: 1, node_id: 'n0', f: 0 })).body).toMatchObject({
       cluster_size: 3,
@@ -140,7 +140,7 @@ describe('the membership REST API', () => {
     expect(member.membership.next?.members[2]?.isolated).toBe(false);
   });
 
-  it('returns the new reputation for a score, and marks a member Byzantine only on evidence', async () => {
+  it("returns a member's updated reputation after a score is submitted, and marks a member Byzantine only on evidence of misbehaviour", async () => {
     const answer = { proposal_id: 'n1:2:1', node_id: 'n3', sequence: 1, effective_epoch: 1, first_sequence: 49 };
     expect((await ask(scoreOf(1, 0))).body).toEqual({
       ...answer,

@@ -28,7 +28,7 @@ describe("a request from a member's web dashboard", () => {
     expect(asked).toEqual([]);
   });
 
-  it('goes through the broker if it is for a guard service or another member', async () => {
+  it('goes through the message broker if it is addressed to a monitoring service or another member', async () => {
     const ask = askFor(new FakeMember(), bus);
     await ask('threats.list');
     await ask('cluster.status', {}, { node: 'n2' });

@@ -64,7 +64,7 @@ describe("a pagination cursor that points beyond the member's last decided seque
     expect(await ask(`decisions?after=${after}`)).toMatchObject({ status });
   });
 
-  it('is not rejected based on old heartbeats that the broker is still delivering', async () => {
+  it('is accepted even if heartbeats show that no peer has reached it, while a broker backlog may make those heartbeats stale', async () => {
     hear([1, 1, 1]);
     calls.member.drainBacklog = () => new Promise(() => undefined);
     expect(await ask('decisions?after=1000000')).toMatchObject({ status: 200 });

@@ -60,7 +60,7 @@ describe('the REST interface', () => {
   describe('propose-many', () => {
     const url = '/api/v1/propose-many?wait=true';
 
-    it('decides each value verbatim, and includes the signed request batch that the values share only once in the response', async () => {
+    it('decides each value verbatim, and returns the signed batch that contains the values once, not once per value', async () => {
       const payload = '{"values": [ 1234567890123456789 , {"a": "]"} ]}';
       const { body } = await app.inject({
         method: 'POST',

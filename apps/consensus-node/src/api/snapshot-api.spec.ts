@@ -27,7 +27,7 @@ describe('the snapshot download API', () => {
   });
   afterEach(() => jest.useRealTimers());
 
-  it('keeps the four newest offered snapshots available across new checkpoints', async () => {
+  it('keeps the four snapshots most recently offered to clients downloadable, even after newer checkpoints', async () => {
     expect(await lastChunk(32)).toEqual([32]);
     await expect(lastChunk(16)).rejects.toMatchObject({ code: 'SNAPSHOT_GONE' });
   });
@@ -40,7 +40,7 @@ describe('the snapshot download API', () => {
     await expect(lastChunk(64)).rejects.toMatchObject({ code: 'SNAPSHOT_GONE' });
   });
 
-  it('fails with the sequence number of a missing decision', async () => {
+  it('fails when a requested decision is not stored, and names its sequence number in the error', async () => {
     await expect(api.records({ base: 80, sequence: 81, from: 2 })).rejects.toThrow('decision 81');
   });
 });

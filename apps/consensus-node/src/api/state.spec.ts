@@ -72,13 +72,16 @@ describe('the key-value REST API', () => {
     ['/key?key=a&read=latest&at_least=0', 1],
     ['/key?key=a&read=any', 0],
     ['/keys?at_least=0', 0],
-  ])('serves %s without consensus, or with %i consensus rounds if the quorum read fails', async (path, decisions) => {
-    expect((await ask(path)).status).toBe(200);
-    expect(calls.member.decisions.records).toHaveLength(0);
-    calls.member.sharing.faults = { n2: 'refuses', n3: 'lies' };
-    expect((await ask(path)).status).toBe(200);
-    expect(calls.member.decisions.records).toHaveLength(decisions);
-  });
+  ])(
+    'serves the read %s without consensus, and uses %i consensus round(s) when too few members give matching responses',
+    async (path, decisions) => {
+      expect((await ask(path)).status).toBe(200);
+      expect(calls.member.decisions.records).toHaveLength(0);
+      calls.member.sharing.faults = { n2: 'refuses', n3: 'lies' };
+      expect((await ask(path)).status).toBe(200);
+      expect(calls.member.decisions.records).toHaveLength(decisions);
+    },
+  );
 
   it('retries a read that failed because its shared request batch was full', async () => {
     calls.member.readers.barrier = undefined;
@@ -148,7 +151,7 @@ describe('the lock REST API', () => {
     expect(await ask('/acquire', request)).toMatchObject(refused(400, 'INVALID_FIELD', { message }));
   });
 
-  it('rejects call_id in place of a lease in protocol version 2', async () => {
+  it('returns NOT_SUPPORTED in protocol version 2 if a request identifies the lock holder by a caller-chosen call_id instead of a lease', async () => {
     const { table } = calls.member.committee;
     const members = table.members.map((member) => ({ ...member, protocol: 2 }));
     Object.assign(calls.member.committee, { table: { ...table, members } });

@@ -57,7 +57,7 @@ describe('a proposal with require_unanimous', () => {
     });
   });
 
-  it('is reported as "approved", not "decided", under the id of its approval ballot', async () => {
+  it('has the status "approved", not "decided", when queried by the id of the preliminary ballot in which all members approved it', async () => {
     await propose();
     const { body } = await ask('GET', `/api/v1/consensus/${opened()}`);
     expect(body).toMatchObject({ proposal_id: opened(), status: 'approved', current_phase: 'approval', missing: [] });

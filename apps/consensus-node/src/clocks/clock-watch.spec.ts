@@ -88,7 +88,7 @@ describe('clock skew detection', () => {
     expect(member.apart).toEqual({});
   });
 
-  it("queries all peers if a decision's certificate does not show which members voted for the batch", async () => {
+  it("asks all peers for their time if a decision's certificate does not show which members voted for the timestamped batch", async () => {
     const member = new Watching();
     await member.pass(100);
     const { batch, certificate } = signedBy(0, 1, 2, 3);
@@ -96,7 +96,7 @@ describe('clock skew detection', () => {
     expect(await member.pass(2_000)).toEqual(['n0', 'n2', 'n3']);
   });
 
-  it("queries a peer that did not vote, and all peers after rejecting a proposal's timestamp", async () => {
+  it("asks a peer for its time if that peer did not vote, and asks all peers after the member rejects a proposal's timestamp", async () => {
     const member = new Watching();
     await member.pass(100);
     member.watch.onDecided(signedBy(0, 1, 2));

@@ -94,7 +94,7 @@ describe('member settings', () => {
     },
   );
 
-  it('let a profile override EDGE_OPTIMIZED, and keep idle heartbeats below a third of the phase timeout', () => {
+  it('give PROFILE precedence over EDGE_OPTIMIZED, and require an idle heartbeat interval below a third of the consensus phase timeout', () => {
     const { local, replica } = settle({ ...needed, EDGE_OPTIMIZED: 'true', PROFILE: 'low-latency' });
     expect(local).toMatchObject({ COMPRESSION_ENABLED: true, GROUP_COMMIT: 'sync' });
     // The idle status interval must be less than a third of the 300 ms phase timeout, and also longer than the normal

@@ -25,7 +25,7 @@ describe("rotation of a member's signing key to a prepared next key", () => {
   const naming = (node: string, publicKey: Uint8Array): Committee =>
     new Committee(createEpochTable({ members: [{ nodeId: nodeId(node), publicKey }] }), nativeHash);
 
-  it('signs with the key in the member table, and binds a newly created next key to the data directory once, before its use', () => {
+  it("uses whichever key the membership lists, but a newly created key only after binding it, once, to the member's data directory", () => {
     const both = keys();
     both.useWith(adopt);
     const next = createKeyFile(nextFile, 'ed25519');

@@ -174,7 +174,7 @@ describe('the JetStream stream of decisions', () => {
   );
 });
 
-it('the periodic check of the JetStream decision stream runs under load and after a reconnect, but only every twelfth time when idle', () => {
+it('the periodic check of the JetStream stream of decisions runs at every timer tick under load and after a reconnect, but only at every twelfth tick when idle', () => {
   let turn = 0;
   const isDue = rarelyWhileQuiet(
     () => turn >= 2,

@@ -19,7 +19,7 @@ const members = [1, 2, 3, 4].map((n) => ({
  * written immediately and flushed first. If the member is killed now, it restarts with its old state and a gap before
  * decision 9. The member must still be able to continue.
  */
-describe('recovery from a crash after a state transfer, with a later decision on disk but not the state', () => {
+describe('a member that crashed after a state transfer, having saved a later decision but not the transferred state', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'concordat-gap-'));

@@ -44,7 +44,7 @@ describe('detection of peers that run with a different genesis file', () => {
     async (response) => expect((await watched([0, 2], response)).problems()).toEqual([]),
   );
 
-  it('reports that no peer responds', async () => {
+  it('reports the problem "no_peer_responds", not a genesis mismatch, when all peers are silent', async () => {
     expect((await watched([], undefined)).problems()).toMatchObject([{ code: 'no_peer_responds' }]);
   });
 });

@@ -46,7 +46,7 @@ beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
 describe("peers' signatures on a request's result, requested before consensus finishes", () => {
-  it('start their timeout only after the decision', async () => {
+  it('are awaited with a timeout that starts only when the request is decided', async () => {
     const { attesters, asked } = createSwarm(['n2']);
     const early = attesters.askEarly(QUESTION);
     await jest.advanceTimersByTimeAsync(1000);
@@ -68,7 +68,7 @@ describe("peers' signatures on a request's result, requested before consensus fi
     },
   );
 
-  it('are limited in number, and the rest are requested after execution', async () => {
+  it('are limited to a maximum number of pending requests, above which signatures are requested only after execution', async () => {
     const { attesters, asked } = createSwarm();
     const within = Array.from({ length: EARLY_REQUESTS_MAX }, () => attesters.askEarly(QUESTION));
     const beyond = attesters.askEarly(QUESTION);

@@ -4,7 +4,7 @@ import { encodeStateRequest, type Result, type StateRequest } from '@concordat/s
 import { FakeMember } from '../testing/fake-member';
 import { RecentResults } from './recent-results';
 
-describe("a member's lease expiry timers and requests that wait for a state revision", () => {
+describe("a member's key-value and lease service", () => {
   let member: FakeMember;
   beforeEach(() => {
     jest.useFakeTimers();
@@ -29,7 +29,7 @@ describe("a member's lease expiry timers and requests that wait for a state revi
     }
   }
 
-  it('submit an expiry vote one TTL after the last renewal, and stop once the vote is executed', async () => {
+  it('votes to expire a lease one TTL after its last renewal, and stops voting once the vote is executed', async () => {
     const { ordered } = member.sharing;
     execute({ op: 'grant', ttl_ms: 1000 });
     await pass(900);
@@ -43,7 +43,7 @@ describe("a member's lease expiry timers and requests that wait for a state revi
     expect(ordered).toHaveLength(1);
   });
 
-  it('measure a TTL with the monotonic clock, ignoring wall clock changes', async () => {
+  it("measures a lease's TTL with the monotonic clock, ignoring wall clock changes", async () => {
     const { ordered } = member.sharing;
     execute({ op: 'grant', ttl_ms: 1000 });
     await pass(100);
@@ -60,7 +60,7 @@ describe("a member's lease expiry timers and requests that wait for a state revi
   it.each([
     ['a clean stop', true, 5_600],
     ['a crash', false, 6_000],
-  ])('continue a TTL after %s, without counting the downtime', async (_, isClean, leftMs) => {
+  ])("resumes a lease's TTL countdown after %s, without counting the downtime", async (_, isClean, leftMs) => {
     const { sharing } = member;
     execute({ op: 'grant', ttl_ms: 10_000 });
     await pass(4_500);
@@ -74,7 +74,7 @@ describe("a member's lease expiry timers and requests that wait for a state revi
     expect(sharing.ordered).toEqual([{ op: 'expire', leases: [[1, 0]], priority: 'critical' }]);
   });
 
-  it('run no timer when there are no leases and no waiters', async () => {
+  it('runs no timer when there are no leases and no waiting requests', async () => {
     execute({ op: 'grant', ttl_ms: 1000 });
     execute({ op: 'revoke', lease: 1 });
     await pass(100);
@@ -84,7 +84,7 @@ describe("a member's lease expiry timers and requests that wait for a state revi
   const stableAt = (revision: number, sequence = 8): StableState =>
     ({ certificate: { sequence }, shape: { shared: { pages: ZERO_DIGEST, revision } } }) as StableState;
 
-  it('wait for a stable checkpoint of the current epoch, not the previous one', async () => {
+  it('makes a request for a stable checkpoint wait for one from the current epoch, not the previous epoch', async () => {
     member.sharing.stable = stableAt(0, member.committee.table.baseSequence);
     const waiting = member.shared.stable(0, 1000);
     await jest.advanceTimersByTimeAsync(0);
@@ -93,7 +93,7 @@ describe("a member's lease expiry timers and requests that wait for a state revi
     expect(await waiting).toEqual(stableAt(0));
   });
 
-  it('submit no-op requests, shared by all waiters, until a checkpoint includes the revision', async () => {
+  it('advances the log with no-op requests, shared by all waiting callers, until a checkpoint includes the revision that they wait for', async () => {
     const { sharing, shared } = member;
     execute({ op: 'put', key: 'a', value: '' });
     sharing.stable = stableAt(0);
@@ -106,7 +106,7 @@ describe("a member's lease expiry timers and requests that wait for a state revi
     expect(sharing.ordered).toEqual(Array(3).fill({ op: 'tick', priority: 'normal' }));
   });
 
-  it('reject waiters above the limit, and release all waiters on stop', async () => {
+  it('rejects waiting requests above its limit, and ends all waits when it stops', async () => {
     const wait = () => member.shared.until(() => false, 1000);
     const waiting = Array.from({ length: 16_384 }, wait);
     await expect(wait()).rejects.toMatchObject({ code: 'POOL_FULL' });

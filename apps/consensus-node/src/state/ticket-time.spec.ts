@@ -62,7 +62,7 @@ describe("a member's ticket expiry timer", () => {
     expect(await silentMs()).toBe(Infinity);
   });
 
-  it('restarts when the approved action starts, and stops when the action\'s outcome is reported as unknown ("unsure")', async () => {
+  it('restarts when the approved action starts, and stops when the outcome of the action is reported as unknown', async () => {
     execute(ASK);
     await pass(900);
     execute({ op: 'start', ticket: 2, kind: 'pay', resource: '', digest: DIGEST, store: 's' });

@@ -117,7 +117,7 @@ describe("`concordat evidence` (proofs of a member's misbehaviour)", () => {
     ]);
   });
 
-  it('writes JSON that `verify` and `isolate` accept when the --out file ends with .json', async () => {
+  it("writes to an --out file ending in .json a JSON proof that `verify` and `isolate` (suspend a member's voting rights) accept", async () => {
     expect((await ask(idOf('node-3'), '--out', file('proof.json'))).exitCode).toBe(EXIT.done);
     const written = readFileSync(file('proof.json'), 'utf8');
     expect(JSON.parse(written)).toMatchObject({ format: 'concordat.evidence.v1', accused: 'node-3' });

@@ -155,7 +155,7 @@ describe('concordat genesis', () => {
     expect(readdirSync(folder.path).filter((name) => name.endsWith('.tmp'))).toEqual([]);
   });
 
-  it('does not reuse the key of a member that has already run', async () => {
+  it('refuses to reuse a key directory in which a member of another cluster has already run', async () => {
     const keys = join(folder.path, 'used');
     await run(['genesis', '--nodes', '1', '--keys', keys]);
     writeFileSync(join(keys, 'node-0', 'member.log'), '');

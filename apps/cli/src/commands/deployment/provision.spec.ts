@@ -35,7 +35,7 @@ describe('concordat provision', () => {
   const provision = (name: string, ...more: string[]) =>
     run(['provision', '--out', join(temporary.path, name), '--nodes', '1', ...more, '--json']);
 
-  it("issues TLS certificates so that only the NATS server's passes the broker identity check", async () => {
+  it('issues TLS certificates with which no other service on the same host can impersonate the NATS server', async () => {
     await provision('shared-host', '--nats-server', 'broker', '--host', '10.0.0.7');
     const passesAt = (host: string) => (name: string) => {
       const certificate = new X509Certificate(readFileSync(join(temporary.path, 'shared-host', name, 'tls.pem')));
@@ -125,7 +125,7 @@ describe('concordat provision', () => {
   it.each([
     ['missing', 'ca-key.pem is missing'],
     ['different', 'whose key is not'],
-  ])('replaces the CA only with --new-authority if the CA key is %s', async (name, cause) => {
+  ])('requires --new-authority to replace a certificate authority whose private key is %s', async (name, cause) => {
     const folder = join(temporary.path, name);
     await provision(name);
     rmSync(join(folder, 'authority'), { recursive: true });

@@ -109,7 +109,7 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
     expect([...cluster.kept.keys()]).toEqual(['s-node-0']);
   });
 
-  it('`take` restores the output of `print` as owner-only files', async () => {
+  it('`take` unpacks the Secrets that `print` wrote into files that only their owner can read', async () => {
     const { out } = await run(['secrets', 'print', '--from', path('ids'), '--prefix', 's']);
     writeFileSync(path('list.json'), out);
     expect((await run(['secrets', 'take', path('list.json'), '--out', path('back')])).exitCode).toBe(EXIT.done);
@@ -144,7 +144,7 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
     expect(err).toContain(says);
   });
 
-  it('reports a run outside Kubernetes, a directory without identities, and an invalid prefix', async () => {
+  it('reports an error when run outside Kubernetes, given a directory without credentials, or given an invalid name prefix', async () => {
     const outside = await run(['secrets', 'create', '--from', path('ids'), '--prefix', 's']);
     expect(outside.err).toContain('not running in a Kubernetes pod');
     const empty = await run(['secrets', 'print', '--from', path('account'), '--prefix', 's']);

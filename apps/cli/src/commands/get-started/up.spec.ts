@@ -270,7 +270,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(system.children[1]?.signals).toEqual(['SIGTERM']);
   });
 
-  it('restarts a member with a temporary broker address and the same password, then restores the address', async () => {
+  it('on request, restarts a member with a temporary broker address and the same password, and restores the address when the requester disconnects', async () => {
     const data = join(folder.path, 'detour');
     const { system, ended, says } = up(['--data', data, '--nodes', '1', '--no-guards', '--json']);
     await says('"ready"');
@@ -287,7 +287,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('refuses to replace a participating member or an unknown member', async () => {
+  it('refuses to replace a member that still takes part in consensus, or an unknown member', async () => {
     const data = join(folder.path, 'replace');
     const { system, ended, says } = up(['--data', data, '--nodes', '1', '--no-guards', '--json']);
     await says('"ready"');
@@ -350,7 +350,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(system.children).toHaveLength(1);
   });
 
-  it('continues without a member that fails to start, and reports the cause and its recovery', async () => {
+  it('continues without a member that fails to start, and reports the cause and how to replace the member', async () => {
     const data = join(folder.path, 'without');
     const dies = { nodeIds: ['node-2'], words: 'consensus-node: the log is damaged', times: Infinity };
     const { system, said, ended, says } = up(['--data', data, '--no-guards', '--json'], { dies });

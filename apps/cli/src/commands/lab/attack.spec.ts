@@ -55,7 +55,7 @@ describe('`concordat attack` (fault injection into a local cluster)', () => {
     expect(ended.err).toContain(says);
   });
 
-  it('rejects a non-local broker, and a partition attack on a swarm that `up` does not run', async () => {
+  it('refuses to attack a non-local broker, or to partition a cluster that `concordat up` did not start', async () => {
     const broker = await startTestBroker();
     // The command does not count 0.0.0.0 as local. If it connected anyway, it would reach only the test's own broker.
     const elsewhere = `nats://0.0.0.0:${new URL(broker.url).port}`;

@@ -34,7 +34,7 @@ describe('concordat simulate', () => {
     expect(await reportWith()).not.toHaveProperty('shared_state');
   });
 
-  it('simulates approval tickets with --tickets, and prints their coverage', async () => {
+  it('simulates approval tickets with --tickets, and prints which ticket events occurred', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--tickets']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ granted +│ 1 /);
@@ -52,7 +52,7 @@ describe('concordat simulate', () => {
     expect(out).toMatch(/ accepted +│ [1-9]/);
   });
 
-  it('simulates operator actions with --operators, and prints their coverage', async () => {
+  it('simulates administrative actions with --operators, and prints which of their outcomes occurred', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--operators']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ applied_put +│ 1 /);
@@ -107,7 +107,7 @@ describe('concordat simulate --messages', () => {
     );
   });
 
-  it('fits no curve to only two swarm sizes, and rejects --members without --messages', async () => {
+  it('estimates no message growth curve from only two cluster sizes, and is required for the --members option', async () => {
     const { out } = await run(['simulate', '--messages', '--members', '4', '7', '--json']);
     expect((JSON.parse(out) as MessagesReport).fits).toEqual({ pbft: null, hotstuff: null });
     expect((await run(['simulate', '--members', '4'])).exitCode).toBe(EXIT.usage);

@@ -139,7 +139,7 @@ describe('membership commands', () => {
     expect(server.requests.at(-1)?.url).toBe('/api/v1/cluster/rotate?wait=epoch&timeout_ms=30000');
   });
 
-  it('sign with a nonce above an already used, future-dated timestamp nonce only if --nonce-above is given', async () => {
+  it("fail after a future timestamp was used as the operator's nonce, unless --nonce-above selects a higher nonce", async () => {
     const score = ['reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
     const ahead = Date.now() + 3_600_000;
     expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
@@ -151,7 +151,7 @@ describe('membership commands', () => {
     expect((await ask(...score, '--nonce-above', String(ahead + 1))).exitCode).toBe(EXIT.done);
   });
 
-  it("`leave`, `reputation`, `isolate` and `release` update the next epoch's member table", async () => {
+  it("`leave`, `reputation`, `isolate` (suspend voting rights) and `release` (restore them) update the next epoch's membership", async () => {
     const rows: readonly (readonly string[])[] = [
       ['reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'säumig'],
       ['isolate', '--node-id', 'node-3', '--evidence', file('proof')],
@@ -166,7 +166,7 @@ describe('membership commands', () => {
     ]);
   });
 
-  it('in a local cluster, automatically pick a nonce above a used timestamp nonce that is an hour in the future, but not a year', async () => {
+  it('in a local cluster, succeed even if the last used nonce is a timestamp an hour in the future, but fail if it is a year in the future', async () => {
     const local = { ...genesis, local: true } as const;
     writeFileSync(file('local.json'), JSON.stringify(genesisToJson(local)));
     membership = membershipOf(local);
@@ -205,7 +205,7 @@ describe('membership commands', () => {
     expect(await ask('upgrade')).toMatchObject({ exitCode: EXIT.no, err: expect.stringContaining(outdated) as string });
   });
 
-  it('`isolate` uses the newest evidence from the contacted member by default', async () => {
+  it("`isolate` (suspend a member's voting rights) by default uses the newest proof of misbehaviour that the contacted server has", async () => {
     expect((await ask('isolate', '--node-id', 'node-3')).exitCode).toBe(EXIT.done);
     expect(server.requests.some(({ url }) => url === `/api/v1/evidence/${'2'.repeat(64)}`)).toBe(true);
     expect(await ask('isolate', '--node-id', 'node-2')).toMatchObject({

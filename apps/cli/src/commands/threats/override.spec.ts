@@ -69,7 +69,7 @@ describe("`concordat override` (an operator's manual command to the threat respo
     expect(heard.at(-1)).toEqual({ kind: 'members', command: { kind: 'view-change', epoch: 2, view: 7 } });
   });
 
-  it("`release`, which readmits an isolated member, includes the operator's signature on the membership change", async () => {
+  it("`release`, which restores a member's suspended voting rights, sends a membership change signed by the operator", async () => {
     expect((await override('release', '--node-id', 'node-2')).exitCode).toBe(EXIT.done);
     const sent = heard.at(-1);
     if (sent?.kind !== 'change') throw new Error('it changes the member table');

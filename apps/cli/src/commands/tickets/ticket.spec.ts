@@ -68,7 +68,7 @@ describe('local input validation of `concordat ticket`', () => {
     expect(err).toContain(says);
   });
 
-  it('`run` requires --store when HOME is not set', async () => {
+  it('`ticket run` asks for an explicit storage location (--store) when HOME is not set', async () => {
     expect((await run(['ticket', 'run', '--kind', 'k', '--', 'make'])).err).toContain('pass --store');
   });
 
