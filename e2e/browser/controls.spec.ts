@@ -9,7 +9,7 @@ import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { PICTURES, press, waitForHeadline } from './live-page';
 
-describe('the controls of the web dashboard that kill members and simulate attacks', () => {
+describe('the web dashboard with demo controls that kill members and simulate attacks', () => {
   let up: LocalUp;
   let browser: Browser;
   let pageOpener: PageOpener;

@@ -11,7 +11,7 @@ import { PageOpener, startBrowser } from './browser';
 import { DRAWN_IN_ORDER, drawnOrder } from './drawn-order';
 import { decideAt, expectAccessible, PICTURES, press, startStableSwarm } from './live-page';
 
-describe('tickets on the web dashboard', () => {
+describe('the ticket view of the web dashboard', () => {
   let up: LocalUp;
   let browser: Browser;
   let pageOpener: PageOpener;
@@ -189,7 +189,7 @@ describe('tickets on the web dashboard', () => {
     await Promise.all([page, operator, agent].map((each) => each.close()));
   });
 
-  it('keeps numbers in their signed order when it displays right-to-left text', async () => {
+  it('does not let surrounding right-to-left text visually swap two numbers in a ticket', async () => {
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const servers = up.urlOf('node-3');
     const client = await connect({ servers, genesis, keyFile: join(up.folder, 'operator.json') });

@@ -5,7 +5,7 @@ import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { decideAt, expectAccessible, press, startStableSwarm, waitForHeadline, waitForRound } from './live-page';
 
-describe('the status, decisions and shared state on the web dashboard', () => {
+describe('the web dashboard', () => {
   let up: LocalUp;
   let browser: Browser;
   let pageOpener: PageOpener;

@@ -45,7 +45,7 @@ it('requireApproval does not rerun a function whose process was killed during th
 });
 
 // This test runs last, because it leaves a wrong genesis in the swarm's directory.
-it('a call that waits for approval fails when the local swarm is replaced', async () => {
+it("a function call that waits for approval fails when the local swarm's genesis file is replaced by that of another swarm", async () => {
   writeFileSync(project.folder.file('wait.mjs'), exampleOf('docs/approvals.md', 'js'));
   writeFileSync(project.folder.file('wait.py'), exampleOf('docs/approvals.md', 'python'));
   const programs = [project.start('node', 'wait.mjs'), project.start('python3', 'wait.py')];

@@ -53,7 +53,7 @@ it('the packaged compose file builds no image, and mounts only files from its ar
   expect(mounted.map((path) => existsSync(folder.file(`concordat/${path}`)))).toEqual([true, true, true]);
 });
 
-it('the file list check rejects an archive with missing and unexpected files', async () => {
+it("the check of a release archive's contents reports missing and unexpected files", async () => {
   await folder.run('tar', '-xzf', packed('concordat-client'));
   renameSync(folder.file('package/index.cjs'), folder.file('package/key.json'));
   await folder.run('tar', '-czf', 'wrong.tgz', 'package');

@@ -34,7 +34,7 @@ async function expectNothingLeft(): Promise<void> {
   await until('all processes have ended', () => running().length === 0);
 }
 
-describe('`concordat demo pay` installed from the tarball', () => {
+describe("the installed `concordat demo pay`, which compares an agent's payments with and without tickets", () => {
   let printed: string;
   /** Returns the amounts that the bank booked for an invoice, first without tickets and then with tickets. */
   const paid = (invoice: number): number[][] =>
@@ -58,7 +58,7 @@ describe('`concordat demo pay` installed from the tarball', () => {
     expect(step(1)).toMatch(/paid twice \(90\.00 \+ 90\.00\) +\| .*paid once \(90\.00\)/);
   });
 
-  it('step 2: pays an amount injected by a malicious page only without tickets', () => {
+  it('step 2: pays an amount injected by a malicious page when run without tickets, and pays nothing with tickets', () => {
     expect(paid(18)).toEqual([[900_000], []]);
     expect(step(2)).toContain('ARGUMENTS_DIFFER');
   });

@@ -168,7 +168,7 @@ describe('one malicious organisation among four that each run a member and a NAT
     await expect(alpha.run(line)).rejects.toThrow(/certificate/);
   });
 
-  it("cannot change members, operators, policies or others' stored keys with its own signing keys", async () => {
+  it("cannot use its own signing keys alone to change members, operators, approval policies or other clients' key-value entries", async () => {
     const { client_id: id } = JSON.parse(await alpha.run('concordat key agent.json --json')) as { client_id: string };
     await alpha.run(`concordat state put '~${id}/plan' mine --key agent.json`);
     await delta.run('concordat key next.json');

@@ -108,7 +108,7 @@ describe.each(WITHOUT_THRESHOLD)(
       await keyless.close();
     });
 
-    it('refuses to require two operator approvals until the upgrade of every member is recorded', async () => {
+    it("allows raising the number of required operator approvals to two only after every member's upgrade is recorded", async () => {
       load = new DirectLoad(swarm.members, 1);
       writing = write();
       // A later test awaits the writer, and reports its failure.

@@ -39,7 +39,7 @@ function exported(events: readonly LogEvent[]): string {
   return logText({ header: { format: LOG_FORMAT, swarm_id: id, head, appointment, receipts: [] }, entries });
 }
 
-describe.each(RELEASES)('`concordat log verify` of $version', (release) => {
+describe.each(RELEASES)('`concordat log verify` of the earlier release $version', (release) => {
   function verdictOn(events: readonly LogEvent[]): unknown {
     const cwd = mkdtempSync(join(tmpdir(), 'concordat-released-log-'));
     writeFileSync(join(cwd, 'log.jsonl'), exported(events));
@@ -50,11 +50,11 @@ describe.each(RELEASES)('`concordat log verify` of $version', (release) => {
     return JSON.parse(stdout.toString());
   }
 
-  it('accepts an audit log with ticket entries written by the current version', () => {
+  it('accepts an audit log in which the current version has recorded ticket changes', () => {
     expect(verdictOn(ON_TICKETS)).toMatchObject({ holds: true, size: ON_TICKETS.length });
   });
 
-  it('rejects an audit log with an entry of the unknown kind `ticket`', () => {
+  it('rejects an audit log entry whose `kind` field has a value unknown to that release (`ticket`)', () => {
     expect(verdictOn([{ kind: 'ticket' } as unknown as LogEvent])).toMatchObject({
       holds: false,
       reason: expect.stringContaining('event.kind must be one of') as unknown,

@@ -12,7 +12,7 @@ let swarm: Swarm;
 afterEach(() => swarm.stop());
 
 it.each([2, 3])(
-  'the audit log records a gap each time it is restored from an outdated export, in protocol version %i',
+  'the audit log records that entries were lost each time it is restored from an outdated export, in protocol version %i',
   async (protocol) => {
     swarm = await Swarm.start({ nodes: 1, protocol });
     const { process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '100' }, 'logger');

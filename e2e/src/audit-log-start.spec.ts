@@ -4,7 +4,7 @@ import { Swarm } from './testing/swarm';
 let swarm: Swarm;
 afterEach(() => swarm.stop());
 
-it('an audit logger started before the members logs their first decision without waiting for its timer', async () => {
+it('an audit logger started before the members logs their first decision without waiting for its next periodic contact with them', async () => {
   swarm = await Swarm.start({ nodes: 1 });
   const member = swarm.member(0);
   const { process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '3600000' });

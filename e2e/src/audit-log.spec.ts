@@ -76,7 +76,7 @@ it('the audit log records every decision, except the decisions that store the si
   expect((await status()).size).toBe(size);
 });
 
-it('the Merkle proof of an audit log entry verifies against the signed Merkle root of the log alone', async () => {
+it("an audit log entry can be verified with only its Merkle proof and the log's signed Merkle root", async () => {
   const { witnessed: head } = await status();
   const { body } = await logger.get('/api/v1/log/prove?index=1');
   const path = (body['path'] as string[]).map(fromHex);

@@ -174,7 +174,7 @@ describe('a NATS broker configured by `concordat provision`', () => {
     }
   });
 
-  it('blocks a response to a forged reply subject', async () => {
+  it("blocks a member's response when a client sets the reply subject to a subject for consensus votes", async () => {
     const heard: string[] = [];
     const listener = as('node-1').subscribe(`${S}.consensus.>`, (_, subject) => heard.push(subject));
     const refusal = new Promise<string>((done) => listeners.set('node-0', done));
@@ -195,7 +195,7 @@ describe('a NATS broker configured by `concordat provision`', () => {
     listener.unsubscribe();
   });
 
-  it('keeps requests and direct messages out of a stream that a member creates to capture them', async () => {
+  it('does not let a member eavesdrop on requests and direct messages by creating a JetStream stream on their subjects', async () => {
     const { streams } = await as('node-0').connection.jetstreamManager();
     const name = `decisions_${SWARM}`;
     await streams.add({ name, subjects: [`${S}.event.decisions`, `${S}.api.>`, `${S}.direct.>`, '_INBOX.>'] });

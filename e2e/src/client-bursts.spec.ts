@@ -17,28 +17,31 @@ describe.each(['pbft', 'hotstuff'] as const)(
       { way: 'NATS', signed: true, count: 5_000 },
       { way: 'HTTP', signed: false, count: 400 },
       { way: 'NATS', signed: false, count: 400 },
-    ])('is decided in full: $count proposals over $way, signed: $signed', async ({ way, signed, count }) => {
-      const { genesis } = swarm;
-      const servers = way === 'HTTP' ? swarm.members.map(({ url }) => url) : swarm.nats.url;
-      const agent = await connect({
-        servers,
-        swarm: genesis.swarm,
-        ...(signed && { genesis: genesisToJson(genesis) }),
-      });
-      const asked = jest.spyOn(agent, 'call');
-      const values = Array.from({ length: count }, (_, n) => n);
-      const decisions = await Promise.all(values.map((n) => agent.decide(n, { timeoutMs: 60_000 }))).finally(() =>
-        agent.close(),
-      );
-      expect(decisions.map(({ value }) => value)).toEqual(values);
-      expect(new Set(decisions.map(({ proposalId }) => proposalId)).size).toBe(count);
-      // Each response included its certificate, so the client made no additional request.
-      expect(asked).not.toHaveBeenCalled();
-      for (const { certificate, value } of decisions.filter((_, n) => n % 97 === 0))
-        expect(verifyDecision(certificate, genesis, verifierPrimitives('ed25519'))).toMatchObject({
-          holds: true,
-          decided_value: value,
+    ])(
+      'gets all $count proposals decided over $way (signed by the client: $signed)',
+      async ({ way, signed, count }) => {
+        const { genesis } = swarm;
+        const servers = way === 'HTTP' ? swarm.members.map(({ url }) => url) : swarm.nats.url;
+        const agent = await connect({
+          servers,
+          swarm: genesis.swarm,
+          ...(signed && { genesis: genesisToJson(genesis) }),
         });
-    });
+        const asked = jest.spyOn(agent, 'call');
+        const values = Array.from({ length: count }, (_, n) => n);
+        const decisions = await Promise.all(values.map((n) => agent.decide(n, { timeoutMs: 60_000 }))).finally(() =>
+          agent.close(),
+        );
+        expect(decisions.map(({ value }) => value)).toEqual(values);
+        expect(new Set(decisions.map(({ proposalId }) => proposalId)).size).toBe(count);
+        // Each response included its certificate, so the client made no additional request.
+        expect(asked).not.toHaveBeenCalled();
+        for (const { certificate, value } of decisions.filter((_, n) => n % 97 === 0))
+          expect(verifyDecision(certificate, genesis, verifierPrimitives('ed25519'))).toMatchObject({
+            holds: true,
+            decided_value: value,
+          });
+      },
+    );
   },
 );

@@ -91,7 +91,7 @@ describe('the CLI started through a symbolic link', () => {
   });
 });
 
-describe('a running CLI process whose bundle chunks are deleted', () => {
+describe('a running CLI process whose JavaScript files are deleted from disk', () => {
   beforeEach(install);
 
   it('`lock` still runs the wrapped command to completion', async () => {
@@ -118,7 +118,7 @@ describe('a running CLI process whose bundle chunks are deleted', () => {
     expect(response).toContain('blue');
   });
 
-  it('`up` still adds a member to its swarm', async () => {
+  it('`concordat up`, which runs a local swarm, can still add a member', async () => {
     deleteChunks();
     expect(await resultOf(start([CLI, 'add-node', '--detach']))).toMatchObject({ exitCode: 0 });
   });

@@ -14,7 +14,7 @@ describe('an idle swarm of four', () => {
   });
   afterAll(() => swarm.stop());
 
-  it('starts a new epoch at every member after each reconfiguration, and records the duration in a metric', async () => {
+  it('starts a new epoch at every member after each reconfiguration, and records in a metric how long the epoch change took', async () => {
     const changes = new Changes(swarm);
     for (let epoch = 1; epoch <= CHANGES; epoch++) {
       await settledSequence(swarm);

@@ -38,7 +38,7 @@ describe('a local swarm in which two of three operators must approve admin chang
   });
 
   it(
-    'adds a member after an operator key rotation only if two current operator keys are available',
+    'adds a member only if the key files of two operators are present, not counting a key that was rotated out',
     async () => {
       const rotate = ['operator', 'rotate', 'operator-1', await newKeyOption(file('new.json')), '--swarm', up.folder];
       expect(await exitCodesWith([file('operator-2.json'), file('operator-3.json')], ...rotate)).toEqual([PENDING, 0]);

@@ -192,7 +192,7 @@ describe('the Model Context Protocol server `concordat mcp`', () => {
     expect(await server.call('state_get', { key: 'early' })).toMatchObject({ value: null });
   });
 
-  it('lists simple schemas, accepts loosely typed arguments, and paginates a long value', async () => {
+  it('omits advanced JSON Schema keywords from its tool list, accepts "false" as a boolean argument, and limits the response size for a long value', async () => {
     const { client, call } = await serverOf(agentNamed('host'), CURRENT);
     await person.state.put('long', '7,'.repeat(30_000));
     const listed = JSON.stringify((await client.listTools()).tools);

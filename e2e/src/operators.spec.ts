@@ -76,7 +76,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     }
   });
 
-  it('lets one operator pause all tickets alone, but not a second time after two operators have ended the pause', async () => {
+  it('lets a single operator pause all tickets in an emergency, but requires a second approval to pause again after two operators resumed them', async () => {
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject({ exitCode: 0 });
     expect(await byTwo('ticket', 'resume', '--all')).toMatchObject({ body: { resumed: true } });
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject(failure(PENDING, 'nothing is halted yet'));
@@ -103,7 +103,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     expect(await run('change', 'submit', file)).toMatchObject({ body: { code: 'ALREADY_APPLIED' } });
   });
 
-  it('adds a member from its proof of key possession, and removes it when a quorum of members signs', async () => {
+  it('adds a member that proves possession of its private key, and removes that member when a quorum of members, instead of operators, approves', async () => {
     await newKey('new-member');
     const node = ['--node-id', 'node-4'];
     await offline('prove-key', ...node, '--key', at('new-member.json'), '--out', at('proof.json'));

@@ -3,7 +3,7 @@ import { brokerAccess, connectBus, DurableStream } from '@concordat/nats';
 import { openBroker } from '@concordat/service';
 import { Provisioned, SWARM } from './testing/provisioned';
 
-describe('a provisioned broker with a JetStream domain', () => {
+describe('a NATS broker provisioned with the JetStream domain "hub"', () => {
   let broker: Provisioned;
   beforeAll(async () => {
     broker = await Provisioned.start(1, ['--jetstream-domain', 'hub']);
@@ -24,9 +24,12 @@ describe('a provisioned broker with a JetStream domain', () => {
     }
   }
 
-  it.each(['hub', ''])('stores the stream of a member whose NATS_JETSTREAM_DOMAIN is "%s"', async (domain) => {
-    expect(await keep(domain)).toBe(domain.length);
-  });
+  it.each(['hub', ''])(
+    'provides a JetStream stream to a member whose NATS_JETSTREAM_DOMAIN is "%s"',
+    async (domain) => {
+      expect(await keep(domain)).toBe(domain.length);
+    },
+  );
 
   it('does not open a stream for a member that uses another domain', async () => {
     await expect(keep('elsewhere')).rejects.toThrow('$JS.elsewhere.API');

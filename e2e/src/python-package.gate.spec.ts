@@ -35,7 +35,7 @@ describe('the sources of the Python package', () => {
     [`mypy --strict --cache-dir=${devNull}`, /no issues found/, ['.', BENCH]],
     ['unittest discover -s tests -t .', /Ran [1-9]\d* tests.*\s+OK\n/, []],
   ])(
-    'pass %s',
+    'pass the check `%s`',
     async (line, said, paths) => {
       expect(await printed(python, '-m', ...line.split(' '), ...paths)).toMatch(said);
     },

@@ -161,7 +161,7 @@ describe.each([
     });
   });
 
-  it("returns a Python executor's stored result from before the recovery", async () => {
+  it('lets a Python client that retries a ticket executed before the recovery get the stored result', async () => {
     const args = [
       next.urlOf('node-0'),
       join(next.folder, 'genesis.json'),
@@ -189,7 +189,7 @@ describe.each([
     await hasKeys(url);
   });
 
-  it('lets an operator record the outcome of a ticket that started after the backup', async () => {
+  it('lets an operator record the outcome of a ticket whose action began after the backup was taken', async () => {
     const { tickets } = await clientOf(next.folder, next.urlOf('node-0'));
     const { use_by: useBy } = await tickets.get(waiting.id);
     await until('the receipt has expired', () => Date.now() > useBy!);

@@ -111,7 +111,7 @@ describe("a Byzantine member that forges responses with its own key and another 
     });
   });
 
-  it('a NATS client that requires the epoch after the key rotation reads the correct value while one member is suspended', async () => {
+  it("a NATS client configured to distrust epochs before the key rotation reads the correct value, even while one member's process is paused", async () => {
     swarm.member(1).freeze();
     const client = await clientOf([swarm.nats.url], { pin: { epoch: 1 } });
     try {

@@ -25,7 +25,7 @@ describe('the shell commands in the runbook and the backup guide', () => {
   });
 });
 
-describe('the operations runbook on a swarm with TLS, NATS credentials, tokens and monitoring services', () => {
+describe('a swarm set up as in the operations runbook, with TLS, NATS credentials, tokens and monitoring services', () => {
   let incidents: Incidents;
 
   beforeAll(async () => {
@@ -33,20 +33,23 @@ describe('the operations runbook on a swarm with TLS, NATS credentials, tokens a
   });
   afterAll(() => incidents.stop());
 
-  it.each(lines.filter(({ text }) => text in STEPS))('runs $page: $text', async ({ page, text, block }) => {
-    const { before, values = {}, isOffline = false, prints, harmlessError, after } = STEPS[text]!;
-    await before?.(incidents);
-    let line = text;
-    for (const [placeholder, value] of Object.entries(values))
-      line = line.replace(
-        new RegExp(`\\b${placeholder}\\b`),
-        String(typeof value === 'string' ? value : await value(incidents)),
-      );
-    const ended = await incidents.shell.run(line, { session: `${page}-${block}`, isOffline });
-    const exitCode = ended.exitCode === 1 && harmlessError?.test(ended.err) ? 1 : 0;
-    expect(ended).toEqual({ exitCode, out: expect.stringMatching(prints) as unknown, err: ended.err });
-    await after?.(incidents);
-  });
+  it.each(lines.filter(({ text }) => text in STEPS))(
+    'gives the expected output for the command documented in $page: $text',
+    async ({ page, text, block }) => {
+      const { before, values = {}, isOffline = false, prints, harmlessError, after } = STEPS[text]!;
+      await before?.(incidents);
+      let line = text;
+      for (const [placeholder, value] of Object.entries(values))
+        line = line.replace(
+          new RegExp(`\\b${placeholder}\\b`),
+          String(typeof value === 'string' ? value : await value(incidents)),
+        );
+      const ended = await incidents.shell.run(line, { session: `${page}-${block}`, isOffline });
+      const exitCode = ended.exitCode === 1 && harmlessError?.test(ended.err) ? 1 : 0;
+      expect(ended).toEqual({ exitCode, out: expect.stringMatching(prints) as unknown, err: ended.err });
+      await after?.(incidents);
+    },
+  );
 
   it.each([
     ['token', '--from operator/context.json', 'a token is required'],

@@ -169,7 +169,7 @@ describe('the key-value command `concordat state`', () => {
     expect(await ofDay()).toEqual([]);
   });
 
-  it('refuses a revision or a cursor that the swarm has not reached', async () => {
+  it('fails to read or watch from a future revision, as the HTTP API fails to list decisions from a future sequence', async () => {
     const failed = { exitCode: 1, err: containing('has not reached revision 99999999') };
     expect(
       await Promise.all([state('watch', '--after', '99999999'), state('get', 'a', '--at-least', '99999999')]),

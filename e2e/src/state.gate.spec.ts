@@ -89,7 +89,7 @@ describe('the key-value and lock store of a running swarm', () => {
     });
   });
 
-  it('lets two clients share a signing key and a lease, which is renewed until its client closes', async () => {
+  it('lets two clients with the same signing key write under one lease, which is renewed until the client that created it closes', async () => {
     const { privateKey } = swarm.operator;
     const [one, other, stranger] = [await stateOf({ privateKey }), await stateOf({ privateKey }), await stateOf()];
     await one.setNamespace('ours/', []);

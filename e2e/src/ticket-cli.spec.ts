@@ -126,7 +126,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     expect(readFileSync(at('turns'), 'utf8')).toBe(`${fence}\n${b?.fence ?? 0}\n`);
   });
 
-  it('waits for a run of the same ticket that is still active, even after the deadline to report an outcome', async () => {
+  it("waits for another process that is still running the same ticket's command, even after the deadline to report an outcome", async () => {
     await setPolicy('long', { settle_ms: 10_000 });
     const script = `echo runs; until [ -e '${at('may-end')}' ]; do sleep 0.1; done`;
     const first = run('long', ['--once', 'a'], script);
@@ -151,7 +151,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     });
   });
 
-  it('revokes a pending ticket without an idempotency key (--once) on Ctrl-C, and leaves one with a key pending when --wait expires', async () => {
+  it('revokes its unapproved ticket on Ctrl-C if the ticket has no idempotency key, but leaves a ticket with such a key pending when the wait times out', async () => {
     await setPolicy('waits', byBob());
     const script = `touch ${at('waits')}`;
     const [unnamed, named] = [run('waits', [], script), run('waits', ['--once', 'a', '--wait', '100ms'], script)];

@@ -64,20 +64,23 @@ const standing = async (ticket: Ticket): Promise<[TicketState, number]> => [
 const reached = (ticket: Ticket, state: TicketState): Promise<Ticket> =>
   agent.tickets.wait(ticket.id, { until: [state], waitMs: 60_000 });
 
-describe('a ticket executor (steps: start the ticket, mark the attempt on disk, run the effect, store the result, finish the ticket) that restarts before the ticket times out', () => {
+describe('a client that executes a ticket (steps: report the start, mark the attempt on disk, run the effect, store the result, report the finish) and restarts before the ticket times out', () => {
   it.each<[Point, [TicketState, number], object, [TicketState, number]]>([
     ['before the start', ['granted', 0], { repeated: false }, ['done', 1]],
     ['before the mark', ['started', 0], { repeated: false }, ['done', 1]],
     ['before the effect', ['started', 0], { code: 'UNSURE' }, ['started', 0]],
     ['before the result', ['started', 1], { code: 'UNSURE' }, ['started', 1]],
     ['before the finish', ['started', 1], { repeated: true }, ['done', 1]],
-  ])('killed %s: leaves [ticket state, runs] at %j, and a retry returns %j', async (point, left, answer, end) => {
-    const ticket = await granted('patient');
-    await executors.killAt(ticket, point);
-    expect(await standing(ticket)).toEqual(left);
-    expect(await executors.execute(ticket)).toMatchObject(answer);
-    expect(await standing(ticket)).toEqual(end);
-  });
+  ])(
+    "when killed %s, leaves the ticket's state and the number of executions at %j, and returns %j on a retry",
+    async (point, left, answer, end) => {
+      const ticket = await granted('patient');
+      await executors.killAt(ticket, point);
+      expect(await standing(ticket)).toEqual(left);
+      expect(await executors.execute(ticket)).toMatchObject(answer);
+      expect(await standing(ticket)).toEqual(end);
+    },
+  );
 
   it('does not repeat the action if it restarts with an empty store', async () => {
     const ticket = await granted('patient');
@@ -87,7 +90,7 @@ describe('a ticket executor (steps: start the ticket, mark the attempt on disk, 
   });
 });
 
-describe('a ticket executor (steps: mark the attempt on disk, run the effect, store the result, finish the ticket) that restarts after the ticket has timed out', () => {
+describe('a client that executes a ticket (steps: mark the attempt on disk, run the effect, store the result, report the finish) and restarts after the ticket has timed out', () => {
   const tickets = new Map<Point, Ticket>();
   beforeAll(async () => {
     for (const point of ['before the mark', 'before the effect', 'before the result', 'before the finish'] as const) {
@@ -100,24 +103,30 @@ describe('a ticket executor (steps: mark the attempt on disk, run the effect, st
   it.each<[Point, number, object, TicketState]>([
     ['before the mark', 0, { code: 'NO_EFFECT' }, 'no_effect'],
     ['before the finish', 1, { repeated: true }, 'done'],
-  ])('killed %s: reports the outcome (%i runs) from its local store', async (point, effects, answer, end) => {
-    const ticket = tickets.get(point)!;
-    expect(await standing(ticket)).toEqual(['unsure', effects]);
-    expect(await executors.execute(ticket)).toMatchObject(answer);
-    expect(await standing(ticket)).toEqual([end, effects]);
-  });
+  ])(
+    'when killed %s, learns from its local store that the effect ran %i time(s), and reports that outcome',
+    async (point, effects, answer, end) => {
+      const ticket = tickets.get(point)!;
+      expect(await standing(ticket)).toEqual(['unsure', effects]);
+      expect(await executors.execute(ticket)).toMatchObject(answer);
+      expect(await standing(ticket)).toEqual([end, effects]);
+    },
+  );
 
   it.each<[Point, number, 'no_effect' | 'done']>([
     ['before the effect', 0, 'no_effect'],
     ['before the result', 1, 'done'],
-  ])('killed %s: leaves the unknown outcome (%i runs) for an operator to record', async (point, effects, outcome) => {
-    const ticket = tickets.get(point)!;
-    expect(await executors.execute(ticket)).toEqual({ code: 'UNSURE' });
-    expect(await standing(ticket)).toEqual(['unsure', effects]);
-    await operator.tickets.finish(ticket.id, { outcome });
-    expect(await executors.execute(ticket)).toEqual({ code: 'WRONG_STATE' });
-    expect(await standing(ticket)).toEqual([outcome, effects]);
-  });
+  ])(
+    'when killed %s, cannot tell that the effect ran %i time(s), so an operator must record the outcome',
+    async (point, effects, outcome) => {
+      const ticket = tickets.get(point)!;
+      expect(await executors.execute(ticket)).toEqual({ code: 'UNSURE' });
+      expect(await standing(ticket)).toEqual(['unsure', effects]);
+      await operator.tickets.finish(ticket.id, { outcome });
+      expect(await executors.execute(ticket)).toEqual({ code: 'WRONG_STATE' });
+      expect(await standing(ticket)).toEqual([outcome, effects]);
+    },
+  );
 });
 
 it('open tickets keep their budget reservations and deadlines after all members are killed', async () => {

@@ -59,7 +59,7 @@ describe('a ticket executor that records its runs in a user-defined PostgreSQL t
     });
 
   it.each(['READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'])(
-    'pays once at %s when TypeScript and Python run the same ticket concurrently',
+    'makes a payment only once at isolation level %s when a TypeScript and a Python client execute the same ticket concurrently',
     async (level) => {
       const other = start('Python', 'psycopg table');
       const both = await order('SELECT pg_advisory_xact_lock(1)');
@@ -78,7 +78,7 @@ describe('a ticket executor that records its runs in a user-defined PostgreSQL t
   );
 });
 
-describe('the built-in PostgreSQL ticket store', () => {
+describe('the built-in PostgreSQL store that records ticket executions', () => {
   it.each([
     ['TypeScript', 'pg pool', [CONFLICT, DISCONNECT]],
     ['Python', 'psycopg pool', [CONFLICT, DISCONNECT]],
@@ -86,7 +86,7 @@ describe('the built-in PostgreSQL ticket store', () => {
     ['Python', 'psycopg', [CONFLICT]],
     ['Python', 'psycopg2', [CONFLICT]],
   ] as const)(
-    'in %s with %s retries aborted transactions, and isolates concurrent calls',
+    'in %s with the driver %s, retries aborted transactions, and keeps a failed execution from affecting concurrent ones',
     async (language, driver, faults) => {
       const executor = start(language, driver);
       for (const fault of faults) {
@@ -146,7 +146,7 @@ it.each([
   ['TypeScript', 'Python'],
   ['Python', 'TypeScript'],
 ] as const)(
-  'a ticket that %s is running with a shared file store gives %s the error STILL_RUNNING, and UNSURE (outcome unknown) once the first executor is killed',
+  'while a %s client executes a ticket, a %s client with the same file store gets STILL_RUNNING for that ticket, and UNSURE (outcome unknown) after the first client is killed',
   async (one, two) => {
     const running = start(one, 'files', join(swarm.folder, 'files'));
     const asking = start(two, 'files', join(swarm.folder, 'files'));

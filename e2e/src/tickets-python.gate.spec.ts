@@ -198,7 +198,7 @@ describe('tickets in the Python client', () => {
       }
     }
 
-    it('needs no set-up, survives kill -9 while waiting, and runs once across Python and TypeScript', async () => {
+    it('creates its own approval policy, reuses its pending ticket after kill -9, and does not run again when TypeScript repeats the call', async () => {
       const printed = await project.stopped('SIGKILL', 'is waiting', 'refund', '1');
       expect(printed).toContain('created the policy refund');
       const { id } = await approve(await project.stopped('SIGINT', 'is waiting', 'refund', '1'));
@@ -223,14 +223,14 @@ describe('tickets in the Python client', () => {
       },
     );
 
-    it('requests approval again after a rejection only if the call is corrected', async () => {
+    it('requests approval again after a rejection only if it is called with different arguments', async () => {
       const told = (await project.result('corrected')) as string[];
       const rejected = /^REJECTED.* by user: "limit: 50.00"/;
       expect(told).toEqual(matching(rejected, rejected, /in cents/, /^1999 EUR$/, /^1999 EUR$/, /^KEY_REUSED/));
       expect(told[1]).toBe(told[0]);
     });
 
-    it('fails with NO_POLICY instead of creating an approval policy if the policy name is taken or the user passes a client', async () => {
+    it('fails with NO_POLICY, and does not create its missing approval policy automatically, if the policy name is taken or the caller supplies its own client object', async () => {
       await allow('taken', { kinds: ['something-else'] });
       expect(await project.result('unlisted')).toEqual(matching(/^NO_POLICY/, /^NO_POLICY.*policy set absent/));
     });
@@ -244,7 +244,7 @@ describe('tickets in the Python client', () => {
     });
   });
 
-  describe('an executor that starts a ticket, pays (the effect) and finishes the ticket, killed with kill -9', () => {
+  describe("a client that reports the start of a ticket's execution, pays (the effect) and reports the finish", () => {
     const haltOf = (child: ChildProcess) => new Promise((resolve) => child.stdout?.once('data', resolve));
 
     /**
@@ -270,14 +270,17 @@ describe('tickets in the Python client', () => {
       ['after the start', '.db', 'started', 0],
       ['after the effect', '.db', 'started', 0],
       ['before the finish', '.db', 'started', 1],
-    ])('%s, with a %s store: a retry ends with exactly one payment', async (point, ending, state, paid) => {
-      const call = await killed(point, ending);
-      expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual([state, paid]);
-      expect(await seen('execute', call)).toMatchObject({ result: 90, repeated: paid === 1 });
-      expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual(['done', 1]);
-    });
+    ])(
+      'pays exactly once in total if it is killed %s and then retries, with a %s store',
+      async (point, ending, state, paid) => {
+        const call = await killed(point, ending);
+        expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual([state, paid]);
+        expect(await seen('execute', call)).toMatchObject({ result: 90, repeated: paid === 1 });
+        expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual(['done', 1]);
+      },
+    );
 
-    it('during the action, with a file store: a retry does not pay, and the ticket becomes `unsure` (outcome unknown)', async () => {
+    it('does not pay on a retry if it was killed just before or after the effect with a file store, and the ticket becomes `unsure` (outcome unknown)', async () => {
       // The executor must get from the start of the ticket to its effect within this time.
       const terms = { settle_ms: 8_000 };
       const cases = [

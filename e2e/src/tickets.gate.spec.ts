@@ -44,7 +44,7 @@ describe('tickets of a running swarm', () => {
   ];
 
   it.each(WAYS)(
-    'run an approved payment once, and expire without votes, with the client mode %s',
+    'let an approved payment run exactly once, and expire if no approver votes, for a client connected over %s',
     async (kind, options) => {
       const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
       const [agent, approver, payer] = [await clientOf(options()), await clientOf(), await clientOf()];
@@ -85,30 +85,33 @@ describe('tickets of a running swarm', () => {
     },
   );
 
-  it.each(WAYS)('store arguments of 1 MiB, and refuse one more byte, with the client mode %s', async (key, options) => {
-    const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
-    const { tickets } = await clientOf(options());
-    const kind = 'write';
-    await operator.tickets.setPolicy({
-      name: kind,
-      kinds: [kind],
-      requesters: 'anybody',
-      rule: 0,
-      executors: [operator.tickets.id ?? ''],
-    });
-    const ticket = await tickets.request({ kind, key, arguments: LARGEST });
-    expect(ticket).toMatchObject({ arguments: null, arguments_bytes: MIB });
-    const write = withTicket(
-      operator,
-      { kind, store: await fileStore(join(swarm.folder, kind)) },
-      (text: string) => text.length,
-    );
-    await expect(write(ticket, LARGEST.replace('last', 'lost'))).rejects.toMatchObject({ code: 'ARGUMENTS_DIFFER' });
-    expect((await write(ticket, LARGEST)).result).toBe(LARGEST.length);
-    expect((await tickets.argumentsOf(ticket)) === JSON.stringify(LARGEST)).toBe(true);
-    await expect(tickets.request({ kind, key, arguments: `${LARGEST}.` })).rejects.toMatchObject({
-      code: 'INVALID_FIELD',
-      max: MIB,
-    });
-  });
+  it.each(WAYS)(
+    'store arguments of 1 MiB, and refuse one more byte, for a client connected over %s',
+    async (key, options) => {
+      const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
+      const { tickets } = await clientOf(options());
+      const kind = 'write';
+      await operator.tickets.setPolicy({
+        name: kind,
+        kinds: [kind],
+        requesters: 'anybody',
+        rule: 0,
+        executors: [operator.tickets.id ?? ''],
+      });
+      const ticket = await tickets.request({ kind, key, arguments: LARGEST });
+      expect(ticket).toMatchObject({ arguments: null, arguments_bytes: MIB });
+      const write = withTicket(
+        operator,
+        { kind, store: await fileStore(join(swarm.folder, kind)) },
+        (text: string) => text.length,
+      );
+      await expect(write(ticket, LARGEST.replace('last', 'lost'))).rejects.toMatchObject({ code: 'ARGUMENTS_DIFFER' });
+      expect((await write(ticket, LARGEST)).result).toBe(LARGEST.length);
+      expect((await tickets.argumentsOf(ticket)) === JSON.stringify(LARGEST)).toBe(true);
+      await expect(tickets.request({ kind, key, arguments: `${LARGEST}.` })).rejects.toMatchObject({
+        code: 'INVALID_FIELD',
+        max: MIB,
+      });
+    },
+  );
 });

@@ -53,7 +53,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe('signals under `concordat lock` and `concordat ticket run`', () => {
+describe('signal handling of `concordat lock` and `concordat ticket run`, which wrap a shell command', () => {
   it("a signal to the wrapper reaches the command, but not the command's child", async () => {
     const expected = SIGNALS.map((signal) => `command ${signal}`).sort();
     const seen = await sideBySide(['none', 'lock', 'ticket run'], 'deliveries', 'wrapper', SIGNALS);
@@ -74,18 +74,24 @@ describe('signals under `concordat lock` and `concordat ticket run`', () => {
     ['SIGUSR1', 'wrapper', 'ticket run', -10],
     ['SIGINT', 'command', 'lock', 130],
     ['SIGRTMIN', 'command', 'lock', 162],
-  ])('%s to the %s gives `%s` the same exit status as flock', async (signal, target, wrapper, status) => {
-    expect(await sideBySide(['flock', wrapper], 'ending', target, signal)).toEqual([status, status]);
-  });
+  ])(
+    'sending %s to the %s makes `%s` exit with the same status as flock(1) does',
+    async (signal, target, wrapper, status) => {
+      expect(await sideBySide(['flock', wrapper], 'ending', target, signal)).toEqual([status, status]);
+    },
+  );
 
   it.each<[string, string, Wrapper, string]>([
     ['nohup', 'exec 2>&1; nohup "$@"', 'lock', '0000000000000001'],
     ['a trap', `trap '' HUP INT QUIT USR2; "$@"; exit`, 'ticket run', '0000000000000807'],
-  ])('signals ignored by %s stay ignored in the command', async (_, caller, wrapper, mask) => {
-    const [reference, seen] = await sideBySide(['flock', wrapper], 'ignored', caller);
-    expect(reference).toEqual([`SigIgn:\t${mask}`, 'survived']);
-    expect(seen).toEqual(reference);
-  });
+  ])(
+    'signals that the calling shell ignores through %s stay ignored in the wrapped command',
+    async (_, caller, wrapper, mask) => {
+      const [reference, seen] = await sideBySide(['flock', wrapper], 'ignored', caller);
+      expect(reference).toEqual([`SigIgn:\t${mask}`, 'survived']);
+      expect(seen).toEqual(reference);
+    },
+  );
 
   it('SIGUSR1 terminates a process that waits for a lock, and opens no debugger', async () => {
     const holder = concordat('lock', 'queue', ...SWARM, '--', 'sh', '-c', 'echo holds; cat');
@@ -99,7 +105,7 @@ describe('signals under `concordat lock` and `concordat ticket run`', () => {
   });
 });
 
-it("under `concordat lock`, Ctrl-C stops the calling script, and the command's terminal mode is kept", async () => {
+it('Ctrl-C during `concordat lock` also stops the calling script, and does not reset terminal settings made by the wrapped command, as with flock(1)', async () => {
   const expected = { echoes: false, script: -2 };
   expect(await sideBySide(['flock', 'lock'], 'terminal')).toEqual([expected, expected]);
 });

@@ -43,18 +43,21 @@ describe('a vote on a ticket from the browser', () => {
     ['arguments', { arguments: '{"amount":9,"invoice":17}' }, { arguments: { amount: 9, invoice: 17 } }],
     ['kind', { kind: 'look' }, { kind: 'look' }],
     ['resource', { resource: 'sandbox' }, { resource: 'sandbox' }],
-  ])("signs the displayed action and cost, not the server's digest: altered %s", async (_, told, shown) => {
-    const { sent, askServer } = server();
-    const voter = await openVoter(askServer, SEED);
-    const failure = await voter
-      .vote(shownAction(askedTicket({ ...told, cost_max: 9 })), true, 'it is due')
-      .catch(failureText);
-    expect(sent[0]).toEqual({
-      ...{ op: 'vote', ticket: 5, digest: actionDigest({ ...PAYMENT, ...shown }), cost_max: 9 },
-      ...{ approve: true, reason: 'it is due', as: expect.any(Object) as object },
-    });
-    expect(failure).toContain('not counted: it needs an access token with the proposer role');
-  });
+  ])(
+    "signs the action and cost that the user saw, not the digest from the server, when the server has altered the action's %s",
+    async (_, told, shown) => {
+      const { sent, askServer } = server();
+      const voter = await openVoter(askServer, SEED);
+      const failure = await voter
+        .vote(shownAction(askedTicket({ ...told, cost_max: 9 })), true, 'it is due')
+        .catch(failureText);
+      expect(sent[0]).toEqual({
+        ...{ op: 'vote', ticket: 5, digest: actionDigest({ ...PAYMENT, ...shown }), cost_max: 9 },
+        ...{ approve: true, reason: 'it is due', as: expect.any(Object) as object },
+      });
+      expect(failure).toContain('not counted: it needs an access token with the proposer role');
+    },
+  );
 
   it('uses the same client id for the same key, and a different id for another key', async () => {
     const seeds = [SEED, SEED, new Uint8Array(32)];

@@ -160,7 +160,7 @@ it("the audit logger timestamps an entry with the members' time if the local clo
   expect(readEntry(text)).toMatchObject({ at: time, event: { kind: 'note' } });
 });
 
-it('the audit logger appends nothing to a rolled-back log, even if the members respond only after the logger has started', async () => {
+it("the audit logger appends nothing to a rolled-back log, even if the members' response that reveals the rollback arrives long after startup", async () => {
   const { files, swarm, memoryLogger } = await begun(1);
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(30_000);

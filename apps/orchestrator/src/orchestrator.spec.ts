@@ -74,13 +74,13 @@ describe("an operator's manual override of the protection level (strictness of a
     expect(level(restarted)).toBe('maximum');
   });
 
-  it('is rejected after a restart while the members withhold the current epoch', async () => {
+  it('is rejected if the members report an older epoch than the threat response service saved before its restart', async () => {
     const saved = new SavedState(join(folder, 'behind'), () => undefined);
     saved.writeProgress({ swarm_id: id, epoch: 1, revision: 0 });
     await expect(begun(saved).orchestrator.override(choose('minimal'))).rejects.toMatchObject({ status: 403 });
   });
 
-  it("is accepted in a swarm restored from a snapshot that reuses the old swarm's data directory", async () => {
+  it('is accepted even if the data directory records a later epoch of a different swarm, as after disaster recovery', async () => {
     const saved = new SavedState(join(folder, 'inherited'), () => undefined);
     saved.writeProgress({ swarm_id: 'b'.repeat(64), epoch: 1, revision: 7 });
     await expect(begun(saved).orchestrator.override(choose('minimal'))).resolves.toMatchObject({ done: true });

@@ -38,7 +38,7 @@ describe('verification of consensus messages by the validator (an auditing servi
     expect(verdict).toMatchObject({ verdict: 'invalid', confidence: 1, details: { code } });
   });
 
-  it('reports no sender for an epoch-change message, whose signature is not checked', async () => {
+  it('accepts an epoch-change message by its content alone, and therefore reports no authenticated sender', async () => {
     const verdict = await swarm.validator.checkMessage(changed(goldenMessage('epoch-change'), 70));
     expect(verdict).toMatchObject({
       verdict: 'valid',
@@ -103,7 +103,7 @@ describe('verification of certificates by the validator (an auditing service)', 
     expect(await check(certificate)).toMatchObject({ verdict: 'invalid', confidence: 1 });
   });
 
-  it('rejects a certificate from an unknown epoch, and reports a confidence below 1 for that verdict', async () => {
+  it('rejects a certificate from an unknown epoch, but marks that verdict as not certain', async () => {
     const certificate = { ...goldenCertificate('decision-epoch-1'), epoch: 7 };
     expect(await check(certificate)).toMatchObject({ verdict: 'invalid', confidence: 0.9 });
   });

@@ -7,8 +7,8 @@ function expectNoImpossibleFault(reports: readonly Report[]): void {
   expect(reports.flatMap(({ surprising }) => surprising)).toEqual([]);
 }
 
-describe('random fault simulations with plain proposals', () => {
-  it('violate no invariant with PBFT, and cover every possible pair of fault and protocol step', async () => {
+describe('random fault simulations in which clients only propose opaque values', () => {
+  it('violate no invariant with PBFT, and inject every kind of fault at every protocol step where it can occur', async () => {
     const missing = await search({ pbft: 4_000 }, [], SEED, (reports) => {
       expectNoImpossibleFault(reports);
       return reports[0]!.uncovered.filter((pair) => reports.every(({ uncovered }) => uncovered.includes(pair)));

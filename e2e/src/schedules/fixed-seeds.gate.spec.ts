@@ -8,7 +8,7 @@ const withBothEngines = (flags: readonly string[], pbft: number, hotstuff: numbe
   ]);
 
 describe('fault simulations of PBFT and HotStuff with fixed seeds', () => {
-  it('violate no invariant with plain proposals, and cover every fault and every protocol step', async () => {
+  it('violate no invariant when clients only propose opaque values, and cover every kind of fault and every protocol step', async () => {
     for (const report of await withBothEngines([], 400, 200)) {
       expect([...unusedFaultsAndSteps([report]), ...report.surprising]).toEqual([]);
       expect(report.real_signatures).toBe(report.schedules / 200);
@@ -26,7 +26,7 @@ describe('fault simulations of PBFT and HotStuff with fixed seeds', () => {
     }
   });
 
-  it('violate no invariant with all workloads together, and cover every interaction between them', async () => {
+  it('violate no invariant when clients use all features at once, and trigger each predefined cross-feature scenario', async () => {
     expect(unreached(await withBothEngines(MIX, 25, 15), 'mixed')).toEqual([]);
   });
 });

@@ -3,8 +3,8 @@ import { MIX, search, SEARCH_TIMEOUT_MS, unreached } from './simulate';
 
 jest.setTimeout(SEARCH_TIMEOUT_MS);
 
-describe('random fault simulations of PBFT and HotStuff with all workloads together', () => {
-  it('violate no invariant, and cover every interaction between the workloads', async () => {
+describe('random fault simulations of PBFT and HotStuff in which clients use all features at once', () => {
+  it('violate no invariant, and trigger each predefined cross-feature scenario', async () => {
     expect(await search({ pbft: 300, hotstuff: 200 }, MIX, SEED, (reports) => unreached(reports, 'mixed'))).toEqual([]);
   });
 });

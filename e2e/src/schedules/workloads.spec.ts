@@ -12,7 +12,7 @@ const CASES = WORKLOADS.map(({ flag, field, writes }) => ({
 
 describe('random fault simulations of PBFT and HotStuff', () => {
   it.each(CASES)(
-    'violate no invariant, and reach every coverage point of the $field workload',
+    'violate no invariant while clients use the feature "$field", and trigger each scenario predefined for that feature',
     async ({ field, flags }) => {
       expect(await search({ pbft: 100, hotstuff: 100 }, flags, SEED, (reports) => unreached(reports, field))).toEqual(
         [],

@@ -28,7 +28,7 @@ describe('the generator of fault plans for chaos tests', () => {
     }
   });
 
-  it('targets a member at most once per step, and more than f members only in a `majority` step', () => {
+  it('targets a member at most once per step, and more than f members only in a step meant to break the quorum', () => {
     for (const { kind, faults } of SEEDS.flatMap((seed) => plan(seed, 3 * ROUND))) {
       const targets = faults.map(({ target }) => target);
       expect(new Set(targets).size).toBe(targets.length);

@@ -30,7 +30,7 @@ describe('a test member whose port is used by another member', () => {
     jest.restoreAllMocks();
   });
 
-  it('fails its health check when the other member responds', async () => {
+  it('is not considered healthy when the other member answers the health check in its place', async () => {
     const absent = new MemberProcess('node-1', swarm.member(0).url, swarm.folder, {});
     await expect(absent.healthy()).rejects.toThrow('node-0 answers in the place of node-1');
   });

@@ -150,7 +150,7 @@ describe('the Helm chart check', () => {
   it.each(TYPES)('reports a type error for %s', (...change) => {
     expect(typeErrors(broken(change)).join('\n')).toContain(change[4]);
   });
-  it.each(MEANING)('reports %s', (...change) => {
+  it.each(MEANING)('reports an inconsistency in the rendered objects for %s', (...change) => {
     expect(consistencyErrors(broken(change), 10).join('\n')).toContain(change[4]);
   });
 

@@ -39,7 +39,7 @@ describe("distributed key generation from dealings (members' secret-sharing cont
     expect(swarm.logged.toSorted()).toEqual([0, 1, 2, 3].map((member) => `n${member}: certified by 3`));
   });
 
-  it('adds exactly one more dealer when a dealer is silent', async () => {
+  it('takes a dealing from exactly one additional member when an expected member sends none', async () => {
     const swarm = new KeySwarm();
     swarm.start(1, 2, 3);
     await swarm.look(5, 10);
@@ -139,7 +139,7 @@ describe("the swarm's threshold signature", () => {
     ['a partial signature for another message', () => signers[1]!.part(asciiBytes('another'))],
     ['a partial signature that is not a curve point', () => new Uint8Array(96)],
     ['an empty partial signature', () => new Uint8Array(0)],
-  ])('does not count %s', async (_, lie) => {
+  ])('does not count %s towards the threshold', async (_, lie) => {
     const { bad, ports } = asking({ n1: lie(), n2: undefined });
     expect(await signers[0]!.gather(MESSAGE, ports)).toEqual({ have: 2, need: 3, from: ['n0', 'n3'] });
     expect(bad).toEqual(['n1']);

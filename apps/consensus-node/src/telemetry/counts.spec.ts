@@ -2,7 +2,7 @@ import { sequence, view } from '@concordat/protocol';
 import { FailedViews } from './counts';
 
 describe('the count of failed HotStuff views', () => {
-  it("is derived from a decision's view, because each block uses one view", () => {
+  it('is the number of elapsed views minus the number of blocks decided in the epoch', () => {
     const views = new FailedViews(sequence(32));
     views.onDecided(sequence(33), view(1));
     expect(views).toMatchObject({ total: 0, sinceDecision: 0 });
@@ -20,7 +20,7 @@ describe('the count of failed HotStuff views', () => {
     expect(views).toMatchObject({ total: 2, sinceDecision: 0 });
   });
 
-  it('ignores decisions from an earlier epoch, and does not decrease for a late decision', () => {
+  it('ignores decisions from an earlier epoch, and does not decrease when a decision arrives out of order', () => {
     const views = new FailedViews(sequence(32));
     views.onDecided(sequence(32), view(40));
     expect(views.total).toBe(0);

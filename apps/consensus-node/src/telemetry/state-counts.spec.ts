@@ -40,7 +40,7 @@ function counting() {
 }
 
 describe('key-value store metrics', () => {
-  it('count requests by result, and ignore requests of other categories', async () => {
+  it('count key-value requests by result, and ignore all other requests', async () => {
     const { execute, counted } = counting();
     const create = { op: 'put', key: 'a', value: '', if_revision: 0 } as const;
     execute(asks(), asks(create, create), asks(), asks({ op: 'revoke', lease: 9 }, { op: 'get', key: 'a' }));
@@ -60,7 +60,7 @@ describe('key-value store metrics', () => {
     expect(await counted()).toContain('state_leases_expired_total 2');
   });
 
-  it('do not count revisions from a state transfer as lease expiries', async () => {
+  it('do not mistake the revision jump after a state transfer for expired leases', async () => {
     const { counts, sharing, execute, counted } = counting();
     execute(asks(GRANT));
     sharing.execute([asks(GRANT, GRANT)]);

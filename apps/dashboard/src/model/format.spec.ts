@@ -25,7 +25,7 @@ describe('display formatting', () => {
     [{ state: 'byzantine' }, 'proven', 'proven Byzantine'],
     [{ isolated: true }, 'proven', 'proven Byzantine'],
   ] as const)(
-    'gives a member whose status differs from a healthy one by %j the display style "%s"',
+    'maps a member\'s status (healthy defaults, overridden by %j) to the display style "%s"',
     (change, kind, label) => {
       const [node] = swarm(1, { 0: change }).node_statuses;
       if (node === undefined) throw new Error('no member');

@@ -12,7 +12,7 @@ const look = (total: number, durations: readonly (number | null)[]) => ({
 });
 const NONE: History = { samples: [] };
 
-describe("the data of the dashboard's throughput and latency charts", () => {
+describe("the calculation of the dashboard's throughput and latency charts", () => {
   it('computes rate and latency from the decisions since the previous sample', () => {
     let history = withSample(NONE, look(10, [900]), 1_000);
     expect(history.samples).toEqual([]);
@@ -57,7 +57,7 @@ describe("the data of the dashboard's throughput and latency charts", () => {
     [[3], 3],
     [[9, 1, 2], 2],
     [[4, 1, 2, 9], 3],
-  ])('the median of %j is %j', (values, middle) => expect(median(values)).toBe(middle));
+  ])('computes the median of %j as %j', (values, middle) => expect(median(values)).toBe(middle));
 
   it.each([
     [0, 1],

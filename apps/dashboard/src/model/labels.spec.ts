@@ -40,7 +40,7 @@ function faultsOf(labels: readonly (Label | undefined)[], type: TypeSize): strin
 const place = (captions: readonly (Caption | undefined)[], type: TypeSize): readonly (Label | undefined)[] =>
   labelsOf(captions, { ...RING, labelRadius: RING.radius + seatRadiusFor(captions.length, RING.radius) + 12 }, type);
 
-describe('member labels in the ring diagram', () => {
+describe("member labels in the dashboard's ring diagram of the cluster", () => {
   const sizes = Array.from({ length: 25 }, (_, index) => index + 1);
 
   it.each([
@@ -81,7 +81,7 @@ describe('member labels in the ring diagram', () => {
   it.each([
     ['node-7', 6, 'node-7'],
     ['planning-agent-eu-west-8', 12, 'plan…-west-8'],
-  ])('shortens the name %s to at most %d characters', (name, letters, short) =>
+  ])('show the name %s in at most %d characters', (name, letters, short) =>
     expect(shortName(name, letters)).toBe(short),
   );
 });

@@ -32,10 +32,13 @@ describe("the dashboard's formatting of keys, locks and leases", () => {
     [{ permits: 1, held: 1, waiting: 1 }, ''],
     [{ permits: 1, held: 1, waiting: 2 }, '1 more waiting'],
     [{ permits: 3, held: 3, waiting: 9 }, '3 of 3 permits taken, 2 more holders, 8 more waiting'],
-  ])("summarizes a lock's holders and waiters beyond those shown by name, given the counts %j", (counts, text) => {
-    const named = [{} as Claim];
-    expect(queueText({ name: 'a', ...counts, holders: named, waiters: named })).toBe(text);
-  });
+  ])(
+    'shows how many more holders and waiters a lock has than are listed by name, for the totals %j',
+    (counts, text) => {
+      const named = [{} as Claim];
+      expect(queueText({ name: 'a', ...counts, holders: named, waiters: named })).toBe(text);
+    },
+  );
 
   it.each([
     [0, 200, 0, '0 %', 'good'],

@@ -42,7 +42,10 @@ describe("the dashboard's display of approval tickets", () => {
       { percentText: 'spent', tone: 'bad' },
     ],
     [{ window_ms: 60_000 }, { detail: '50 spent and 0 reserved of 100; resets in 45 s' }],
-  ])('shows budget usage as spent plus reserved: %j', (changed, share) => {
-    expect(budgetShare({ ...budget, ...changed }, 15_000)).toMatchObject(share);
-  });
+  ])(
+    "shows a spending budget's usage as the spent plus the reserved amount, with the budget fields %j",
+    (changed, share) => {
+      expect(budgetShare({ ...budget, ...changed }, 15_000)).toMatchObject(share);
+    },
+  );
 });

@@ -128,7 +128,7 @@ it('the audit logger waits 30 s for an unresponsive member before it logs a gap'
   expect(events).toEqual([{ kind: 'gap', from: 1, through: 4 }]);
 });
 
-it('the audit logger logs no gap if only one member claims that the decisions are pruned', async () => {
+it('the audit logger does not record decisions as lost if only one member claims that they are pruned', async () => {
   const { feed, events, failures } = feedOf({ '': told([], 9, 999), n0: told([], 9, 999), n1: told([], 0) });
   await feed.pull();
   expect([events, failures]).toEqual([[], ['2 of 4 members responded, and none of them has decision 1']]);

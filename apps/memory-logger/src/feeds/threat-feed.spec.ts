@@ -131,7 +131,7 @@ it('the audit logger rate-limits each sender separately', () => {
   expect(budget.allows('a', 60)).toBe(true);
 });
 
-it('the audit logger limits the queue of unverified evidence while newer epochs are being fetched', () => {
+it('the audit logger queues a limited amount of evidence while it fetches the membership history needed to verify that evidence', () => {
   const { feed, refused } = feedOf(undefined, undefined, { catchUp: () => new Promise(() => undefined) });
   for (let count = 0; count < 1_000; count++) feed.onMessage(new Uint8Array(1_000), 'bft.s.threat.anybody.evidence');
   expect(refused.length).toBeGreaterThan(900);

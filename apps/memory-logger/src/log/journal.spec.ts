@@ -4,7 +4,7 @@ import { Journal } from './journal';
 
 const event: LogEvent = { kind: 'gap', from: 1, through: 1 };
 
-describe('audit log journal', () => {
+describe("the audit log's buffered writer", () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -41,7 +41,7 @@ describe('audit log journal', () => {
     expect(told).toEqual(expected);
   });
 
-  it('reports a failed flush to its callback instead of rejecting', async () => {
+  it('reports a failed flush to the error callback instead of rejecting the promise', async () => {
     const { told, journal } = begun(true);
     journal.record(event);
     await journal.flush();

@@ -47,7 +47,7 @@ it('the audit logger ignores a saved ticket revision that lies beyond the end of
   expect(await findRevision(files)).toBe(2);
 });
 
-it('the audit logger does not take its resume position for tickets from an entry by a monitoring service that poses as the members', async () => {
+it('the audit logger, when it searches its log for the last recorded ticket revision, ignores an entry that falsely claims to come from the members', async () => {
   const note = { value: { about: 'gap', from: 1, through: 99 }, key: 'k', signature: 's' };
   await write(resumed(2), { kind: 'note', subject: 'response', speaker: 'members', note });
   expect(await findRevision(files)).toBe(2);
@@ -60,7 +60,7 @@ it('the audit logger saves separate resume positions for decisions and tickets',
   expect([await findPosition(files), await findRevision(files)]).toEqual([{ next: 4, time: 3 }, 20]);
 });
 
-it('the audit logger writes the remaining fetched ticket changes when the log becomes full', () => {
+it('the audit logger writes all ticket changes that it has already fetched, even if the log reaches its size limit partway', () => {
   const written: LogEvent[] = [];
   const gate = new Gate(
     (event) => written.push(event),

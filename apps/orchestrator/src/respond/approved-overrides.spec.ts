@@ -45,7 +45,7 @@ function swarmWith(history: readonly WatchedChange[], compacted = 0) {
   return { actions, start };
 }
 
-it('the threat response service executes each manual command that operators approved once, also across a restart', async () => {
+it('the threat response service executes each operator-approved command exactly once, even across a restart', async () => {
   const { actions, start } = swarmWith([applied(2, MAXIMUM), applied(3, RECONCILE)]);
   const first = start();
   await Promise.all([first.poll(), first.outcomeAt(3)]);
@@ -60,7 +60,7 @@ it('the threat response service does not execute a manual command that operators
   expect(await overrides.outcomeAt(3)).toMatchObject({ done: true });
 });
 
-it("the threat response service applies a strictness level that operators approved once, even if the approval's history was compacted", async () => {
+it('the threat response service applies an operator-approved change of its strictness exactly once, even if the approval was compacted out of the history', async () => {
   const { actions, start } = swarmWith([applied(2, MAXIMUM, 0)], 5);
   await start().poll();
   await start().poll();

@@ -59,7 +59,7 @@ function changesOf(
   return { changes, handedIn, log, rounds: () => round };
 }
 
-describe('a rejected membership change from an operator', () => {
+describe("an operator's membership change that fails at every member it is sent to", () => {
   const release: Operation = { kind: 'release', nonce: 7, node_id: 'n3' };
   const [{ publicKey }] = keys as [(typeof keys)[0]];
   const approvals = [{ publicKey, signature: new Uint8Array(64) }];
@@ -85,7 +85,7 @@ describe('a rejected membership change from an operator', () => {
     'n3 is not isolated',
   );
 
-  it('reports the original reason, not the resulting used-nonce error', async () => {
+  it('is reported with the real reason for the rejection, not with another member\'s "nonce already used" error', async () => {
     for (const refusals of [
       { n0: used, n1: refused },
       { n0: refused, n1: used },
@@ -93,7 +93,7 @@ describe('a rejected membership change from an operator', () => {
       expect(await after(refusals)).toEqual({ done: false, code: 'NONCE_USED', detail: 'n3 is not isolated' });
   });
 
-  it('reports the used nonce or the missing response if there is no other reason', async () => {
+  it('is reported as "nonce already used" or "no answer" if no member gives another reason', async () => {
     expect(await after({ n0: used, n1: used })).toMatchObject({ detail: 'nonce 7 is not above 7' });
     expect(await after({})).toEqual({ done: false, code: '', detail: 'no answer' });
   });
@@ -110,7 +110,7 @@ describe("a membership change that needs the members' approval", () => {
     ]);
   });
 
-  it('succeeds although one member stalls, and is not submitted to the accused member', async () => {
+  it('succeeds even if one member stalls, and is not submitted through the member whose voting rights it suspends', async () => {
     const all = [0, 1, 2, 3].map((member) => answerOf(member, 1));
     const { changes, handedIn } = changesOf([all], [], 'n0');
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });

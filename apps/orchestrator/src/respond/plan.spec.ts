@@ -32,7 +32,7 @@ describe('planning of countermeasures by protection level (configured strictness
     for (const policy of Object.values(POLICIES)) expect(planFor(proven, policy, 'n0')).not.toEqual([]);
   });
 
-  it('never isolates a member for a threat that is only suspected', () => {
+  it("never suspends a member's voting rights for a threat that is only suspected", () => {
     const planned = THREAT_KINDS.flatMap((kind) =>
       planFor({ ...suspected, kind, level: 'critical' }, POLICIES.maximum, 'n1'),
     );

@@ -39,12 +39,17 @@ it.each([
   ['is too long, with surrogate pairs at even offsets', `${'x'.repeat(10)}${'😀'.repeat(600)}`],
   ['is too long, with surrogate pairs at odd offsets', `${'x'.repeat(11)}${'😀'.repeat(600)}`],
   ['contains a lone surrogate', 'no \ud83d'],
-])("the threat response service reports all countermeasures although a member's error text %s", async (_, refused) => {
-  const { responder, reports } = responderOf([{ node: 'n1', body: undefined, refused }]);
-  await responder.onThreat(threat);
-  await responder.onProof('n1', 'f'.repeat(64), 'AA');
-  expect(new Set(reports.map(({ action }) => action))).toEqual(new Set(['limit-clients', 'watch-closely', 'isolate']));
-});
+])(
+  'the threat response service publishes a report of each countermeasure, even if a member refuses with an error text that %s',
+  async (_, refused) => {
+    const { responder, reports } = responderOf([{ node: 'n1', body: undefined, refused }]);
+    await responder.onThreat(threat);
+    await responder.onProof('n1', 'f'.repeat(64), 'AA');
+    expect(new Set(reports.map(({ action }) => action))).toEqual(
+      new Set(['limit-clients', 'watch-closely', 'isolate']),
+    );
+  },
+);
 
 it('the threat response service sends one rate limit command for two concurrent threats, and reports it as a countermeasure for each', async () => {
   const { responder, reports, asked } = responderOf([{ node: 'n1', body: {}, refused: undefined }]);

@@ -29,12 +29,12 @@ const statusOf = (said: readonly MemberStatus[]) =>
 it.each([
   ['a false view and sequence', { current_view: 9_000, executed_sequence: 9_000_000, current_leader: 'n3' }],
   ['a nonexistent epoch', { epoch: 7, current_view: 1, current_leader: 'n3', view_changes_count: 9_000 }],
-])('the security status ignores one Byzantine member that reports %s', (_, lie) => {
+])("the threat response service's cluster status report ignores one Byzantine member that claims %s", (_, lie) => {
   const status = statusOf([honest, { ...honest, executed_sequence: 99 }, honest, { ...honest, ...lie }]);
   expect(status.consensus).toMatchObject({ current_view: 5, sequence_number: 100, primary_node: 'n1' });
   expect(status.metrics).toMatchObject({ consensus_rounds: 100, view_changes: 5 });
 });
 
-it('the security status reports no view, sequence or leader if only one member responds', () => {
+it("the threat response service's cluster status report has no view, sequence or leader if only one member responds", () => {
   expect(statusOf([honest]).consensus).toMatchObject({ current_view: null, sequence_number: null, primary_node: null });
 });

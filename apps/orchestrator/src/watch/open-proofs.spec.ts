@@ -11,7 +11,7 @@ const table = {
 const committee = new Committee(table, nativeHash);
 const entry = (id: string, node: string, of: number) => ({ id, node_id: node, epoch: of });
 
-it('the threat response service selects the newest usable proof of misbehaviour against each member that is not yet isolated, even from a very long list', () => {
+it('the threat response service selects the newest usable proof of misbehaviour against each member that still has voting rights, even from a very long list', () => {
   const flood = Array.from({ length: 10_000 }, (_, at) => entry(`x${at}`, 'n1', 4));
   const evidence = [
     ...flood,

@@ -45,7 +45,7 @@ describe('the registry of reported security threats', () => {
     expect(book.current).toEqual([threat]);
   });
 
-  it('expires a threat after 30 s without a report, and its events after a day', () => {
+  it('treats a threat as ended after 30 s without a report, and drops it from the list of recent events after a day', () => {
     let now = 1_000;
     const book = new ThreatRegistry(
       // A wall clock that keeps running backwards.

@@ -19,7 +19,7 @@ describe("the security monitor's protection level (detection sensitivity)", () =
     expect(protection.level(0)).toBe('maximum');
   });
 
-  it('rises by at most one level for a minute after a threat', () => {
+  it('rises by one step for a minute when closer monitoring is requested, and no further on repeated requests', () => {
     const protection = new Protection('standard');
     for (const atMs of [0, 1_000]) protection.onResponse(response('watch-closely'), atMs);
     expect([1_000, 60_999, 61_000].map((atMs) => protection.level(atMs))).toEqual(['enhanced', 'enhanced', 'standard']);

@@ -61,7 +61,7 @@ const status = (executed: number) =>
     unheard: [],
   }) as const;
 
-describe('the resource limits of a member under attack', () => {
+describe('a member under a denial-of-service attack', () => {
   it('sends a batch once when one FETCH requests it 64 times', () => {
     const member = new Driver(1);
     member.prePrepare('A');
@@ -186,7 +186,7 @@ describe('the resource limits of a member under attack', () => {
     expect(proposals).toBeLessThanOrEqual(2 * 64); // the limit for one second; each resent batch can be half a megabyte
   });
 
-  it('keeps a bounded number of slots during catch-up without CHECKPOINT messages', () => {
+  it('keeps protocol state for a bounded number of sequences during catch-up, even if no CHECKPOINT message arrives', () => {
     const member = new Driver(3);
     for (let i = 1; i <= 400; i++) {
       const batch = createBatch(portableHash, 1000 as Millis, [envelopeOf(`c${String(i)}`)]);
@@ -202,7 +202,7 @@ describe('the resource limits of a member under attack', () => {
     expect(member.replica.state().slots).toBeLessThanOrEqual(4 * 8);
   });
 
-  it('requests decisions from each peer that is ahead, even while a batch is missing', () => {
+  it('requests missed decisions from each peer that is ahead, even while it still waits for a batch named in a NEW-VIEW', () => {
     const member = new Driver(0);
     const views = [1, 2, 3].map((sender) => member.viewChange(sender, 1, [member.certificate('A')]));
     member.receive(views[0]!).receive(views[1]!).receive(views[2]!);
@@ -240,7 +240,7 @@ describe('the resource limits of a member under attack', () => {
     ).length;
   }
 
-  it('requests a state transfer if a live peer ignores fetches, but not while disconnected', () => {
+  it('falls back to state transfer if a reachable peer ignores its FETCH requests, but not if it hears from no peer', () => {
     expect(offersAsked(false)).toBe(0);
     expect(offersAsked(true)).toBeGreaterThan(0);
   });
