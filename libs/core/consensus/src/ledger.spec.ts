@@ -115,7 +115,7 @@ describe('the state of the replicated state machine', () => {
     expect(one.checkpoint().content.stateDigest).not.toBe(two.checkpoint().content.stateDigest);
   });
 
-  it('restores to the same checkpoint while clients are added and evicted', () => {
+  it('yields the same checkpoint after a restore, even as new clients appear and expired clients are evicted', () => {
     const ledger = newLedger();
     const later = (time: number): EnvelopeOptions => ({ expiresAt: time + 1000 });
     for (const [time, name] of [

@@ -47,7 +47,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect(pool.take(first, 4, 1 << 20).map(name)[0]).toBe('low');
   });
 
-  it('starves neither normal envelopes nor those prioritized for a waiting peer when the other kind floods the pool', () => {
+  it('does not starve normal envelopes under a flood of expedited ones (those that a peer waits for), or the reverse', () => {
     const pool = new Pool({ envelopesMax: 10_000, bytesMax: 1 << 24, members: 1 });
     const missed = (index: number): void => {
       const envelope = envelopeOf(`flood${String(index)}`, { count: 10 });
@@ -135,7 +135,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect(pool.size).toBe(2);
   });
 
-  it('makes only the envelopes proposed up to a given sequence available for a new proposal', () => {
+  it('can mark the envelopes proposed up to a given sequence as not yet proposed, without affecting later ones', () => {
     const pool = poolOf(['A', 'normal'], ['B', 'normal'], ['C', 'normal']);
     for (const sequence of [1, 2, 3]) pool.take(sequence as Sequence, 1, 1 << 20);
     expect(pool.hasUnproposed).toBe(false);

@@ -18,7 +18,7 @@ it('an epoch uses the highest protocol version that all its members support', ()
   expect(protocolOf(known(4, 2, 3, 9))).toBe(2);
 });
 
-it('an old release reports an unsupported protocol version only once all members of the epoch have upgraded to that version', () => {
+it('older software reports a newer protocol version as unsupported only once it takes effect, which is when all members support it', () => {
   const next = PROTOCOL_VERSION + 1;
   expect(unknownRules(known(next, next, next, PROTOCOL_VERSION))).toBeUndefined();
   expect(unknownRules(known(next, next, next + 1, next))).toBe(

@@ -178,12 +178,15 @@ describe("recovery of a member's own HotStuff votes from the write-ahead log", (
     { name: 'proposal of the null batch', own: proposal(5, 9), sequence: 9 },
     { name: 'vote', own: vote(5, 9), sequence: 9 },
     { name: 'TIMEOUT', own: timeout(6), sequence: 0 },
-  ])('restores a $name byte for byte from a record keyed by height', ({ own, sequence: expected }) => {
-    const record = encodeOwnVote(own);
-    expect(record).toMatchObject({ kind: DURABLE_KINDS.vote, sequence: expected });
-    expect(recovered(record)).toEqual({ ...NOTHING, votes: [own] });
-    expect(recovered(record).votes.map(encodeMessage)).toEqual([encodeMessage(own)]);
-  });
+  ])(
+    'restores a $name byte for byte, from a log record that uses the block height as its sequence number',
+    ({ own, sequence: expected }) => {
+      const record = encodeOwnVote(own);
+      expect(record).toMatchObject({ kind: DURABLE_KINDS.vote, sequence: expected });
+      expect(recovered(record)).toEqual({ ...NOTHING, votes: [own] });
+      expect(recovered(record).votes.map(encodeMessage)).toEqual([encodeMessage(own)]);
+    },
+  );
 
   it('keeps only the newest vote of each kind, in any log order', () => {
     const all = [vote(5, 9), vote(6, 9), vote(7, 8), timeout(4), timeout(8), timeout(6)];

@@ -104,7 +104,7 @@ describe('scanning a log file for checksummed groups of records', () => {
     });
   });
 
-  it('reports a lost group as a torn write if no later group marks it as durable', () => {
+  it('reports a zeroed group as a torn write, not as corruption, if no later group records that it was synced to disk', () => {
     const { bytes, offsets } = write([[], [record(1, 1)], [record(2, 2)]], { durableOffset: 0 });
     expect(scanSegment(bytes, { segment: SEGMENT }).verdict).toBe('clean');
     bytes.fill(0, offsets[1], offsets[2]);
@@ -120,7 +120,7 @@ describe('scanning a log file for checksummed groups of records', () => {
     });
   });
 
-  it('ignores a fake record group inside a payload if its salt is wrong', () => {
+  it("does not mistake payload bytes for a record group if they imitate one but lack the log file's salt", () => {
     const place = { role: 'records', segment: SEGMENT, previousBytes: 0, oldestSegment: 1 } as const;
     const hidden = encodeGroup({ ...place, salt: SALT + 1, durableOffset: GROUP_HEADER_BYTES + 1 }, []);
     const { bytes } = write([[], [{ kind: 1, sequence: 1, payload: hidden }]]);

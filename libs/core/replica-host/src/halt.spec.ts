@@ -156,7 +156,7 @@ describe("the replica's I/O runtime halts (fail-stop)", () => {
     expect([bench.take(), bench.halts]).toMatchObject([['halted'], [{ code: 'storage', message: 'EIO' }]]);
   });
 
-  it('after the start event if the replica requests it, and processes no further event', async () => {
+  it('when the consensus engine requests a halt at startup, and processes no further event', async () => {
     const bench = new Bench();
     bench.replica.on('start', { kind: 'halt', reason: 'state differs' });
     bench.host.start();

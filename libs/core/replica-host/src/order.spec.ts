@@ -195,7 +195,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     expect(bench.network.sentBytes.map((bytes) => bytes.length)).toEqual([together, together]);
   });
 
-  it('sends a durable HotStuff vote only to its recipient, and passes it back to the replica', async () => {
+  it('sends a HotStuff vote, once it is on disk, only to the addressed member and to the local consensus engine', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', voteForBlock(7, 9, digestOf('a'), 3), statusOf(7));
@@ -305,7 +305,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     expect(bench.rejections).toEqual(['redundant of 2']);
   });
 
-  it('gives the replica its start event and an end-of-input event before any received message', async () => {
+  it('delivers a message received before startup only after the consensus engine has handled its start event and a queue-empty event', async () => {
     const bench = new Bench();
     bench.host.receive(prepareFrom(0, 5));
     await bench.settle();

@@ -47,7 +47,7 @@ describe("a member's CHECKPOINT message", () => {
     expect(bench.take().slice(0, 3)).toEqual(['sync ends', 'broadcast: checkpoint 64', 'broadcast: status 1']);
   });
 
-  it('waits for a second flush if its state was stored during a running flush', async () => {
+  it('waits for a second flush of committed batches if the checkpoint was taken while the first flush was running', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.replica.on('prepare 5 of 0', decide(64), persistState(64));
@@ -73,7 +73,7 @@ describe("a member's CHECKPOINT message", () => {
     expect(bench.take()).not.toContain('flush begins');
   });
 
-  it('does not delay earlier votes', async () => {
+  it("does not delay the member's earlier votes while it waits for a disk flush", async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.decisions.flushes.held = true;
@@ -91,7 +91,7 @@ describe("a member's CHECKPOINT message", () => {
 });
 
 describe('a state received by state transfer', () => {
-  it('is synced to disk after the range of skipped decisions is recorded, and before any message is sent', async () => {
+  it('is synced to disk only after the gap that it leaves in the log of committed batches is recorded, and before any message is sent', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;

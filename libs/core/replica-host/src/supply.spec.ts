@@ -77,7 +77,7 @@ describe('serving decisions (committed batches) to lagging peers', () => {
     expect(sentTo(bench.take(), 2)).toEqual([1, 2]);
   });
 
-  it('starts only after earlier votes are durable', async () => {
+  it('starts only after the votes that the serving member cast earlier are synced to disk', async () => {
     const bench = benchWith(2);
     bench.log.syncs.held = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1), supply(2, 1, 2), statusOf(1));
@@ -89,7 +89,7 @@ describe('serving decisions (committed batches) to lagging peers', () => {
     expect(sentTo(bench.take(), 2)).toEqual([1, 2]);
   });
 
-  it('continues from its position on a repeated request, and skips decisions no longer needed', async () => {
+  it("does not resend decisions when a peer's requests overlap, and skips those that the newest request omits", async () => {
     const bench = benchWith(8);
     bench.network.flushes.held = true;
     ask(bench, 1, supply(2, 1, 4));

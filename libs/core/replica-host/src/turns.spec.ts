@@ -38,7 +38,7 @@ const steps = (bench: Bench): string[] =>
     .map((line) => line.slice(5));
 
 describe("an event loop turn of the replica's I/O runtime", () => {
-  it('passes the separate clock for request deadlines only with client submissions, and the local clock with all events', async () => {
+  it('stamps every event with the local time, and only client submissions also with the time used to check request deadlines', async () => {
     const deadlineClock = (): Millis => 9_000_000 as Millis;
     const bench = new Bench({}, { deadlineClock }).started();
     const step = jest.spyOn(bench.replica, 'step');
@@ -81,7 +81,7 @@ describe("an event loop turn of the replica's I/O runtime", () => {
     expect(steps(bench)).toEqual(['prepare 3 of 0', 'drained']);
   });
 
-  it('does not signal the end of input if no message reached the replica', async () => {
+  it('sends the consensus engine no queue-empty event if the only received message was rejected as malformed', async () => {
     const bench = new Bench().started();
     bench.beforeOpen = () => {
       throw new RangeError('a decoder stumbles');
@@ -293,7 +293,7 @@ describe("a replica's timers", () => {
     expect(steps(bench)).toEqual(['timer progress', 'drained']);
   });
 
-  it('do not fire after expiry if an earlier queued message cancels or restarts them', async () => {
+  it('do not fire, even if already due, when a message queued before them cancels or restarts them', async () => {
     const bench = new Bench();
     bench.replica.on('start', start('progress', 100), start('status', 100));
     bench.replica.on('prepare 1 of 0', { kind: 'cancelTimer', timer: 'progress' }, start('status', 50));
@@ -338,7 +338,7 @@ describe('the measured commit latency of a request', () => {
     { what: 'a PRE-PREPARE', engine: 'pbft', proposal: propose(1, batchOf(1, 2)), next: voteFor('commit', 1) },
     { what: 'a block', engine: 'hotstuff', proposal: proposeBlock(1, 1, batchOf(1, 2)), next: voteForBlock(1, 1) },
   ] as const)(
-    'starts at the arrival of $what if no peer forwarded the request earlier',
+    'starts at the arrival of $what that contains the request, if no peer forwarded the request earlier',
     async ({ engine, proposal, next }) => {
       const committee = new Committee({ ...COMMITTEE.table, engine }, portableHash);
       const epochs = new Epochs(portableHash, committee.table);
@@ -354,7 +354,7 @@ describe('the measured commit latency of a request', () => {
     },
   );
 
-  it('is unknown for evicted arrival times, and 0 if the clock was set back', async () => {
+  it('is unknown if the arrival time was evicted from a full cache, and 0 if the clock was set back', async () => {
     const bench = new Bench({ arrivalsMax: 2 }).started();
     for (const nonce of [1, 2, 3]) bench.host.receive(relayFrom(0, nonce));
     await bench.settle();

@@ -44,7 +44,7 @@ describe('HotStuff block tree', () => {
       misfit: 'view-not-above-parent',
     },
     { what: 'a height that is committed', block: { ...a, sequence: 0 as Sequence }, misfit: 'below-committed' },
-  ])('rejects a block with $what: $misfit', ({ block, misfit }) => {
+  ])('rejects a block with $what, and returns the reason $misfit', ({ block, misfit }) => {
     const tree = createTree();
     expect(tree.add(block)).toBe(misfit);
     expect(tree.size).toBe(0);

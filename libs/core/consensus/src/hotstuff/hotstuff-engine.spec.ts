@@ -377,13 +377,16 @@ describe('a restarted HotStuff member', () => {
     });
   });
 
-  it.each([false, true])('keeps its lock without the stored blocks (log rotated: %s)', (rotated) => {
-    const recovered = before((m) => m.row(1, 2, 3), rotated);
-    const member = restarted({ ...recovered, proposals: [] });
-    member.takeEffects();
-    member.receive(member.proposal(member.block('X', 5), member.root, 2));
-    expect(member.takeEffects()).toEqual(['enter view 5', 'reject conflicting_proposal']);
-  });
+  it.each([false, true])(
+    'rejects a block that conflicts with its locked block, even if no stored blocks were recovered (write-ahead log rotated: %s)',
+    (rotated) => {
+      const recovered = before((m) => m.row(1, 2, 3), rotated);
+      const member = restarted({ ...recovered, proposals: [] });
+      member.takeEffects();
+      member.receive(member.proposal(member.block('X', 5), member.root, 2));
+      expect(member.takeEffects()).toEqual(['enter view 5', 'reject conflicting_proposal']);
+    },
+  );
 
   it('votes for a stored block if it crashed before voting', () => {
     const recovered = before((m) => m.row(1, 2), false);
@@ -392,7 +395,7 @@ describe('a restarted HotStuff member', () => {
   });
 
   it.each([false, true])(
-    'still refuses to vote after a torn write and a second restart (log rotated: %s)',
+    'does not vote in views for which a torn write may have lost its votes, even after a second restart (write-ahead log rotated: %s)',
     (rotated) => {
       const recovered = before((m) => m.row(1, 2), false);
       const torn = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
@@ -436,7 +439,7 @@ describe('a restarted HotStuff member', () => {
       return member;
     };
 
-    it('records on disk, when it proposes, that it may have proposed in any view up to its next turn as leader', () => {
+    it('reserves on disk all views through its next turn as leader when it proposes, so that it cannot propose twice in a view', () => {
       const member = new LinearDriver(0);
       member.submit(envelopeOf('one')).drained();
       const reserved = member.records.flatMap((record) => (record.kind === 'reservation' ? record.through : []));

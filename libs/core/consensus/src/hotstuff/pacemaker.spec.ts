@@ -15,7 +15,7 @@ function after(
   return outcome;
 }
 
-describe('the current view of the HotStuff pacemaker', () => {
+describe('the HotStuff pacemaker', () => {
   it('starts at view 1, advances with each certificate, and never goes back', () => {
     const pacemaker = createPacemaker();
     expect(pacemaker.view).toBe(1);
@@ -93,7 +93,7 @@ describe('a HotStuff member that times out a view because other members did', ()
     expect(after(pacemaker, [2, 5]).join).toBe(5);
   });
 
-  it('joins the highest view that f + 1 members have reached', () => {
+  it('times out the highest view v for which f + 1 members sent a TIMEOUT for v or a later view', () => {
     const pacemaker = createPacemaker(7);
     expect(after(pacemaker, [1, 9], [2, 5], [3, 7]).join).toBe(5);
     expect(after(pacemaker, [4, 8]).join).toBe(7);

@@ -30,7 +30,7 @@ describe('HotStuff voting rule', () => {
     expect(safety.refusalOf(late)).toBe('voted-already');
   });
 
-  it('forbids a vote in a view before the one that timed out', () => {
+  it('forbids a member to vote in a view after it has timed out in a later view', () => {
     const [a, b] = rowOf(4, 6) as [Block, Block];
     const { safety } = memberWith(a, b);
     safety.timedOut(5 as View);
@@ -46,7 +46,7 @@ describe('HotStuff voting rule', () => {
 describe('HotStuff locked block', () => {
   const [a, b, c] = rowOf(1, 2, 3) as [Block, Block, Block];
 
-  it('is the first of two consecutive certified blocks', () => {
+  it('advances to a block once both that block and its child have a quorum certificate', () => {
     const { safety, add } = memberWith(a);
     expect(safety.state.locked.digest).toBe(ROOT.digest);
     add(b);

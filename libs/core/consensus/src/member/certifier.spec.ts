@@ -95,7 +95,7 @@ describe('BLS share aggregation', () => {
     expect(asked).toEqual(['2', '012345']);
   });
 
-  it('uses one extra verification for all shares from members that sent an invalid share before', () => {
+  it('verifies the shares of members that once sent an invalid share in one extra combined check, not one by one', () => {
     const made = certifier();
     told(made, '000000-');
     asked = [];

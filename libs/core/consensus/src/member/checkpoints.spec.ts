@@ -71,7 +71,7 @@ describe('checkpointing at a member', () => {
     expect(member.prePrepare('A', { sequence: 5 }).takeEffects()).toEqual([]);
   });
 
-  it('lets a lagging member vote above a stable checkpoint, but execute only after catch-up', () => {
+  it('lets a lagging member vote on sequences after a stable checkpoint, but execute them only after it has caught up', () => {
     const ahead = new Driver(2);
     for (let sequence = 1; sequence <= 4; sequence++) {
       ahead.prePrepare(`X${String(sequence)}`, { sequence });

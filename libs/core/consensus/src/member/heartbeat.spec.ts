@@ -84,7 +84,7 @@ describe('heartbeats', () => {
     [2, [], [0, 200, 400, 500, 600]],
     [2, ['passed over'], [0, 200, 300, 400, 500, 600]],
   ])(
-    'in protocol version %d, when batches are decided for the first 400 ms and the requests %j stay pending, are sent at %j ms',
+    'follow the schedule of protocol version %d for a member that commits batches for 400 ms (pending requests: %j, send times: %j ms)',
     (protocol, waiting, spoke) => {
       const beating = new Beating({ statusIntervalMs: 100 }, 1, testCommittee(4, { protocol }));
       for (const name of waiting) beating.member.submit(envelopeOf(name)).drained();
@@ -167,13 +167,13 @@ describe('heartbeats', () => {
     expect(spoke.length).toBe(before + 1);
   });
 
-  it('have a longest interval that determines the timeout after which a peer counts as unresponsive', () => {
+  it('may be missing for ten times their longest configured interval before a peer counts as unresponsive', () => {
     expect(heartbeatMaxMs(EDGE)).toBe(500);
     expect([silenceMaxMs(EDGE), silenceMaxMs({ statusIntervalMs: 100 })]).toEqual([5_000, 1_000]);
     expect(heartbeatMaxMs({ statusIntervalMs: 100, idleStatusIntervalMs: 50 })).toBe(100);
   });
 
-  it('must arrive from peers, even at the slow idle rate, for a member to start a view change on a timeout', () => {
+  it('from peers are required for a timed-out member to start a view change, and the slower rate of idle peers is enough', () => {
     const config = { ...EDGE, phaseTimeoutMs: 2_000 };
     const { member } = new Beating(config).until(0);
     member.submit(envelopeOf('A'));
@@ -197,7 +197,7 @@ describe('heartbeats', () => {
   });
 });
 
-describe('heartbeat intervals by swarm size', () => {
+describe('heartbeat intervals, which scale with the cluster size', () => {
   const inSwarmOf = (
     members: number,
     config: Partial<ReplicaConfig> = {},
@@ -214,12 +214,15 @@ describe('heartbeat intervals by swarm size', () => {
     { members: 16, statusIntervalMs: 250, phaseTimeoutMs: 1_000, silence: 2_500 },
     { members: 31, statusIntervalMs: 500, phaseTimeoutMs: 2_000, silence: 5_000 },
     { members: 100, statusIntervalMs: 1_000, phaseTimeoutMs: 4_000, silence: 10_000 },
-  ])('grow with $members members, together with the dependent timeouts', ({ members, silence, ...expected }) => {
-    const config = inSwarmOf(members);
-    expect(config).toEqual({ ...DEFAULT_REPLICA_CONFIG, ...expected });
-    expect(silenceMaxMs(config)).toBe(silence);
-    expect(inSwarmOf(members, {}, 'hotstuff')).toEqual({ ...config, phaseTimeoutMs: 500 });
-  });
+  ])(
+    'are longer in a cluster of $members members, as are the PBFT leader timeout and the timeout for unresponsive peers',
+    ({ members, silence, ...expected }) => {
+      const config = inSwarmOf(members);
+      expect(config).toEqual({ ...DEFAULT_REPLICA_CONFIG, ...expected });
+      expect(silenceMaxMs(config)).toBe(silence);
+      expect(inSwarmOf(members, {}, 'hotstuff')).toEqual({ ...config, phaseTimeoutMs: 500 });
+    },
+  );
 
   it('are never shorter than configured', () => {
     const config = { statusIntervalMs: 250, idleStatusIntervalMs: 500, phaseTimeoutMs: 2_000 };

@@ -22,7 +22,7 @@ describe('a client request accepted by a member', () => {
     expect(relays(submit(member({ protocol: 1 }), 'A'))).toEqual([TO_ALL]);
   });
 
-  it('is relayed only to the leader in protocol 2, without starting a relay timer', () => {
+  it('is forwarded only to the leader in protocol version 2, immediately and without starting a timer', () => {
     expect(relays(submit(member(), 'A'))).toEqual([TO_LEADER]);
   });
 
@@ -58,12 +58,12 @@ describe('a client request accepted by a member', () => {
     expect(relays(m)).toEqual(told);
   });
 
-  it('is broadcast after a quarter of the leader timeout, even with a long heartbeat interval', () => {
+  it('is broadcast if the leader has not proposed it after a quarter of the leader timeout, even with a long heartbeat interval', () => {
     const m = submit(member({ config: { statusIntervalMs: 5000 } }), 'A');
     expect(relays(after(m, 125).timer('relay'))).toEqual([TO_LEADER, 'start relay 125', TO_ALL]);
   });
 
-  it('is broadcast together with other requests that the leader accepted within 5 ms', () => {
+  it('is broadcast in one message with others that arrive within 5 ms, if that member is the leader and cannot propose them yet', () => {
     const m = submit(member({ self: 0, config: { eagerDepth: 1 } }), 'A');
     for (const name of ['B', 'C', 'D']) submit(after(m, 1), name);
     expect(relays(tick(m, 99))).toEqual(['start relay 3']);
@@ -89,7 +89,7 @@ describe('a client request accepted by a member', () => {
     expect(happen(m).takeEffects(['start '])).toContain('start progress 500');
   });
 
-  it('does not replace an earlier request as the one that the view-change timer waits for', () => {
+  it('does not, when it is broadcast, take over a view-change timer that already runs for another request', () => {
     const m = tick(submit(member(), 'A').prePrepare('B'), 100);
     expect(m.replica.state().timer?.envelope).toBe(envelopeOf('B').id);
   });

@@ -45,7 +45,7 @@ const weighted = (n: number): EpochTable => tableOf(n, { weightedVoting: true })
 const joins = (...nodes: readonly string[]): Operation[] => nodes.map((node) => joinOf(1, node));
 const ONE = '1 1000000';
 
-describe('membership operations', () => {
+describe('applying membership operations', () => {
   it.each<[string, EpochTable, readonly Operation[], string]>([
     ['join appends the new member', four(), joins('a'), `f=1: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}, a ${ONE}`],
     [
@@ -134,7 +134,7 @@ describe('membership operations', () => {
     ],
   ])('%s', (_, table, operations, expected) => expect(after(table, ...operations)).toBe(expected));
 
-  it('upgrade selects the highest protocol that all members support, and a join does not lower it', () => {
+  it('selects the highest protocol version that all members support after upgrades, and keeps that version when a member joins', () => {
     const protocols = (...operations: readonly Operation[]): number[] => {
       const table = operations.reduce((now, operation) => changedTable(now, operation) as EpochTable, four());
       return [protocolOf(table), ...table.members.map(({ protocol }) => protocol)];
@@ -146,7 +146,7 @@ describe('membership operations', () => {
     expect(protocols(...most, leaveOf(1, 'n3', 0))).toEqual([3, 3, 3, 3]);
   });
 
-  it('join sets the key and capabilities, and key rotation changes only the key', () => {
+  it('stores the public key and capabilities of a joining member, and changes only the key on a key rotation', () => {
     const changed = changedTable(four(), joinOf(1, 'a', { capabilities: ['gpu'] })) as EpochTable;
     expect(changed.members[4]).toMatchObject({ publicKey: keyOf('a'), capabilities: ['gpu'] });
     const rotated = changedTable(changed, rotateOf(1, 'a', 'a anew')) as EpochTable;
@@ -154,7 +154,7 @@ describe('membership operations', () => {
   });
 });
 
-describe('invalid membership operations', () => {
+describe('validation of membership operations', () => {
   /** A member table whose largest message is just below the broker's maximum payload. */
   const large = tableOf(10, { batchBytesMax: BROKER_PAYLOAD_BYTES - 1600 });
 
@@ -225,7 +225,7 @@ describe('invalid membership operations', () => {
     ['the release of a member that is not isolated', four(), [releaseOf(1, 'n1')], 'n1 is not isolated'],
   ])('rejects %s', (_, table, operations, reason) => expect(after(table, ...operations)).toBe(reason));
 
-  it('rejects a join when the table has 1024 members', () => {
+  it('rejects a join when the cluster already has the maximum of 1024 members', () => {
     const tiny = { batchBytesMax: 1024, checkpointInterval: 1, windowSize: 2 };
     const full = createEpochTable({ ...tableOf(4), ...tiny, f: 0, members: tableOf(1024, { ...tiny, f: 0 }).members });
     expect(wireLimits(full).messageBytesMax).toBeLessThan(BROKER_PAYLOAD_BYTES);

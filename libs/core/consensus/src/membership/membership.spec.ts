@@ -188,15 +188,18 @@ describe('the signing keys of joining members and of key rotations', () => {
     ['for another node (rejected)', { stable: AT, claim: { nodeId: 'b' as NodeId } }, broken],
     ['for another key (rejected)', { stable: AT, claim: { publicKey: keyOf('b') } }, broken],
     ['for another sequence (rejected)', { stable: AT, claim: { stableSequence: 60 as Sequence } }, broken],
-  ])('are checked with a proof of possession that is %s', (_, options, verdict) => {
-    const joining = membershipOf(tableOf(4));
-    expect(verdictOf(run(joining, AT, joinOf(1, 'a', options)))).toBe(verdict);
-    const rotating = membershipOf(tableOf(4));
-    const claim = options.claim?.nodeId === undefined ? options.claim : { nodeId: 'n2' as NodeId };
-    const { claim: _claim, ...rest } = options;
-    const operation = rotateOf(1, 'n1', 'n1 anew', { ...rest, ...(claim === undefined ? {} : { claim }) });
-    expect(verdictOf(run(rotating, AT, operation))).toBe(verdict);
-  });
+  ])(
+    'are accepted only with a valid proof of possession of the private key: a proof that is %s',
+    (_, options, verdict) => {
+      const joining = membershipOf(tableOf(4));
+      expect(verdictOf(run(joining, AT, joinOf(1, 'a', options)))).toBe(verdict);
+      const rotating = membershipOf(tableOf(4));
+      const claim = options.claim?.nodeId === undefined ? options.claim : { nodeId: 'n2' as NodeId };
+      const { claim: _claim, ...rest } = options;
+      const operation = rotateOf(1, 'n1', 'n1 anew', { ...rest, ...(claim === undefined ? {} : { claim }) });
+      expect(verdictOf(run(rotating, AT, operation))).toBe(verdict);
+    },
+  );
 
   it('are rejected if any member has used them before', () => {
     const membership = membershipOf(tableOf(5));
@@ -279,7 +282,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     [1000, 1016],
     [1001, 1024],
   ])(
-    'for a change at sequence %d is %d, the first checkpoint at least one watermark window later',
+    'is the first checkpoint at least one watermark window after the change: a change at sequence %d ends the epoch at %d',
     (sequence, boundary) => {
       const membership = membershipOf(tableOf(4));
       expect(membership.boundary).toBe(0);
@@ -309,7 +312,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     expect(() => run(membership, 25, leaveOf(3, 'b'))).toThrow('sequence 25 must belong to epoch 0');
   });
 
-  it('is set even if a second change reverts the first', () => {
+  it('stays scheduled even if a second membership change reverts the first', () => {
     const table = tableOf(4);
     const membership = membershipOf(table);
     run(membership, 1, isolateOf(1, 'n1'));
@@ -317,7 +320,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     expect(membership.next).toEqual({ ...table, epoch: 1, baseSequence: 24 });
   });
 
-  it('is set again by a change in the next epoch', () => {
+  it('is scheduled separately for the next epoch when a membership change is made in that epoch', () => {
     let membership = membershipOf(tableOf(4));
     run(membership, 1, joinOf(1, 'a'));
     membership = membership.forNextEpoch();
@@ -325,7 +328,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     expect(run(membership, 25, leaveOf(2, 'a'))).toMatchObject({ accepted: true, boundary: 48, epoch: 2 });
   });
 
-  it('is not set by a rejected request, whose result names the current epoch', () => {
+  it('is not scheduled by a rejected membership request, so the result reports the current epoch instead of the next', () => {
     const membership = membershipOf(tableOf(4));
     const about = { accepted: false, boundary: 0, epoch: 0 };
     expect(run(membership, 1, leaveOf(1, 'x'))).toEqual({

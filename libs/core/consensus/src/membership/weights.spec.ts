@@ -36,7 +36,7 @@ describe('voting weights from reputations', () => {
     [4, -1],
     [4, 0.5],
     [0, 0],
-  ])('throws for %d members with f = %d', (n, f) =>
+  ])('cannot be computed for the invalid combination of %d members and f = %d', (n, f) =>
     expect(() =>
       weightsByReputation(
         Array.from({ length: n }, () => REPUTATION_ONE),

@@ -128,7 +128,7 @@ describe('a state machine module', () => {
     expect(resultsOf(first, execute(ledger, envelopeOf('C', { text: 'bad' })))).toEqual([]);
   });
 
-  it('is restored in the epoch that wrote the state, and then begins the next epoch', () => {
+  it('is first restored in the old epoch during an epoch change (reconfiguration), and then notified that the new epoch begins', () => {
     const ending = testLedger(testCommittee(4, { operators: [OPERATOR] }), [first]);
     execute(ending, envelopeOf('A'));
     const next = nextEpochOf(ending);
@@ -136,7 +136,7 @@ describe('a state machine module', () => {
   });
 });
 
-it('if no state machine module handles its category, an ordinary request is decided, and a request of a system-reserved category is invalid', () => {
+it('the state machine accepts an application request that no module handles, but marks an unhandled request of a built-in category, such as a ballot, as invalid', () => {
   const outcomeOf = (category: Category): number | undefined =>
     execute(ledgerOf(), envelopeOf('A', { category })).outcomes[0];
   const invalid = CATEGORIES.filter((category) => outcomeOf(category) === OUTCOMES.invalid);

@@ -176,12 +176,15 @@ describe('PBFT normal case', () => {
     { eagerDepth: 1, sizes: [1, 2, 2, 2] },
     { eagerDepth: 2, sizes: [1, 1, 2, 2] },
     { eagerDepth: 9, sizes: [1, 1, 1, 1] },
-  ])('proposes only full batches once $eagerDepth sequences are in flight', ({ eagerDepth, sizes }) => {
-    const leader = new Driver(0, { config: { pipelineDepth: 4, batchSize: 2, eagerDepth } });
-    for (const name of ['A', 'B', 'C', 'D', 'E', 'F', 'G']) leader.submit(envelopeOf(name)).drained();
-    const proposals = leader.signed.filter((message) => message.kind === 'prePrepare');
-    expect(proposals.map((message) => message.batch?.envelopes.length)).toEqual(sizes);
-  });
+  ])(
+    'lets the leader propose partly filled batches only while fewer than $eagerDepth proposals are in flight',
+    ({ eagerDepth, sizes }) => {
+      const leader = new Driver(0, { config: { pipelineDepth: 4, batchSize: 2, eagerDepth } });
+      for (const name of ['A', 'B', 'C', 'D', 'E', 'F', 'G']) leader.submit(envelopeOf(name)).drained();
+      const proposals = leader.signed.filter((message) => message.kind === 'prePrepare');
+      expect(proposals.map((message) => message.batch?.envelopes.length)).toEqual(sizes);
+    },
+  );
 
   it('relays the first request of a burst immediately, and the rest in one message', () => {
     const member = new Driver(1);

@@ -24,14 +24,17 @@ describe('the PBFT fast path (deciding without COMMITs when all members vote)', 
   it.each([
     { last: 'a vote for a new sequence', again: 2, told: [] },
     { last: 'a repeated vote', again: 1, told: ['persist prepared', 'commit 0/3 C'] },
-  ])('treats only a new vote as a sign that a member is alive: $last', ({ again, told }) => {
-    const m = member().prepare(3, 'A');
-    m.now += 200;
-    m.prepare(3, 'A', { sequence: again });
-    m.now += 200;
-    m.prePrepare('C', { sequence: 3 }).takeEffects();
-    expect(m.prepare(2, 'C', { sequence: 3 }).takeEffects()).toEqual(told);
-  });
+  ])(
+    'waits for a member only if it recently sent a new vote, not a duplicate (its last message: $last)',
+    ({ again, told }) => {
+      const m = member().prepare(3, 'A');
+      m.now += 200;
+      m.prepare(3, 'A', { sequence: again });
+      m.now += 200;
+      m.prePrepare('C', { sequence: 3 }).takeEffects();
+      expect(m.prepare(2, 'C', { sequence: 3 }).takeEffects()).toEqual(told);
+    },
+  );
 
   it.each<[string, (m: Driver) => unknown, string[]]>([
     ['delays COMMIT when only a quorum has voted', (m) => m.prepare(2, 'A'), []],
@@ -141,7 +144,7 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
     return m.takeEffects().filter((text) => text.startsWith('viewChange'));
   };
 
-  it('reports the last vote for each sequence, including votes for the null batch', () => {
+  it('makes a member list in VIEW-CHANGE its last vote for each sequence, including votes for the null (no-op) batch', () => {
     const m = member({ self: 3 }).prePrepare('A').prePrepare('null', { sequence: 3 });
     expect(giveUp(m, 1)).toEqual(['viewChange 1 {} voted 0/1 A voted 0/3 null']);
   });
@@ -164,7 +167,7 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
     });
   });
 
-  it('keeps the batch of the last vote across a view that does not re-propose it', () => {
+  it('lets a new leader re-propose a batch that it voted for earlier, even if a view in between omitted that batch', () => {
     const m = member({ self: 3 }).prePrepare('A');
     const parts = [0, 1, 2].map((sender) => m.viewChange(sender, 1));
     for (const part of parts) m.receive(part);

@@ -163,7 +163,7 @@ describe('a restarted PBFT member', () => {
     expect(again.prePrepare('B', { sequence: 2 }).takeEffects()).toEqual([]);
   });
 
-  it('after a torn write, moves past the view that it had requested before the crash', () => {
+  it('requests view 2 and refuses to enter view 1, if it had requested view 1 and its log ends in a torn write', () => {
     const member = new Durable(1);
     member.submit(envelopeOf('A')).timer('progress');
     const again = member.restarted({ tornTail: true });
@@ -185,7 +185,7 @@ describe('a restarted PBFT member', () => {
     expect(again.replica.base().records.map((record) => record.kind)).toEqual(['state', 'evidence']);
   });
 
-  it('starts a new log segment with its state and its VIEW-CHANGE', () => {
+  it('carries its state and its pending VIEW-CHANGE over into a new write-ahead log file', () => {
     const member = new Durable(1);
     member.submit(envelopeOf('A')).timer('progress');
     const { records, votes } = member.replica.base();

@@ -54,7 +54,7 @@ describe('a PBFT member at the start of a view change', () => {
     expect(member.receive(member.viewChange(3, 3)).takeEffects()).toEqual(['leave view 0: joined', 'viewChange 3 {}']);
   });
 
-  it('requests only the next view when the current leader requests a much later one', () => {
+  it('requests only the next view, even if the current leader sends a VIEW-CHANGE for a much later view', () => {
     const member = new Driver(1);
     expect(member.receive(member.viewChange(0, 7)).takeEffects()).toEqual(['leave view 0: joined', 'viewChange 1 {}']);
   });
@@ -343,7 +343,7 @@ describe('the computation of PBFT NEW-VIEW entries from VIEW-CHANGEs', () => {
     expect(followsPlan([], plan)).toBe(false);
   });
 
-  it('is tested with a committee in which member 1 leads view 1', () => {
+  it('uses a test fixture in which member 1 is the leader of view 1 (check of the test setup)', () => {
     expect(member.committee.leaderOf(1 as never)).toBe(1 as MemberIndex);
   });
 });

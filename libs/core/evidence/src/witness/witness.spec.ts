@@ -192,7 +192,7 @@ describe('anomaly detection in consensus messages', () => {
     expect(swarm.observe(...late)).toEqual(['replay 1', 'proof 1 commit']);
   });
 
-  it('remembers an early CHECKPOINT, and detects a conflict when the swarm reaches its sequence', () => {
+  it('keeps a CHECKPOINT for a future sequence, and detects a conflicting one that the same member sends later', () => {
     const swarm = new ObservedSwarm();
     const ahead = ['A', 'B'].map((says) => swarm.statement('checkpoint', 1, { sequence: 40, says }));
     const beyond = Array.from({ length: 100 }, (_, at) =>

@@ -211,7 +211,7 @@ describe('checkpoint certificates', () => {
 
   it('are valid when signed by a quorum', () => expect(checkpoint(good)).toBeUndefined());
 
-  it('sign a digest of the sequence, state, epoch boundary and next member table', () => {
+  it("sign a digest of the sequence, the state, the epoch's last sequence and the next epoch's membership", () => {
     const all = { stateDigest: digest, boundary: sequence(32), nextTableHash: someDigest('next') };
     const bytes = new Writer().u64(16).digest(digest).u64(32).digest(someDigest('next')).bytes();
     expect(checkpointDigest(portableHash, sequence(16), all)).toBe(purposeDigest(portableHash, 'checkpoint', bytes));

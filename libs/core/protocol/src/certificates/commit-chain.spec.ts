@@ -265,7 +265,7 @@ describe('HotStuff commit certificate encoding', () => {
   };
 
   it.each([[[6, 7]], [[8, 9, 10]], [Array.from({ length: UNDECIDED_MAX }, (_, i) => 6 + i)]])(
-    'round-trips with descendant blocks in views %s',
+    'round-trips a certificate whose committed block is followed by blocks from views %s',
     (above) => {
       const certificate = forge({ above });
       expect(read(bytesOf(certificate))).toEqual(certificate);

@@ -400,7 +400,7 @@ describe('HotStuff proposals', () => {
   ];
   it.each(rows)('are rejected with %s', (_, change, reason) => expect(check(change)?.reason).toBe(reason));
 
-  it('must start an epoch at the height after its base sequence', () => {
+  it('are valid as the first block of an epoch only at the height directly after the end of the previous epoch', () => {
     const change = { view: view(1), parent: later.root, justify: undefined };
     const at = (height: number) =>
       checkProposal(later.committee, portableHash, { ...proposal(change), sequence: sequence(height) }, later.context)

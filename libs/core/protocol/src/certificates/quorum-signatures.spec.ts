@@ -102,7 +102,7 @@ describe('a certificate with a BLS aggregate signature', () => {
     expect(verdict(weighted.commitCertificate(slot, [0, 1, 2]), weighted)).toBeUndefined();
   });
 
-  it('is also verified as a HotStuff quorum certificate', () => {
+  it('is accepted as a HotStuff quorum certificate only if it lists the members that really signed', () => {
     const linear = aggregated({ engine: 'hotstuff' });
     const justify = linear.quorumCertificate(slot, [0, 1, 2]);
     expect(checkQuorumCertificate(linear.committee, justify, linear.context)).toBeUndefined();
@@ -155,7 +155,7 @@ describe('BLS signature shares', () => {
   };
 
   it.each(Object.entries(draftOf) as ['commit' | 'vote' | 'checkpoint', EngineName][])(
-    'are required in a %s with aggregate certificates, and forbidden otherwise',
+    'are required in a %s message if the cluster uses aggregate certificates, and forbidden otherwise',
     (kind, engine) => {
       const [summing, listing] = [aggregated({ engine }), createSwarm({ engine })];
       const message = sealed(kind, summing) as Signed<ContentOf<'commit' | 'vote' | 'checkpoint'>>;

@@ -51,7 +51,7 @@ describe('leader rotation', () => {
     expect(leadersOf({ isolated: [1] }, 8)).toEqual([0, 0, 2, 2, 3, 3, 0, 0]);
   });
 
-  it('returns a member for the maximum view number', () =>
+  it('selects a valid leader even for the largest possible view number', () =>
     expect([0, 1, 2, 3]).toContain(
       createSwarm({ engine: 'hotstuff' }).committee.leaderOf(view(Number.MAX_SAFE_INTEGER)),
     ));

@@ -84,7 +84,7 @@ it('the swarm (cluster) id is a hash of the name, random value and member table 
   expect(new Set(others.map((other) => swarmId(portableHash, other))).size).toBe(others.length);
 });
 
-it('a genesis file has the field "local" only if the cluster is marked as local', () => {
+it('the optional flag "local" of a genesis file (initial cluster configuration) round-trips through JSON, and is omitted if unset', () => {
   expect(reread(genesisToJson({ ...genesis, local: true }))).toEqual({ ...genesis, local: true });
   expect(json()).not.toHaveProperty('local');
 });

@@ -44,7 +44,7 @@ it('proves every prefix of Merkle trees with up to 33 leaves, and rejects a wron
     }
 });
 
-it('proves an aligned Merkle subtree only at its position, and throws for an unaligned range', () => {
+it("a Merkle proof for a range of leaves is valid only at that range's position, and cannot be built unless the range starts at a subtree boundary", () => {
   const count = 21;
   let subtrees = 0;
   for (let start = 1; start < count; start++)

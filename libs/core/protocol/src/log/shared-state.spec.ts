@@ -85,7 +85,7 @@ describe('requests of the category "state" (operations on keys, locks and ticket
   it.each([
     [1, 'malformed'],
     [2, undefined],
-  ])('require protocol version 2: in version %i the rejection code is %s', (protocol, code) => {
+  ])('are accepted only from protocol version 2 on (version %i, validation error: %s)', (protocol, code) => {
     const by = createSwarm({ table: { protocol } });
     const envelopes = [by.clientEnvelope('client', 1n, [someRequest('a'), someRequest('b', { category: 'state' })])];
     const batch = createBatch(portableHash, millis(1), envelopes);
@@ -99,13 +99,18 @@ describe('requests of the category "state" (operations on keys, locks and ticket
   it.each<[Category, number]>([
     ['state', STATE_REQUEST_BYTES_MAX],
     ['general', VALUE_BYTES_MAX],
-  ])('have their own size limit: a %s value may have %i bytes', (category, bytes) => {
-    const by = createSwarm();
-    const decode = (length: number) => {
-      const envelope = by.clientEnvelope('client', 1n, [someRequest('', { category, value: new Uint8Array(length) })]);
-      return decodeEnvelope(portableHash, envelope.bytes, by.limits).requests[0]?.value.length;
-    };
-    expect(decode(bytes)).toBe(bytes);
-    expect(() => decode(bytes + 1)).toThrow(String(bytes));
-  });
+  ])(
+    'have a size limit separate from that of other categories: a request of category "%s" may carry at most %i bytes',
+    (category, bytes) => {
+      const by = createSwarm();
+      const decode = (length: number) => {
+        const envelope = by.clientEnvelope('client', 1n, [
+          someRequest('', { category, value: new Uint8Array(length) }),
+        ]);
+        return decodeEnvelope(portableHash, envelope.bytes, by.limits).requests[0]?.value.length;
+      };
+      expect(decode(bytes)).toBe(bytes);
+      expect(() => decode(bytes + 1)).toThrow(String(bytes));
+    },
+  );
 });

@@ -136,7 +136,7 @@ describe('message codec', () => {
   );
 
   it.each(samples)(
-    '$name: a changed payload with a matching digest is rejected or re-encodes to the same bytes',
+    '$name: a corrupted payload with a recomputed digest is either rejected or a canonical encoding',
     ({ message, by }) => {
       const payload = encodePayload(message);
       for (let at = 0; at < payload.length; at++) {
@@ -227,7 +227,7 @@ describe('the signed digest in a consensus message header', () => {
     expect(codeOf(open(encodeMessage({ ...message, sequence: sequence(16) })))).toBe('bad_digest');
   });
 
-  it('PRE-PREPARE signs the batch’s digest, and has no content for the null batch', () => {
+  it('is the batch digest in a PRE-PREPARE, and may be the null (no-op) digest only if no batch is attached', () => {
     const message = sampleMessage(swarm, 'prePrepare');
     expect(message.digest).toBe(batch.digest);
     const fields = { ...message, digest: NULL_DIGEST };
@@ -454,7 +454,7 @@ describe('decoding the payload of a consensus message', () => {
   it.each([
     ['view', { view: view(1), sequence: sequence(9) }],
     ['sequence', { view: view(0), sequence: sequence(10) }],
-  ])('rejects a DECIDED whose %s differs from its certificate', (_, place) =>
+  ])('rejects a DECIDED message (a committed batch) whose %s differs from that of its commit certificate', (_, place) =>
     expect(codeOf(openPayload(statement('decided', place), commitHead().u16(0).bytes()))).toBe('malformed'),
   );
 

@@ -116,7 +116,7 @@ describe('HotStuff payload decoding', () => {
     expect(open(kind, writer.bytes(), change)).toBe('malformed'),
   );
 
-  it('rejects a STABLE whose sequence differs from its certificate', () => {
+  it('rejects a stable-checkpoint message whose sequence differs from that of its certificate', () => {
     const at = (height: number): string =>
       open('stable', stable().bytes(), { view: view(0), sequence: sequence(height) });
     expect([at(8), at(16)]).toEqual(['accepted', 'malformed']);

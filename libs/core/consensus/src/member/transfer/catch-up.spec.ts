@@ -55,7 +55,7 @@ function stuck(member: Driver, sender: number, standing: Standing): void {
 }
 
 describe("a member's response to a peer's STATUS (a heartbeat that reports progress)", () => {
-  it("resends the leader's proposal and vote for a slot that the peer has not decided", () => {
+  it("repeats the member's own PRE-PREPARE and COMMIT, if the member is the leader and the peer has not decided that sequence", () => {
     const leader = new Driver(0);
     leader.submit(envelopeOf('A')).drained();
     leader.batch('A');
@@ -121,7 +121,7 @@ describe("a member's response to a peer's STATUS (a heartbeat that reports progr
     );
   });
 
-  it('fetches unknown requests that the peer reports twice as pending', () => {
+  it('asks the peer for client requests that the member lacks, once the peer has reported them as pending twice', () => {
     const member = new Driver(1);
     stuck(member, 2, { waiting: [envelopeOf('A').id] });
     expect(member.takeEffects()).toEqual(['send fetch to 2']);

@@ -136,7 +136,7 @@ describe('a member that serves state snapshots to lagging peers', () => {
     expect([4, 8, 12].map((at) => server.snapshots.stateAt(at as Sequence) !== undefined)).toEqual([false, true, true]);
   });
 
-  it('serves a restored state only if it matches the checkpoint certificate', () => {
+  it('serves a snapshot recovered after a restart only if it matches the checkpoint certificate', () => {
     const server = new Server();
     server.snapshots.restore({ sequence: 4 as Sequence, bytes: treeOf(8).state }, certificateOf(4));
     expect(server.ask(1)).toEqual([]);
@@ -144,7 +144,7 @@ describe('a member that serves state snapshots to lagging peers', () => {
     expect(server.ask(1)).toEqual(['snapshot 4']);
   });
 
-  it('does not serve a restored state that differs from a certificate received later', () => {
+  it('does not serve a snapshot recovered after a restart if a checkpoint certificate received later contradicts it', () => {
     const server = new Server();
     server.snapshots.restore({ sequence: 4 as Sequence, bytes: treeOf(8).state });
     server.snapshots.onStable(certificateOf(4));

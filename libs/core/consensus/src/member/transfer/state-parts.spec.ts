@@ -86,7 +86,7 @@ describe('an incoming state transfer, made of snapshot chunks and pages (Merkle 
     expect([parts.take(chunk), parts.progress.chunks]).toEqual([undefined, 0]);
   });
 
-  it('ignores a duplicate page, and rejects a page for a state without pages', () => {
+  it('ignores a duplicate page, and rejects a page if the transferred state consists only of chunks', () => {
     const [parts, [root]] = [begun(), packed(version, [0])];
     expect([parts.take(root!), parts.take(root!)]).toEqual([[3], []]);
     const plain = new StateParts(hash, new StateTree(hash, tree.state).shape, undefined, undefined);
