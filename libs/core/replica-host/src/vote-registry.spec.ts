@@ -241,7 +241,7 @@ describe('double-signing protection', () => {
     expect(() => seal(book, checkpointAt(63))).toThrow(InvariantError);
   });
 
-  it('evicts the oldest vote at its size limit, and still rejects a conflict with that vote', () => {
+  it('rejects a vote that conflicts with an old vote, even after the size limit evicted the old vote from memory', () => {
     const book = new VoteRegistry(2);
     for (const n of [5, 6, 7]) seal(book, voteFor('commit', n));
     expect(() => seal(book, voteFor('commit', 5, { content: B }))).toThrow(InvariantError);

@@ -29,7 +29,7 @@ describe('a pruned audit log', () => {
     expect(validateReceipts(hash, [first, { ...second, growth: [] }])).toMatch(/^receipt 1: the log does not extend/);
   });
 
-  it('can prove the inclusion of an entry that was kept from the pruned part', () => {
+  it('still has a valid Merkle inclusion proof for a saved copy of a pruned entry', () => {
     const kept = { size: 7, root: first.root, index: 5, path: chain.tree.path(5, 7).map(toHex), entry: texts[5]! };
     expect(isIncluded(hash, kept)).toBe(true);
     expect(isIncluded(hash, { ...kept, entry: texts[4]! })).toBe(false);

@@ -29,14 +29,14 @@ describe('an encrypted vote', () => {
     expect(decrypted(bytes, choices)).toEqual(Array.from({ length: choices }, (_, at) => at === chosen));
   });
 
-  it('is deterministic for a seed, and shares no point with a different vote from that seed', () => {
+  it('is identical for the same seed and choice, but has no curve point in common with a vote for another choice', () => {
     expect(encryptChoice(statement, 2, 1, filled(9))).toEqual(yes);
     const pointsOf = (bytes: Uint8Array): string[] =>
       Array.from({ length: 14 }, (_, at) => bytes.slice(2 + 32 * at, 34 + 32 * at).join());
     expect(new Set([...pointsOf(yes!), ...pointsOf(no!)]).size).toBe(28);
   });
 
-  it('gets the same verdict alone and in a batch, which identifies each invalid vote', () => {
+  it('that is invalid is identified by batch verification, with the same error as when it is verified alone', () => {
     const claims = Array.from({ length: 20 }, (_, at) => ({
       context: at === 17 ? new Uint8Array(0) : context,
       bytes: at === 3 ? yes!.with(-1, yes!.at(-1)! ^ 1) : yes!,

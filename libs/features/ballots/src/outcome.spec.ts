@@ -88,7 +88,7 @@ describe('caps on the voting weight of a group of voters', () => {
     expect(counted([of('a'), of('b'), of('c', { weight: 2 })], provider(50))).toEqual([1000, 1000, 2000]);
   });
 
-  it('reduce a group to its allowed share of the resulting total weight', () => {
+  it("reduce a group's weight to the allowed percentage of the total weight after the reduction", () => {
     const seven = [of('a'), of('a'), ...[2, 3, 4, 5, 6].map((at) => voterOf(at))];
     // The two voters that share a provider are capped at 20 %. Together they count 1.25 of a total of 6.25.
     expect(counted(seven, provider(20))).toEqual([625, 625, 1000, 1000, 1000, 1000, 1000]);

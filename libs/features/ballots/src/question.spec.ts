@@ -54,7 +54,7 @@ it('a non-secret ballot question with weights, tags and caps is unchanged by enc
   });
 });
 
-it('a ballot on a proposed value must be a non-secret, unanimous approve-or-reject question', () => {
+it('a ballot (poll) on whether to accept a proposed value must be non-secret, require unanimity and offer only approve and reject', () => {
   const proposal = { category: 'general', value: utf8Bytes('{"a":1}') } as const;
   const asked = { ...question, choices: ['approve', 'reject'], secrecy: 'open', rule: 'unanimous', proposal } as const;
   expect(parseQuestion(encodeQuestion(asked))).toEqual(asked);

@@ -56,7 +56,7 @@ describe('partial decryptions of a ballot tally', () => {
     for (const each of parts) expect(checkTallyParts(key, alone, each)).toMatchObject({ code: 'bad_part' });
   });
 
-  it("are rejected for the same votes if the digest of the ballot's record differs", () => {
+  it('are rejected for a tally with another ballot digest, even if the votes are the same', () => {
     const other = tallyOf(2, [1, 0, 1], digest('ce'.repeat(32)));
     expect(checkTallyParts(key, other, parts[0]!)).toMatchObject({ code: 'bad_part' });
   });

@@ -38,7 +38,7 @@ describe('the change history of the key-value store', () => {
     expect(told(bench, { after: 2 })).toEqual([3, ['3 put a', '3 put b']]);
   });
 
-  it('limits the bytes that it scans for a prefix without changes', () => {
+  it('stops scanning at a byte limit when no change matches the requested key prefix', () => {
     const bench = new Bench();
     bench.batch(
       'ann',
@@ -47,7 +47,7 @@ describe('the change history of the key-value store', () => {
     expect(told(bench, { prefix: 'b' })).toEqual([Math.ceil(SCAN_BYTES_MAX / 60_000), []]);
   });
 
-  it('returns no changes of a partly compacted revision', () => {
+  it('treats a whole revision as compacted once any of its changes has been discarded', () => {
     const bench = new Bench();
     bench.ask('operator', { op: 'set_limits', history_bytes: 5000 });
     bench.ask('ann', { op: 'txn', then: [put('a', 2000), put('b', 2000)] });

@@ -160,7 +160,7 @@ describe('storage limits of a partly filled key-value store', () => {
     ['bytes', bytes + 75, { op: 'grant', ttl_ms: 500 }],
     ['leases', 2, { op: 'grant', ttl_ms: 500 }],
     ['owner_leases', 2, { op: 'grant', ttl_ms: 500 }],
-  ])('need the limit "%s" to be at least %i to allow the request %j', (limit, enough, request) => {
+  ])('must have "%s" set to at least %i, or the store rejects the request %j', (limit, enough, request) => {
     const bench = filled();
     const max = enough - 1;
     bench.ask('operator', { op: 'set_limits', [limit]: max });

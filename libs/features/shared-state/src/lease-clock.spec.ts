@@ -81,7 +81,7 @@ describe("a member's lease expiry timer", () => {
     expect([0, 999, 1000].map((nowMs) => clock.look(tableOf([LEASE]), 0, nowMs))).toEqual([[], [], [[1, 0]]]);
   });
 
-  it('applies a saved elapsed time only to the renewal for which it was saved', () => {
+  it("resumes from the elapsed time saved before a restart only if the lease's renewal count is the same", () => {
     const clock = new LeaseClock('n1', [[1, 1, 4000]]);
     const leftMs = [0, 1, 2].map((renewals) => {
       clock.look(tableOf([{ ...LEASE, renewals }]), 0, 0);
@@ -90,7 +90,7 @@ describe("a member's lease expiry timer", () => {
     expect(leftMs).toEqual([5000, 1000, 5000]);
   });
 
-  it('expires a ticket on time if the wall clock was set back, and saves only measured time', () => {
+  it('uses and saves measured elapsed time, so a ticket expires on time even if the wall clock was set back', () => {
     const tickets = new Map([[1, { ...LEASE, endsAt: 3_600_000 }]]);
     const clock = new LeaseClock('n1', [[1, 0, 4000]]);
     expect([0, 1000].map((nowMs) => clock.look(tickets, 0, nowMs, 0))).toEqual([[], [[1, 0]]]);

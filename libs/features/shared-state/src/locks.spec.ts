@@ -32,7 +32,7 @@ describe('a lock request', () => {
     expect([...bench.state.leases.values()]).toMatchObject([{ id: 3, renewals: 1 }]);
   });
 
-  it("cannot take over or cancel another client's request by using the same call id", () => {
+  it("cannot take over or cancel another client's lock request by reusing that request's id", () => {
     bench.ask('ann', lock(1));
     expect(bench.ask('bob', lock(1))).toMatchObject({ lease: 3, fence: null });
     bench.ask('bob', cancel(1));
@@ -66,7 +66,7 @@ describe('a lock request', () => {
     expect(results[1]).toMatchObject({ revision: 2, limit: 'queue' });
   });
 
-  it('fails unless the byte limit allows both the lease and the queue entry', () => {
+  it("fails unless the storage limit leaves room for both its lease and its entry in the lock's queue", () => {
     bench.ask('ann', lock(1));
     const bytes = 2 * bench.state.usage.bytes;
     bench.ask('operator', { op: 'set_limits', bytes: bytes - 1 });

@@ -84,7 +84,7 @@ describe('access control for key namespaces (prefixes with a list of writers)', 
     ]);
   });
 
-  it('limits the number of namespaces, and stores the maximum number of writers', () => {
+  it('rejects a new namespace at the maximum number, but lets an existing one be updated to the longest allowed list of writers', () => {
     const bench = new Bench();
     bench.batch(
       'operator',

@@ -44,7 +44,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     expect(bench.state.changes({ of: 'keys', prefix: '', after: 5 })).toBeUndefined();
   });
 
-  it('halts all tickets with a warning, and keeps existing halts', () => {
+  it('blocks all ticket requests with a warning that actions may repeat, and keeps earlier emergency halts when that block is lifted', () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'halt', scope: 'kind', name: 'pay', reason: 'audit' });
     bench.succeed();
@@ -60,7 +60,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     expect(bench.state.tickets.halts.all[0]?.reason).toMatch(/^[^;]*can repeat; \S+ had halted it: audit$/);
   });
 
-  it('returns the finished ticket for a repeated request', () => {
+  it('returns the existing ticket when the request for a ticket that finished before the snapshot is repeated', () => {
     const bench = new TicketBench();
     const ticket = bench.get(bench.ticketIn('done', { key: 'invoice-17' }));
     resumed(bench);
@@ -86,7 +86,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     },
   );
 
-  it("reserves the cost of unfinished tickets even beyond the budget's limit, but within the safe integer range", () => {
+  it('reserves the cost of unfinished tickets in their spending budget even beyond its limit, without integer overflow', () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'set_budget', name: 'money', limit: 1e15 });
     const ids = Array.from({ length: 11 }, () => bench.ticketIn('asked', { cost_max: 1e15 - 1 }));

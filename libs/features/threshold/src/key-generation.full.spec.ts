@@ -42,7 +42,7 @@ describe('a secret key shared with threshold t', () => {
 });
 
 describe("distributed key generation from dealings (each member's encrypted secret shares)", () => {
-  it('derives the same key from the same dealings, and another transcript from another order', () => {
+  it('derives the same key from the same dealings, but a different transcript hash if their order differs', () => {
     const run = (dealers: readonly number[]) => {
       const generation = new KeyGeneration(instance);
       for (const dealer of dealers) generation.onDealing(dealer, dealt(dealer));
@@ -200,14 +200,14 @@ describe('the setup of distributed key generation', () => {
     expect(withKey(options.encryptionKeys[0]!)).toMatchObject({ code: 'duplicate', index: 3 });
   });
 
-  it("defaults to 128 rounds of the zero-knowledge proof, with which a member's contribution verifies", () => {
+  it("defaults to zero-knowledge proofs of 128 rounds, and a member's contribution made with that default is accepted", () => {
     const whole = good(createKeyInstance(optionsFor(G, 4, 1, 2)));
     expect(whole.rounds).toBe(128);
     expect(new KeyGeneration(whole).onDealing(1, makeDealing(whole, 1, filled(1)))).toMatchObject({ counted: 1 });
   });
 });
 
-it("a key share needs the member's decryption secret, and is hidden in toString and JSON", () => {
+it("a member's share of a threshold key can be decrypted only with that member's secret, and never appears in toString or JSON output", () => {
   const generation = new KeyGeneration(instance);
   expect(generation.share(1, decryptionSecret(1))).toBeUndefined();
   good(generation.onDealing(1, dealt(1)));

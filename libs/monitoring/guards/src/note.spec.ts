@@ -163,7 +163,7 @@ describe('verification of notes (signed control messages) when administrative ch
     expect(outcome('command', note, readerOf([]))).toMatch('the operator threshold is 2');
   });
 
-  it('accepts a monitoring service listed in the cluster configuration as a non-operator, with or without its old certificate', () => {
+  it("accepts a note from a monitoring service in the cluster configuration, with or without an operator's certificate, but gives it no operator rights", () => {
     for (const note of [bare(guard), writer('orchestrator').write('command', leave)])
       expect(readerOf([listed]).read('command', note)).toMatchObject({ sender: 'listed', isOperator: false });
   });

@@ -28,7 +28,7 @@ describe('threat detection in an idle swarm with slow heartbeats', () => {
     expect(script.threats()).toEqual(['message-flooding n3']);
   });
 
-  it('counts withheld votes from the first request after the idle period', () => {
+  it('detects a member that withholds its votes once requests resume', () => {
     expect(decideWithoutMember3(quietSwarm())).toEqual(['selective-participation (n3)']);
   });
 

@@ -42,7 +42,7 @@ describe("a snapshot (verifiable backup of the cluster's state)", () => {
     expect([state.usage.keys, pages?.digest]).toEqual([keys, swarm.ledger.pages()?.digest]);
   });
 
-  it('evicts old clients at checkpoints during replay, as the members do', () => {
+  it('is restored by replaying its log with the same eviction of old client records at checkpoints as on running members', () => {
     const swarm = new RecordedSwarm({ clientsMax: 8 }).put(11);
     swarm.time += 3_600_000;
     const { state } = read(swarm.put(2).snapshot());
@@ -91,7 +91,7 @@ describe("a snapshot (verifiable backup of the cluster's state)", () => {
     expect(() => readSnapshot(file, {})).toThrow('the limit is 268435456');
   });
 
-  it('is invalid, or has the same state, if any byte is damaged', () => {
+  it('with a corrupted byte is either rejected or still restores the original state', () => {
     const { swarmId: id, pages } = read(valid);
     const bytes = readFileSync(file);
     for (let at = 0; at < bytes.length; at += 13) {

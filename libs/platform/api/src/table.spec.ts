@@ -65,7 +65,7 @@ describe('the table of API operations', () => {
     }
   });
 
-  it('allows only known signed or read-only POST operations without a write token', () => {
+  it('exempts only a fixed list of signed or read-only POST operations from needing an access token with write permission', () => {
     const posts = (role: string) =>
       ALL_OPERATIONS.filter((each) => each.role === role && each.http?.startsWith('POST')).map(({ name }) => name);
     expect(posts('anybody')).toEqual(['relay_vote', 'command_member', 'witness_log_head']);

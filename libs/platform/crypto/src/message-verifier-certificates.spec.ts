@@ -84,7 +84,7 @@ describe('the cache of verified votes', () => {
     return { opener: swarm.messageVerifier({ suite }), checks };
   }
 
-  it('reduces VIEW-CHANGEs with the same certificate to one signature check each', () => {
+  it('lets a VIEW-CHANGE message whose certificate was already verified pass with a single signature check', () => {
     const { opener: messageVerifier, checks } = watched();
     expect(verifyCode(messageVerifier, later(1))).toBe('accepted');
     const first = checks();

@@ -131,7 +131,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     bench.proposals.onCommitted(blockOf(1, [envelope]), []);
   };
 
-  it('are accepted again once a lost proposal expires that had blocked the limited range of in-flight nonces', async () => {
+  it('are rejected while a lost proposal blocks the sliding window of nonces, and accepted again once that proposal expires', async () => {
     const bench = new Bench();
     await proposeOne(bench);
     for (let i = 0; i < 7; i++) {

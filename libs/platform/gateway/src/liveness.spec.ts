@@ -29,7 +29,7 @@ const states = ({ members }: SwarmView): string[] => members.map((member) => mem
 const all = [peer(1), peer(2), peer(3)];
 
 describe('swarm health as seen by one member', () => {
-  it("starts an idle peer's silence timeout at the end of its heartbeat interval", () => {
+  it("starts the timeout for marking an idle peer unreachable only when that peer's next heartbeat is due", () => {
     const quiet = state(all.map((each) => ({ ...each, silentFrom: millis(2_000) })));
     expect([3_000, 3_001].map((now) => look(quiet, now).health)).toEqual(['healthy', 'partitioned']);
   });

@@ -185,7 +185,7 @@ describe('decision lookup after log pruning or state transfer', () => {
 });
 
 describe('the total number of requests decided up to a sequence number', () => {
-  it('is kept only for recent sequences, and is the latest total for future sequences', () => {
+  it('is available for recent sequence numbers but not for old ones, and equals the current total for future ones', () => {
     const totals = new DecidedTotals(10, 100, 3);
     totals.onCommitted(blockOf(11, [gateway], ['decided', 'expired']));
     totals.onCommitted(blockOf(12, [client]));

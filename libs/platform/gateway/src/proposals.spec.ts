@@ -24,7 +24,7 @@ describe('pending proposals that a member tracks', () => {
     ['n2:2:5', []],
     [`${theirs.signerKey.slice(2)}:5`, [theirs.id]],
     [`${theirs.signerKey.slice(2)}:6`, []],
-  ])('are returned by a lookup of the id %s only if their own id is the same', (id, found) => {
+  ])('are found only by an exact match of the proposal id (lookup of %s)', (id, found) => {
     const proposals = fresh();
     for (const envelope of [mine, theirs, mine]) proposals.track(envelope);
     expect(idsOf(proposals.find(key(id)))).toEqual(found);
@@ -92,7 +92,7 @@ describe('callers that wait for the execution of an envelope (a signed group of 
     expect(await late).toBeDefined();
   });
 
-  it('delay the removal of an expired envelope from memory only until their wait times out', async () => {
+  it('keep an expired envelope in memory, but only until their wait times out', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     proposals.sweep(millis(1_000_000), millis(1_000_000));

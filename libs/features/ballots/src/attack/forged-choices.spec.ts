@@ -18,7 +18,7 @@ describe('verification of forged encrypted votes', () => {
     expect(check(bytes)).toMatchObject({ code: 'bad_choice' });
   });
 
-  it('rejects a vote with the values 2 and -1 whose proof chose challenges before commitments', () => {
+  it('rejects a vote that counts 2 for one choice and -1 for the other, with a simulated zero-knowledge proof', () => {
     expect(check(simulatedChoice(statement, [2n, -1n]))).toMatchObject({ code: 'bad_choice' });
   });
 

@@ -133,7 +133,7 @@ describe('a non-secret ballot', () => {
     ).toEqual([refused, refused, refused, 'counts']);
   });
 
-  it('can be opened even with 129 members', () => {
+  it('can be created even in a cluster of 129 members', () => {
     const bench = new BallotBench(new Committee(tableOf(129), portableHash).table);
     expect(bench.execute(bench.question({ secrecy: 'open' }))).toBe('counts');
   });
@@ -315,7 +315,7 @@ describe('an epoch change (reconfiguration) during a secret ballot', () => {
     ]);
   });
 
-  it('makes the tally wait for all remaining key shares if fewer than 2f + 1 remain', () => {
+  it('that leaves fewer than 2f + 1 holders of key shares makes the tally wait for a partial decryption from every remaining holder', () => {
     const { bench, id } = closedBench();
     bench.nextEpoch(members.slice(2));
     const stages = [2, 3, 0, 1].map(
@@ -341,7 +341,7 @@ describe('the limits on ballots (polls) that members create through their API ga
     expect(bench.execute(bench.question(options))).toMatch(expected);
   });
 
-  it('let each gateway open only half of the remaining number of ballots', () => {
+  it('let each gateway use only half of the capacity for unfinished ballots that the other gateways have left', () => {
     const bench = new BallotBench();
     const opened = [0, 1, 2, 3, 4, 5].map((at) => {
       let count = 0;
@@ -439,17 +439,20 @@ describe('the limits on ballots (polls) that members create through their API ga
   it.each([
     ['number of ballots', 1, BALLOT_BOUNDS.ballotsMax + 5],
     ['storage space', 1000, 8],
-  ])("evict only a gateway's own results when it exhausts the %s", (_, voters, count) => {
-    const { bench, id } = openBench({ voters: 1 });
-    finish(bench, id);
-    const greedy = Array.from({ length: count }, () => {
-      const next = bench.open({ voters, lastsMs: 1, at: 3 });
-      bench.time = (bench.time + 1) as typeof T0;
-      for (const member of [0, 1, 2]) bench.tally(next, member);
-      return next;
-    });
-    expect([id, ...greedy].map((each) => bench.stage(each)).slice(0, 3)).toEqual(['tallied', 'gone', 'gone']);
-  });
+  ])(
+    'evict the finished ballots of the gateway that exceeds the allowed %s, not those of another gateway',
+    (_, voters, count) => {
+      const { bench, id } = openBench({ voters: 1 });
+      finish(bench, id);
+      const greedy = Array.from({ length: count }, () => {
+        const next = bench.open({ voters, lastsMs: 1, at: 3 });
+        bench.time = (bench.time + 1) as typeof T0;
+        for (const member of [0, 1, 2]) bench.tally(next, member);
+        return next;
+      });
+      expect([id, ...greedy].map((each) => bench.stage(each)).slice(0, 3)).toEqual(['tallied', 'gone', 'gone']);
+    },
+  );
 });
 
 describe('a request to the ballot (poll) module', () => {

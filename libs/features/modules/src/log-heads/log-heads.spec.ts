@@ -204,7 +204,7 @@ describe('a restored audit log that continues under a new name', () => {
     expect(bench.heads).toMatchObject([{ log: 'logger', size: 4 }, { size: 2 }]);
   });
 
-  it('must be numbered consecutively, up to the maximum number of restores', () => {
+  it('is rejected if its restore counter skips a number or exceeds the maximum', () => {
     const bench = begun();
     expect(bench.ask(restore(2))).toBe('invalid');
     for (let count = 1; count <= RESTORES_MAX; count++) expect(bench.ask(restore(count))).toBe('counts');

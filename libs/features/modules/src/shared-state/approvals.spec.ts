@@ -23,7 +23,7 @@ const pending = () => swarm.state.operatorChanges.list(swarm.time).changes;
 beforeEach(() => (swarm = new OperatedLedger()));
 
 describe("an administrative change that needs several operators' approval", () => {
-  it('is applied with the last approval, and names the missing operators until then', () => {
+  it('is applied only once enough operators approve, and until then lists the operators that have not approved', () => {
     expect(swarm.approve(ON, 'ben')).toEqual(['pending']);
     expect(value()).toBeUndefined();
     expect(pending()).toMatchObject([
@@ -104,7 +104,7 @@ describe("an operator's approval of an administrative change", () => {
     expect(swarm.submit({ ...swarm.sign('ann', ON), key: publicOf('ben') })).toBe('NOT_PERMITTED');
   });
 
-  it('is rejected if its change, swarm, revision or expiry differs from the signed one', () => {
+  it('is rejected if its content, cluster id, state revision or expiry time differs from what the operator signed', () => {
     const signed = swarm.sign('ann', ON);
     swarm.approve(OFF, 'ben');
     const elsewhere = signApproval({ ...SWARM, swarmId: OTHER_SWARM }, signed, keyOf('ann'));
@@ -125,7 +125,7 @@ describe("an operator's approval of an administrative change", () => {
     expect(value()).toBe('off');
   });
 
-  it('cannot be replayed after a change that wrote nothing', () => {
+  it('cannot be replayed even if the applied change wrote no data', () => {
     const change: OperatorChange = { kind: 'override', command: { kind: 'members' } };
     swarm.approve(change, 'ann');
     const last = swarm.sign('ben', change);
@@ -190,7 +190,7 @@ describe("the withdrawal of an operator's approval of an administrative change",
     expect(swarm.approve(ON, 'ann')).toEqual(['applied']);
   });
 
-  it('cancels an approval that was never submitted, also after many more withdrawals', () => {
+  it('invalidates an approval that was signed but not yet submitted, even after many later withdrawals', () => {
     swarm.checksRestart = false;
     const approval = swarm.sign('ann', ON);
     expect(swarm.request('ann', swarm.withdrawal('ann', ON))).toMatchObject({ withdrawn: false });

@@ -31,7 +31,7 @@ function inOneBatch(requests: readonly StateRequest[]): string[] {
 }
 
 describe('changing the number of required operator approvals', () => {
-  it('does not allow the replay of a request that was rejected for too few approvals', () => {
+  it('to a lower number does not let a request that was rejected for too few approvals succeed on replay', () => {
     const operation = { ...SCORE, nonce: 1 };
     const ann = keyOf('ann');
     const approvals = [approve(ZERO_DIGEST, operation, ann.publicKey, (bytes) => ann.sign(bytes))];
@@ -59,7 +59,7 @@ describe('changing the number of required operator approvals', () => {
 });
 
 describe("an operator's old, unused approval of an administrative change", () => {
-  it('cannot bring back a removed operator with another key', () => {
+  it('no longer counts toward adding an operator who has since been added with another key and then removed', () => {
     swarm.approve(add('dan', 'first key'), 'ann');
     swarm.approve(add('dan', 'second key'), 'ann', 'ben');
     swarm.approve({ kind: 'operators', remove: [publicOf('second key')] }, 'ann', 'ben');
@@ -67,7 +67,7 @@ describe("an operator's old, unused approval of an administrative change", () =>
   });
 
   it.each(['then', 'else'])(
-    'no longer counts if its transaction\'s "%s" branch would overwrite a later write',
+    'no longer counts if the change is an if/then/else transaction whose "%s" branch would overwrite a newer value',
     (branch) => {
       const old: OperatorChange = { kind: 'state', request: { op: 'txn', [branch]: [write('old')] } };
       swarm.approve(old, 'ann');
@@ -88,7 +88,7 @@ describe("the per-batch processing quota for operators' approvals of administrat
   const { batchStepsOfOne } = CHANGE_BOUNDS;
   const times = <T>(length: number, item: (index: number) => T): T[] => Array.from({ length }, (_, at) => item(at));
 
-  it('applies to each operator key separately, and counts each step of a change', () => {
+  it('is separate for each operator key, and is charged for each step of a multi-step change', () => {
     const flood = times(batchStepsOfOne / 2 + 1, (index) =>
       submission(swarm.sign('cat', { kind: 'together', changes: [SCORE, { ...SCORE, reason: `${index}` }] })),
     );

@@ -61,12 +61,12 @@ describe('a single operator, when administrative changes require two operators',
     expect(alone({ op: 'acquire', name: KEY, lease: 1 })).toBe('NOT_PERMITTED');
   });
 
-  it('can halt tickets, but cannot resume them', () => {
+  it('can impose an emergency halt on tickets, but cannot lift the halt', () => {
     expect([alone(RESUME), alone(HALT), alone(RESUME)]).toEqual(['ok', 'ok', 'THRESHOLD_REQUIRED']);
     expect(swarm.state.tickets.halts.all).toHaveLength(1);
   });
 
-  it('cannot halt tickets for a day after its halt was lifted, while other operators can', () => {
+  it('cannot impose another emergency halt on tickets for a day after their last halt was lifted, while other operators can', () => {
     alone(HALT);
     swarm.approve(asChange(RESUME), 'ben', 'cat');
     swarm.time += CHANGE_BOUNDS.haltCooldownMs - 1;
@@ -80,7 +80,7 @@ describe('a single operator, when administrative changes require two operators',
     expect(alone(HALT)).toBe('ok');
   });
 
-  it('can halt only a limited number of ticket kinds, but can still halt all tickets', () => {
+  it('can impose only a limited number of emergency halts on individual ticket kinds, but can still impose one on all tickets', () => {
     const ofKind = (index: number) => ({ op: 'halt', scope: 'kind', name: `kind-${index}` }) as const;
     for (let index = 1; index <= CHANGE_BOUNDS.loneHalts; index++) expect(alone(ofKind(index))).toBe('ok');
     expect([alone(ofKind(0)), alone(HALT)]).toEqual(['THRESHOLD_REQUIRED', 'ok']);

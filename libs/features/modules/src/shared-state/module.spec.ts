@@ -22,7 +22,7 @@ const execute = (ledger: Ledger, ...envelopes: Envelope[]) =>
   ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
 
 describe('the replicated state machine with the key-value store', () => {
-  it('is encoded in format version 5 until the first write, then in version 6 with the Merkle root', () => {
+  it("is serialized in format version 5 until a key is first written, then in version 6, which adds the store's Merkle root", () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', { op: 'get', key: 'a' }), asking('B', { ...PUT, if_revision: 1 }));
     expect([ledger.encode()[0], ledger.pages(), ledger.checkpoint().tree.shape.shared]).toEqual([

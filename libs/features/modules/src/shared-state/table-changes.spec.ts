@@ -25,7 +25,7 @@ describe('cluster reconfiguration that requires several approvals', () => {
     expect(swarm.system(SCORE, 'node-0', 'node-1', 'node-2')).toBe('accepted');
   });
 
-  it('adds a member whose approvals and proof of key possession are from an earlier epoch', () => {
+  it("adds a member even if the first approval and the member's proof of key possession are from an earlier epoch", () => {
     swarm.approve(joinOf('node-4'), 'ann');
     swarm.approve(SCORE, 'ann', 'ben');
     swarm.startNextEpoch();
@@ -33,7 +33,7 @@ describe('cluster reconfiguration that requires several approvals', () => {
     expect(members()).toContain('node-4');
   });
 
-  it('rejects a removal that lowers f implicitly, and the rejected approval stays invalid', () => {
+  it('rejects an approval to remove a member that would implicitly lower the fault tolerance f, and rejects its replay after the cluster grows', () => {
     const leave = { kind: 'leave', node_id: 'node-3' } as const;
     const rejected = swarm.sign('ann', leave);
     expect(swarm.submit(rejected)).toBe('CHANGE_REFUSED');
@@ -132,7 +132,7 @@ describe('operators (administrators) under an m-of-n approval threshold', () => 
     [2, 'not executed'],
     [3, 'ok'],
   ])(
-    'that send a request while the maximum number of clients is reached get, in protocol version %i, the status: %s',
+    'whose request arrives when the cluster already tracks its maximum number of clients get, in protocol version %i, the status "%s"',
     (protocol, status) => {
       swarm = new OperatedLedger({ protocol, operatorThreshold: 1, operatorNames: [], clientsMax: 1 });
       const statuses = ['first', 'second', 'ann', 'node-0'].map((name) =>
@@ -153,7 +153,7 @@ describe('consensus members that approve an administrative change in place of op
     ]);
   });
 
-  it("do not reach a quorum through an operator that has a member's name", () => {
+  it("cannot count an operator's approval toward their quorum, even if the operator has the same name as a member", () => {
     swarm = new OperatedLedger({ operatorNames: ['node-3', 'ben', 'cat'] });
     expect(swarm.approve(SCORE, 'node-0', 'node-1', 'ann')).toEqual(['pending', 'pending', 'pending']);
   });

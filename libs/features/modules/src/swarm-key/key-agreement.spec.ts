@@ -127,7 +127,7 @@ describe("dealings (members' contributions, sent in parts) in distributed key ge
   });
 });
 
-describe("members' signed claims of the generated public key", () => {
+describe("members' signed statements of which public key a distributed key generation produced", () => {
   const [key, other] = [keyNamed('a'), keyNamed('b')];
 
   it('complete the key generation with a certificate when a quorum agrees', () => {
@@ -149,7 +149,7 @@ describe("members' signed claims of the generated public key", () => {
     expect(bench.deal(1, bytesOf(4))).toEqual(['the key is already generated']);
   });
 
-  it('do not form a quorum if they differ, and each member may claim only once', () => {
+  it('do not form a quorum if they differ, and a member cannot replace its first statement', () => {
     const bench = new AgreementBench();
     const changed = { publicKey: key.publicKey, transcript: other.transcript };
     expect([bench.claims(0, key), bench.claims(1, other), bench.claims(2, changed)]).toEqual([
@@ -196,7 +196,7 @@ describe("members' signed claims of the generated public key", () => {
 });
 
 describe("the stored state of distributed key generation from dealings (members' contributions)", () => {
-  it('survives a restart, and drops incomplete dealings and other claims once the key is agreed', () => {
+  it('survives a restart, and drops incomplete dealings and votes for other public keys once the key is agreed', () => {
     const bench = new AgreementBench();
     bench.deal(0, bytesOf(3));
     bench.deal(1, bytesOf(4));

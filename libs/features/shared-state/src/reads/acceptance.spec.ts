@@ -22,11 +22,11 @@ describe('verification of a quorum read response (results with a signed statemen
     ['one member that lags', [...TWO, by('n2', 3)], [5]],
     ['four different revisions', [by('n0', 3), by('n1', 5), by('n2', 7), by('n3', 9)], [7]],
     ['a member that signs again at a later revision', [...TWO, by('n2', 7), by('n0', 9)], [7]],
-  ])('accepts exactly one revision given %s', (_, statements, revisions) => {
+  ])('verifies the result for exactly one store revision, given statements from %s', (_, statements, revisions) => {
     expect(accepted(statements)).toEqual(revisions);
   });
 
-  it('accepts no revision if one member of a minimal quorum is ahead of the others', () => {
+  it('fails if exactly a quorum responds and one of those members reports a higher revision than the others', () => {
     expect(accepted([...TWO, by('n2', 9)])).toHaveLength(0);
   });
 

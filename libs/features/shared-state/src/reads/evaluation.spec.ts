@@ -46,7 +46,7 @@ const WRITES: StateRequest[] = [
 
 describe('local evaluation of reads that bypass consensus', () => {
   it.each([false, true])(
-    'returns the same result as a read through consensus, at every revision that it reports (restarts: %s)',
+    'matches a read through consensus at every revision for which the result is reported as valid (restarts: %s)',
     (restarts) => {
       const bench = new Bench();
       const history = [bench.batch('ann', READS)];
@@ -64,7 +64,7 @@ describe('local evaluation of reads that bypass consensus', () => {
     },
   );
 
-  it('reports a result as unchanged across puts of other keys', () => {
+  it('reports a result as valid since an earlier revision if only other keys were written after that revision', () => {
     const bench = new Bench();
     bench.batch('operator', [...WRITES.slice(0, 5), put('b'), put('c')]);
     expect(evaluate(bench, ...READS, { op: 'get', key: 'absent' }).since).toBe(5);

@@ -23,7 +23,7 @@ describe("collecting members' responses for a quorum read", () => {
     expect(peer(2, 5)).toMatchObject({ answered: [[0, { revision: 5 }]], next: 'end' });
   });
 
-  it("waits for the local member's results", () => {
+  it("waits for the collecting member's own result, even if a quorum of other members already agrees", () => {
     expect(shown(peer(1, 5), peer(2, 5), peer(3, 5), own(4))).toEqual(['wait', 'wait', 'wait', 5]);
   });
 
@@ -41,7 +41,7 @@ describe("collecting members' responses for a quorum read", () => {
     expect(shown(peer(3, 5, DIFFERENT))).toEqual(['end']);
   });
 
-  it('ends once no quorum is possible, and counts a response signed by the wrong member as failed', () => {
+  it('gives up once too many members have failed for a quorum, counting a response with the wrong signer as a failure', () => {
     expect(shown(fails(1), fails(2, stated('n3', 5).statement))).toEqual(['wait', 'end']);
   });
 

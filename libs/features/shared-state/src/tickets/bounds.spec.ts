@@ -53,10 +53,13 @@ describe('ticket storage', () => {
     [17, 'r'.repeat(512), `${'r'.repeat(478)}…`],
     [64, '\u{1f600}'.repeat(33), `${'\u{1f600}'.repeat(31)}…`],
     [64, controls, `${controls.slice(0, 20)}…`],
-  ])("limits a vote's reason to an equal share of the space for %d approvers (case %#)", (count, reason, kept) => {
-    const bench = new TicketBench({ approvers: times(count, (at) => ({ id: idOf(`v${at}`) })) });
-    expect(bench.vote(bench.ticketIn('asked'), 'v0', { reason }).ticket?.votes).toMatchObject([{ reason: kept }]);
-  });
+  ])(
+    "limits the reason text of a vote to one approver's share of the space when there are %d approvers (case %#)",
+    (count, reason, kept) => {
+      const bench = new TicketBench({ approvers: times(count, (at) => ({ id: idOf(`v${at}`) })) });
+      expect(bench.vote(bench.ticketIn('asked'), 'v0', { reason }).ticket?.votes).toMatchObject([{ reason: kept }]);
+    },
+  );
 
   it('rejects a policy above 64 KiB', () => {
     const tags = Object.fromEntries(VOTER_TAGS.map((tag) => [tag, quotes(64)]));

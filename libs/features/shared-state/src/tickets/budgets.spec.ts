@@ -45,7 +45,7 @@ describe('a spending budget for tickets', () => {
     expect([51, 50].map((cost) => outcomeOf(bench.ask({ cost_max: cost })))).toEqual(['OVER_BUDGET', 'asked']);
   });
 
-  it('refuses a ticket at its last vote if other tickets have reserved the budget meanwhile', () => {
+  it('causes a ticket to be refused at its final approval if other tickets have meanwhile reserved too much of the budget', () => {
     const id = bench.ticketIn('asked');
     bench.ticketIn('granted', { cost_max: 151 });
     bench.vote(id, 'ann');
@@ -67,7 +67,7 @@ describe('a spending budget for tickets', () => {
     expect(bench.budget).toMatchObject({ limit: 200, spent: 100, reserved: 100 });
   });
 
-  it('is charged for a started ticket even if the policy has switched to another budget', () => {
+  it("is charged for a ticket even if the approval policy switched to another budget while the ticket's action was running", () => {
     const id = bench.ticketIn('started');
     set(1, { name: 'other' });
     bench.policy({ budget: 'other' });
@@ -108,7 +108,7 @@ describe('the accounting period of a spending budget for tickets', () => {
     expect(taken()).toEqual([100, 0]);
   });
 
-  it('stays aligned to its first start across idle periods and limit changes', () => {
+  it('starts a whole number of periods after the first one, even after idle time or a change of the spending limit', () => {
     const start = bench.time;
     bench.time += 3500;
     bench.ticketIn('done');

@@ -23,7 +23,7 @@ describe('an emergency halt of tickets', () => {
     ['another kind', { scope: 'kind', name: 'pay2' }, 'asked', 'started'],
     ['another agent', agent('spare'), 'asked', 'started'],
   ])(
-    'for %s blocks requesting and starting only the tickets in that scope, until it is lifted',
+    'for %s blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
     (_, name, ask, start) => {
       const id = bench.ticketIn('granted');
       halt(name);
@@ -33,7 +33,7 @@ describe('an emergency halt of tickets', () => {
     },
   );
 
-  it("blocks a retry of a ticket's start, but allows finishing and revoking tickets", () => {
+  it("rejects a retried request to start a ticket's action, but allows reporting outcomes and revoking tickets", () => {
     const [started, granted] = [bench.ticketIn('started'), bench.ticketIn('granted')];
     const { revision } = halt(ALL);
     expect(bench.start(started)).toMatchObject({
@@ -64,7 +64,7 @@ describe('an emergency halt of tickets', () => {
   });
 
   it.each<HaltName>([{ scope: 'all', name: 'pay' }, { scope: 'kind' }, { scope: 'agent', name: 'ann' }])(
-    'is rejected if its name does not fit its scope: %j',
+    'is rejected if its combination of scope and target name is invalid: %j',
     (name) => expect([halt(name).error, resume(name).error]).toEqual(['INVALID_FIELD', 'INVALID_FIELD']),
   );
 
@@ -112,7 +112,7 @@ describe('the automatic halt after repeated ticket failures', () => {
     expect(isHaltedAfter([])).toBe(false);
   });
 
-  it("counts a started ticket that expires, and halts only that ticket's kind", () => {
+  it('counts a ticket that expires while its action runs as a failure, and blocks only tickets for that kind of action', () => {
     bench.ticketIn('failed');
     bench.expire(bench.ticketIn('started'));
     expect(bench.state.tickets.halts.all).toMatchObject([{ ...PAY, by: '', revision: bench.state.revision }]);

@@ -50,7 +50,7 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
     expect(bench.state.usage.bytes).toBeLessThan(TEXT.length + 4 * KIB);
   });
 
-  it('is returned to a retried request without a new upload, and parts uploaded afterwards are not stored', () => {
+  it('is returned again when its request is retried, without needing or storing a second upload', () => {
     const id = created();
     const { written } = bench;
     expect(bench.run('other', split().ask)).toMatchObject({ repeated: true, ticket: { id } });
@@ -116,7 +116,7 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
     expect(bench.state.usage.bytes).toBeLessThan(2 * TEXT.length);
   });
 
-  it('is rejected in protocol version 2, and adds no field to ordinary tickets', () => {
+  it('is unsupported in protocol version 2, and tickets with inline arguments do not get its arguments_bytes field', () => {
     expect(validateRequest(split().ask, false)?.message).toBe('parts: is not known');
     expect(validateRequest(split().uploads[0], false)?.message).toMatch(/^op: must be one of .*list_halts$/);
     const ticket = bench.ask().ticket!;
@@ -180,7 +180,7 @@ describe('an upload of ticket arguments', () => {
 describe('storage for large ticket arguments', () => {
   beforeEach(() => void limitState());
 
-  it('is limited for each requester and in total, until a ticket ends', () => {
+  it('rejects uploads above the per-requester or total limit, and has room again when a ticket ends', () => {
     const [first] = [created('a'), created('b')];
     expect(upload(split('c'))).toMatchObject({ limit: 'requester_arguments', max: 2 * TEXT.length });
     for (const name of 'uvwxyz') expect(outcomeOf(request(split(name), name))).toBe('asked');

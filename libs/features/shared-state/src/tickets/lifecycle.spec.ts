@@ -53,7 +53,7 @@ describe('an approval ticket', () => {
     expect(found).toEqual(row.trim().split(/ +/));
   });
 
-  it('uses its creation revision as id, and its start revision as fencing token', () => {
+  it('has the store revision at its creation as id, and the revision at the start of its action as fencing token', () => {
     const id = bench.ticketIn('granted');
     bench.time += 10;
     const { revision, ticket } = bench.start(id);
@@ -221,7 +221,7 @@ describe('a resource on which tickets of the kind "deploy" need exclusive access
     ['pay', 'pay', 'web', 'started'],
     ['deploy', 'deploy', 'db', 'started'],
   ])(
-    'while a "%s" ticket runs on the resource "web", starting a "%s" ticket on "%s" returns %s',
+    'is locked per resource name: while a "%s" ticket runs on "web", starting a "%s" ticket on "%s" returns %s',
     (first, second, resource, outcome) => {
       bench.start(granted(first));
       expect(outcomeOf(bench.start(granted(second, resource)))).toBe(outcome);
@@ -277,7 +277,7 @@ describe('ticket expiry, which needs the votes of f + 1 members', () => {
     expect(bench.get(id)).toMatchObject({ state: 'lapsed', waiting_for: [] });
   });
 
-  it('counts an expiry vote that was cast before the ticket was granted', () => {
+  it("still counts a member's expiry vote after the ticket changes from pending to approved", () => {
     const id = bench.ticketIn('asked');
     bench.expire(id, ['n0']);
     for (const name of ['ann', 'bob']) bench.vote(id, name);
@@ -285,7 +285,7 @@ describe('ticket expiry, which needs the votes of f + 1 members', () => {
     expect(bench.get(id).state).toBe('lapsed');
   });
 
-  it('ignores expiry votes about the deadline to start once the ticket has started', () => {
+  it("ignores votes that the deadline for starting the ticket's action has passed, once that action has started", () => {
     const id = bench.ticketIn('granted');
     bench.expire(id, ['n0']);
     bench.start(id);

@@ -44,7 +44,7 @@ describe('an approval policy', () => {
     });
   });
 
-  it('cannot cover an action kind until another policy stops covering that kind', () => {
+  it('cannot apply to a kind of action while another policy applies to that kind', () => {
     expect(bench.policy({ name: 'lax', rule: 0 }).error).toBe('CONFLICT');
     bench.policy({ kinds: [] });
     expect(bench.ask().error).toBe('NO_POLICY');
@@ -58,7 +58,7 @@ describe('an approval policy', () => {
     expect(found).toMatchObject([...[2, 3, 1].map((rule) => ({ policy: { rule } })), { error: 'NO_POLICY' }]);
   });
 
-  it('cannot be created at the policy or byte limit, but can be updated in a full state', () => {
+  it('cannot be created at the maximum number of policies or when storage is full, but can be updated even when storage is full', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'policies', 1 as never);
     expect(bench.policy({ name: 'p', kinds: [] }).limit).toBe('policies');
     jest.restoreAllMocks();

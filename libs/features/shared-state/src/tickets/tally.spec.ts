@@ -106,12 +106,12 @@ describe("approvers' votes on a ticket", () => {
     expect([outcomeOf(bench.ask()), bench.budget?.reserved]).toEqual(['granted', 100]);
   });
 
-  it("are not collected if the requester's own approval would be needed: the request is rejected", () => {
+  it("exclude the requester's own vote, so a ticket request that would need that vote is rejected", () => {
     const bench = new TicketBench({ rule: 'unanimous' });
     expect(outcomeOf(bench.ask({}, 'ann'))).toBe('NOT_PERMITTED');
   });
 
-  it('cannot all be capped to weight 0: such a policy is rejected', () => {
+  it('must carry some weight, so a policy whose caps on voting weight reduce every approver to 0 is rejected', () => {
     const approvers: Approver[] = [
       ...weighing(...Array<number>(20).fill(1000)).map((each) => ({ ...each, tags: { model: 'x', host: 'h' } })),
       { id: idOf('one'), tags: { model: 'x' } },

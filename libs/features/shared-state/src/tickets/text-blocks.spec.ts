@@ -17,7 +17,7 @@ describe('the display of multi-line text in ticket arguments', () => {
     expect(markedText('‹tab›')).toBe('‹U+2039›tab›');
   });
 
-  it('leaves values in the JSON after the maximum number of text blocks', () => {
+  it('leaves further multi-line values inline in the JSON once the maximum number are shown as separate text blocks', () => {
     const { json, blocks } = splitTextBlocks(JSON.stringify(Array(TEXT_BLOCKS_MAX + 1).fill('a\nb')));
     expect(blocks).toHaveLength(100);
     expect(json).toContain(String.raw`‹text 100›,"a\nb"]`);

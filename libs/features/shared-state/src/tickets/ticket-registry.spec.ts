@@ -51,7 +51,7 @@ describe('listing tickets', () => {
     expect(list({ state: 'done' })).toEqual(['', 5]);
   });
 
-  it('reaches the page size limit and the processing quota at the same point with and without a restart', () => {
+  it('returns equally long pages and uses up the processing quota at the same request, whether or not the member has restarted', () => {
     const large = { ...ASK, arguments: JSON.stringify('x'.repeat(16_000)) };
     const walks = Array<StateRequest>(60).fill({ op: 'list_tickets', state: 'done' });
     const found = [false, true].map((restarts) => {

@@ -40,7 +40,7 @@ describe('the data directory of a local swarm (cluster)', () => {
     expect(genesis.table.members[0]?.publicKey).toEqual(publicKey);
   });
 
-  it('opens despite lost or damaged keys, and marks a member with a new key as joined after genesis', () => {
+  it('opens even if member key files are lost, damaged or replaced, and treats a member with a replaced key as having joined later', () => {
     const folder = fresh();
     const { members } = openSwarmState({ folder, swarm: 'local' });
     const [lost, changed, damaged] = members.map(({ keyFile }) => keyFile) as [string, string, string, string];

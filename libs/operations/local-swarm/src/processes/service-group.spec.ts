@@ -34,7 +34,7 @@ function run(...names: readonly ServiceName[]): Promise<number> {
 }
 
 describe('the supervisor of a group of service processes', () => {
-  it('passes on the exit code of a single service', async () => {
+  it("ends with the service's exit code, without a restart, if the group has only one service", async () => {
     const ended = run('member');
     children[0]?.end(2, null);
     expect([await ended, children.length]).toEqual([2, 1]);
@@ -53,7 +53,7 @@ describe('the supervisor of a group of service processes', () => {
     ['member', 7, 2],
     ['validator', 8, 0],
   ] as const)(
-    'has, after seven crashes of a %s process, started that process %i times in total',
+    'responds to repeated crashes of a %s process by starting it %i times in total (up to seven crashes)',
     async (name, starts, exitCode) => {
       const ended = run('broker', name);
       jest.useFakeTimers();

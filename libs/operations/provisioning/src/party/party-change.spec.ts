@@ -63,7 +63,7 @@ describe('adding and removing parties (organisations that each run one member)',
   it.each<PartyChange>([
     { removed: 'd', added: 'e' },
     { removed: 'd', f: 0 },
-  ])('applies %j to a party whose operator key was already removed', (change) => {
+  ])("applies the membership change %j even if the leaving party's operator key was already removed", (change) => {
     const table = tableAfter(four, { kind: 'operators', remove: [namedOperators(four)[3]!.key] });
     expect(tableAfter(table, partyChange(folder, table, change))).toEqual(after(change));
   });

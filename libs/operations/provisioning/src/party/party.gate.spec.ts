@@ -88,7 +88,7 @@ describe('creating a cluster from the signed identity files of its parties (orga
     expect(() => found(other)).toThrow(`both use the name ${name}`);
   });
 
-  it("fails if the local party's own file was substituted", async () => {
+  it("fails if the local party's identity file was replaced by another with the same party name", async () => {
     honest[0] = fileOf(await newParty(join(root.path, 'other'), 'alpha'));
     expect(found).toThrow('none of the files equals');
   });

@@ -151,11 +151,14 @@ describe('BLS signature aggregation', () => {
       alone: 'identity_point',
     },
     { name: "another member's signature", bytes: partials[5]!.signature, sum: 'bad_signature', alone: 'bad_signature' },
-  ])('yields an invalid aggregate from $name, and identifies the sender', ({ bytes, sum, alone }) => {
-    const votes = [...pick(1), vote(2, bytes), ...pick(3)];
-    expect(codeOf(ten.verifyAggregate(MESSAGE, held(ten.aggregate(votes))))).toBe(sum);
-    expect(ten.findBad(MESSAGE, votes)).toMatchObject([{ code: alone, member: 2 }]);
-  });
+  ])(
+    'yields an invalid aggregate if one input is $name, and the member that sent that input is identified',
+    ({ bytes, sum, alone }) => {
+      const votes = [...pick(1), vote(2, bytes), ...pick(3)];
+      expect(codeOf(ten.verifyAggregate(MESSAGE, held(ten.aggregate(votes))))).toBe(sum);
+      expect(ten.findBad(MESSAGE, votes)).toMatchObject([{ code: alone, member: 2 }]);
+    },
+  );
 
   it('can also verify each signature individually', () => {
     expect(ten.verify(MESSAGE, partials[3]!)).toBeUndefined();

@@ -72,7 +72,7 @@ describe("a BLS rogue key derived from other members' keys", () => {
     expect(bareVerdict([rogueKey], encodeG2(proof), constant)).toBe(true);
   });
 
-  it("cannot have its proof-of-possession message accepted as an honest member's vote", () => {
+  it("gains nothing from an honest member's signature on its proof-of-possession message: that signature is rejected as a vote", () => {
     const loaded = loadBlsCommittee(honest);
     if (isBlsRefusal(loaded)) throw new Error(loaded.reason);
     const message = possessionMessage(rogueKey);
