@@ -65,7 +65,7 @@ describe('an HTTP application', () => {
     ['an unsupported content type', 'POST', '/do', 415],
     ['a body that is too large', 'POST', '/do?large', 413],
     ['a path that is badly escaped', 'GET', '/%zz', 400],
-  ] as const)('sets the request id and node state headers for %s', async (_, method, url, status) => {
+  ] as const)('sets the response headers x-request-id and x-node-state for %s', async (_, method, url, status) => {
     const app = await open();
     const payload = method === 'GET' ? undefined : 'x'.repeat(url.endsWith('large') ? 1_001 : 1);
     const type = url.endsWith('large') ? 'application/json' : 'text/plain';

@@ -38,13 +38,13 @@ describe('normalisation of setting values', () => {
     expect(normalizeSetting('DATA_DIR', given).error).toContain(says);
   });
 
-  it('keeps an unusual path unchanged if it exists on disk', () => {
+  it('keeps a path with quotes, a trailing space, ~ or # unchanged if that name exists on disk', () => {
     for (const name of ['a ', '"b"', '~', 'c # d']) mkdirSync(name);
     for (const given of ['a ', '"b"', '~/new', 'c # d/new'])
       expect(normalizeSetting('KEY_FILE', given)).toEqual({ text: given });
   });
 
-  it('trims other settings, but does not apply the path checks to them', () => {
+  it('strips quotes and white space from settings that are not paths, and does not validate them as paths', () => {
     expect(normalizeSetting('HTTP_PORT', ' "80"\r')).toEqual({ text: '80' });
     expect(normalizeSetting('CONCORDAT_TOKEN', '~/')).toEqual({ text: '~/' });
   });

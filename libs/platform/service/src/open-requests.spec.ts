@@ -124,7 +124,7 @@ describe('graceful HTTP shutdown', () => {
     await stopped;
   });
 
-  it('closes a connection that the HTTP server does not track', async () => {
+  it("also closes an upgraded connection, which is missing from the HTTP server's connection list", async () => {
     // Like a connection in its TLS handshake, an upgraded connection is missing from the HTTP server's list.
     const socket = await openConnection(false);
     socket.write('GET / HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: upgrade\r\nupgrade: other\r\n\r\n');

@@ -33,7 +33,7 @@ function failSyncs(code: string): void {
   });
 }
 
-describe('a directory sync', () => {
+describe('an fsync of a directory', () => {
   it.each(['EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'])('is skipped if it is unsupported (%s)', (code) => {
     failSyncs(code);
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).not.toThrow();
@@ -44,7 +44,7 @@ describe('a directory sync', () => {
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).toThrow(code);
   });
 
-  it('is required when a log key file is created', () => {
+  it("must succeed, or the creation of the audit log's key file fails", () => {
     failSyncs('EIO');
     expect(() => readLogKey(join(temporaryFolder(), 'key'))).toThrow('EIO');
   });

@@ -111,7 +111,7 @@ describe('pruning the decisions of a stopped member', () => {
     }
   });
 
-  it('keeps the last complete file if the disk filled while the next one was created', async () => {
+  it('keeps the newest file with decisions even if a full disk left a newer, empty file', async () => {
     const { folder, fileSystem } = await stopped([state(12), stable(12)]);
     fileSystem.put(join(folder, 'decisions-11.log'), new Uint8Array(0));
     await pruneDecisions(folder, { keep: 1, fileSystem });
@@ -132,7 +132,7 @@ describe('pruning the decisions of a stopped member', () => {
     expect(await restart(folder, disk)).toEqual(expected);
   });
 
-  it('still lets the store report the loss of a retained file', async () => {
+  it('does not prevent the next start from reporting that a file which was not pruned has been lost', async () => {
     const { folder, fileSystem } = await stopped();
     await pruneDecisions(folder, { keep: 3, fileSystem });
     fileSystem.remove(join(folder, 'decisions-7.log'));

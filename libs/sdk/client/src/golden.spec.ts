@@ -471,7 +471,7 @@ describe('golden files of certificates and proofs', () => {
     expect(verdictOn({ prepares, commits: prepares })).toMatchObject({ holds: false });
   });
 
-  it("the protocol 3 certificate is valid, but not if the epoch chain's operator threshold is changed", () => {
+  it('the certificate of protocol version 3 is valid, but not if the required number of operator signatures is altered in the membership history', () => {
     const text = JSON.stringify(fieldsOf('epochs-operators.json'));
     const verdictWith = (chainText: string) =>
       verifyDecision(fieldsOf('decision-operators.json'), genesis, primitives, { chain: JSON.parse(chainText) });

@@ -55,7 +55,7 @@ describe('a JetStream stream after a broker restart', () => {
     await append(stream, 'only acknowledged');
   });
 
-  it('keeps its messages and one replica after it was reopened on a single server', async () => {
+  it('still has its messages and a replica count of 1 if it was opened a second time on a single-server broker', async () => {
     await open();
     await restart('whole');
     const { config, state } = await (await bus.connection.jetstreamManager()).streams.info('kept');

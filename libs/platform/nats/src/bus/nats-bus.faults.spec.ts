@@ -95,7 +95,7 @@ describe('NatsBus with a broker that stops reading', () => {
 });
 
 describe('the first connection to NATS', () => {
-  it('fails with the address, but not the password, if no broker is listening', async () => {
+  it('fails if no broker is listening, with an error that shows the address but not the password', async () => {
     const gone = await broker();
     await gone.stop();
     const failure = await connectBus({ url: `nats://someone:hunter2@127.0.0.1:${gone.port}`, name: 'test' }).catch(
@@ -125,7 +125,7 @@ describe('the first connection to NATS', () => {
   });
 });
 
-describe('NatsBus credentials and permissions', () => {
+describe('NatsBus with a broker that checks credentials and permissions', () => {
   const users = (permissions: string): string =>
     `authorization { users: [{ user: m, password: right, permissions: ${permissions} }] }`;
   const anything = '{ publish: ">", subscribe: ">" }';

@@ -78,7 +78,7 @@ describe('an exceeded subscription limit on the broker', () => {
     expect(await working(subjects)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('drops optional subscriptions in favour of required ones', async () => {
+  it('makes the client drop optional subscriptions in favour of required ones', async () => {
     await start({ limit: 3 });
     listen(['a', 'b'], { optional: true });
     listen(['c', 'd', 'e']);

@@ -6,7 +6,7 @@ import { Backoff } from './backoff';
 import { brokerAccess, type BrokerFileError } from './broker-access';
 import { connectionOptions } from '../bus/bus-options';
 
-describe('broker credentials and TLS options', () => {
+describe('the loader of NATS credentials and TLS options', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-access-'));
   const file = (name: string, text: string): string => {
     writeFileSync(join(folder, name), text);
@@ -16,7 +16,7 @@ describe('broker credentials and TLS options', () => {
   const seed = Buffer.from(user.getSeed()).toString();
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('derive the inbox prefix from the nkey, and enable TLS for a tls:// address', () => {
+  it("derives the prefix of reply subjects from the user's public key (nkey), and enables TLS for a tls:// address", () => {
     const options = (url: string, nkeyFile?: string) =>
       connectionOptions(
         { url, name: 'test', ...brokerAccess({ nkeyFile }) },
@@ -28,7 +28,7 @@ describe('broker credentials and TLS options', () => {
     expect([open.tls, open.inboxPrefix, open.authenticator]).toEqual([undefined, undefined, undefined]);
   });
 
-  it('accept a .creds file in place of an nkey file', () => {
+  it('accepts a .creds file in place of an nkey file', () => {
     const jwt = '-----BEGIN NATS USER JWT-----\na.b.c\n------END NATS USER JWT------\n';
     const creds = `${jwt}\n-----BEGIN USER NKEY SEED-----\n${seed}\n------END USER NKEY SEED------\n`;
     const { authenticator } = connectionOptions(
@@ -48,14 +48,17 @@ describe('broker credentials and TLS options', () => {
     ['an absent file', { caFile: join(folder, 'absent') }, 'caFile'],
     ['not a PEM certificate', { caFile: file('ca', 'SUsecret') }, 'caFile'],
     ['a certificate without its key', { certFile: file('cert', 'x') }, 'keyFile'],
-  ] as const)('are rejected with the option name but without the file content: %s', (_, files, which) => {
-    let thrown: unknown;
-    try {
-      brokerAccess(files);
-    } catch (error) {
-      thrown = error;
-    }
-    expect((thrown as BrokerFileError).file).toBe(which);
-    expect((thrown as BrokerFileError).message).not.toContain('secret');
-  });
+  ] as const)(
+    'rejects an unusable file with an error that names the option but hides the file content: %s',
+    (_, files, which) => {
+      let thrown: unknown;
+      try {
+        brokerAccess(files);
+      } catch (error) {
+        thrown = error;
+      }
+      expect((thrown as BrokerFileError).file).toBe(which);
+      expect((thrown as BrokerFileError).message).not.toContain('secret');
+    },
+  );
 });

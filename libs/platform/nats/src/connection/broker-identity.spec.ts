@@ -14,9 +14,12 @@ it.each([
   ['an advertised address', '10.0.0.2', ['10.0.0.1', 'nats-1'], ['10.0.0.2', 'nats-1']],
   ['an advertised address, with no configured names', 'fd00::2', ['fd00::1'], ['fd00::2']],
   ['an advertised name', 'nats-2', ['nats-0'], ['nats-2']],
-])("selects the hosts that a broker's TLS certificate may list when connecting to %s", (_, host, named, accepted) => {
-  expect(acceptedHosts(host, named)).toEqual(accepted);
-});
+])(
+  'TLS verification of a broker determines which host names and addresses to accept in the certificate when connecting to %s',
+  (_, host, named, accepted) => {
+    expect(acceptedHosts(host, named)).toEqual(accepted);
+  },
+);
 
 it.each([
   ['fd00::1', ['fd00:0:0:0:0:0:0:1'], true],
@@ -24,7 +27,7 @@ it.each([
   ['::1', ['localhost', '127.0.0.1'], false],
   ['a.example.org', ['*.example.org'], true],
 ])(
-  'accepts the broker host %s only if it matches a name or address in a TLS certificate for %j',
+  "TLS verification accepts the broker host %s only if it matches one of the certificate's hosts %j",
   async (host, listed, isValid) => {
     const { cert } = await issueCertificate(folder, listed);
     expect(checkBrokerIdentity([host], new X509Certificate(cert).toLegacyObject()) === undefined).toBe(isValid);

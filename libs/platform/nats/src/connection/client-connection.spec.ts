@@ -162,14 +162,14 @@ describe('a TLS connection to a broker', () => {
     expect(sockets).toHaveLength(2);
   });
 
-  it('says that handshake_first needs a tls:// address', async () => {
+  it('fails with advice to use a tls:// address if a nats:// address points to a server that expects TLS first', async () => {
     const { port } = await serve(await issueCertificate(folder, ['127.0.0.1']), { greeting: 'first' });
     expect(await outcomeOf(`nats://127.0.0.1:${port}`, { connectTimeoutMs: 1_000 })).toContain(
       'needs a tls:// address',
     );
   });
 
-  it('discards plaintext that follows the INFO line', async () => {
+  it("ignores plaintext injected between the server's greeting (INFO) and the TLS handshake", async () => {
     const certificate = await issueCertificate(folder, ['127.0.0.1']);
     const { port } = await serve(certificate, { afterInfo: "-ERR 'Authorization Violation'\r\n" });
     expect(await outcomeOf(`tls://127.0.0.1:${port}`, { tls: { caFile: certificate.certFile } })).toBe('connected');

@@ -72,7 +72,7 @@ describe('a message bus client that connects to a NATS server over TLS', () => {
     await expectReason(reason);
   });
 
-  it("points to the client certificate if a connection reset hides the server's TLS alert", async () => {
+  it('names the client certificate setting as a possible cause if the server resets the connection without a TLS alert', async () => {
     await restart(undefined);
     const resetting = createServer((socket) => {
       socket.on('error', () => undefined).write('INFO {"version":"2.10.0","tls_required":true}\r\n');
@@ -93,7 +93,7 @@ describe('a message bus client that connects to a NATS server over TLS', () => {
     expect(bus.reconnectFailures()).toEqual([]);
   }
 
-  it('learns of a renewed certificate without reconnecting', async () => {
+  it("fetches the server's renewed certificate without interrupting its existing connection", async () => {
     const { reconnects } = bus.stats();
     expect(bus.brokerCertificates().map(({ validTo }) => validTo)).toEqual([expect.stringContaining('2100')]);
     copyFileSync(renewed.certFile, valid.certFile);

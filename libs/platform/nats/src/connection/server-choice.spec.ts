@@ -91,7 +91,7 @@ it.each([
   expect(run([CUT_OFF], random).switches).toEqual([{ atMs, to: 'c' }]);
 });
 
-it('a cut-off member switches to a better-connected NATS server within about 5 s, even after an hour-long outage', () => {
+it('a member that cannot reach its peers switches to a better-connected NATS server within about 5 s, even after an hour-long outage', () => {
   const outage = { ms: HOUR_MS, trouble: everywhere('cut-off'), scores: EQUAL };
   expect(run([outage, { ...CUT_OFF, ms: 5_250 }], 0.99).route).toBe('c');
 });
@@ -104,12 +104,12 @@ describe('a consensus stall while all NATS servers appear equally healthy', () =
     expect(run(phases).switches).toHaveLength(GUESSES_MAX);
   });
 
-  it('causes server switches again after a period without problems', () => {
+  it('causes server switches again once a period without problems has reset the limit on switches', () => {
     const long = { ...stall, ms: HOUR_MS };
     expect(run([long, { ms: CALM_MS + 1_000, scores: {} }, long]).switches).toHaveLength(2 * GUESSES_MAX);
   });
 
-  it('doubles the wait before each return to the preferred server', () => {
+  it('makes the member wait twice as long before each further attempt to return to its preferred server', () => {
     const { switches } = run([{ ...stall, ms: 900_000, trouble: { a: 'stalled' } }], 0);
     const away = switches.flatMap(({ atMs, to }, index) =>
       to === 'a' ? [atMs - (switches[index - 1]?.atMs ?? 0)] : [],

@@ -221,7 +221,7 @@ describe('the NATS services API', () => {
     (await swarm.ask(subject)).body as Record<string, unknown>;
   const verbs = ['propose', 'submit', 'cluster-status'];
 
-  it('responds to $SRV.PING and INFO for the shared and the member-specific service', async () => {
+  it("answers the discovery requests $SRV.PING and INFO, both for the service that all members share and for a member's own service", async () => {
     await swarm.member(Api);
     const identity = { version: '1.2.3', metadata: { swarm: 's1', node: 'n1' } };
     expect(await control('$SRV.PING.concordat')).toMatchObject({ ...identity, name: 'concordat' });
@@ -255,7 +255,7 @@ describe('the NATS services API', () => {
   });
 });
 
-describe('NATS service readiness', () => {
+describe("a member's NATS service with a readiness state", () => {
   const ask = async (subject: string): Promise<unknown> => (await swarm.ask(subject)).body;
   const answers = async (): Promise<unknown[]> =>
     Promise.all(Array.from({ length: 100 }, () => ask('bft.s1.api.health')));
@@ -367,7 +367,7 @@ describe('a NATS service with an unsupported handler pattern', () => {
 });
 
 describe('a NATS service attached to an HTTP application', () => {
-  it('preserves error codes and details, and initialises modules once', async () => {
+  it("returns a handler's error code and details unchanged, and does not initialise the NestJS modules a second time", async () => {
     const bus = await connectBus({ url: swarm.broker.url, name: 'hybrid' });
     const logger = { error: () => undefined };
     const strategy = new NatsServiceStrategy({ bus, swarm: 's1', node: 'n1', version: '0.0.1', logger });

@@ -41,7 +41,7 @@ describe("the web dashboard's ticket list", () => {
       : { tickets: [], next: null };
   };
 
-  it("lists pending approvers from the ticket's policy version, and marks those removed since", async () => {
+  it('shows the approvers who have not voted on a ticket, and marks those that a later version of the approval policy removed', async () => {
     const { asked } = await pageTickets(membersThat(answer).members, {});
     const awaited = (isNamed: boolean) => [
       { id: 'a', name: 'Ada', may_vote: true },
@@ -53,7 +53,7 @@ describe("the web dashboard's ticket list", () => {
     });
   });
 
-  it('is paginated, includes the most used budgets, and fetches each policy version once', async () => {
+  it('is paginated, includes the most used spending budgets, and fetches each version of an approval policy only once', async () => {
     const { asked, members } = membersThat(answer);
     const told = await pageTickets(members, { party: 'a', asked_before: 9, unsure_before: 3 });
     expect(told).toMatchObject({ budgets: budgets.slice(6), budgets_in_all: 30 });

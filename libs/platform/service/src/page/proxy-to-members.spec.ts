@@ -82,7 +82,7 @@ describe('the WebSocket proxy from a guard (monitoring service) to members', () 
     expect(await watch([await listen(member())], 'early words;', asked)).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
   });
 
-  it('rejects an unauthenticated client, and tolerates Trailer and Content-Length headers', async () => {
+  it('returns 401 for an invalid token, but forwards a valid upgrade request even if it has Trailer and Content-Length headers', async () => {
     const members = [await listen(member())];
     expect(await watch(members, 'never', [...REQUEST, 'Authorization: Bearer no'])).toMatch(/^HTTP\/1\.1 401 /);
     expect(await watch(members, 'early words;', [...REQUEST, 'Trailer: x', 'Content-Length: 0'])).toMatch(

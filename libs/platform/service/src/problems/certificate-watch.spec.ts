@@ -57,7 +57,7 @@ it("checks the expiry of only the newest certificate of the broker's CA in a CA 
   expect(problemsWith(old, await issue(99, 'CN=authority'))).toEqual([]);
 });
 
-it("the TLS expiry check detects renewed certificates, and probes the broker only while the broker's certificate expires soon", async () => {
+it("the TLS expiry check clears its warnings after a renewal, and fetches the broker's certificate again only while it is close to expiry", async () => {
   const renewed = await issue(99);
   let broker = [await issue(1)];
   const refreshBrokerCertificates = jest.fn(() => {

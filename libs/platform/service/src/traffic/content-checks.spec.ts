@@ -2,7 +2,7 @@ import { ContentChecks } from './content-checks';
 
 const turn = (): Promise<void> => new Promise((done) => setImmediate(done));
 
-describe('the queue of messages that await content checks', () => {
+describe('the queue of observed messages whose content is still to be verified', () => {
   const bounds = { messagesMax: 3, bytesMax: 100 };
 
   it('drops and counts messages above its limit, and processes the rest in order', async () => {

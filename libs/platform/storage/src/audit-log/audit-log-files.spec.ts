@@ -145,7 +145,7 @@ describe('audit log damage detection', () => {
   it.each([
     ['one file', (path: string, files: string[]) => path !== files[1]],
     ['all files', () => false],
-  ])('fails to open after the deletion of %s', async (_, keep) => {
+  ])('refuses to open the log after the deletion of %s', async (_, keep) => {
     bench = await begun(20);
     const { files } = bench;
     const left = bench.disk.copy((path) => keep(path, files));
@@ -223,7 +223,7 @@ describe('audit log pruning', () => {
     await bench.open();
   });
 
-  it('keeps entries that members have not confirmed, and prunes early above the size limit', async () => {
+  it('keeps entries that members have not confirmed, and removes entries within the retention period only if the log exceeds its size limit', async () => {
     bench = await begun(20);
     expect(await bench.log.prune({ ...retention, witnessed: 2 }, signer)).toBeUndefined();
     expect(await bench.log.prune({ ...retention, before: 0 }, signer)).toBeUndefined();

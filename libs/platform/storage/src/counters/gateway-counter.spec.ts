@@ -72,7 +72,7 @@ describe('the durable counter for request nonces (GatewayCounter)', () => {
     await counter.settle();
   });
 
-  it('fails until it is reopened after a reservation could not be written', async () => {
+  it('keeps failing after a disk write error, even if the disk recovers, until the counter is reopened', async () => {
     const counter = await GatewayCounter.open(level, { blockSize: 2 });
     jest.spyOn(level, 'put').mockRejectedValue(new Error('ENOSPC'));
     const drawn = await Promise.allSettled(Array.from({ length: 9 }, () => counter.next()));

@@ -222,7 +222,7 @@ describe('rewinding the log of decisions to a gap of skipped sequence numbers af
   );
 
   it.each(WAYS)(
-    'lets the gap be extended if only another gap followed it (state of the store before the check: %s)',
+    'allows two adjacent gaps at the end of the log to be replaced by one larger gap (state of the store before the check: %s)',
     async (way) => {
       let store = await open();
       store.appendGap({ from: 1, through: 8 });
@@ -250,7 +250,7 @@ describe('rewinding the log of decisions to a gap of skipped sequence numbers af
     expect(await newest(store)).toEqual([8, 7, 3, 2, 1]);
   });
 
-  it('changes nothing if the sequence is outside a gap or the gap is already last', async () => {
+  it('changes nothing if the target sequence number is in no gap, or its gap is already at the end of the log', async () => {
     const store = await open();
     append(store, 1, 2);
     store.appendGap({ from: 3, through: 8 });

@@ -145,7 +145,7 @@ describe("a member's write-ahead log of votes (VoteLog)", () => {
       expect(sequences(await open(disk.crash()))).toEqual([1, 1, 2]);
     });
 
-    it('deletes only the oldest files with no record above a sequence, and never the newest file', async () => {
+    it('lets old files be deleted, oldest first, if they have no record above a given sequence number, but never the newest file', async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk);
       await appendAndSync(log, 5);
@@ -231,7 +231,7 @@ describe("a member's write-ahead log of votes (VoteLog)", () => {
     expect(sequences(await open(disk.crash()))).toEqual([1, 3]);
   });
 
-  it('makes records durable at restart whose fsync failed in the previous process', async () => {
+  it('persists, at restart, the records whose fsync failed in the previous process', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     await appendAndSync(log, 1);

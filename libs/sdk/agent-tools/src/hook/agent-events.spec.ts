@@ -67,7 +67,7 @@ describe('approval hook for Claude Code tool calls', () => {
   });
   afterEach(() => endpoint.close());
 
-  it("marks the ticket of an approved call as started, without overriding the user's permission settings", async () => {
+  it("records in the ticket that an approved call is being executed, and lets Claude Code's own permission check still apply", async () => {
     const answer = await send('PreToolUse');
     expect(await states()).toEqual(['started']);
     expect(answer.hookSpecificOutput).toBeUndefined();
@@ -132,7 +132,7 @@ describe('approval hook for Claude Code tool calls', () => {
     ['a rule for another ticket kind', 'migrate', true],
     ['no ticket rule', 'echo secret', false],
   ])(
-    "records the ticket's outcome as unknown if another hook changed the approved input to match %s",
+    "records the ticket's outcome as unknown if the executed input differs from the approved input and matches %s",
     async (_, command, isRestarted) => {
       await send('PreToolUse');
       if (isRestarted) await restart();
@@ -143,14 +143,14 @@ describe('approval hook for Claude Code tool calls', () => {
     },
   );
 
-  it('accepts a completion event whose working directory and ignored fields have changed', async () => {
+  it('records a call as done even if its completion event has a different working directory and description than the approved call', async () => {
     await send('PreToolUse');
     const report = { cwd: '/repo/app', tool_input: { command: 'deploy', description: 'new' }, tool_response: EXITED };
     expect(await send('PostToolUse', report)).toEqual({});
     expect(await states()).toEqual(['done']);
   });
 
-  it('explains how to record the outcome manually for a ticket that stays started because no completion event arrived', async () => {
+  it('denies the retry of a call whose completion was never reported, and explains how to record the outcome manually', async () => {
     await send('PreToolUse');
     const [ticket] = await tickets();
     expect(await denialOf({ tool_use_id: 'again' })).toContain(`ticket settle ${ticket?.id} no_effect --force`);
@@ -165,7 +165,7 @@ describe('approval hook for Claude Code tool calls', () => {
     expect(await denialOf(secondDeploy)).toBeUndefined();
   });
 
-  it('also protects calls of the Monitor and PowerShell tools with the example rules from the docs', async () => {
+  it('requires approval for "git push" through the Monitor and PowerShell tools too, if configured with the example rules from the docs', async () => {
     const page = readFileSync(join(__dirname, '../../../../../docs/mcp.md'), 'utf8');
     await restart(JSON.parse(/^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(page)![1]!));
     const push = { tool_input: { command: 'git push' } };

@@ -156,7 +156,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect(await before(callOf('Write'))).toMatchObject({ decision: 'allow' });
   });
 
-  it('lets only the call that has started a ticket finish it', async () => {
+  it('records the outcome of a ticket only for the tool call that consumed the ticket', async () => {
     await setPolicy({ rule: 0 });
     await before(callOf('Pay'));
     await expect(gateOf().after(callOf('Pay'), 'PostToolUse')).rejects.toThrow('no ticket was started');
@@ -164,7 +164,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect(await newest()).toMatchObject({ state: 'started' });
   });
 
-  it('does not start a ticket after the agent disconnects or an operator halts tickets', async () => {
+  it('leaves an approved ticket unused if the agent has disconnected or an operator has paused all tickets', async () => {
     const gone = new AbortController();
     const verdict = before(callOf('Pay'), { waitMs: 10_000 }, gone);
     const ticket = await newest();
@@ -176,7 +176,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect(await newest()).toMatchObject({ state: 'granted' });
   });
 
-  it("denies a call if the members' signed confirmation of its ticket's start arrives too late to be valid", async () => {
+  it("denies a call if the members' signed permission to execute it has expired by the time it arrives", async () => {
     await setPolicy({ rule: 0, receipt_ms: 500 });
     const [start, now] = [hook.tickets.start.bind(hook.tickets), performance.now.bind(performance)];
     jest
@@ -201,7 +201,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect((await tickets()).map(({ state }) => state)).toEqual(['started', 'done']);
   });
 
-  it('ends a ticket as no_effect if the response to its start is lost, and allows a retry', async () => {
+  it("records a call as not executed (no_effect), and allows a retry, if the members' permission to execute it is lost in transit", async () => {
     await setPolicy({ rule: 0 });
     const start = hook.tickets.start.bind(hook.tickets);
     jest.spyOn(hook.tickets, 'start').mockImplementationOnce(async (...given) => {
@@ -253,7 +253,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
   });
 });
 
-describe('the rules file that says which tool calls of an AI agent need approval', () => {
+describe('validation of the rules file that says which tool calls of an AI agent need approval', () => {
   it.each([
     [[], 'the file: '],
     [{ rules: [{ tool: '(', pass: true }] }, 'rules.0.tool: must be a regular expression'],
@@ -272,7 +272,7 @@ describe('the rules file that says which tool calls of an AI agent need approval
     ['Bash|PowerShell|Monitor', '.*', []],
     ['Bash', 'Bash|Read', []],
   ])(
-    'if %s needs approval and %s is otherwise allowed, reports the shell tools %j as able to bypass approval',
+    'given a rule that requires approval for %s and a later rule that allows %s, reports the shell tools %j as able to bypass approval',
     (guarded, passed, tools) => {
       const rules = [
         { tool: guarded, input: { command: 'push' }, ticket: { kind: 'push' } },

@@ -72,7 +72,7 @@ describe('MCP server tools', () => {
     expect(await call('ticket_list', {})).toMatchObject({ tickets: [{ link: linkOf(id) }] });
   });
 
-  it('accept a ticket id as text', async () => {
+  it('accept a numeric ticket id that is passed as a string', async () => {
     const { id } = await ask('k', {});
     expect(await call('ticket_wait', { ticket: String(id), wait_ms: 0 })).toMatchObject({ ticket: { id } });
   });
@@ -100,7 +100,7 @@ describe('MCP server tools', () => {
     });
   });
 
-  it('do not treat if_revision 0 as absent, and store an object value as JSON text', async () => {
+  it('treat a put with if_revision 0 as create-only, and store its object value as JSON text', async () => {
     const put = { key: 'k', value: { a: 1 }, idempotency_key: 'first', if_revision: '0' };
     await call('state_put', put);
     expect(await call('state_get', { key: 'k' })).toMatchObject({ value: '{"a":1}' });
@@ -199,7 +199,7 @@ describe('MCP server tools', () => {
   });
 
   it.each(['7', '\u0001', '😀'])(
-    'return a maximum-size value of %j characters in parts, without loss',
+    'return a very large value (the character %j repeated) in several parts, without loss',
     async (character) => {
       const key = LIGATURE.repeat(170);
       const value = character.repeat(character === '\u0001' ? 8000 : BOUNDS.valueBytes / Buffer.byteLength(character));

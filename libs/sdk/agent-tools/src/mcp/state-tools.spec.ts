@@ -83,7 +83,7 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     });
   });
 
-  it('idempotency records share a few leases, and are deleted when those expire', async () => {
+  it('the records that detect repeated calls share a few leases, and are deleted when those leases expire', async () => {
     const puts = Array.from({ length: BOUNDS.attached + 4 }, (_, at) => ({ ...put, idempotency_key: `k${at}` }));
     const answers = await Promise.all(puts.map((each) => call('state_put', each)));
     expect(answers.filter((answer) => answer['repeated'] !== false)).toEqual([]);
@@ -94,7 +94,7 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     expect(await call('state_put', put)).toMatchObject({ repeated: false });
   });
 
-  it('lock claims with the same idempotency key share the lock, and other claims fail', async () => {
+  it("an agent's lock requests with the same idempotency key all return the same lock, while another key or agent fails with HELD", async () => {
     const [first, second] = await Promise.all([call('claim', claim), serverOf(agent)('claim', claim)]);
     const { holders } = await agent.state.holders('issue');
     expect([first, second]).toEqual(Array(2).fill({ name: 'issue', fence: holders[0]?.fence }));

@@ -23,14 +23,14 @@ describe('two MCP servers behind approval proxies that differ only in their envi
     expect(await cellar.call()).toMatchObject({ status, ticket });
   });
 
-  it("each run an identical tool call if the first server's result has reached the client", async () => {
+  it("both execute the same tool call, which does not count as a retry once the client has received the first server's result", async () => {
     const hall = await scene.proxy(lampIn('hall'));
     await hall.call();
     await hall.stop();
     expect((await (await scene.proxy(lampIn('cellar'))).call()).result).toEqual(DONE);
   });
 
-  it('count as one restarted server if a result never reached the client: a retry gets the stored result with a warning', async () => {
+  it('are treated as the same server when a call is retried after a lost result: the second proxy returns the stored result with a warning', async () => {
     await (await scene.proxy(lampIn('before'))).lose();
     const after = await scene.proxy(lampIn('after'));
     expect((await after.call()).text).toMatch(/stored result.*other environment variables.*"isError":true/);

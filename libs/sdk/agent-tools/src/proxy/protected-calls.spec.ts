@@ -69,7 +69,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(result['isError']).toBeUndefined();
   });
 
-  it('warns that later calls may have undone its effect when it returns a stored result', async () => {
+  it('returns its stored result on a retry, with a warning that calls made in between may have undone its effect', async () => {
     const proxy = await scene.proxy();
     await proxy.lose('on');
     await proxy.call('off');
@@ -103,7 +103,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(await scene.states()).toEqual(['granted', 'done']);
   });
 
-  it('has no effect if it is cancelled while its ticket starts', async () => {
+  it('is not sent to the MCP server if it is cancelled while the proxy is marking its ticket as in use', async () => {
     const proxy = await scene.proxy();
     const { tickets } = scene.client;
     const start = tickets.start.bind(tickets);
@@ -128,7 +128,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(proxy.server.all(CANCELLED)).toEqual([]);
   });
 
-  it('returns "running" at the wait limit, and reports its outcome after a swarm outage', async () => {
+  it('returns the status "running" if the tool outlasts the wait limit, and has its outcome recorded later even if the first attempt to record it fails', async () => {
     const proxy = await scene.proxy({ waitMs: 70_000, timeoutMs: 60_000 });
     proxy.result = undefined;
     const timers = jest.spyOn(globalThis, 'setTimeout');
@@ -198,7 +198,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect((await proxy.call()).text).toContain(`ticket policy set mcp.set --requester ${scene.client.tickets.id!}`);
   });
 
-  it('continues after a user input request only with the requestState that the proxy issued', async () => {
+  it('resumes after asking for user input only if the client returns the continuation token (requestState) that the proxy issued', async () => {
     const proxy = await scene.proxy();
     proxy.result = { resultType: 'input_required', inputRequests: { sure: {} }, requestState: 'of the server' };
     const { result } = await proxy.call('on', MODERN);
@@ -246,7 +246,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
 });
 
 describe("the MCP proxy's records of calls with undelivered results", () => {
-  it('keep the newer record of a call when its older record is released or restored', async () => {
+  it('keep the record of a repeated call even if the record of the earlier identical call is then deleted or restored', async () => {
     const records = new CallRecords(scene.folder, '');
     const earlier = await records.open('a');
     earlier.release();

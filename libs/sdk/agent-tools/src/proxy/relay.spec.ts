@@ -104,7 +104,7 @@ describe('message relay of the MCP proxy that requires approval for protected to
     expect(proxy.calls).toHaveLength(0);
   });
 
-  it('applies a rules file, and sends only the approved arguments', async () => {
+  it('forwards or denies each call according to a rules file, and strips arguments that the approval does not cover', async () => {
     const rules = [
       { tool: 'set', input: { to: 'on' }, ticket: { kind: 'mcp.set', ignore: ['note'], cost: 5, resource: 'hall' } },
       { tool: 'sett', deny: 'not here' },

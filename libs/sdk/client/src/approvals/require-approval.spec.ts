@@ -39,7 +39,7 @@ describe('a function wrapped by requireApproval', () => {
     expect(effect).toHaveBeenCalledTimes(2);
   });
 
-  it('runs only the corrected call after a rejection', async () => {
+  it('does not run with arguments that an approver rejected, but runs with corrected arguments under the same idempotency key', async () => {
     const byInvoice = pay({ key: ({ invoice }) => `invoice-${invoice}`, cost: ({ amount }) => amount });
     await expect(byInvoice.with({ onWaiting: scene.reject })({ invoice: 17, amount: 900 })).rejects.toThrow('too much');
     expect((await byInvoice.run(PAYMENT)).ticket).toMatchObject({ key: 'invoice-17', state: 'done', cost: 90 });
@@ -82,7 +82,7 @@ describe('a function wrapped by requireApproval', () => {
     expect(await second.pay.with({ resource: 'second' }).call(second, 'EUR')).toBe('second EUR');
   });
 
-  it('warns if a repeated call returns a result that was not stored exactly (a BigInt), even with an explicit idempotency key', async () => {
+  it('warns when a repeated call returns an inexact stored copy of the first result (a BigInt), even with an explicit idempotency key', async () => {
     const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
     effect.mockReturnValue(1n);
     await pay({ key: 'invoice-17' })(PAYMENT);
@@ -109,14 +109,14 @@ describe('a function wrapped by requireApproval', () => {
   const start = async ({ id, kind, resource }: Ticket) =>
     scene.payer.tickets.start(id, { kind, resource, arguments: PAYMENT, store: (await fileStore(folder)).id });
 
-  it('fails with NO_EFFECT if it reports no effect, and runs again on the next call', async () => {
+  it('fails with NO_EFFECT if the function throws an error that declares it had no side effect, and runs again on the next call', async () => {
     await start(await pay().request(PAYMENT));
     effect.mockRejectedValueOnce(new EffectError('no_effect', 'the bank is closed') as never);
     await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'NO_EFFECT' });
     expect(await pay()(PAYMENT)).toBe('paid');
   });
 
-  it('replaces a ticket that a crashed process had started but not run', async () => {
+  it('runs once under a new ticket if an earlier process consumed the old ticket but crashed before it ran the function', async () => {
     const started = await start(await pay().request(PAYMENT));
     scene.link.expireTicket(started.id);
     expect((await pay().run(PAYMENT)).ticket.id).toBeGreaterThan(started.id);
@@ -178,7 +178,7 @@ describe('a function wrapped by requireApproval', () => {
     [{ key: () => undefined }, 'key: must be a string'],
     [{ cost: () => undefined }, 'cost: must be a number'],
   ])(
-    'fails with an explanation if the option %p has no approval policy or yields no value',
+    'fails with an explanation if an option names a ticket kind without an approval policy, or is a callback that returns undefined: %p',
     async (options, message) => {
       await expect(pay(options as never)(PAYMENT)).rejects.toThrow(message);
     },
@@ -186,7 +186,7 @@ describe('a function wrapped by requireApproval', () => {
 });
 
 describe('requireApproval', () => {
-  it('rejects a transactional store, which would run the function again after a rollback', () => {
+  it('refuses to record executions in a transactional store, because a rollback would let the approved function run twice', () => {
     expect(() => pay({ store: transactionStore(new MemoryTable()) as never })).toThrow('after a rollback');
   });
 

@@ -96,7 +96,7 @@ describe('verifyBallot with the record of a secret ballot', () => {
     });
   });
 
-  it('accepts a record signed after the epoch of its encryption key, but not before', () => {
+  it("accepts a record signed in a later membership epoch than that of the ballot's encryption key, but not one signed in an earlier epoch", () => {
     const later = ballotRecord(balloted(history, { keyEpoch: 1, signedEpoch: 2, signers: [0, 1, 2, 3] }));
     expect(verify(later, across)).toMatchObject({ holds: true, epoch: 1 });
     expect(reasonOf(verify(later))).toMatch(/^epoch 1 .* unknown to the verifier/);

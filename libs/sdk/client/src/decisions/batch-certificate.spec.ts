@@ -58,7 +58,7 @@ describe('creation and verification of the commit certificate of a batch', () =>
   });
 });
 
-it('rejects a batch certificate that presents ordinary requests as audit log heads (Merkle roots of the audit log)', () => {
+it('a batch certificate is rejected if its log_heads field, which is reserved for Merkle roots of the audit log, contains ordinary requests', () => {
   const { whole, verify, envelopes } = certified();
   expect(verify({ ...whole, log_heads: envelopes })).toMatchObject({
     reason: 'log_heads contain a request that is not a log head',

@@ -57,7 +57,7 @@ describe('decision verification with an epoch chain (the certificates of members
     expect(reasonOf(verify(history.decision(2), trusted))).toBe('holds');
   });
 
-  it('rejects a sequence after the end of its epoch only if the chain shows that end', () => {
+  it('rejects a decision whose sequence number is past the end of its epoch, but only if the chain includes the change that ended the epoch', () => {
     for (const [of, end] of [32, 64, 96].entries()) {
       expect(reasonOf(verify(history.decision(of, { at: end })))).toBe('holds');
       expect(reasonOf(verify(history.decision(of, { at: end + 1 })))).toBe(

@@ -43,7 +43,7 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
     expect(write.mock.calls).toEqual([[expect.stringContaining('returns the stored result')]]);
   });
 
-  it('fails a resumed call if the spending budget ran out while it waited, instead of requesting approval again', async () => {
+  it('fails a call with OVER_BUDGET, and requests no new ticket, if the spending budget ran out while the call awaited approval', async () => {
     const gate = gateWith({ cost: 600 });
     const id = await gate.waitingTicket(CALL);
     await gateWith({ cost: 600, key: 'other', onWaiting: scene.approve }).run(CALL, effect);
@@ -54,7 +54,7 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
     expect((await scene.agent.tickets.list()).tickets).toHaveLength(2);
   });
 
-  it('aborts the other approval waits when one wait fails', async () => {
+  it('stops waiting for the approval of all parallel tool calls when the wait for one of them fails', async () => {
     const patient = gateWith();
     const wait = jest.spyOn(patient, 'wait');
     const paused = [patient, gateWith({ waitMs: 0 })].map((gate) => ({ gate, call: CALL }));

@@ -21,11 +21,11 @@ function membersWithTable(): { link: StateLink; table: { isFull: boolean } } {
   return { link, table };
 }
 
-describe('a lease holder while members reject new clients because their client table is full', () => {
+describe('a lease holder, while members track the maximum number of clients and reject new ones,', () => {
   beforeEach(() => void jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
-  it('keeps a lease that it had not renewed yet', async () => {
+  it('keeps its lease even if the client limit was reached before the first renewal', async () => {
     const { link, table } = membersWithTable();
     const lease = await settled(link.client().state.lease(3_000));
     table.isFull = true;

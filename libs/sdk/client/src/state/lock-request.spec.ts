@@ -55,7 +55,7 @@ describe.each([
     expect([leases(), held.signal.aborted]).toEqual([[held.lease], false]);
   });
 
-  it('does not wait behind its own lease after a lost response', async () => {
+  it('acquires the lock after a lost response, without being blocked by the lease of its own first attempt', async () => {
     loseResponses();
     const held = await settled(connect().state.lock('a', { timeoutMs: 1_000, waitMs: 5_000 }));
     expect(leases()).toEqual([held.lease]);

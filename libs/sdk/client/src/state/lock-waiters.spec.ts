@@ -135,7 +135,7 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     expect([held.fence, held.signal.aborted]).toEqual([link.state.fenceOf('a', held.lease), false]);
   });
 
-  it('queue again when members end their lease, even if the lease limit is temporarily reached', async () => {
+  it('rejoin the queue after their lease expires, even if the limit on the number of leases temporarily prevents a new lease', async () => {
     const first = await settled(link.client().state.lock('a'));
     const waiting = state.lock('a', { ttlMs: 3_600_000 });
     await pass(100);

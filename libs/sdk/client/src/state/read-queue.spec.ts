@@ -47,7 +47,7 @@ describe("a client's reads that a quorum of members signs without running consen
     expect(sizes()).toEqual([READ_BOUNDS.reads, 1]);
   });
 
-  it('are sent again if earlier large results have filled the response', async () => {
+  it('are sent again if their results did not fit in the response to a batch of reads', async () => {
     link.run({ op: 'put', key: 'a', value: 'x'.repeat(65_536) });
     await settled(Promise.all(Array.from({ length: 5 }, value)));
     expect(sizes()).toEqual([5, 3, 1]);
@@ -128,7 +128,7 @@ describe("a client's reads that a quorum of members signs without running consen
 });
 
 describe("the client's read queue", () => {
-  it('sends reads through consensus only while the maximum number of quorum reads is in flight', async () => {
+  it('falls back to consensus for a read only while the maximum number of reads that bypass consensus is in flight', async () => {
     const queue = new ReadQueue({
       unordered: () => new Promise((resolve) => setTimeout(resolve, 1_000, [{ revision: 1 }])),
       ordered: () => Promise.resolve({ revision: 2 }),

@@ -167,7 +167,7 @@ describe('a key-value client that signs requests and verifies responses', () => 
     expect(await settled(state.put('a', '2'))).toBe(2);
   });
 
-  it("fails a write with UNKNOWN_OUTCOME and the members' reason if their rejections are unsigned", async () => {
+  it("fails a write with UNKNOWN_OUTCOME, quoting the members' reason, if all members reject it with unsigned (unverifiable) errors", async () => {
     link.conduct[0] = refusing(403, 'FORBIDDEN');
     expect(await settled(state.put('a', '1'))).toBe(1);
     link.all(refusing(403, 'FORBIDDEN'));
@@ -196,7 +196,7 @@ describe('a key-value client that signs requests and verifies responses', () => 
     expect(link.executed.map(({ requests }) => requests.length)).toEqual([1, 6, 3, 1]);
   });
 
-  it('retries a read that has no result, but never a write', async () => {
+  it('retries a read, but fails a write with UNKNOWN_OUTCOME, if the signed response contains no result for them', async () => {
     link.conduct[0] = (asked) => {
       link.conduct[0] = undefined;
       return Promise.resolve({

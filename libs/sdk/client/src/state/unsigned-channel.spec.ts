@@ -70,13 +70,16 @@ describe('a key-value client that neither signs requests nor verifies responses'
   it.each([
     [409, 'CONFLICT', { entry: null }],
     [507, 'STATE_FULL', { limit: 'keys', max: 1 }],
-  ])('reports the error %d %s from a single member, with its details', async (status, code, details) => {
-    link.conduct[0] = refusing(status, code, details);
-    await expect(settled(state.put('a', '1'))).rejects.toMatchObject({
-      name: 'StateError',
-      code,
-      message: code,
-      ...details,
-    });
-  });
+  ])(
+    'trusts the error response %d %s from a single member, and passes its details to the caller',
+    async (status, code, details) => {
+      link.conduct[0] = refusing(status, code, details);
+      await expect(settled(state.put('a', '1'))).rejects.toMatchObject({
+        name: 'StateError',
+        code,
+        message: code,
+        ...details,
+      });
+    },
+  );
 });

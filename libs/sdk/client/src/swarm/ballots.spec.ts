@@ -44,7 +44,7 @@ describe.each(['secret', 'open'] as const)('a client that votes in a poll with %
   const { paper, record, choice } = MATTERS[secrecy];
   const seen = { open: secrecy === 'open' };
 
-  it('waits until it can vote, and signs its vote', async () => {
+  it('waits until the poll is open, and then sends a signed vote', async () => {
     const { ballots, asked, publicKey } = scene({
       ballots: [{ status: 'key_being_made' }, { status: 'open', paper }],
       'ballot.cast': [{}],
@@ -58,7 +58,7 @@ describe.each(['secret', 'open'] as const)('a client that votes in a poll with %
     expect(suite.verify(publicKey, signed, fromBase64Url(String(signature)))).toBe(true);
   });
 
-  it('fails with UNKNOWN_OUTCOME if a single member rejects its vote', async () => {
+  it("fails with UNKNOWN_OUTCOME if one member rejects the vote, because a single member's response proves nothing", async () => {
     const refusal = new RefusedRequest(409, 'BALLOT_REFUSED', 'too late');
     const { ballots } = scene({ ballots: [{ status: 'open', paper }], 'ballot.cast': [refusal] });
     await expect(ballots.vote('n0:0:7', choice, seen)).rejects.toMatchObject({

@@ -157,7 +157,7 @@ describe("a client's check with honest members that its membership epoch is curr
     expect(await settled(client.confirmedEpoch())).toMatchObject({ epoch: 2 });
   });
 
-  it("uses the certificate of the client's own request, or of an extra read, if members run an older release", async () => {
+  it("falls back to the quorum signatures on the client's own request, or on an extra read, if members are too old to support the check", async () => {
     surveyAll(oldMember);
     expect(await read()).toBe('true');
     expect(link.executed).toHaveLength(1);
@@ -166,14 +166,14 @@ describe("a client's check with honest members that its membership epoch is curr
     expect(link.executed).toHaveLength(2);
   });
 
-  it('does not cause the loss of a short lease when it is slow', async () => {
+  it("does not block lease renewals, even if the check takes longer than the lease's TTL", async () => {
     const lease = await settled(client.state.lease(3_000));
     surveyAll(({ honest }) => new Promise((resolve) => setTimeout(resolve, 5_000)).then(() => honest()));
     await jest.advanceTimersByTimeAsync(CONFIRMATION_MS + 10_000);
     expect(lease.signal.aborted).toBe(false);
   });
 
-  it("does not reorder the client's first writes when it is slow", async () => {
+  it("keeps the client's first writes in call order, even if members answer the check slowly", async () => {
     surveyAll(async ({ question, honest }) => {
       await new Promise((resolve) => setTimeout(resolve, question['nonce'] === undefined ? 10 : 500));
       return honest();
@@ -184,7 +184,7 @@ describe("a client's check with honest members that its membership epoch is curr
     expect(await read()).toBe('second');
   });
 
-  it('reports an invalid token before a write is sent', async () => {
+  it("fails with 401 before any write is sent if members reject the client's API token", async () => {
     surveyAll(() => refuse(401));
     await expect(settled(client.state.put('a', '2'))).rejects.toMatchObject({ name: 'RefusedRequest', status: 401 });
     expect(link.asked).toEqual([]);
@@ -204,7 +204,7 @@ describe('a read with a Merkle proof', () => {
     await expect(read(proven)).rejects.toThrow('is from epoch 0, which has ended');
   });
 
-  it('accepts a proof from the previous epoch only for the state in which the newest epoch began', () => {
+  it("accepts a proof signed in the previous membership epoch only if it refers to that epoch's final checkpoint", () => {
     const at = (boundary: number, state: string): KeyProof =>
       ({ epoch: 2, checkpoint: { sequence: sequence(boundary), state_digest: digest(state.repeat(64)) } }) as never;
     const proofs = [at(96, '5'), at(96, '6'), at(88, '5')];
