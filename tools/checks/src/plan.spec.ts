@@ -6,7 +6,7 @@ import type { Step } from '../types';
 const SETTING = { reporter: 'reporter.cjs', node: '24.0.0', hasVectors: false };
 const specsOf = (steps: readonly Step[]) => steps.flatMap(({ specs = [] }) => specs).sort();
 
-describe('the test plan', () => {
+describe('the assignment of test files to test runs', () => {
   it.each([
     ['libs/core/protocol/src/a.spec.ts', 'quick'],
     ['libs/core/protocol/src/a.gate.spec.ts', 'gate'],
@@ -15,11 +15,11 @@ describe('the test plan', () => {
     ['e2e/src/a.spec.ts', 'full'],
     ['e2e/src/a.quick.spec.ts', 'quick'],
     ['e2e/browser/a.gate.spec.ts', 'gate'],
-  ])('assigns %s to the tier %s', (spec, tier) => {
+  ])('puts the file %s in the "%s" test run', (spec, tier) => {
     expect(tierOf(spec)).toBe(tier);
   });
 
-  it('runs every spec of the repository in the gate or in exactly one part of the full run', () => {
+  it('puts every test file either in the per-commit run (gate) or in exactly one part of the full run', () => {
     const specs = findSpecs(resolve(__dirname, '../../..'));
     const { quick, gate, full } = planOf(specs, SETTING);
     expect(specs).toContain('tools/checks/src/plan.spec.ts');
@@ -27,7 +27,10 @@ describe('the test plan', () => {
     expect(specsOf([...quick, ...gate])).toEqual(specs.filter((spec) => tierOf(spec) !== 'full'));
   });
 
-  it.each(['other/a.spec.ts', 'other/a.gate.spec.ts'])('rejects %s, whose directory has no runner', (spec) => {
-    expect(() => planOf([spec], SETTING)).toThrow(`no test run includes ${spec}`);
-  });
+  it.each(['other/a.spec.ts', 'other/a.gate.spec.ts'])(
+    'throws for the file %s, because no test run covers its directory',
+    (spec) => {
+      expect(() => planOf([spec], SETTING)).toThrow(`no test run includes ${spec}`);
+    },
+  );
 });

@@ -20,7 +20,7 @@ describe('the recorded test results that a release requires', () => {
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
-  it('count a pass only for its own part and commit', () => {
+  it('count a passed run only for the part of the test suite and the commit that were tested', () => {
     recordRun(root, 'units', () => PASS);
     expect(hasPassed(root, 'units', commit)).toBe(true);
     expect(hasPassed(root, 'models', commit)).toBe(false);

@@ -19,7 +19,7 @@ describe('the comparison of the code with the Promela model', () => {
     expect(() => compare(RULES.planNewView, ['case lock 0 0 0'])).toThrow('the model printed no line');
   });
 
-  it('treats NEW-VIEW cases as equal if honest members are swapped, but not the Byzantine member', () => {
+  it('treats two NEW-VIEW test cases as equivalent if they differ by swapping honest members, but not if the swap involves the Byzantine member', () => {
     const cases = ['case new-view 0 100 200 -1 0'];
     expect(haveSameNewViews(cases, ['case new-view 0 -1 200 100 0', ...cases])).toBe(true);
     expect(haveSameNewViews(cases, ['case new-view 0 0 200 -1 100', ...cases])).toBe(false);

@@ -28,7 +28,7 @@ describe('a shell command printed for the user', () => {
     ['outside the project that installed it', local, '.', 'app/node_modules/.bin', at(local.script)],
     ['when it is installed globally', global, 'app', 'pre fix/bin', 'concordat'],
     ['when it is not on the PATH', global, '.', 'none', `'${at(global.script)}'`],
-  ])('invokes the current installation %s', (_, { root, script }, cwd, path, name) => {
+  ])('uses a command name or path that runs the currently installed CLI %s', (_, { root, script }, cwd, path, name) => {
     expect(commandName({ root: at(root), script: at(script), cwd: at(cwd), searchPath: at(path) })).toBe(name);
   });
 

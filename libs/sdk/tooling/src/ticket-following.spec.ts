@@ -51,7 +51,7 @@ describe('streaming unfinished tickets and their updates', () => {
   });
 });
 
-it("a ticket stream filtered for one client yields a ticket once, when it starts to need that client's action", async () => {
+it('the stream of tickets that wait for a given client yields each ticket only once, when the ticket first needs that client to act', async () => {
   const all = streamOf([
     ticketOf({ id: 1, waiting_for: [a, b] }),
     ticketOf({ id: 1, waiting_for: [a] }),

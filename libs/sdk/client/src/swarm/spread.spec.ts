@@ -55,7 +55,7 @@ describe('load balancing of calls across members', () => {
   });
 
   it.each<Conduct>(['dies', 'lies', 'refuses'])(
-    'falls back to the default member when another one %s',
+    'sends a call to the default member if the member chosen for the call %s',
     async (conduct) => {
       const { burst } = scene(conduct);
       await burst(2);

@@ -181,7 +181,7 @@ describe('the consensus client', () => {
     expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
   });
 
-  it('retries a decision lookup after UNKNOWN_PROPOSAL only if it submitted that proposal itself', async () => {
+  it('retries a decision lookup that fails with UNKNOWN_PROPOSAL only for a proposal that this client submitted', async () => {
     const unknown = new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here');
     const { client } = scene(undefined, unknown, undefined, unknown);
     const { proposalId } = await client.decide(1);

@@ -49,7 +49,7 @@ function anew(scene: Scene): Promise<number> {
 }
 
 describe("a client's renewal of a request deadline that a member rejected as out of range", () => {
-  it('returns a deadline for the remaining timeout if a decision proves that the old one has passed', async () => {
+  it("returns the cluster's time plus the remaining timeout if a decision's timestamp proves that the old deadline has passed", async () => {
     expect(await anew({})).toBe(SWARM_AT + TIMEOUT_MS);
     expect(await anew({ elapsedMs: 10_000, answerMs: 2_000 })).toBe(SWARM_AT + TIMEOUT_MS - 12_000);
     expect(await anew({ behindMs: TIMEOUT_MS + 1 })).toBe(SWARM_AT + TIMEOUT_MS);
@@ -66,7 +66,7 @@ describe("a client's renewal of a request deadline that a member rejected as out
     await expect(anew(scene)).rejects.toThrow(/deadline 1 .* clock is \d+ s behind the members': correct it/);
   });
 
-  it('accepts a decision of exactly the maximum age as proof of the time', async () => {
+  it("accepts a decision's timestamp as proof of the cluster's time even if the decision has the maximum allowed age", async () => {
     expect(await anew({ provenMs: SWARM_AT - 80_000 })).toBe(SWARM_AT + TIMEOUT_MS);
   });
 

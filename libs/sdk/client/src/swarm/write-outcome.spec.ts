@@ -96,7 +96,7 @@ describe('a signed proposal', () => {
     expect(failure).not.toMatchObject(UNKNOWN);
   });
 
-  it('has an unknown outcome if one member rejects it on both its own and the shared NATS subject', async () => {
+  it("has an unknown outcome if its two rejections may come from one member, through the member's own NATS subject and the shared one", async () => {
     const error = { status: 409, message: 'no' };
     const bytes = new TextEncoder().encode('{"error":{"code":"NONCE_USED"}}');
     const nobody = Object.assign(new Error('nobody'), { name: 'BusRequestError', code: 'no_responders' });

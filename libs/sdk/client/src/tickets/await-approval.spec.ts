@@ -104,7 +104,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
     expect(await settled(waiting)).toMatchObject({ id: asked[1]?.id });
   });
 
-  it('works in a swarm that keeps no history', async () => {
+  it('returns the granted ticket even if the cluster keeps no history of changes for watches', async () => {
     scene.link.operate({ op: 'set_limits', history_bytes: 0 });
     const waiting = approval();
     await pass(100);

@@ -14,7 +14,7 @@ describe('large arguments of an action that needs an approval ticket', () => {
     scene.link.asked.flatMap(({ question }) => requestsIn(question)).filter(({ op }) => op === 'upload_arguments')
       .length;
 
-  it('are uploaded once, and not for a rejected request', async () => {
+  it('are not uploaded again for a repeated ticket request, and not at all for a rejected one', async () => {
     await expect(scene.ask({ arguments: LARGE, costMax: 9000 })).rejects.toMatchObject({ code: 'OVER_BUDGET' });
     expect(uploads()).toBe(0);
     const ticket = await scene.ask({ arguments: LARGE });
@@ -35,7 +35,7 @@ describe('large arguments of an action that needs an approval ticket', () => {
     expect([(await scene.ask({ arguments: LARGE })).state, uploads()]).toEqual(['granted', 6]);
   });
 
-  it.each([16_384, 16_385])('are returned only if they match the digest: %i bytes', async (bytes) => {
+  it.each([16_384, 16_385])('are returned only if they match the digest in the ticket (%i bytes)', async (bytes) => {
     const { tickets } = scene.payer;
     const ticket = await scene.ask({ arguments: 'x'.repeat(bytes - 2) });
     expect(await tickets.argumentsOf(ticket)).toHaveLength(bytes);

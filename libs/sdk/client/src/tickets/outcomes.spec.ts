@@ -51,7 +51,7 @@ describe('the return value of an approved action run by withTicket', () => {
     ['Map, BigInt', new Map([['a', 1n]]), [['a', '1']]],
     ['cycle', cycle, { self: null }],
   ])(
-    'is returned unchanged at first, and stored as JSON with a warning, if it contains: %s',
+    'reaches the first caller unchanged, but is stored in converted form with a warning, if it contains values that JSON lacks: %s',
     async (types, fee, stored) => {
       const value = { id: 'tr_1', fee };
       const warning = `the stored result differs in values that JSON lacks: ${types}`;
@@ -89,15 +89,18 @@ describe('the return value of an approved action run by withTicket', () => {
   it.each<[string, ('open' | 'appendFile')[]]>([
     ['no new file', ['open']],
     ['no write at all', ['open', 'appendFile']],
-  ])('is returned, and the ticket is done, if a full disk allows %s', async (_, calls) => {
-    const fill = (): string => {
-      for (const call of calls) jest.spyOn(files, call).mockRejectedValue(coded('ENOSPC'));
-      return 'paid';
-    };
-    const warning = 'the result was not stored: the store failed with ENOSPC';
-    expect(await pay(fill)).toMatchObject({ result: 'paid', warning, ticket: { state: 'done', reason: warning } });
-    expect(await pay()).toMatchObject({ result: null, repeated: true, warning });
-  });
+  ])(
+    'is returned with a warning, and the ticket completes, even if the disk is full and allows %s',
+    async (_, calls) => {
+      const fill = (): string => {
+        for (const call of calls) jest.spyOn(files, call).mockRejectedValue(coded('ENOSPC'));
+        return 'paid';
+      };
+      const warning = 'the result was not stored: the store failed with ENOSPC';
+      expect(await pay(fill)).toMatchObject({ result: 'paid', warning, ticket: { state: 'done', reason: warning } });
+      expect(await pay()).toMatchObject({ result: null, repeated: true, warning });
+    },
+  );
 
   it('is attached to the error if the outcome cannot be reported to the swarm', async () => {
     const cutOff = (): bigint => {
@@ -123,7 +126,7 @@ describe('an invalid cost that an approved action charges to its ticket', () => 
     expect(answer).toMatchObject({ warning, ticket: { state: 'done', cost, reason: warning } });
   });
 
-  it("is mentioned in the ticket's reason if the action fails", async () => {
+  it("is reported in the ticket's failure reason if the action also fails", async () => {
     const reason = 'declined; the charge 0.5 is not an integer from 0 to 100: 1 was booked';
     const declined = () => Promise.reject(new EffectError('failed', 'declined', 0.5));
     await expect(pay(declined)).rejects.toMatchObject({ code: 'FAILED', ticket: { cost: 1, reason } });

@@ -82,7 +82,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(await waiting).toMatchObject({ result: 'first', repeated: true });
   });
 
-  it('fails with STILL_RUNNING after waitMs, and leaves the ticket started', async () => {
+  it('fails with STILL_RUNNING after its wait limit, and leaves the ticket marked as executing', async () => {
     await expect(second(ticket, PAYMENT, { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_RUNNING' });
     expect(scene.now(ticket)?.state).toBe('started');
   });
@@ -110,7 +110,7 @@ describe("a file store for ticket results, when another process started the tick
     return marker;
   };
 
-  it('distinguishes a suspended process from a dead one by its socket, not its process id', async () => {
+  it('tells whether that process is suspended or dead from the socket it listens on, not from its process id', async () => {
     const listen = "require('net').createServer().listen(process.argv[1], () => console.log())";
     const child = spawn(process.execPath, ['-e', listen, begin(process.pid)], { cwd: folder });
     try {
@@ -132,7 +132,7 @@ describe("a file store for ticket results, when another process started the tick
     expect(await look()).toBe('begun');
   });
 
-  it('treats an empty marker file from version 0.2.0 as an interrupted run', async () => {
+  it('treats an empty start marker file, as version 0.2.0 wrote it, as an interrupted action', async () => {
     writeFileSync(join(folder, 't.begun'), '');
     expect(await look()).toBe('begun');
   });

@@ -43,7 +43,7 @@ describe("fetching a receipt (a ticket's state signed by members)", () => {
   });
 
   it.each(['UNKNOWN_TICKET', 'WRONG_STATE'])(
-    'does not report an unsigned %s response as a verified StateError',
+    'reports an unsigned %s error response as a plain rejection, not as a verified error (StateError)',
     async (code) => {
       const forged = { ticket: { ...granted, state: 'no_effect' } };
       scene.link.all(ofReceipts(() => Promise.reject(new RefusedRequest(404, code, code, code, forged))));
@@ -85,7 +85,7 @@ describe('waiting for a ticket', () => {
     expect((await settled(waiting)).state).toBe('revoked');
   });
 
-  it('reads the ticket again if its changes were compacted', async () => {
+  it("reads the ticket's current state if its updates were compacted out of the watch history", async () => {
     scene.link.operate({ op: 'set_limits', history_bytes: 0 });
     scene.link.expireTicket(asked.id);
     expect((await settled(tickets.wait(asked))).state).toBe('lapsed');
@@ -133,7 +133,7 @@ describe('approval policies and halts (emergency stops of tickets)', () => {
     ]);
   });
 
-  it('are found by a non-verifying client even if a lagging member responds with NO_POLICY', async () => {
+  it('are readable by a client that verifies no signatures, even if a lagging member first responds with NO_POLICY', async () => {
     const policy = scene.link.state.tickets.policies.get('payments');
     const [behind, here] = [1, scene.link.state.revision];
     const revisions = [behind, here, here];

@@ -113,9 +113,12 @@ describe('the check that a signed ticket receipt authorizes an action', () => {
     ['a time of NaN', () => ({ nowMs: NaN }), 'expired'],
   ])('rejects an action with %s', (_, changed, reason) => expect(verify(changed())).toMatchObject(refusal(reason)));
 
-  it.each(['granted', 'unsure', 'done'] as const)('rejects a ticket that is %s instead of started', (state) => {
-    expect(verify({}, link.receipt({ ...started, state }))).toMatchObject(refusal('not started'));
-  });
+  it.each(['granted', 'unsure', 'done'] as const)(
+    'rejects a ticket in the state "%s", because only the state "started" (being executed) authorizes the action',
+    (state) => {
+      expect(verify({}, link.receipt({ ...started, state }))).toMatchObject(refusal('not started'));
+    },
+  );
 
   it('rejects a ticket of another kind, even if its action digest matches', () => {
     expect(verify({}, link.receipt({ ...started, kind: 'lax' }))).toMatchObject(refusal('another kind'));

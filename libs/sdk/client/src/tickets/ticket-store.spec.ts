@@ -24,7 +24,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['files', () => fileStore(join(folder, 'a', 'b'))],
   ['a database table', () => Promise.resolve(transactionStore(table))],
 ])('a store that records executed tickets in %s', (_, open) => {
-  it('has the same id and runs a ticket only once when it is opened several times', async () => {
+  it("keeps one store id, and runs a ticket's action only once, even if the store is opened several times", async () => {
     const stores = await Promise.all([open(), open(), open()]);
     expect(new Set(stores.map(({ id }) => id)).size).toBe(1);
     await Promise.all(stores.map((store) => store.once({ ticket: 't' }, work)));
@@ -48,7 +48,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
 });
 
 describe('the file store that records executed tickets', () => {
-  it('reports a ticket as begun after a crash, and does not run it again', async () => {
+  it('reports an action that a crash interrupted as begun but unfinished, and does not run the action again', async () => {
     const crash = () => Promise.reject(new Error('crash'));
     await expect((await fileStore(folder)).once({ ticket: 't' }, crash)).rejects.toThrow('crash');
     expect(await (await fileStore(folder)).once({ ticket: 't' }, work)).toBe('begun');
@@ -83,12 +83,15 @@ describe('the database store that records executed tickets', () => {
     ['bytes', (text) => Buffer.from(text)],
     ['a row', (value) => ({ value })],
     ['parsed JSON', (text) => JSON.parse(text) as unknown],
-  ])('fails instead of running again if the table returns %s in place of a string', async (_, read) => {
-    table.get = (rows, key) => (rows.has(key) ? (read(rows.get(key) ?? '') as string) : undefined);
-    const store = transactionStore(table);
-    await store.once(fenced(9), work);
-    for (const leave of [fenced(9), fenced(8)])
-      await expect(store.once(leave, work)).rejects.toThrow('must return the string that was passed to put');
-    expect(work).toHaveBeenCalledTimes(1);
-  });
+  ])(
+    'throws, and does not repeat the action, if a database read returns %s instead of the stored string',
+    async (_, read) => {
+      table.get = (rows, key) => (rows.has(key) ? (read(rows.get(key) ?? '') as string) : undefined);
+      const store = transactionStore(table);
+      await store.once(fenced(9), work);
+      for (const leave of [fenced(9), fenced(8)])
+        await expect(store.once(leave, work)).rejects.toThrow('must return the string that was passed to put');
+      expect(work).toHaveBeenCalledTimes(1);
+    },
+  );
 });

@@ -156,7 +156,7 @@ describe('an approved action whose database transaction is rolled back', () => {
     expect(effect).toHaveBeenCalledTimes(3);
   });
 
-  it('starts each retry with the approved arguments and the default cost', async () => {
+  it('is retried with the original arguments and cost, even if the failed attempt changed them', async () => {
     effect.mockImplementationOnce((payment, { charge }) => {
       Object.assign(payment, { amount: 9000 });
       charge(1);
@@ -183,7 +183,7 @@ describe('an approved action whose database transaction is rolled back', () => {
     expect(await pay()).toMatchObject({ result: 'paid', repeated: false });
   });
 
-  it('does not start the ticket while the database is down', async () => {
+  it('leaves its ticket approved and unused if the database is unreachable', async () => {
     table = { ...table, transaction: () => Promise.reject(coded('ECONNREFUSED')) };
     await expect(pay(50)).rejects.toMatchObject({ code: 'STORE_FAILED' });
     expect(scene.now(ticket)?.state).toBe('granted');

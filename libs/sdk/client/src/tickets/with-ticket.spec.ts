@@ -98,7 +98,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([1, 'done']);
   });
 
-  it('rejects a ticket that was started with a different store', async () => {
+  it('rejects a ticket whose execution another call began with a different result store', async () => {
     const resume = await pausedPayment();
     const other = transactionStore(Object.assign(new MemoryTable(), { id: 'other' }));
     expect(await codeOf(payWith({ store: other })(ticket, PAYMENT))).toBe('WRONG_STATE');
@@ -250,11 +250,14 @@ describe('running an approved action (withTicket)', () => {
     ['a cost of NaN', { cost: () => NaN }, PAYMENT, 'INVALID_FIELD'],
     ['a negative cost', { cost: () => -1 }, PAYMENT, 'INVALID_FIELD'],
     ['arguments that are not JSON', {}, { ...PAYMENT, invoice: new Date() as never }, 'INVALID_FIELD'],
-  ])('neither starts the ticket nor returns a stored result for %s', async (_, options, payment, code) => {
-    expect([await codeOf(payWith(options)(ticket, payment)), scene.now(ticket)?.state]).toEqual([code, 'granted']);
-    await pay();
-    expect([await codeOf(payWith(options)(ticket, payment)), effect.mock.calls.length]).toEqual([code, 1]);
-  });
+  ])(
+    "neither uses the ticket nor returns an earlier call's stored result when called with %s",
+    async (_, options, payment, code) => {
+      expect([await codeOf(payWith(options)(ticket, payment)), scene.now(ticket)?.state]).toEqual([code, 'granted']);
+      await pay();
+      expect([await codeOf(payWith(options)(ticket, payment)), effect.mock.calls.length]).toEqual([code, 1]);
+    },
+  );
 
   it('returns the stored result to a client that lost permission to execute, but only for the same arguments', async () => {
     await pay();
@@ -265,7 +268,7 @@ describe('running an approved action (withTicket)', () => {
     ]);
   });
 
-  it('accepts private arguments only with the salt of their digest', async () => {
+  it('accepts arguments that the ticket stores only as a salted hash only if the caller supplies the salt', async () => {
     const salt = 'sixteen letters!';
     const hidden = await scene.ask({ key: 'hidden', salt });
     expect([hidden.arguments, await codeOf(pay(hidden))]).toEqual([null, 'ARGUMENTS_DIFFER']);

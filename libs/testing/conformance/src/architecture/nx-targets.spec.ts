@@ -88,7 +88,7 @@ describe('the Nx targets', () => {
     expect(missing).toEqual([]);
   });
 
-  it('declare every directory of bundles as an output', () => {
+  it('declare as a build output every directory into which the build writes bundles', () => {
     const undeclared = projects.flatMap(({ root, targets, bundleFolders }) => {
       const outputs = (targets['build']?.outputs ?? []).map((output) => output.replace('{projectRoot}', root));
       return bundleFolders.filter((folder) => !outputs.includes(WORKSPACE + folder));

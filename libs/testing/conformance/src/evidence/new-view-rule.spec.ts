@@ -118,7 +118,7 @@ const plannedFor = (viewChanges: readonly ViewChange[], base: Sequence): Entries
   planNewView(viewChanges, committeeAt(base)).entries.map((entry) => entryAt(entry.sequence, entry.digest));
 
 describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
-  it("agrees with the engine's check on correct and altered NEW-VIEW entries", () => {
+  it("gives the same verdict as the consensus engine's own validation for correct and for tampered NEW-VIEW entries", () => {
     const seen = { right: 0, wrong: 0 };
     const starts = fc.tuple(bases, members, fc.array(changes, { maxLength: 2 }));
     fc.assert(
@@ -135,7 +135,7 @@ describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
     expect(Math.min(seen.right, seen.wrong)).toBeGreaterThan(500);
   });
 
-  it("agrees with the engine's check if the leader used other VIEW-CHANGEs than it lists", () => {
+  it("gives the same verdict as the consensus engine's own validation if a NEW-VIEW is not computed from the VIEW-CHANGEs that it lists", () => {
     fc.assert(
       fc.property(bases, members, members, (base, named, taken) => {
         const [a, b] = [named, taken].map((all) => all.map((one, sender) => viewChangeOf(base, one, sender)));

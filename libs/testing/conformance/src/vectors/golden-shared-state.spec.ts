@@ -208,7 +208,7 @@ describe('the key-value test vector file shared-state.json', () => {
     expect(createGolden()).toEqual(stored());
   });
 
-  it('contains the input of the state digest, and enough data to restore a ledger', () => {
+  it('contains the bytes that hash to its state digest, and enough data to restore the state machine', () => {
     const { state, log } = stored();
     expect([state.hex.slice(0, 2), purposeDigest(hash, 'state', fromHex(state.digest_bytes))]).toEqual([
       '06',

@@ -86,7 +86,7 @@ describe("the recorder of the monitoring services' reactions to a staged attack"
     threat: 't-1',
   } as const;
 
-  it('records a duplicated threat report once, followed by the countermeasure', () => {
+  it('records a threat report only once even if it arrives twice, and then records the countermeasure', () => {
     const [monitor, orchestrator] = [guard('security-monitor'), guard('orchestrator')];
     monitor('threat', threat());
     monitor('threat', threat());

@@ -28,7 +28,7 @@ describe('a simulation report', () => {
   });
 });
 
-it('a simulation passes only if it has no violation and the checkers detect the injected defects', () => {
+it("a simulation passes only if it violates no invariant and the checkers' self-test misses no deliberately injected defect", () => {
   const canary = { schedules: 3, seen: ['agreement'], unseen: [] };
   const outcome = {
     engine: 'pbft' as const,

@@ -109,7 +109,7 @@ describe.each<[EngineName, number]>([
 });
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('the client deduplication table with %s', (engine) => {
-  it("is cleaned up at one member's request after a full restart, despite a silent leader", () => {
+  it('is cleaned up after all members restart, even if only one member requests the cleanup and the leader proposes nothing', () => {
     const swarm = new SweptSwarm(engine, 2);
     swarm.burst(CLIENTS_MAX);
     for (const index of [0, 1, 2, 3]) swarm.crash(index);
@@ -164,7 +164,7 @@ describe('cleanup of the client deduplication table', () => {
     expect(many?.node(1).replica.expiredClients(Infinity as Millis)).toBe(0);
   });
 
-  it('is not repeated by a member whose clock is ahead', () => {
+  it('is not requested again and again by a member whose clock is ahead, so that records only seem expired', () => {
     const swarm = new SweptSwarm('pbft', 2);
     swarm.sweepAt(0);
     swarm.sweepersAheadMs = 3_600_000;

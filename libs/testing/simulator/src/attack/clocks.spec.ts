@@ -24,7 +24,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       swarm.clocksAheadMs = 0;
     });
 
-    it('decides a request whose deadline is after log time, and timestamps the batch by the clock', () => {
+    it("decides a request whose deadline is after log time, and takes the batch's timestamp from the corrected clock", () => {
       const before = logTime();
       expect(before).toBeGreaterThan(HOUR_MS);
       submit(before + 10_000);

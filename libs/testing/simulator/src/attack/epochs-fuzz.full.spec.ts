@@ -71,7 +71,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('random membership changes under
     },
   );
 
-  it('reach more than two epochs per seed on average', () => {
+  it('succeed more than twice per simulation run on average', () => {
     expect(epochsReached).toHaveLength(SEEDS);
     expect(epochsReached.reduce((sum, epoch) => sum + epoch, 0)).toBeGreaterThan(2 * SEEDS);
   });

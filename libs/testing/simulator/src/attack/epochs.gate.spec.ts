@@ -120,7 +120,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     cluster.checkAgreement();
   });
 
-  it('a non-voting node catches up from members that reported pruned logs after the only peer with a full log crashes', () => {
+  it('a non-voting node whose only peer with a full log crashes catches up from the other peers, even though they had reported pruned logs', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.rewrite = (from, to, message) =>
       to === 4 && message.kind === 'status'
@@ -222,7 +222,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     }
   });
 
-  it('a member isolated for misbehaviour has no vote from the next epoch on, until the isolation is lifted', () => {
+  it('a member whose voting rights are suspended for misbehaviour has no vote from the next epoch on, until they are restored', () => {
     const cluster = swarm(4);
     const proof = Buffer.from('node-3').toString('base64url');
     cluster.submit(0, systemEnvelope({ kind: 'isolate', node_id: 'node-3', proof }));

@@ -14,7 +14,7 @@ function order(swarm: Cluster, count: number): void {
   }
 }
 
-describe('a leader that finds in a certificate a vote of its own that it has no record of', () => {
+describe('a leader that sees its own vote in a certificate but has no local record of that vote', () => {
   it.each([
     [1, 3],
     [1, 20],
@@ -37,7 +37,7 @@ describe('a leader that finds in a certificate a vote of its own that it has no 
     },
   );
 
-  it('keeps running if it only discarded that vote at a checkpoint', () => {
+  it('keeps running if the record is missing only because a stable checkpoint pruned it', () => {
     const swarm = swarmOf();
     order(swarm, 3);
     swarm.filter = (_from, to, { kind }) => to !== 0 || kind !== 'prepare';

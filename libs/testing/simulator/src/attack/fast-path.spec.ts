@@ -70,7 +70,7 @@ describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
     expect(lostMs.map((ms) => ms > 0)).toEqual([true, true, true, false, false]);
   });
 
-  it('keeps a decision when a Byzantine member presents an older certificate and backdates its vote', () => {
+  it('keeps a decision even if a Byzantine member presents an older certificate and claims to have voted in an earlier view', () => {
     const swarm = fastSwarm();
     // View 0: only the Byzantine member 3 prepares a batch, which member 1 never sees.
     swarm.filter = only({ prePrepare: without(1), prepare: (_, to) => to === 3 });
@@ -110,7 +110,7 @@ describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
     expectKept(swarm, 1, 0);
   });
 
-  it('keeps a decision across two view changes if only one member voted for it again', () => {
+  it('keeps a decision across two view changes even if only one follower voted for it in the view between them', () => {
     const swarm = fastSwarm();
     // Only member 1 receives all PREPAREs. Member 1 then starts view 1, but only member 2 receives the NEW-VIEW.
     swarm.filter = only({ prePrepare: () => true, prepare: (_, to) => to === 1 });

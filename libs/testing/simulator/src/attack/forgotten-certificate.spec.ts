@@ -14,7 +14,7 @@ const K = 16;
  * until the chain has also grown beyond the other members' windows.
  */
 it.each<EngineName>(['pbft', 'hotstuff'])(
-  '%s makes progress when too few signers remain for a member to build a checkpoint certificate',
+  '%s makes progress even if a member missed a CHECKPOINT that it needs for a quorum and the sender has crashed',
   (engine) => {
     const committee = testCommittee(4, { engine, clientsMax: 100_000, checkpointInterval: K, windowSize: 2 * K });
     const swarm = new Cluster(4, { committee });

@@ -51,7 +51,7 @@ const swarm = (): Cluster =>
   new Cluster(4, { committee: testCommittee(4, { operators: [OPERATOR] }), config: { snapshotGap: 4 } });
 
 describe('a pending request at a membership change', () => {
-  it('is dropped if the member that signed it for a client rotated its key, even if the member holding it skips an epoch', () => {
+  it("is dropped if signed with a member's key that has since been rotated, even by a member that skips the epoch of the rotation", () => {
     const cluster = swarm();
     cluster.run(20);
     cluster.filter = (from, to) => from !== 3 && to !== 3;

@@ -87,7 +87,7 @@ describe('repeated equivocation in HotStuff', () => {
     ['votes', votes],
     ['timeouts', timeouts],
   ] as const)(
-    'of three conflicting %s, the second becomes evidence and the third is rejected unverified',
+    'with three conflicting %s yields evidence from the second, so the third is dropped as redundant before verification',
     (_, three) => {
       // Member 2 leads views 4 and 5, so it collects the votes of view 3.
       const member = new LinearDriver(2).start();

@@ -28,7 +28,7 @@ describe('PBFT under load and attack', () => {
     expect(backlog(false).views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it('limits the requests that a member pools from undecided proposals to those between the low and high water marks', () => {
+  it("bounds a member's request pool even if the leader floods it with proposals beyond the high water mark", () => {
     const member = new Driver(1, { config: { poolEnvelopesMax: 16 } });
     for (let sequence = 1; sequence <= 100; sequence++) {
       const envelopes = Array.from({ length: 50 }, (_, i) => envelopeOf(`s${String(sequence)}-${String(i)}`));

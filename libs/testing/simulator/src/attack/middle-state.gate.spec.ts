@@ -56,7 +56,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])(
       },
     );
 
-    it('lets a lagging member catch up if the low and high water marks span more than two checkpoints', () => {
+    it('lets a lagging member catch up even if the low and high water marks are more than two checkpoint intervals apart', () => {
       const [first, , , last] = withLateCheckpoint(engine, 16, []).executed();
       expect(last).toBe(first);
     });

@@ -69,19 +69,22 @@ describe('a PBFT member with connectivity problems', () => {
     expect(cluster.executed().slice(1)).toEqual([1, 1, 1]);
   });
 
-  it.each([10, 31])('keeps its view while cut off, and a crashed leader is still replaced (n = %i)', (n) => {
-    const cluster = new Cluster(n);
-    cluster.run(300);
-    cluster.filter = (from, to) => from !== n - 1 && to !== n - 1;
-    cluster.submit(n - 1, envelopeOf('cut off'));
-    cluster.run(3000);
-    expect(cluster.views()).toEqual(Array.from({ length: n }, () => '0/0'));
-    cluster.filter = () => true;
-    cluster.run(1500);
-    expect(new Set(cluster.executed())).toEqual(new Set([1]));
-    cluster.crash(0);
-    cluster.submit(n - 1, envelopeOf('after'));
-    cluster.run(2500);
-    expect(new Set(cluster.executed().slice(1))).toEqual(new Set([2]));
-  });
+  it.each([10, 31])(
+    'requests no view change while cut off, and after reconnecting gets a request decided even if the leader crashes (n = %i)',
+    (n) => {
+      const cluster = new Cluster(n);
+      cluster.run(300);
+      cluster.filter = (from, to) => from !== n - 1 && to !== n - 1;
+      cluster.submit(n - 1, envelopeOf('cut off'));
+      cluster.run(3000);
+      expect(cluster.views()).toEqual(Array.from({ length: n }, () => '0/0'));
+      cluster.filter = () => true;
+      cluster.run(1500);
+      expect(new Set(cluster.executed())).toEqual(new Set([1]));
+      cluster.crash(0);
+      cluster.submit(n - 1, envelopeOf('after'));
+      cluster.run(2500);
+      expect(new Set(cluster.executed().slice(1))).toEqual(new Set([2]));
+    },
+  );
 });

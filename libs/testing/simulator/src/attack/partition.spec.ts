@@ -47,7 +47,7 @@ describe('partition detection through heartbeats', () => {
     expect(vectors(cluster, 0)).toEqual({ 1: '', 2: '', 3: '' });
   });
 
-  it('reports an even split, and pending requests are decided in the same view after it heals', () => {
+  it('reports the other half as unreachable in a 2-2 split, and lets pending requests be decided without a view change after the split heals', () => {
     const cluster = new Cluster(4);
     cluster.run(200);
     cluster.filter = (from, to) => from < 2 === to < 2;
@@ -64,7 +64,7 @@ describe('partition detection through heartbeats', () => {
     cluster.checkAgreement();
   });
 
-  it('keeps restarted members in their view until a quorum is reachable', () => {
+  it('keeps restarted members from requesting a view change while they cannot reach a quorum', () => {
     const cluster = new Cluster(4);
     cluster.run(300);
     for (const index of [0, 1, 2, 3]) cluster.crash(index);

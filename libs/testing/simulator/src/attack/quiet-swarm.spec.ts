@@ -51,16 +51,19 @@ const announcing = (message: Signed): Signed =>
 describe.each(['pbft', 'hotstuff'] as const)('an idle %s swarm with slowed heartbeats', (engine) => {
   const neverQuiet = (): IdleSwarm => new IdleSwarm(engine, { quietAfterMs: Infinity });
 
-  it.each([1, 80])('switches heartbeat rates without reporting a member unreachable, at %i ms of delay', (delayMs) => {
-    const swarm = new IdleSwarm(engine);
-    swarm.delay = () => delayMs;
-    expect(swarm.heartbeatsIn(2_000)).toBe(8);
-    swarm.decide('A');
-    expect(swarm.run(300).heartbeatsIn(500)).toBe(20);
-    expect(swarm.run(1_500).heartbeatsIn(2_000)).toBe(8);
-    expect(swarm.reported).toHaveLength(0);
-    expect(new Set(swarm.executed()).size).toBe(1);
-  });
+  it.each([1, 80])(
+    'speeds heartbeats up for a request and slows them again without reporting a member unreachable (network delay: %i ms)',
+    (delayMs) => {
+      const swarm = new IdleSwarm(engine);
+      swarm.delay = () => delayMs;
+      expect(swarm.heartbeatsIn(2_000)).toBe(8);
+      swarm.decide('A');
+      expect(swarm.run(300).heartbeatsIn(500)).toBe(20);
+      expect(swarm.run(1_500).heartbeatsIn(2_000)).toBe(8);
+      expect(swarm.reported).toHaveLength(0);
+      expect(new Set(swarm.executed()).size).toBe(1);
+    },
+  );
 
   it('decides the next request as fast as with normal heartbeats', () => {
     expect(new IdleSwarm(engine).run(600).decide('A')).toBe(neverQuiet().decide('A'));
@@ -75,7 +78,7 @@ describe.each(['pbft', 'hotstuff'] as const)('an idle %s swarm with slowed heart
     expect(replace(new IdleSwarm(engine))).toBeLessThanOrEqual(replace(neverQuiet()));
   });
 
-  it('reports a crashed member, lets it catch up after its restart, and slows down again', () => {
+  it('reports a crashed member as unreachable, lets it catch up after its restart, and then slows the heartbeats again', () => {
     const swarm = new IdleSwarm(engine);
     swarm.crash(3);
     expect(swarm.msUntil(() => swarm.reported.length > 0)).toBeLessThanOrEqual(2_100);
@@ -106,7 +109,7 @@ describe('the slow heartbeat interval of an idle swarm', () => {
     expect([...swarm.statuses].filter((status) => 'quietIntervalMs' in status)).toHaveLength(0);
   });
 
-  it('makes a member be reported unreachable if it announces that interval in protocol version 2, which lacks the feature', () => {
+  it('is not supported in protocol version 2, where a member that announces it is reported unreachable', () => {
     const swarm = new IdleSwarm('pbft', {}, 2);
     swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
     expect(swarm.run(1_200).reported).toEqual([3]);
@@ -127,7 +130,7 @@ describe('the slow heartbeat interval of an idle swarm', () => {
     expect(swarm.heartbeatsIn(1_000)).toBe(4);
   });
 
-  it('does not delay crash detection by active members', () => {
+  it('does not delay detecting the crash of a member that announced it while the other members were not idle', () => {
     const swarm = new IdleSwarm('pbft', { quietAfterMs: 3_000 });
     swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
     swarm.decide('A');

@@ -45,7 +45,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('an externally requested view ch
     expect(latency(cluster, (leader + 1) % 4)).toBeLessThan(engine === 'pbft' ? 100 : 1_000);
   });
 
-  it('lets a member that had abandoned the view alone vote again, if the leader receives the request', () => {
+  it('when sent to the leader, brings a member that had left the view on its own back into voting', () => {
     const cluster = clusterOf(engine);
     const { view, leader } = cluster.node(0).replica.state();
     const alone = (leader + 1) % 4;
@@ -77,7 +77,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('an externally requested view ch
     expect(cluster.node(3).effects.filter((effect) => effect.kind === 'viewLeft')).toEqual([]);
   });
 
-  it('delays decisions by less than 10 s if only a quorum is running and one member receives the request', () => {
+  it('delays decisions by less than 10 s even if one of four members is down and only one member receives the request', () => {
     const cluster = clusterOf(engine, [3]);
     expect(latency(cluster)).toBeLessThan(3_000);
     cluster.node(1).giveUp(viewOf(cluster, 1));

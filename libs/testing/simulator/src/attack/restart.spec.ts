@@ -14,7 +14,7 @@ const votes =
     (sequence === undefined || effect.draft.sequence === sequence);
 
 describe('PBFT crash recovery', () => {
-  it('keeps agreement if new leaders crash before storing the checkpoint of their NEW-VIEW', () => {
+  it('keeps agreement even if new leaders crash just before storing the stable checkpoint on which their NEW-VIEW is based', () => {
     const swarm = new Cluster(4);
     // Member 1 is disconnected, and CHECKPOINTs reach only member 0.
     swarm.filter = (from, to, message) => from !== 1 && to !== 1 && (message.kind !== 'checkpoint' || to === 0);

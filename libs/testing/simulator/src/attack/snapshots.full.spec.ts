@@ -103,7 +103,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       }
     });
 
-    it('completes pending requests that the state includes, and gets the others ordered', () => {
+    it("completes the receiver's pending requests that were already executed in the transferred state, and gets its other requests ordered", () => {
       const cluster = LeftBehind.member3(engine, false);
       const [known] = cluster.node(0).blocks.flatMap(({ batch }) => batch?.envelopes ?? []);
       cluster.filter = (from, to) => from !== 3 && to !== 3;

@@ -53,7 +53,7 @@ describe('PBFT view change', () => {
     expect(swarm.views()).toEqual(['1/1', '1/1', '1/1', '1/1']);
   });
 
-  it('stops forwarding a single VIEW-CHANGE once all members have it', () => {
+  it('stops relaying the VIEW-CHANGE of a lone requester once all members have received it', () => {
     const swarm = new Cluster(7);
     swarm.run(50);
     const lone = swarm.signAs(6, {
@@ -135,7 +135,7 @@ describe('the VIEW-CHANGEs listed in a NEW-VIEW', () => {
     expect(member.replica.state().view).toBe(0);
   });
 
-  it("yield evidence if one conflicts with its sender's earlier one, and the view still starts", () => {
+  it('yield evidence of equivocation, without blocking the new view, if one conflicts with an earlier VIEW-CHANGE of its sender', () => {
     const member = new Driver(2);
     const first = member.viewChange(3, 1, [member.certificate('A')]);
     const second = member.viewChange(3, 1);

@@ -105,21 +105,24 @@ describe("PBFT recovery of batches from members' votes", () => {
     },
   );
 
-  it.each([1, 2])('in protocol %i does not adopt a future timestamp that half of the members rejected', (protocol) => {
-    const swarm = swarmOf(protocol);
-    // The clocks of members 0 and 1 are an hour ahead while the proposal is made and received. All members are honest.
-    swarm.clocksAheadMs = HOUR_MS;
-    swarm.submit(0, envelopeOf('alice', { expiresAt: swarm.now + HOUR_MS + 10_000 }));
-    swarm.node(0).work();
-    const proposal = swarm.node(0).signed.find(({ kind }) => kind === 'prePrepare');
-    if (proposal === undefined) throw new Error('nothing is proposed');
-    swarm.inject(1, proposal);
-    swarm.clocksAheadMs = 0;
-    swarm.run(10_000);
-    expect(swarm.views()).not.toContain('0/0');
-    expect(swarm.node(3).replica.state().logTime).toBeLessThan(HOUR_MS);
-    expect(swarm.executed()).toEqual([1, 1, 1, 1]);
-  });
+  it.each([1, 2])(
+    "in protocol version %i does not advance the agreed time to a batch's future timestamp that half of the members rejected",
+    (protocol) => {
+      const swarm = swarmOf(protocol);
+      // The clocks of members 0 and 1 are an hour ahead while the proposal is made and received. All members are honest.
+      swarm.clocksAheadMs = HOUR_MS;
+      swarm.submit(0, envelopeOf('alice', { expiresAt: swarm.now + HOUR_MS + 10_000 }));
+      swarm.node(0).work();
+      const proposal = swarm.node(0).signed.find(({ kind }) => kind === 'prePrepare');
+      if (proposal === undefined) throw new Error('nothing is proposed');
+      swarm.inject(1, proposal);
+      swarm.clocksAheadMs = 0;
+      swarm.run(10_000);
+      expect(swarm.views()).not.toContain('0/0');
+      expect(swarm.node(3).replica.state().logTime).toBeLessThan(HOUR_MS);
+      expect(swarm.executed()).toEqual([1, 1, 1, 1]);
+    },
+  );
 
   it('keeps a decision although all clocks are set back before the next view', () => {
     const swarm = swarmOf(2);

@@ -58,7 +58,7 @@ describe('weighted voting', () => {
     expect(senders).toContain(1);
   });
 
-  it('joins a view change only when its requesters exceed the tolerated faulty weight', () => {
+  it('makes a member join a view change only when the members that request it have more than the tolerated faulty weight', () => {
     const cluster = swarm();
     cluster.run(300);
     const asks = (sender: number): void => {

@@ -308,7 +308,7 @@ describe("the simulator's member behaviour checker", () => {
     expect(found).toEqual(rules);
   });
 
-  it('reports too many slots in memory, and a view number that decreases', () => {
+  it('reports a member that keeps too many log slots in memory, or whose view number decreases', () => {
     const state = {
       slots: 3 * table.windowSize + 1,
       peers: [],
@@ -324,7 +324,7 @@ describe("the simulator's member behaviour checker", () => {
     expect(found).toEqual(['bounds', 'views']);
   });
 
-  it('reports a request pool above its limits, and more peers than members', () => {
+  it('reports a member whose request pool exceeds its limits, or that tracks more peers than the cluster has members', () => {
     const state = { slots: 0, view: 0, promisedView: 0, poolEnvelopes: 3, poolBytes: 10, peers: [] };
     const found = broken((blame) => {
       const limits = { poolEnvelopesMax: 2, poolBytesMax: 100 };

@@ -78,7 +78,7 @@ describe("the simulator's checker of membership epochs", () => {
     expect(found).toEqual(['epochs']);
   });
 
-  it('reports two member tables for one epoch, and the isolation of an honest member', () => {
+  it("reports a violation if members disagree on an epoch's membership, or if an honest member's voting rights are suspended", () => {
     const own = new EpochHistory(quickHash, committee.table);
     const found = broken((blame) => {
       const checker = new EpochsChecker(blame, own, () => true, new BlockIndex());

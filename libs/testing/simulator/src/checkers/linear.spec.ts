@@ -188,7 +188,7 @@ describe("the simulator's HotStuff checker", () => {
     expect(story([3], [0, 1], [2])).toEqual([]);
   });
 
-  it("reports a non-leader's proposal, a misdirected vote and a TIMEOUT that hides a certificate", () => {
+  it("reports a non-leader's proposal, a vote not sent to the next leader, and a TIMEOUT that omits its sender's highest certificate", () => {
     const stranger = propose(toolsOf(3), 1 as View, { justify: undefined, timeouts: undefined }, undefined);
     expect(tell([], (checker) => checker.signed(member(3), stranger))).toEqual(['leader']);
     expect(tell([], (checker) => checker.signed(committee.leaderOf(1 as View), a))).toEqual([]);
@@ -205,7 +205,7 @@ describe("the simulator's HotStuff checker", () => {
     expect(after(b)).toEqual([]);
   });
 
-  it('lets a TIMEOUT omit a certificate only after a restart from a checkpoint that covers the vote', () => {
+  it("lets a TIMEOUT omit its sender's highest certificate only if the sender restarted from a checkpoint at or above its last vote", () => {
     const story = (stable: number, restarts: boolean) =>
       tell([a, b, c], (checker) => {
         durably(checker, 1, c);

@@ -59,7 +59,7 @@ const nameOf = ({ kind, mutation }: MutationRun): string => `${kind}: ${mutation
 describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s', (engine) => {
   describe('the unmodified base scenario', () => {
     it.each([0, 1, 2, 3])(
-      'changes view and decides all requests without an invariant violation while the messages of member %i are recorded',
+      'includes a view change, decides all requests and violates no invariant (recording the messages of member %i for later mutation)',
       (member) => {
         const { result } = recordScene(engine, member);
         expect(result.violations).toEqual([]);
@@ -90,7 +90,7 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s'
       expect(runs.length).toBeGreaterThan(650);
     });
 
-    it('has its forgeries rejected before the engine, while other mutations reach the engine', () => {
+    it('gets no forged message past verification, although other altered messages do reach the consensus engine', () => {
       const forged = runs.filter(({ mutation }) => REFUSED.test(mutation));
       expect(forged.filter(({ passed }) => passed).map(nameOf)).toEqual([]);
       expect(forged.length).toBeGreaterThan(200);

@@ -6,7 +6,7 @@ import { OPERATOR_EVENTS } from './reach';
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
 
 describe('simulations in which several operators approve administrative actions', () => {
-  it('violate no invariant with either engine, and cover every kind of operator event', () => {
+  it('violate no invariant with PBFT or HotStuff, and trigger each operator-related event that the simulator counts at least once', () => {
     const { operators, failures } = addSwept(
       runSweep(1, 12, 'pbft', undefined, { operators: true }),
       runSweep(13, 8, 'hotstuff', undefined, { operators: true }),
@@ -29,7 +29,7 @@ describe('simulations in which several operators approve administrative actions'
     expect(drawn.filter(({ liars, f }) => f === 0 || liars.length !== f)).toEqual([]);
   });
 
-  it('run only when explicitly enabled, never by random choice', () => {
+  it('run only when explicitly enabled, never as part of the options derived from a random seed', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).operators)).toEqual([]);
   });
 });

@@ -58,7 +58,7 @@ describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus
     expect(scene.get(0)).toBe('old');
   });
 
-  it('are not stale when f + 1 members sign an old value', () => {
+  it('return the latest value even if f + 1 members sign an old one', () => {
     const scene = withOldValue(engine);
     scene.impose(...cutOff(CUT_OFF));
     scene.put('new', CURRENT, VOTER);
@@ -122,7 +122,7 @@ describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus
   });
 
   // Berger et al., arXiv 2107.11144. Without catch-up, only f + 1 correct members execute a request.
-  it('fall back to ordered reads while a Byzantine leader cuts off f honest members', () => {
+  it('fall back to reads through consensus while a Byzantine leader keeps f honest members from learning decisions', () => {
     // In HotStuff, the views of the isolated member must time out before the simulated client does.
     const replica = { ...CALM.replica, phaseTimeoutMs: 80 };
     const scene = new ReadScene(engine, { liars: [shunning(LIAR, VOTER)], replica });

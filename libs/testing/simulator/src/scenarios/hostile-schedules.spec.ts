@@ -134,7 +134,7 @@ describe('proposals from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('do not stop a member with a conflicting proposal from deciding the committed one', () => {
+  it('do not stop a member from deciding the batch that a quorum committed, even if that member was sent a conflicting batch', () => {
     const scene = new HostileScene(0);
     const [decided, twin] = [scene.batch(), scene.batch()];
     scene.impose(lost({ kinds: ['decided'] }), lost({ to: [3], kinds: ['status'] }));

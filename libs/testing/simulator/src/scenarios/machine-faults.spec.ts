@@ -99,7 +99,7 @@ describe('simulated machine faults', () => {
     settled(cluster);
   });
 
-  it('a crash that targets a protocol step happens at that step', () => {
+  it('a crash that is scheduled for a given protocol step (storing a checkpoint) happens at that step', () => {
     const crash: Fault = { kind: 'crash', atMs: 0, member: 2, point: 'before-sync', step: 'checkpoint', downMs: 40 };
     const cluster = swarmWith([crash]);
     cluster.runUntil(300, () => !cluster.member(2).isUp);

@@ -84,7 +84,7 @@ describe('PBFT fault scenarios', () => {
     scene.settle();
   });
 
-  it('a view starts with members at different stable checkpoints', () => {
+  it('a view change succeeds even if the members have different stable checkpoints', () => {
     const scene = new Scene({ replica: { ...CALM.replica, batchSize: 1 } });
     scene.decide(4, 0);
     scene.until(() => scene.stable(3) === 4);
@@ -100,7 +100,7 @@ describe('PBFT fault scenarios', () => {
     scene.settle();
   });
 
-  it('a leader that lacks the stable state proposes nothing, and a later view decides', () => {
+  it('a new leader that has not caught up to the stable checkpoint proposes nothing, so the request is decided in a later view', () => {
     const scene = new Scene({ replica: { ...CALM.replica, batchSize: 1, pipelineDepth: 8 } });
     scene.impose(...cutOff(1));
     scene.decide(5, 0);

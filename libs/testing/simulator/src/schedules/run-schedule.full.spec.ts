@@ -36,7 +36,7 @@ describe('a seeded simulation', () => {
     expect(runs.filter(({ options }) => options.liars.length > 0).length).toBeGreaterThan(10);
   });
 
-  it('tallies polls among clients, also in runs with membership changes', () => {
+  it('completes ballots in which clients vote on a question, even in runs with membership changes', () => {
     const ballots = { questions: 2, voters: 3, openMs: 200 };
     const runs: ScheduleResult[] = [];
     const isThroughEpochs = ({ stats }: ScheduleResult): boolean => stats.tallied > 0 && stats.epochs > 0;

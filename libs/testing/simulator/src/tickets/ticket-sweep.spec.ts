@@ -43,7 +43,7 @@ describe('a simulation of approval tickets', () => {
     expect(drawn.filter(({ faults, durationMs }) => faults.some(({ atMs }) => atMs >= durationMs))).toEqual([]);
   });
 
-  it('runs only when explicitly enabled, never by random choice', () => {
+  it('runs only when explicitly enabled, never as part of the options derived from a random seed', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).tickets)).toEqual([]);
   });
 });

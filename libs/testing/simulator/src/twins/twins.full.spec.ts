@@ -49,7 +49,7 @@ describe('generation of network partition scenarios for Twins testing (one membe
     },
   );
 
-  it('samples every partition at every step of a scenario for each duplicated member', () => {
+  it('yields a sample that still covers every combination of duplicated member, step and partition', () => {
     const places = (scenarios: readonly TwinScenario[]): Set<string> =>
       new Set(
         scenarios.flatMap(({ twin, rounds }) => rounds.map((partition, round) => [twin, round, partition].join())),
@@ -58,7 +58,7 @@ describe('generation of network partition scenarios for Twins testing (one membe
     expect(places(all.filter((_, index) => index % STRIDE === 0))).toEqual(places(all));
   });
 
-  it('keeps exactly one of each symmetric pair of scenarios that separate the two copies', () => {
+  it('keeps exactly one of any two scenarios that separate the two copies and differ only by swapping them', () => {
     const kept = new Set([...reducedScenarios(2)].map(nameOf));
     for (const scenario of allScenarios(2)) {
       if (!isApart(scenario)) continue;

@@ -36,7 +36,7 @@ describe('a simulation that combines several client workloads', () => {
     TIMEOUT_MS,
   );
 
-  it('violates no invariant when a delayed copy of a lock request is executed after the release', () => {
+  it('violates no invariant even if a delayed duplicate of a lock request is executed after the lock was released', () => {
     expect(runSchedule(350_637_323, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
   });
 
