@@ -139,11 +139,30 @@ class Search {
   ) {}
 
   run(answered: readonly Placed[]): Anomaly | undefined {
-    if (this.completes(answered)) return undefined;
+    if (this.completes(this.withObservedWrites(answered))) return undefined;
     const at = this.furthest === undefined ? [] : [this.furthest.effect.operation];
     return this.tries > TRIES_MAX
       ? anomaly('undecided', `none of ${TRIES_MAX} orders explains this answer, and there are more`, ...at)
       : anomaly('state', 'no order explains this answer', ...at);
+  }
+
+  /**
+   * Adds each unanswered write that alone can explain a value that a response returned. Every valid order contains these
+   * writes. Without them, the search would first try many other writes at the revisions that other workloads created.
+   */
+  private withObservedWrites(answered: readonly Placed[]): Placed[] {
+    const order = [...answered];
+    for (const { key, seen } of answered.flatMap(({ effect }) => effect.demands.flat())) {
+      if (!seen) continue;
+      const { value, revision } = seen;
+      const [effect, ...others] = this.open.filter(({ writes }) => writes.get(key) === value);
+      if (effect === undefined || others.length > 0) continue;
+      const conflicts = (placed: Placed): boolean =>
+        isWrite(placed) && (placed.revision === revision || placed.effect.operation === effect.operation);
+      const floor = this.floors.get(effect.operation)?.revision ?? 0;
+      if (revision > floor && !order.some(conflicts)) order.push({ effect, revision });
+    }
+    return order.sort(inOrder);
   }
 
   private completes(order: readonly Placed[]): boolean {

@@ -4,6 +4,8 @@ import type { KeyAnswer, KeyCall, KeyCondition, KeyOperation, KeyStep, SeenEntry
 export interface Demand {
   readonly key: string;
   readonly holds: (entry: SeenEntry | null) => boolean;
+  /** The entry that a response returned, if the precondition requires exactly that entry. */
+  readonly seen?: SeenEntry | null;
 }
 
 /**
@@ -75,7 +77,7 @@ export function effectOf(operation: KeyOperation, answer: KeyAnswer): Effect | u
       demands.push([{ key, holds: (entry) => Number(entry !== null) === deleted }]);
       if (deleted === 1) writes.set(key, null);
     } else if (seen === undefined) return undefined;
-    else if (own === undefined) demands.push([{ key, holds: (entry) => isSame(entry, seen) }]);
+    else if (own === undefined) demands.push([{ key, seen, holds: (entry) => isSame(entry, seen) }]);
     else if (!isSame(entryAfter(own, answer.revision), seen)) return undefined;
   }
   return { operation, demands, writes };

@@ -40,6 +40,10 @@ describe('a simulation that combines several client workloads', () => {
     expect(runSchedule(350_637_323, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
   });
 
+  it('is found linearizable when many writes get no response', () => {
+    expect(runSchedule(835_173_373, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
+  });
+
   it.each([true, false])(
     'has f Byzantine members and injects no fault after the fault period ends (operator workload enabled: %s)',
     (operators) => {
