@@ -19,7 +19,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        "marks the ticket of an approved call as started, without overriding the user's permission settings",
+        "records in the ticket that an approved call is being executed, and lets Claude Code's own permission check still apply",
       ),
     ],
   },
@@ -55,7 +55,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        "records the ticket's outcome as unknown if another hook changed the approved input to match the same rule",
+        "records the ticket's outcome as unknown if the executed input differs from the approved input and matches the same rule",
       ),
     ],
   },

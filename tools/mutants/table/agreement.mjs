@@ -140,7 +140,11 @@ export const AGREEMENT = [
         'if (certificate?.digest === slot.proposal?.digest && certificate !== undefined) this.decide(slot, certificate);',
       ),
     ],
-    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one')],
+    killers: [
+      attack(
+        'do not stop a member from deciding the batch that a quorum committed, even if that member was sent a conflicting batch',
+      ),
+    ],
   },
   {
     name: 'late-commit',

@@ -116,7 +116,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'storage/audit-log/audit-log-files',
-        'keeps entries that members have not confirmed, and prunes early above the size limit',
+        'keeps entries that members have not confirmed, and removes entries within the retention period only if the log exceeds its size limit',
       ),
     ],
   },
@@ -134,7 +134,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'client/decisions/batch-certificate',
-        'rejects a batch certificate that presents ordinary requests as audit log heads (Merkle roots of the audit log)',
+        'a batch certificate is rejected if its log_heads field, which is reserved for Merkle roots of the audit log, contains ordinary requests',
       ),
     ],
   },
@@ -146,7 +146,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'memory-logger/feeds/decision-feed',
-        'the audit logger logs no gap if only one member claims that the decisions are pruned',
+        'the audit logger does not record decisions as lost if only one member claims that they are pruned',
       ),
     ],
   },

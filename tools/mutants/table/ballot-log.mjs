@@ -163,7 +163,9 @@ export const BALLOT_LOG = [
     section: '9',
     rule: 'One gateway cannot use up the capacity for open ballots.',
     patches: [patch('modules/ballots/ballots', 'if (own.length >= freeSlots)', 'if (freeSlots <= 0)')],
-    killers: [state('let each gateway open only half of the remaining number of ballots')],
+    killers: [
+      state('let each gateway use only half of the capacity for unfinished ballots that the other gateways have left'),
+    ],
   },
   {
     name: 'results-of-others-forgotten',
@@ -176,7 +178,11 @@ export const BALLOT_LOG = [
         'over.find((ballot) => held.has(creatorOf(ballot)))',
       ),
     ],
-    killers: [state("evict only a gateway's own results when it exhausts the number of ballots")],
+    killers: [
+      state(
+        'evict the finished ballots of the gateway that exceeds the allowed number of ballots, not those of another gateway',
+      ),
+    ],
   },
   {
     name: 'ballots-unbounded',

@@ -40,14 +40,18 @@ export const BALLOTS = [
         'group.encode(key), head.subarray(0, 2 + 64 * (head[1] ?? 0)));',
       ),
     ],
-    killers: [choice('rejects a vote with the values 2 and -1 whose proof chose challenges before commitments')],
+    killers: [
+      choice('rejects a vote that counts 2 for one choice and -1 for the other, with a simulated zero-knowledge proof'),
+    ],
   },
   {
     name: 'bits-unproven',
     section: 'F',
     rule: 'A vote proves that each ciphertext encrypts 0 or 1.',
     patches: [patch('ballots/check-choice', 'const [a, b, c, d] = weights(at);', 'const [a, b, c, d] = NO_WEIGHTS;')],
-    killers: [choice('rejects a vote with the values 2 and -1 whose proof chose challenges before commitments')],
+    killers: [
+      choice('rejects a vote that counts 2 for one choice and -1 for the other, with a simulated zero-knowledge proof'),
+    ],
   },
   {
     name: 'sum-unproven',

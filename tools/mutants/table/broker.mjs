@@ -25,7 +25,12 @@ export const BROKER = [
     section: '13.5',
     rule: 'Before the TLS handshake, a connection accepts only the INFO line from the broker.',
     patches: [patch('nats/connection/broker-socket', 'received: line }', 'received }')],
-    killers: [test('nats/connection/client-connection', 'discards plaintext that follows the INFO line')],
+    killers: [
+      test(
+        'nats/connection/client-connection',
+        "ignores plaintext injected between the server's greeting (INFO) and the TLS handshake",
+      ),
+    ],
   },
   {
     name: 'member-certificate-passes-as-broker',
@@ -35,7 +40,7 @@ export const BROKER = [
     killers: [
       test(
         'cli/commands/deployment/provision',
-        "issues TLS certificates so that only the NATS server's passes the broker identity check",
+        'issues TLS certificates with which no other service on the same host can impersonate the NATS server',
       ),
     ],
   },

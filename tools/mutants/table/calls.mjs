@@ -63,7 +63,7 @@ export const CALLS = [
     killers: [
       test(
         'cli/commands/membership/membership',
-        'sign with a nonce above an already used, future-dated timestamp nonce only if --nonce-above is given',
+        "fail after a future timestamp was used as the operator's nonce, unless --nonce-above selects a higher nonce",
       ),
     ],
   },

@@ -38,7 +38,10 @@ export const CATCH_UP = [
         'consensus/member/transfer/catch-up',
         'fetches decisions from one peer after another while it makes no progress',
       ),
-      test('consensus/attack/bounds', 'requests decisions from each peer that is ahead, even while a batch is missing'),
+      test(
+        'consensus/attack/bounds',
+        'requests missed decisions from each peer that is ahead, even while it still waits for a batch named in a NEW-VIEW',
+      ),
     ],
   },
   {
@@ -47,7 +50,10 @@ export const CATCH_UP = [
     rule: 'If a peer does not respond to a fetch, the member asks another peer.',
     patches: [patch('member/transfer/decided-fetch', 'this.choose(able)', 'able[0]')],
     killers: [
-      test('consensus/attack/bounds', 'requests decisions from each peer that is ahead, even while a batch is missing'),
+      test(
+        'consensus/attack/bounds',
+        'requests missed decisions from each peer that is ahead, even while it still waits for a batch named in a NEW-VIEW',
+      ),
     ],
   },
   {
@@ -92,7 +98,7 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/attack/bounds',
-        'requests a state transfer if a live peer ignores fetches, but not while disconnected',
+        'falls back to state transfer if a reachable peer ignores its FETCH requests, but not if it hears from no peer',
       ),
     ],
   },
@@ -159,7 +165,11 @@ export const CATCH_UP = [
     section: '10',
     rule: 'A member fetches a missing batch by its digest once the batch is proposed or decided.',
     patches: [patch('pbft/pbft-catch-up', 'this.slots.missingBatches(FETCH_ITEMS_MAX)', '[]')],
-    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one')],
+    killers: [
+      attack(
+        'do not stop a member from deciding the batch that a quorum committed, even if that member was sent a conflicting batch',
+      ),
+    ],
   },
   {
     name: 'votes-sent-once',
@@ -170,7 +180,7 @@ export const CATCH_UP = [
       liveness('lost COMMITs are resent, and the batch is decided without a view change'),
       test(
         'consensus/member/transfer/catch-up',
-        "resends the leader's proposal and vote for a slot that the peer has not decided",
+        "repeats the member's own PRE-PREPARE and COMMIT, if the member is the leader and the peer has not decided that sequence",
       ),
     ],
   },
@@ -187,7 +197,10 @@ export const CATCH_UP = [
     ],
     killers: [
       liveness('a request whose relay was lost is fetched and decided without a view change'),
-      test('consensus/member/transfer/catch-up', 'fetches unknown requests that the peer reports twice as pending'),
+      test(
+        'consensus/member/transfer/catch-up',
+        'asks the peer for client requests that the member lacks, once the peer has reported them as pending twice',
+      ),
     ],
   },
 ];

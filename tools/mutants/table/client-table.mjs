@@ -25,7 +25,12 @@ export const CLIENT_TABLE = [
     section: '9',
     rule: 'A clock that is ahead causes at most one sweep that frees nothing.',
     patches: [patch(SWEEPER, 'this.logTimeOffsetMs = logTime - monotonicMs();', '')],
-    killers: [test(SPEC, 'is not repeated by a member whose clock is ahead')],
+    killers: [
+      test(
+        SPEC,
+        'is not requested again and again by a member whose clock is ahead, so that records only seem expired',
+      ),
+    ],
   },
   {
     name: 'relayed-new-client-dropped',
@@ -45,7 +50,7 @@ export const CLIENT_TABLE = [
     section: '9',
     rule: 'A renewal does not depend on a key that the client table may refuse.',
     patches: [patch('client/state/signed-channel', '(isRecent(lane) && isRecent(usual))', 'true')],
-    killers: [test(HOLDER, 'keeps a lease that it had not renewed yet')],
+    killers: [test(HOLDER, 'keeps its lease even if the client limit was reached before the first renewal')],
   },
   {
     name: 'holder-forgotten-between-renewals',

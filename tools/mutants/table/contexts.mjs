@@ -46,7 +46,10 @@ export const CONTEXTS = [
     rule: "A context's operator key does not sign a request that the user makes as a client.",
     patches: [patch(CHOICE, 'asOperator !== true', 'false')],
     killers: [
-      test(CHOICE, '`ticket revoke 1` selects the operator key of this cluster (undefined means no key): undefined'),
+      test(
+        CHOICE,
+        'runs `ticket revoke 1` with the operator key of the expected cluster, if any (expected: undefined)',
+      ),
     ],
   },
   {

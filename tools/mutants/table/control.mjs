@@ -58,7 +58,9 @@ export const CONTROL = [
     section: '12.4',
     rule: 'A member approves an isolation only with valid evidence.',
     patches: [patch('node/control/approvals', 'if (!verdict.holds)', 'if (!verdict.holds && proof.length === 0)')],
-    killers: [asked('approves the isolation of a member only with valid evidence against that member')],
+    killers: [
+      asked("approves suspending a member's voting rights only with valid evidence of that member's misbehaviour"),
+    ],
   },
   {
     name: 'consent-of-anybody',

@@ -185,7 +185,10 @@ export const DURABILITY = [
     rule: 'A leader remembers its own proposal until it has executed it, even below the stable checkpoint.',
     patches: [patch('pbft/own-votes', 'sequence <= this.context.ledger.executed', 'sequence <= stable')],
     killers: [
-      test('simulator/attack/fast-path-restarts', 'keeps running if it only discarded that vote at a checkpoint'),
+      test(
+        'simulator/attack/fast-path-restarts',
+        'keeps running if the record is missing only because a stable checkpoint pruned it',
+      ),
     ],
   },
   {
@@ -224,7 +227,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/behind-after-restart.gate',
-        'catches up when peers may have restarted before their newest checkpoint was stable (restarted peers: [0,1])',
+        'catches up even if the peers [0,1] restarted before their newest checkpoint was stable',
       ),
     ],
   },
@@ -242,7 +245,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/middle-state.gate',
-        'lets a lagging member catch up if the low and high water marks span more than two checkpoints',
+        'lets a lagging member catch up even if the low and high water marks are more than two checkpoint intervals apart',
       ),
     ],
   },
@@ -284,7 +287,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/forgotten-certificate',
-        'hotstuff makes progress when too few signers remain for a member to build a checkpoint certificate',
+        'hotstuff makes progress even if a member missed a CHECKPOINT that it needs for a quorum and the sender has crashed',
       ),
     ],
   },

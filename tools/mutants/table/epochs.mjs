@@ -109,7 +109,7 @@ export const EPOCHS = [
     killers: [
       test(
         'simulator/attack/handover',
-        'is dropped if the member that signed it for a client rotated its key, even if the member holding it skips an epoch',
+        "is dropped if signed with a member's key that has since been rotated, even by a member that skips the epoch of the rotation",
       ),
     ],
   },
@@ -240,7 +240,7 @@ export const EPOCHS = [
     killers: [
       test(
         'host/stable',
-        'is synced to disk after the range of skipped decisions is recorded, and before any message is sent',
+        'is synced to disk only after the gap that it leaves in the log of committed batches is recorded, and before any message is sent',
       ),
     ],
   },
@@ -296,7 +296,7 @@ export const EPOCHS = [
     killers: [
       test(
         'simulator/attack/epochs.gate',
-        'a non-voting node catches up from members that reported pruned logs after the only peer with a full log crashes',
+        'a non-voting node whose only peer with a full log crashes catches up from the other peers, even though they had reported pruned logs',
       ),
     ],
   },
@@ -349,7 +349,7 @@ export const EPOCHS = [
     killers: [
       test(
         'consensus/membership/change',
-        'upgrade selects the highest protocol that all members support, and a join does not lower it',
+        'selects the highest protocol version that all members support after upgrades, and keeps that version when a member joins',
       ),
     ],
   },
@@ -367,7 +367,7 @@ export const EPOCHS = [
     killers: [
       test(
         'protocol/protocol-version',
-        'an old release reports an unsupported protocol version only once all members of the epoch have upgraded to that version',
+        'older software reports a newer protocol version as unsupported only once it takes effect, which is when all members support it',
       ),
       test(
         'client/epochs/epoch-follower',

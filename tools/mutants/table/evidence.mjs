@@ -15,7 +15,7 @@ const framed = (max) => seeds(max, ['framing']);
 /** The test that compares the evidence verifier's NEW-VIEW rule with the rule that members follow. */
 const RULES_AGREE = test(
   'conformance/evidence/new-view-rule',
-  "agrees with the engine's check on correct and altered NEW-VIEW entries",
+  "gives the same verdict as the consensus engine's own validation for correct and for tampered NEW-VIEW entries",
 );
 
 /**

@@ -23,7 +23,11 @@ export const FAST_PATH = [
     patches: [
       patch('pbft/view-change-rules', 'weight >= needed && !candidates.has(vote.sequence)', 'weight >= needed'),
     ],
-    killers: [attack('keeps a decision when a Byzantine member presents an older certificate and backdates its vote')],
+    killers: [
+      attack(
+        'keeps a decision even if a Byzantine member presents an older certificate and claims to have voted in an earlier view',
+      ),
+    ],
   },
   {
     name: 'votes-by-highest-view',
@@ -49,7 +53,11 @@ export const FAST_PATH = [
         '`${vote.sequence} ${vote.view} ${vote.digest}`',
       ),
     ],
-    killers: [attack('keeps a decision across two view changes if only one member voted for it again')],
+    killers: [
+      attack(
+        'keeps a decision across two view changes even if only one follower voted for it in the view between them',
+      ),
+    ],
   },
   {
     name: 'votes-of-liars-needed',
@@ -119,7 +127,11 @@ export const FAST_PATH = [
     section: '3',
     rule: 'A member keeps the batch for which it last voted.',
     patches: [patch('pbft/slot', 'this.decision?.digest, voted]', 'this.decision?.digest]')],
-    killers: [row('keeps the batch of the last vote across a view that does not re-propose it')],
+    killers: [
+      row(
+        'lets a new leader re-propose a batch that it voted for earlier, even if a view in between omitted that batch',
+      ),
+    ],
   },
   {
     name: 'new-view-without-voted-batch',
@@ -225,7 +237,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'in protocol 2 does not adopt a future timestamp that half of the members rejected',
+        "in protocol version 2 does not advance the agreed time to a batch's future timestamp that half of the members rejected",
       ),
     ],
   },

@@ -49,7 +49,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'cli/log/check-log',
-        'audit log verification trusts the logging service only if the member table lists that service, after the operator who authorized it was removed',
+        'after the operator who authorized it was removed, audit log verification trusts the logging service only if the membership configuration lists that service',
       ),
     ],
   },
@@ -83,7 +83,7 @@ export const GUARD_AUTHORITY = [
     rule: 'Restored logs are numbered consecutively.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.has(previous)', 'true')],
     killers: [
-      test('modules/log-heads/log-heads', 'must be numbered consecutively, up to the maximum number of restores'),
+      test('modules/log-heads/log-heads', 'is rejected if its restore counter skips a number or exceeds the maximum'),
     ],
   },
   {
@@ -132,7 +132,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'memory-logger/memory-logger',
-        'the audit logger appends nothing to a rolled-back log, even if the members respond only after the logger has started',
+        "the audit logger appends nothing to a rolled-back log, even if the members' response that reveals the rollback arrives long after startup",
       ),
     ],
   },
@@ -144,7 +144,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'orchestrator/respond/approved-overrides',
-        'the threat response service executes each manual command that operators approved once, also across a restart',
+        'the threat response service executes each operator-approved command exactly once, even across a restart',
       ),
     ],
   },
@@ -166,7 +166,10 @@ export const GUARD_AUTHORITY = [
     rule: 'A restarted orchestrator accepts no note under an older member table.',
     patches: [patch('orchestrator/orchestrator', 'this.committee.epoch < this.progress.epoch', 'false')],
     killers: [
-      test('orchestrator/orchestrator', 'is rejected after a restart while the members withhold the current epoch'),
+      test(
+        'orchestrator/orchestrator',
+        'is rejected if the members report an older epoch than the threat response service saved before its restart',
+      ),
     ],
   },
   {
@@ -177,7 +180,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'cli/guards/keep-guards',
-        'keeping guards (monitoring services) authorized through the member table when the operators change: skips a dismissed guard',
+        'the step that copies authorizations of guards (monitoring services) into the member table, so that they survive a change of operators, skips a dismissed guard',
       ),
     ],
   },

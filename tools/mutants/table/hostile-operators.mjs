@@ -9,7 +9,7 @@ function mutant(name, rule, change, title, file = 'modules/shared-state/hostile-
 const inHandler = (find, replace) => patch('shared-state/changes/change-handler', find, replace);
 
 const LOWERED = 'cancels earlier approvals, submitted or not, if the number is lowered';
-const LIMITED = 'applies to each operator key separately, and counts each step of a change';
+const LIMITED = 'is separate for each operator key, and is charged for each step of a multi-step change';
 
 /** Mutants of the rules that keep one party from reviving old signatures, and from crowding out the other parties. */
 export const HOSTILE_OPERATORS = [
@@ -21,7 +21,7 @@ export const HOSTILE_OPERATORS = [
       'const used = this.authorities.use(',
       'const used = this.authorities.loneOperatorRefusal(authority, this.newest) ?? this.authorities.use(',
     ),
-    'does not allow the replay of a request that was rejected for too few approvals',
+    'to a lower number does not let a request that was rejected for too few approvals succeed on replay',
   ),
   mutant(
     'lower-threshold-accepts-old-approvals',
@@ -39,13 +39,13 @@ export const HOSTILE_OPERATORS = [
     'operator-name-is-no-subject',
     'Adding an operator cancels the approvals of other keys for that name.',
     patch('shared-state/changes/subject', '(change.add ?? [])', '[]'),
-    'cannot bring back a removed operator with another key',
+    'no longer counts toward adding an operator who has since been added with another key and then removed',
   ),
   mutant(
     'transaction-keys-are-no-subjects',
     'An approved write cancels the approvals of transactions that write the same key.',
     patch('shared-state/changes/subject', "op !== 'get'", 'false'),
-    'no longer counts if its transaction\'s "then" branch would overwrite a later write',
+    'no longer counts if the change is an if/then/else transaction whose "then" branch would overwrite a newer value',
   ),
   mutant(
     'distant-approval-becomes-valid',

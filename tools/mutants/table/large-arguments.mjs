@@ -57,7 +57,7 @@ export const LARGE_ARGUMENTS = [
     'usage-lost-at-restart',
     "A restarted member counts the arguments of open tickets towards their requester's limit.",
     inTickets('large-arguments', 'ticket.arguments_bytes ?? 0', '0'),
-    spec('is limited for each requester and in total, until a ticket ends'),
+    spec('rejects uploads above the per-requester or total limit, and has room again when a ticket ends'),
   ),
   mutant(
     'arguments-never-freed',
@@ -87,7 +87,7 @@ export const LARGE_ARGUMENTS = [
     'read-unverified',
     "The client returns only arguments that match the ticket's digest.",
     patch('client/tickets/large-arguments', '=== digest)', "!== '')"),
-    test('client/tickets/large-arguments', 'are returned only if they match the digest: 16385 bytes'),
+    test('client/tickets/large-arguments', 'are returned only if they match the digest in the ticket (16385 bytes)'),
   ),
   mutant(
     'arguments-approved-unread',

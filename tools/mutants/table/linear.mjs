@@ -147,7 +147,9 @@ export const LINEAR = [
     patches: [patch('hotstuff/voter', 'this.persistLock();', '')],
     killers: [
       engine('persists a lock on the first of two consecutive certified blocks before it votes'),
-      engine('keeps its lock without the stored blocks (log rotated: false)'),
+      engine(
+        'rejects a block that conflicts with its locked block, even if no stored blocks were recovered (write-ahead log rotated: false)',
+      ),
     ],
   },
   {
@@ -174,7 +176,11 @@ export const LINEAR = [
         'this.safety.restore({ votedView, locked: this.root });',
       ),
     ],
-    killers: [engine('keeps its lock without the stored blocks (log rotated: false)')],
+    killers: [
+      engine(
+        'rejects a block that conflicts with its locked block, even if no stored blocks were recovered (write-ahead log rotated: false)',
+      ),
+    ],
   },
   {
     name: 'linear-votes-after-a-tear',
@@ -372,7 +378,11 @@ export const LINEAR = [
         'timeout?.view ?? ROOT_VIEW) as View',
       ),
     ],
-    killers: [engine('still refuses to vote after a torn write and a second restart (log rotated: false)')],
+    killers: [
+      engine(
+        'does not vote in views for which a torn write may have lost its votes, even after a second restart (write-ahead log rotated: false)',
+      ),
+    ],
   },
   {
     name: 'linear-own-block-not-durable',
@@ -387,7 +397,9 @@ export const LINEAR = [
     rule: 'A member durably reserves a view before it proposes in that view.',
     patches: [patch('hotstuff/proposer', 'if (view <= this.reserved) return;', 'if (view > ROOT_VIEW) return;')],
     killers: [
-      engine('records on disk, when it proposes, that it may have proposed in any view up to its next turn as leader'),
+      engine(
+        'reserves on disk all views through its next turn as leader when it proposes, so that it cannot propose twice in a view',
+      ),
       seeds(100, ['durable-first'], { engine: 'hotstuff' }),
     ],
   },

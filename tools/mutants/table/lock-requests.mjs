@@ -31,7 +31,7 @@ export const LOCK_REQUESTS = [
     'lock-call-of-other-client',
     'A call id identifies a lease only for its owner.',
     [LOCKS, ' && all.get(claim.lease)?.owner === caller.id', ''],
-    [LOCKS, "cannot take over or cancel another client's request by using the same call id"],
+    [LOCKS, "cannot take over or cancel another client's lock request by reusing that request's id"],
   ),
   mutant(
     'lock-ignores-namespace',

@@ -41,7 +41,9 @@ export const MAINTENANCE = [
     section: '6.4',
     rule: 'Pruning keeps the newest complete file of decisions.',
     patches: [patch('storage/prune', ' && sizeOf(name) > GROUP_HEADER_BYTES', '')],
-    killers: [test('storage/prune', 'keeps the last complete file if the disk filled while the next one was created')],
+    killers: [
+      test('storage/prune', 'keeps the newest file with decisions even if a full disk left a newer, empty file'),
+    ],
   },
   {
     name: 'unsigned-genesis-makes-unready',
@@ -70,7 +72,10 @@ export const MAINTENANCE = [
     rule: 'Provisioning replaces a certificate authority only on request.',
     patches: [patch('provisioning/authority-check', '|| isAllowed)', '|| true)')],
     killers: [
-      test('cli/commands/deployment/provision', 'replaces the CA only with --new-authority if the CA key is missing'),
+      test(
+        'cli/commands/deployment/provision',
+        'requires --new-authority to replace a certificate authority whose private key is missing',
+      ),
     ],
   },
 ];

@@ -81,7 +81,7 @@ export const MCP_AND_HOOK = [
     killers: [
       test(
         'agent-tools/hook/gate',
-        "denies a call if the members' signed confirmation of its ticket's start arrives too late to be valid",
+        "denies a call if the members' signed permission to execute it has expired by the time it arrives",
       ),
     ],
   },

@@ -37,7 +37,12 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'The server receives only the approved arguments.',
     patches: [patch('agent-tools/proxy/tool-run', 'arguments: input', "arguments: request.params['arguments']")],
-    killers: [test('agent-tools/proxy/relay', 'applies a rules file, and sends only the approved arguments')],
+    killers: [
+      test(
+        'agent-tools/proxy/relay',
+        'forwards or denies each call according to a rules file, and strips arguments that the approval does not cover',
+      ),
+    ],
   },
   {
     name: 'mcp-proxy-misspelt-tool',
@@ -108,7 +113,12 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'A cancelled call does not reach the tool.',
     patches: [patch('agent-tools/proxy/protected-calls', 'if (call.signal.aborted) throw', 'if (false) throw')],
-    killers: [test('agent-tools/proxy/protected-calls', 'has no effect if it is cancelled while its ticket starts')],
+    killers: [
+      test(
+        'agent-tools/proxy/protected-calls',
+        'is not sent to the MCP server if it is cancelled while the proxy is marking its ticket as in use',
+      ),
+    ],
   },
   {
     name: 'mcp-proxy-guessed-round',
@@ -118,7 +128,7 @@ export const MCP_PROXY = [
     killers: [
       test(
         'agent-tools/proxy/protected-calls',
-        'continues after a user input request only with the requestState that the proxy issued',
+        'resumes after asking for user input only if the client returns the continuation token (requestState) that the proxy issued',
       ),
     ],
   },

@@ -32,7 +32,7 @@ export const MODULES = [
     patches: [patch('consensus/ledger', 'ORDINARY.has(request.category)', 'ORDINARY.size > 0')],
     killers: [
       engine(
-        'if no state machine module handles its category, an ordinary request is decided, and a request of a system-reserved category is invalid',
+        'the state machine accepts an application request that no module handles, but marks an unhandled request of a built-in category, such as a ballot, as invalid',
       ),
     ],
   },
@@ -74,7 +74,11 @@ export const MODULES = [
     section: '9',
     rule: 'Every module begins the next epoch when the final state of an epoch is restored.',
     patches: [patch('consensus/ledger', 'modules.beginEpoch(this.contextOf(this.committee));', '')],
-    killers: [engine('is restored in the epoch that wrote the state, and then begins the next epoch')],
+    killers: [
+      engine(
+        'is first restored in the old epoch during an epoch change (reconfiguration), and then notified that the new epoch begins',
+      ),
+    ],
   },
   {
     name: 'modules-miss-the-batch-end',

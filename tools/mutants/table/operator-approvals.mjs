@@ -10,7 +10,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is applied with the last approval, and names the missing operators until then',
+        'is applied only once enough operators approve, and until then lists the operators that have not approved',
       ),
     ],
   },
@@ -36,7 +36,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+        'is rejected if its content, cluster id, state revision or expiry time differs from what the operator signed',
       ),
     ],
   },
@@ -48,7 +48,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+        'is rejected if its content, cluster id, state revision or expiry time differs from what the operator signed',
       ),
     ],
   },
@@ -60,7 +60,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+        'is rejected if its content, cluster id, state revision or expiry time differs from what the operator signed',
       ),
     ],
   },
@@ -72,7 +72,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+        'is rejected if its content, cluster id, state revision or expiry time differs from what the operator signed',
       ),
     ],
   },
@@ -88,7 +88,7 @@ export const OPERATOR_APPROVALS = [
     section: '16',
     rule: 'Every applied change has a new revision.',
     patches: [patch('shared-state/changes/change-handler', 'if (store.revision === before) store.revision++;', '')],
-    killers: [test('modules/shared-state/approvals', 'cannot be replayed after a change that wrote nothing')],
+    killers: [test('modules/shared-state/approvals', 'cannot be replayed even if the applied change wrote no data')],
   },
   {
     name: 'approval-replayed-when-forgotten',
@@ -180,7 +180,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'cancels an approval that was never submitted, also after many more withdrawals',
+        'invalidates an approval that was signed but not yet submitted, even after many later withdrawals',
       ),
     ],
   },

@@ -99,7 +99,10 @@ export const OPERATOR_POWERS = [
     rule: 'Operators do not count toward a quorum.',
     patches: [patch('shared-state/changes/signers', "approvers.filter(({ role }) => role === 'member')", 'approvers')],
     killers: [
-      test('modules/shared-state/table-changes', "do not reach a quorum through an operator that has a member's name"),
+      test(
+        'modules/shared-state/table-changes',
+        "cannot count an operator's approval toward their quorum, even if the operator has the same name as a member",
+      ),
     ],
   },
   {
@@ -122,7 +125,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/table-changes',
-        'that send a request while the maximum number of clients is reached get, in protocol version 3, the status: ok',
+        'whose request arrives when the cluster already tracks its maximum number of clients get, in protocol version 3, the status "ok"',
       ),
     ],
   },
@@ -138,7 +141,9 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'One operator cannot resume.',
     patches: [patch('shared-state/changes/lone-operators', ' && this.halts.get(request) === undefined', '')],
-    killers: [test('modules/shared-state/lone-operators', 'can halt tickets, but cannot resume them')],
+    killers: [
+      test('modules/shared-state/lone-operators', 'can impose an emergency halt on tickets, but cannot lift the halt'),
+    ],
   },
   {
     name: 'halt-without-cooldown',
@@ -148,7 +153,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/lone-operators',
-        'cannot halt tickets for a day after its halt was lifted, while other operators can',
+        'cannot impose another emergency halt on tickets for a day after their last halt was lifted, while other operators can',
       ),
     ],
   },
@@ -160,7 +165,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/lone-operators',
-        'can halt only a limited number of ticket kinds, but can still halt all tickets',
+        'can impose only a limited number of emergency halts on individual ticket kinds, but can still impose one on all tickets',
       ),
     ],
   },

@@ -82,7 +82,7 @@ export const OUTCOMES = [
     patches: [patch('ballots/weights', 'rest -= group;', '')],
     killers: [
       outcome('prevent the agents of one AI model provider from deciding alone, even with 900 of 902 voters'),
-      outcome('reduce a group to its allowed share of the resulting total weight'),
+      outcome("reduce a group's weight to the allowed percentage of the total weight after the reduction"),
     ],
   },
   {

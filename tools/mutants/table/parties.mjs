@@ -32,7 +32,7 @@ export const PARTIES = [
     'own-file-substituted',
     'A party founds only a swarm that lists its own keys.',
     ['found-party', '!parties.map(partyDigest).includes(partyDigest(folder.own()))', 'false'],
-    "fails if the local party's own file was substituted",
+    "fails if the local party's identity file was replaced by another with the same party name",
   ),
   mutant(
     'founded-twice',

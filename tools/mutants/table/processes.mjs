@@ -10,7 +10,7 @@ export const PROCESSES = [
     killers: [
       test(
         'cli/ticket/run-command',
-        'reports its exit code for the ticket when it is killed by a signal without a name',
+        "has its exit code included in the ticket's outcome when the command is killed by a signal without a name",
       ),
     ],
   },

@@ -52,7 +52,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/approvals/require-approval',
-        'rejects a transactional store, which would run the function again after a rollback',
+        'refuses to record executions in a transactional store, because a rollback would let the approved function run twice',
       ),
     ],
   },
@@ -71,7 +71,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/approvals/require-approval',
-        'fails with NO_EFFECT if it reports no effect, and runs again on the next call',
+        'fails with NO_EFFECT if the function throws an error that declares it had no side effect, and runs again on the next call',
       ),
     ],
   },

@@ -9,7 +9,12 @@ export const QUIET = [
     section: '10.1',
     rule: 'A member with work ignores the quiet interval that a peer announces.',
     patches: [patch('member/quiet-mode', '? Infinity : this.endedAt', '? Infinity : Infinity')],
-    killers: [test(SWARM, 'does not delay crash detection by active members')],
+    killers: [
+      test(
+        SWARM,
+        'does not delay detecting the crash of a member that announced it while the other members were not idle',
+      ),
+    ],
   },
   {
     name: 'quiet-interval-unbounded',

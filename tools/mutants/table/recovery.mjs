@@ -56,7 +56,12 @@ export const RECOVERY = [
     section: '7.12',
     rule: 'A verifier executes decisions as the members do.',
     patches: [patch('recovery/snapshot-verifier', 'ledger.checkpoint();', ';')],
-    killers: [test('recovery/snapshot', 'evicts old clients at checkpoints during replay, as the members do')],
+    killers: [
+      test(
+        'recovery/snapshot',
+        'is restored by replaying its log with the same eviction of old client records at checkpoints as on running members',
+      ),
+    ],
   },
   {
     name: 'successor-id-without-state',
@@ -131,7 +136,12 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'A finished ticket does not run again.',
     patches: [patch('shared-state/successor-state', "'ticketKey',", '')],
-    killers: [test('shared-state/successor-state', 'returns the finished ticket for a repeated request')],
+    killers: [
+      test(
+        'shared-state/successor-state',
+        'returns the existing ticket when the request for a ticket that finished before the snapshot is repeated',
+      ),
+    ],
   },
   {
     name: 'successor-continues-watches',
@@ -181,7 +191,12 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'A successor starts halted.',
     patches: [patch('shared-state/tickets/inherit', 'haltAll(parts);', '')],
-    killers: [test('shared-state/successor-state', 'halts all tickets with a warning, and keeps existing halts')],
+    killers: [
+      test(
+        'shared-state/successor-state',
+        'blocks all ticket requests with a warning that actions may repeat, and keeps earlier emergency halts when that block is lifted',
+      ),
+    ],
   },
   {
     name: 'successor-store-by-own-id',
@@ -231,21 +246,36 @@ export const RECOVERY = [
     section: '7.11',
     rule: 'A succession includes the pinned epoch.',
     patches: [patch('client/epochs/verify-succession', 'outdated === undefined', 'true')],
-    killers: [test('cli/snapshot/recovery', 'cannot be verified or signed if it omits a known epoch')],
+    killers: [
+      test(
+        'cli/snapshot/recovery',
+        'cannot be verified or signed if the lost cluster is known to have reached a later epoch than the approval states',
+      ),
+    ],
   },
   {
     name: 'succession-of-other-origin',
     section: '7.11',
     rule: 'A successor keeps the origin of the old swarm.',
     patches: [patch('client/epochs/verify-succession', ' && predecessor.originId === originId(hash, genesis)', '')],
-    killers: [test('cli/snapshot/recovery', 'is not signed for a wrong initial state or a second successor')],
+    killers: [
+      test(
+        'cli/snapshot/recovery',
+        "is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster",
+      ),
+    ],
   },
   {
     name: 'succession-signed-unchecked',
     section: '7.11',
     rule: 'An operator signs only a state that follows from the snapshot.',
     patches: [patch('cli/commands/membership/sign-succession', 'initialStateFor(predecessor, snapshot);', '')],
-    killers: [test('cli/snapshot/recovery', 'is not signed for a wrong initial state or a second successor')],
+    killers: [
+      test(
+        'cli/snapshot/recovery',
+        "is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster",
+      ),
+    ],
   },
   {
     name: 'succession-from-extended-epoch',
@@ -277,6 +307,11 @@ export const RECOVERY = [
         'true',
       ),
     ],
-    killers: [test('cli/snapshot/recovery', 'is not signed for a wrong initial state or a second successor')],
+    killers: [
+      test(
+        'cli/snapshot/recovery',
+        "is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster",
+      ),
+    ],
   },
 ];

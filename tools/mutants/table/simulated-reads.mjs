@@ -16,7 +16,7 @@ export const SIMULATED_READS = [
     section: '14.10',
     rule: 'A read needs equal answers from a quorum.',
     patches: [patch('shared-state/reads/acceptance', 'isQuorum(notLater.keys())', 'hasHonest(notLater.keys())')],
-    killers: [scripted('are not stale when f + 1 members sign an old value')],
+    killers: [scripted('return the latest value even if f + 1 members sign an old one')],
   },
   {
     name: 'read-reuses-nonce',

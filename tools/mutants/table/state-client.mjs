@@ -33,7 +33,10 @@ export const STATE_CLIENT = [
     'client-signs-write-again',
     'A client signs a write under a new nonce only after an attested ENVELOPE_FULL.',
     [SIGNED, 'result === null && !isReading', 'false'],
-    [SIGNED, 'retries a read that has no result, but never a write'],
+    [
+      SIGNED,
+      'retries a read, but fails a write with UNKNOWN_OUTCOME, if the signed response contains no result for them',
+    ],
   ),
   mutant(
     'client-believes-one-refusal',

@@ -26,7 +26,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'shared-state/keys',
-        'need the limit "keys" to be at least 4 to allow the request {"op":"put","key":"c","value":"v"}',
+        'must have "keys" set to at least 4, or the store rejects the request {"op":"put","key":"c","value":"v"}',
       ),
     ],
   },
@@ -130,7 +130,9 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A watcher is notified if changes that it has not received were compacted.',
     patches: [patch('shared-state/history', 'after < this.compacted', 'after + 1 < this.compacted')],
-    killers: [test('shared-state/history', 'returns no changes of a partly compacted revision')],
+    killers: [
+      test('shared-state/history', 'treats a whole revision as compacted once any of its changes has been discarded'),
+    ],
   },
   {
     name: 'revision-told-in-part',
@@ -216,7 +218,10 @@ export const STATE_RULES = [
       ),
     ],
     killers: [
-      test('protocol/log/shared-state', 'require protocol version 2: in version 1 the rejection code is malformed'),
+      test(
+        'protocol/log/shared-state',
+        'are accepted only from protocol version 2 on (version 1, validation error: malformed)',
+      ),
     ],
   },
   {
@@ -267,7 +272,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'node/api/state',
-        'serves /key?key=a without consensus, or with 1 consensus rounds if the quorum read fails',
+        'serves the read /key?key=a without consensus, and uses 1 consensus round(s) when too few members give matching responses',
       ),
     ],
   },
@@ -276,7 +281,9 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A member measures a ttl with a monotonic clock.',
     patches: [patch('node/state/member-state', 'committee().epoch, monotonicMs())', 'committee().epoch, Date.now())')],
-    killers: [test('node/state/member-state', 'measure a TTL with the monotonic clock, ignoring wall clock changes')],
+    killers: [
+      test('node/state/member-state', "measures a lease's TTL with the monotonic clock, ignoring wall clock changes"),
+    ],
   },
   {
     name: 'attester-believed',
@@ -314,6 +321,11 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A member responds to a signed watch before the other members compact the changes that they must attest.',
     patches: [patch('node/api/attested-api', ' && bytes <= bytesMax', '')],
-    killers: [test('node/api/attested', 'returns early, before writes to other keys compact its start revision')],
+    killers: [
+      test(
+        'node/api/attested',
+        "returns early with no changes, before writes to other keys push the watch's start revision out of the retained history",
+      ),
+    ],
   },
 ];

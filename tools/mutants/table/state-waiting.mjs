@@ -37,7 +37,10 @@ export const STATE_WAITING = [
     'saved-time-of-other-renewal',
     "A lease's saved elapsed time applies only to the renewal for which it was measured.",
     ['shared-state/lease-clock', 'savedRenewals === renewals ? elapsedMs : 0', 'elapsedMs'],
-    ['shared-state/lease-clock', 'applies a saved elapsed time only to the renewal for which it was saved'],
+    [
+      'shared-state/lease-clock',
+      "resumes from the elapsed time saved before a restart only if the lease's renewal count is the same",
+    ],
   ),
   mutant(
     'ttl-starts-again',
@@ -47,7 +50,7 @@ export const STATE_WAITING = [
       'this.clock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored)',
       'this.clock = new LeaseClock(ports.identity.nodeId)',
     ],
-    ['node/state/member-state', 'continue a TTL after a crash, without counting the downtime'],
+    ['node/state/member-state', "resumes a lease's TTL countdown after a crash, without counting the downtime"],
   ),
   mutant(
     'saved-time-unchecked',
@@ -75,7 +78,10 @@ export const STATE_WAITING = [
       'throw new UnreachableError(`a member has not reached revision ${revision}`, { cause: thrown });',
       '',
     ],
-    ['client/state/reached', 'a watch keeps retrying while it receives only false FUTURE_REVISION responses'],
+    [
+      'client/state/reached',
+      'a watch of an existing revision keeps retrying while all members falsely claim that it is not reached (FUTURE_REVISION)',
+    ],
   ),
   mutant(
     'future-cursor-without-quorum',
@@ -87,6 +93,9 @@ export const STATE_WAITING = [
     'future-cursor-from-backlog',
     "Old heartbeats in a member's backlog do not show that a cursor is in the future.",
     ['node/api/reached', 'let sinceMs = Infinity;', 'let sinceMs = startMs;'],
-    ['node/api/reached', 'is not rejected based on old heartbeats that the broker is still delivering'],
+    [
+      'node/api/reached',
+      'is accepted even if heartbeats show that no peer has reached it, while a broker backlog may make those heartbeats stale',
+    ],
   ),
 ];

@@ -54,7 +54,12 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'A receipt is a valid grant only if its ticket is started.',
     patches: [patch('client/tickets/ticket-receipt', "ticket.state !== 'started'", 'false')],
-    killers: [test('client/tickets/ticket-receipt', 'rejects a ticket that is granted instead of started')],
+    killers: [
+      test(
+        'client/tickets/ticket-receipt',
+        'rejects a ticket in the state "granted", because only the state "started" (being executed) authorizes the action',
+      ),
+    ],
   },
   {
     name: 'leave-for-other-executor',
@@ -135,7 +140,10 @@ export const TICKET_CLIENT = [
       patch('client/tickets/swarm-tickets', 'if (this.parts.checks === undefined) throw refusal;', 'throw refusal;'),
     ],
     killers: [
-      test('client/tickets/swarm-tickets', 'does not report an unsigned WRONG_STATE response as a verified StateError'),
+      test(
+        'client/tickets/swarm-tickets',
+        'reports an unsigned WRONG_STATE error response as a plain rejection, not as a verified error (StateError)',
+      ),
     ],
   },
   {
@@ -146,7 +154,10 @@ export const TICKET_CLIENT = [
       patch('client/tickets/file-store', 'if (!(await create(this.begun, `${marker.name}\\n`))) return undefined;', ''),
     ],
     killers: [
-      test('client/tickets/ticket-store', 'reports a ticket as begun after a crash, and does not run it again'),
+      test(
+        'client/tickets/ticket-store',
+        'reports an action that a crash interrupted as begun but unfinished, and does not run the action again',
+      ),
     ],
   },
   {
@@ -178,7 +189,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/ticket-store',
-        'has the same id and runs a ticket only once when it is opened several times',
+        "keeps one store id, and runs a ticket's action only once, even if the store is opened several times",
       ),
     ],
   },
@@ -196,7 +207,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/ticket-store',
-        'fails instead of running again if the table returns bytes in place of a string',
+        'throws, and does not repeat the action, if a database read returns bytes instead of the stored string',
       ),
     ],
   },
@@ -280,7 +291,12 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'An executor does not report an outcome for a ticket that was started with another store.',
     patches: [patch('client/tickets/with-ticket', ' || own.store !== start.store', '')],
-    killers: [test('client/tickets/with-ticket', 'rejects a ticket that was started with a different store')],
+    killers: [
+      test(
+        'client/tickets/with-ticket',
+        'rejects a ticket whose execution another call began with a different result store',
+      ),
+    ],
   },
   {
     name: 'guarded-result-for-other-arguments',

@@ -21,7 +21,9 @@ export const TICKET_COMMANDS = [
     section: '15',
     rule: 'A command that has started is never reported as `no_effect`.',
     patches: [patch('cli/ticket/run-command', "new EffectError('failed',", "new EffectError('no_effect',")],
-    killers: [test('cli/ticket/run-command', 'reports its exit code for the ticket when it fails')],
+    killers: [
+      test('cli/ticket/run-command', "has its exit code included in the ticket's outcome when the command fails"),
+    ],
   },
   {
     name: 'command-begins-after-signal',
@@ -35,7 +37,7 @@ export const TICKET_COMMANDS = [
     section: '15',
     rule: 'The children of an interrupted command are ended before its ticket releases the resource.',
     patches: [patch('cli/ticket/run-command', 'if (wasInterrupted)', 'if (wasInterrupted && exitCode === 0)')],
-    killers: [test('cli/ticket/run-command', 'leaves no child process running when it is killed')],
+    killers: [test('cli/ticket/run-command', 'leaves no child process running after being killed by a signal')],
   },
   {
     name: 'follower-skips-tickets',

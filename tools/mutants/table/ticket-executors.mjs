@@ -77,7 +77,10 @@ export const TICKET_EXECUTORS = [
     rule: 'A rollback after a transient error is retried, and does not use up the approval.',
     patches: [patch('client/tickets/with-ticket', 'isTransient(thrown) || isTransient(threw?.error)', 'false')],
     killers: [
-      test('client/tickets/transaction-store', 'starts each retry with the approved arguments and the default cost'),
+      test(
+        'client/tickets/transaction-store',
+        'is retried with the original arguments and cost, even if the failed attempt changed them',
+      ),
     ],
   },
   {
@@ -85,7 +88,9 @@ export const TICKET_EXECUTORS = [
     section: '15',
     rule: 'A ticket does not start while its store is down.',
     patches: [patch('client/tickets/with-ticket', 'await access.check();', '')],
-    killers: [test('client/tickets/transaction-store', 'does not start the ticket while the database is down')],
+    killers: [
+      test('client/tickets/transaction-store', 'leaves its ticket approved and unused if the database is unreachable'),
+    ],
   },
   {
     name: 'guarded-returns-rolled-back-result',
@@ -110,7 +115,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/overlapping-calls',
-        'distinguishes a suspended process from a dead one by its socket, not its process id',
+        'tells whether that process is suspended or dead from the socket it listens on, not from its process id',
       ),
     ],
   },
@@ -128,7 +133,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/outcomes',
-        'is returned unchanged at first, and stored as JSON with a warning, if it contains: Date',
+        'reaches the first caller unchanged, but is stored in converted form with a warning, if it contains values that JSON lacks: Date',
       ),
     ],
   },

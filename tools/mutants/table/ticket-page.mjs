@@ -11,7 +11,10 @@ export const TICKET_PAGE = [
       patch('dashboard/voter', 'digest: actionDigest(action),', 'digest: action.digest,'),
     ],
     killers: [
-      test('dashboard/voter', "signs the displayed action and cost, not the server's digest: altered arguments"),
+      test(
+        'dashboard/voter',
+        "signs the action and cost that the user saw, not the digest from the server, when the server has altered the action's arguments",
+      ),
     ],
   },
   {

@@ -158,7 +158,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'while a "deploy" ticket runs on the resource "web", starting a "pay" ticket on "web" returns RESOURCE_BUSY',
+        'is locked per resource name: while a "deploy" ticket runs on "web", starting a "pay" ticket on "web" returns RESOURCE_BUSY',
       ),
     ],
   },
@@ -315,7 +315,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'ignores expiry votes about the deadline to start once the ticket has started',
+        "ignores votes that the deadline for starting the ticket's action has passed, once that action has started",
       ),
     ],
   },
@@ -327,7 +327,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'ignores expiry votes about the deadline to start once the ticket has started',
+        "ignores votes that the deadline for starting the ticket's action has passed, once that action has started",
       ),
     ],
   },
@@ -381,7 +381,10 @@ export const TICKET_RULES = [
     rule: 'The expiry votes for tickets survive a restart and a state transfer.',
     patches: [patch('shared-state/tickets/ticket-registry', 'decodeJson(votes) as ExpiryVotes', 'NO_VOTES')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'counts an expiry vote that was cast before the ticket was granted'),
+      test(
+        'shared-state/tickets/lifecycle',
+        "still counts a member's expiry vote after the ticket changes from pending to approved",
+      ),
     ],
   },
   {

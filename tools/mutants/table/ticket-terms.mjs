@@ -12,7 +12,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for all tickets blocks requesting and starting only the tickets in that scope, until it is lifted',
+        'for all tickets blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
       ),
     ],
   },
@@ -24,7 +24,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for the requester blocks requesting and starting only the tickets in that scope, until it is lifted',
+        'for the requester blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
       ),
     ],
   },
@@ -36,7 +36,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for the executor blocks requesting and starting only the tickets in that scope, until it is lifted',
+        'for the executor blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
       ),
     ],
   },
@@ -60,7 +60,10 @@ export const TICKET_TERMS = [
     rule: '`halt_after` counts tickets that become unsure.',
     patches: [patch('shared-state/tickets/halts', "(state !== 'failed' && state !== 'unsure')", "state !== 'failed'")],
     killers: [
-      test('shared-state/tickets/halts', "counts a started ticket that expires, and halts only that ticket's kind"),
+      test(
+        'shared-state/tickets/halts',
+        'counts a ticket that expires while its action runs as a failure, and blocks only tickets for that kind of action',
+      ),
     ],
   },
   {
@@ -108,7 +111,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/budgets',
-        'refuses a ticket at its last vote if other tickets have reserved the budget meanwhile',
+        'causes a ticket to be refused at its final approval if other tickets have meanwhile reserved too much of the budget',
       ),
     ],
   },
@@ -213,7 +216,12 @@ export const TICKET_TERMS = [
     section: '15',
     rule: 'Approvers whose total weight is zero cannot grant a ticket.',
     patches: [patch('shared-state/tickets/tally', 'if (own === 0) return rule === 0;', '')],
-    killers: [test('shared-state/tickets/tally', 'cannot all be capped to weight 0: such a policy is rejected')],
+    killers: [
+      test(
+        'shared-state/tickets/tally',
+        'must carry some weight, so a policy whose caps on voting weight reduce every approver to 0 is rejected',
+      ),
+    ],
   },
   {
     name: 'approver-votes-twice',
@@ -334,7 +342,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/policies',
-        'cannot cover an action kind until another policy stops covering that kind',
+        'cannot apply to a kind of action while another policy applies to that kind',
       ),
     ],
   },
@@ -346,7 +354,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/policies',
-        'cannot cover an action kind until another policy stops covering that kind',
+        'cannot apply to a kind of action while another policy applies to that kind',
       ),
     ],
   },

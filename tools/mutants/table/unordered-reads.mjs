@@ -17,11 +17,12 @@ const SIGNER = 'node/state/read-signer';
 const MEMBER = 'node/state/unordered-reads';
 const READER = 'client/state/quorum-reader';
 const QUEUE = 'client/state/read-queue';
-const ONE_AHEAD = 'accepts no revision if one member of a minimal quorum is ahead of the others';
+const ONE_AHEAD =
+  'fails if exactly a quorum responds and one of those members reports a higher revision than the others';
 const TRUE_RANGE =
-  'returns the same result as a read through consensus, at every revision that it reports (restarts: false)';
+  'matches a read through consensus at every revision for which the result is reported as valid (restarts: false)';
 const AFTER_RESTART =
-  'returns the same result as a read through consensus, at every revision that it reports (restarts: true)';
+  'matches a read through consensus at every revision for which the result is reported as valid (restarts: true)';
 
 /** Mutants of the rules for the revision of an unordered read, and of the member's and the client's checks. */
 export const UNORDERED_READS = [

@@ -85,7 +85,10 @@ export const VIEWS = [
         'candidate.sequence < (stable?.sequence ?? Infinity)',
       ),
     ],
-    killers: [seeds(1000, ['new-view']), schedule('a view starts with members at different stable checkpoints')],
+    killers: [
+      seeds(1000, ['new-view']),
+      schedule('a view change succeeds even if the members have different stable checkpoints'),
+    ],
   },
   {
     name: 'checkpoint-not-adopted',
@@ -101,7 +104,7 @@ export const VIEWS = [
     killers: [
       test(
         'simulator/attack/restart',
-        'keeps agreement if new leaders crash before storing the checkpoint of their NEW-VIEW',
+        'keeps agreement even if new leaders crash just before storing the stable checkpoint on which their NEW-VIEW is based',
       ),
     ],
   },
@@ -329,7 +332,11 @@ export const VIEWS = [
     section: '3',
     rule: 'A leader that lacks the stable state does not propose.',
     patches: [patch('pbft/proposer', 'if (context.ledger.executed < context.stable) return;', '')],
-    killers: [schedule('a leader that lacks the stable state proposes nothing, and a later view decides')],
+    killers: [
+      schedule(
+        'a new leader that has not caught up to the stable checkpoint proposes nothing, so the request is decided in a later view',
+      ),
+    ],
   },
   {
     name: 'two-view-changes-unpunished',

@@ -61,14 +61,18 @@ export const WITNESS = [
         '',
       ),
     ],
-    killers: [hears('remembers an early CHECKPOINT, and detects a conflict when the swarm reaches its sequence')],
+    killers: [
+      hears('keeps a CHECKPOINT for a future sequence, and detects a conflicting one that the same member sends later'),
+    ],
   },
   {
     name: 'witness-keeps-what-is-farthest',
     section: '8',
     rule: 'A Byzantine member cannot evict its earlier statements from the witness by sending ones that are farther ahead.',
     patches: [patch('evidence/witness/outliers', 'away(a) - away(b)', 'away(b) - away(a)')],
-    killers: [hears('remembers an early CHECKPOINT, and detects a conflict when the swarm reaches its sequence')],
+    killers: [
+      hears('keeps a CHECKPOINT for a future sequence, and detects a conflicting one that the same member sends later'),
+    ],
   },
   {
     name: 'slots-of-all-views-mixed',

@@ -33,7 +33,7 @@ export const WRITE_OUTCOMES = [
     ['client/state/signed-channel', 'thrown instanceof NotSentError', 'thrown instanceof RefusedRequest'],
     [
       'client/state/signed-channel',
-      "fails a write with UNKNOWN_OUTCOME and the members' reason if their rejections are unsigned",
+      "fails a write with UNKNOWN_OUTCOME, quoting the members' reason, if all members reject it with unsigned (unverifiable) errors",
     ],
   ),
   mutant(
