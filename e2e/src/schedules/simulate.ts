@@ -22,7 +22,7 @@ export interface Report extends Partial<Record<EventField, Counts>> {
 export const MIX: readonly string[] = WORKLOADS.map(({ flag }) => flag);
 /** The timeout of a test that runs thousands of schedules. */
 export const SEARCH_TIMEOUT_MS = 7_200_000;
-const EXTRA_ROUNDS_MAX = 30;
+const EXTRA_ROUNDS_MAX = 60;
 
 /** Runs `concordat simulate` as a user would. Fails if it finds a violation or misses its planted defect. */
 export async function simulate(args: readonly (string | number)[], nodeFlags: readonly string[] = []): Promise<Report> {
