@@ -136,7 +136,7 @@ describe("a member's lifecycle", () => {
     expectPhases('open folder', 'close bus', 'close folder');
   });
 
-  it('connects only after it has opened the data directory, which it closes if the broker is down', () =>
+  it('opens the data directory before connecting to the message broker, and closes the directory if the connection fails', () =>
     withServer(async (port, broker) => {
       broker.once('connection', () => steps.push('connect'));
       const settings = { NATS_URL: `nats://127.0.0.1:${port}`, NATS_WAIT_MS: '0' };

@@ -24,7 +24,7 @@ describe('operator options of `concordat genesis`', () => {
     [['--operator-threshold=1'], 1, false],
     [['--operator-threshold=3'], 3, false],
   ])(
-    'with three operators and the options %j, an administrative action needs %i approval(s) (warns that one operator can act alone: %s)',
+    'warn if each of three operators can act alone and no threshold was specified (options %j, approvals required: %i, warning: %s)',
     async (options, threshold, warns) => {
       const { out, err } = await genesis(...three, ...options);
       expect(operatorThresholdOf(tableOf(out))).toBe(threshold);
@@ -59,7 +59,7 @@ describe('operator options of `concordat provision`', () => {
   const provision = (out: string, ...more: string[]) =>
     run(['provision', '--out', out, '--nodes=1', '--json', ...more]);
 
-  it('writes the operators, their approval threshold and the monitoring services to the genesis, and needs no operator key on a rerun', async () => {
+  it("record the operators and their approval threshold in the genesis, so a rerun works without the operators' key files", async () => {
     const out = join(temporary.path, 'three');
     expect(await provision(out, '--operators=3', '--operator-threshold=2')).toMatchObject({ exitCode: 0, err: '' });
     const { table } = readGenesisFile(join(out, 'node-0', 'genesis.json'));

@@ -25,13 +25,16 @@ it.each<[string, object, (file: string) => unknown]>([
   ['concordat.change.v1', { request, signatures: [] }, (file) => readChangeFile(file, swarmOf(genesis))],
   ['concordat.member-key-proof.v1', proof, (file) => readKeyProof(file, { genesis, nodeId: 'n4' })],
   ['concordat-party/1', hostile, readPublicFile],
-])('the error for an invalid %s file does not echo control characters from the file', (format, content, read) => {
-  writeFileSync(at('received.json'), JSON.stringify({ format, swarm_id: swarm.id, ...content }));
-  expect(() => read(at('received.json'))).toThrow(/^\P{Cc}*is (damaged|invalid)\P{Cc}*$/u);
-});
+])(
+  "the CLI's error for an invalid input file does not echo control characters from that file (file format: %s)",
+  (format, content, read) => {
+    writeFileSync(at('received.json'), JSON.stringify({ format, swarm_id: swarm.id, ...content }));
+    expect(() => read(at('received.json'))).toThrow(/^\P{Cc}*is (damaged|invalid)\P{Cc}*$/u);
+  },
+);
 
 it.each(['--operator-key', '--member-key'])(
-  '`concordat change --out`, which saves an administrative action for later signing, does not read the key file of %s',
+  '`concordat change --out` does not read the key file passed with %s, because the saved administrative action is signed later',
   async (option) => {
     const member = await FakeServer.listen({});
     const reach = ['--genesis', genesis, '--server', member.url, '--timeout-ms', '100'];

@@ -4,9 +4,9 @@ import { Session } from '../session';
 import { CapturedSurroundings, run } from '../testing/captured';
 import { COMMAND_MODULES, loadAllCommands } from './command-table';
 
-describe('the table of lazily loaded commands', () => {
+describe('lazy loading of CLI commands', () => {
   it.each(COMMAND_MODULES)(
-    'lists the same names and aliases that a command module registers when it is loaded: $names',
+    'uses an index that lists exactly the command names and aliases that each module registers (commands: $names)',
     async ({ names, load }) => {
       const surroundings = new CapturedSurroundings();
       const program = new Command();
@@ -30,7 +30,7 @@ describe('the table of lazily loaded commands', () => {
     'state gte',
     '--jsno state',
     'help stat',
-  ])('gives `concordat %s` the same output as with every command loaded', async (line) => {
+  ])('produces the same output as loading all commands up front (command line: `concordat %s`)', async (line) => {
     const args = line.split(' ').filter(Boolean);
     expect(await run(args)).toEqual(await run(args, {}, await loadAllCommands()));
   });

@@ -89,7 +89,7 @@ async function resolved(line: string): Promise<{ command: Command; session: Sess
   return { command, session };
 }
 
-describe('the CLI with "prod" as its current context (saved connection profile)', () => {
+describe('the CLI with a saved connection profile selected', () => {
   beforeEach(() => store.use('prod'));
 
   it.each([
@@ -101,20 +101,26 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     ['CONCORDAT_CONTEXT={test.file} status', 'test: token-of-test'],
     ['CONCORDAT_CONTEXT=prod status --context test', 'test: token-of-test'],
     ['CONCORDAT_URL={prod.servers} --context test status', 'test: token-of-test'],
-  ])('runs `%s` with only the cluster and access token "%s"', async (line, expected) => {
-    expect(await run(...parse(line))).toMatchObject({ exitCode: EXIT.done, err: '' });
-    expect(contacted()).toEqual([expected]);
-  });
+  ])(
+    'contacts only the cluster chosen by options, environment or profile, with the matching token (`%s` uses "%s")',
+    async (line, expected) => {
+      expect(await run(...parse(line))).toMatchObject({ exitCode: EXIT.done, err: '' });
+      expect(contacted()).toEqual([expected]);
+    },
+  );
 
   it.each([
     'status --server {test.servers}',
     'CONCORDAT_URL={test.servers} status',
     'CONCORDAT_CONTEXT=prod log tail --server {test.memoryLogger}',
     'epochs --genesis {test.genesis} --server {test.servers}',
-  ])('`%s` warns that the context is not used, and sends no token', async (line) => {
-    expect((await run(...parse(line))).err).toContain('so the context and its credentials are not used');
-    expect(contacted()).toEqual(['test: no token']);
-  });
+  ])(
+    'sends no access token, and warns that the profile is ignored, if given a server outside the profile: `%s`',
+    async (line) => {
+      expect((await run(...parse(line))).err).toContain('so the context and its credentials are not used');
+      expect(contacted()).toEqual(['test: no token']);
+    },
+  );
 
   it.each([
     ['status --context prod --server {test.servers}', '--server names an address that is not in the context prod'],
@@ -134,32 +140,32 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     expect([exitCode, contacted()]).toEqual([EXIT.usage, []]);
   });
 
-  it('sends no credentials to an address outside the context', async () => {
+  it('sends no credentials to an address that the profile does not list', async () => {
     const { session } = await resolved('log tail');
     await apiAt(swarms.test.server.url, session).call('get_cluster_status');
     expect(contacted()).toEqual(['test: no token']);
   });
 
-  it('presents the NATS nkey only to the broker of the context', async () => {
+  it("presents the profile's NATS credential only to the broker that the profile lists", async () => {
     const nkeyOf = async (line: string): Promise<unknown> => brokerFilesOf({}, (await resolved(line)).session).nkeyFile;
     expect(await nkeyOf('req a')).toBe(swarms.prod.context.nkey);
     expect(await nkeyOf('req a --nats {test.nats}')).toBeUndefined();
     expect(await nkeyOf('NATS_URL={test.nats} req a')).toBeUndefined();
   });
 
-  it('uses no default address for a service that the context lacks', async () => {
+  it('does not fall back to a default address for a service that the profile does not list', async () => {
     changeProd({ memoryLogger: undefined });
     expect((await run(...parse('log tail'))).err).toContain('the context prod has no memory-logger address');
     expect(contacted()).toEqual([]);
   });
 
-  it('rejects a genesis file that now belongs to another swarm', async () => {
+  it("fails if the profile's genesis file has been replaced with that of another cluster", async () => {
     changeProd({ genesis: swarms.test.context.genesis });
     await expect(resolved('state id')).rejects.toMatchObject({ code: 'OTHER_SWARM' });
   });
 
   it.each(['decide 1', 'decide 1 --server {test.servers}'])(
-    '%s proposes nothing to a member of another swarm',
+    "sends no proposal if the profile's server turns out to belong to another cluster: `%s`",
     async (line) => {
       changeProd({ servers: [swarms.test.server.url] });
       expect((await run(...parse(line))).err).toContain('is a member of another swarm');
@@ -167,19 +173,22 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     },
   );
 
-  it('gives `snapshot save` every member address of the context', async () => {
+  it('passes all member addresses in the profile to `snapshot save`', async () => {
     const servers = [swarms.prod.server.url, `${swarms.prod.server.url}/second`];
     changeProd({ servers });
     const { session } = await resolved('snapshot save file');
     expect(membersOf({}, session).map(({ server }) => server)).toEqual(servers);
   });
 
-  it.each(['verify file', 'state export --snapshot file'])('`%s` contacts no member', async (line) => {
-    await resolved(line);
-    expect(contacted()).toEqual([]);
-  });
+  it.each(['verify file', 'state export --snapshot file'])(
+    'contacts no cluster member for a command that works on a local file: `%s`',
+    async (line) => {
+      await resolved(line);
+      expect(contacted()).toEqual([]);
+    },
+  );
 
-  it("connects through the profile's message broker, with the profile's minimum trusted epoch, if the profile lists no member addresses", async () => {
+  it("connects through the profile's message broker if the profile lists no member addresses", async () => {
     changeProd({ servers: [], nkey: undefined, pinEpoch: '3' });
     const { command, session } = await resolved('state get color');
     const reach = await reachOf(command.opts<StateOptions>(), session, brokerOf);
@@ -189,9 +198,12 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
   it.each([
     ['state id', 'prod'],
     ['CONCORDAT_KEY_FILE={test.key} state id', 'test'],
-  ] as const)('runs `%s` with the client signing key of the "%s" cluster', async (line, name) => {
-    expect((await run(...parse(`${line} --json`))).out).toContain(swarms[name].context.key);
-  });
+  ] as const)(
+    'uses the profile\'s client signing key unless CONCORDAT_KEY_FILE names another key (`%s` uses the key "%s")',
+    async (line, name) => {
+      expect((await run(...parse(`${line} --json`))).out).toContain(swarms[name].context.key);
+    },
+  );
 
   it.each([
     ['leave --node-id n', 'prod'],
@@ -200,12 +212,15 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     ['leave --node-id n --operator-key {test.operatorKey}', 'test'],
     ['leave --node-id n --member-key key.json', undefined],
     ['ticket revoke 1', undefined],
-  ] as const)('runs `%s` with the operator key of the expected cluster, if any (expected: %s)', async (line, name) => {
-    const { command } = await resolved(line);
-    expect(command.getOptionValue('operatorKey')).toBe(name && swarms[name].context.operatorKey);
-  });
+  ] as const)(
+    "uses the profile's operator key only for operator commands that specify no other key (command `%s`, operator key: %s)",
+    async (line, name) => {
+      const { command } = await resolved(line);
+      expect(command.getOptionValue('operatorKey')).toBe(name && swarms[name].context.operatorKey);
+    },
+  );
 
-  it('keeps a running MCP server on its swarm when the context changes', async () => {
+  it('keeps a running MCP server pointed at its original cluster when the profile changes', async () => {
     const { command, session } = await resolved('mcp');
     const resolve = deferSwarm(command, session);
     await resolve();
@@ -215,7 +230,7 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     expect(session.target.address('member')).toBe(swarms.prod.server.url);
   });
 
-  it('fills every address and genesis option of every command from the context', async () => {
+  it('takes the address and genesis options of every command from the profile', async () => {
     const { program, session } = inert(await loadAllCommands(), env);
     const below = (command: Command): Command[] => [command, ...command.commands.flatMap(below)];
     const { servers, nats, orchestrator, memoryLogger, genesis } = swarms.prod.context;
@@ -236,10 +251,10 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     expect(seen).toEqual(new Set(Object.keys(expected)));
   });
 
-  describe('in a directory with a local swarm', () => {
+  describe('in a directory that contains a local cluster', () => {
     beforeEach(() => process.chdir(join(home, 'project')));
 
-    it('requires an explicit choice between the context and the local swarm', async () => {
+    it("requires the user to choose explicitly between the profile's cluster and the local cluster", async () => {
       expect((await run(...parse('decide 1'))).err).toContain('choose with --context prod or --swarm local');
       expect(contacted()).toEqual([]);
     });
@@ -255,13 +270,13 @@ describe('the CLI with "prod" as its current context (saved connection profile)'
     );
 
     it.each(['down', 'replace-node --node-id n'])(
-      '`%s` reports an error instead of silently acting on the local swarm',
+      'refuses to stop or modify the local cluster unless the user selects that cluster explicitly: `%s`',
       async (line) => {
         expect((await run(...parse(line))).err).toContain('selects the context prod: choose a local swarm');
       },
     );
 
-    it('accepts a context that points to the local swarm', async () => {
+    it('reports no conflict if the profile points to that same local cluster', async () => {
       store.use('local');
       expect(await run(...parse('status'))).toMatchObject({ exitCode: EXIT.done, err: '' });
       expect((await run(...parse('down'))).out).toContain('Swarm local is not running');

@@ -37,7 +37,7 @@ it.each<[given: Result[], best: Result, timeoutMs: number]>([
   [['foreign'], 'foreign', NEVER_MS],
   [['silent'], 'silent', 50],
 ])(
-  'among servers whose health checks give %j, the CLI prefers the "%s" server (a "foreign" server belongs to another cluster)',
+  'the CLI ranks first the healthiest server, and last any server of another cluster (health checks: %j, first: %s)',
   async (given, best, timeoutMs) => {
     const ranked = await rankMembers(given.map(urlOf), ID, { timeoutMs });
     expect(ranked).toHaveLength(given.length);

@@ -53,7 +53,7 @@ async function lay({ name, state, from, data = `.concordat/${name}`, members }: 
   return { folder, id, control };
 }
 
-describe('local swarm discovery', () => {
+describe("the CLI's discovery of local clusters (swarms)", () => {
   const find = async (wish: Partial<SwarmQuery>, isDefaultTaken = false): Promise<string | undefined> =>
     (
       await findSwarm({ given: new Map(), main: 'member', ...wish }, await knownSwarms(env), () =>
@@ -125,21 +125,21 @@ describe('local swarm discovery', () => {
     { ...a, from: 'there' },
     { ...a, state: 'killed' },
   ])(
-    'prefers a server on the default port to a swarm that was killed or started from another directory: %j',
+    'does not select a cluster that was killed or started from another directory if a server listens on the default port: %j',
     async (plan) => {
       await lay(plan);
       expect(await find({}, true)).toBeUndefined();
     },
   );
 
-  it("selects a running cluster if the command's input file contains that cluster's id, and otherwise the default cluster", async () => {
+  it("selects the cluster whose id appears in the command's input file", async () => {
     writeFileSync('old.json', (await lay({ name: 'local', state: 'stopped' })).id);
     writeFileSync('new.json', (await lay(a)).id);
     expect(await find({ main: 'genesis', file: 'old.json' })).toBe('local');
     expect(await find({ main: 'genesis', file: 'new.json' })).toBe('a');
   });
 
-  it('treats a copied swarm directory as stopped, and forgets the deleted original', async () => {
+  it("lists only the copy, as stopped, after a killed cluster's directory is copied and the original is deleted", async () => {
     const { folder } = await lay({ ...a, state: 'killed' });
     cpSync(folder, '.concordat/copy', { recursive: true });
     rmSync(folder, { recursive: true });
@@ -194,8 +194,8 @@ describe('member selection in a local swarm', () => {
   );
 });
 
-describe('concordat down', () => {
-  it('waits for the shutdown, and a second run does not stop a swarm in another directory', async () => {
+describe('`concordat down` (stops a local cluster)', () => {
+  it('when repeated after the cluster has stopped, does not stop a cluster of the same name in another directory', async () => {
     const [own, other] = [await lay({ name: 'a' }), await lay({ name: 'a', from: 'there' })];
     expect((await run(['down', '--timeout-ms', '50'], env)).err).toContain('has not stopped within 0.05 s');
     await aborted(own.control?.stopping ?? AbortSignal.abort());
@@ -215,7 +215,7 @@ describe('concordat down', () => {
     kill.mockRestore();
   });
 
-  it('fails while a member of a killed swarm is still listening', async () => {
+  it("fails if the cluster's launcher process was killed but a member still listens on its port", async () => {
     await lay({ name: 'a', state: 'killed', members: async (id) => [(await member(id, 'left')).url] });
     const { exitCode, err } = await run(['down', '--timeout-ms', '1'], env);
     expect([exitCode, err]).toEqual([EXIT.no, expect.stringContaining('still listens on port')]);

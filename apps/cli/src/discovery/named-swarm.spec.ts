@@ -150,7 +150,7 @@ const isOf = ({ server, broker, genesis }: Laid, where: string | undefined): boo
 
 describe.each(NAMINGS)('swarm selection by %s', (_, namingOf) => {
   it.each(['here', 'empty'])(
-    'never mixes in an address or genesis of another swarm when run in the working directory "%s"',
+    'never makes the CLI use an address or genesis file of a different cluster (test directory: %s)',
     async (directory) => {
       process.chdir(join(env.HOME, directory));
       const found = [...(await partsFound(namingOf(production)))];
@@ -187,20 +187,20 @@ describe('the CLI with CONCORDAT_URL set to a production swarm', () => {
     expect([...found].filter(([, where]) => !isOf(blue, where))).toEqual([]);
   });
 
-  it("does not use a local swarm's service addresses when given that swarm's genesis", async () => {
+  it("does not fall back to a local cluster's service addresses, even if given the local cluster's genesis file", async () => {
     const found = await partsFound({ CONCORDAT_URL: production.server.url, genesis: local.genesis });
     expect([...found].filter(([, where]) => where !== undefined)).toEqual([]);
   });
 });
 
-describe('members not started by `concordat up`', () => {
-  it('are found on the default ports when they belong to the named genesis', async () => {
+describe("the CLI's discovery of servers that `concordat up` did not start", () => {
+  it('uses the servers on the default ports if they belong to the cluster of the given genesis file', async () => {
     useDefaultPortsOf(production);
     const found = await partsFound({ genesis: production.genesis });
     expect([...found].filter(([, where]) => !isOf(production, where))).toEqual([]);
   });
 
-  it("make the CLI use a local genesis file with their cluster id, but not the local cluster's service addresses", async () => {
+  it("reuses a local cluster's genesis file, but not its service addresses, if the server reports the same cluster id", async () => {
     const id = identityIn(local.genesis)?.id;
     const proxy = await FakeServer.listen({ 'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }) });
     const found = await partsFound({ CONCORDAT_URL: proxy.url }).finally(() => proxy.close());

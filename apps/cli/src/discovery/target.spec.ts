@@ -31,7 +31,7 @@ describe('the member address list of a local swarm', () => {
     expect(target.urlsOf('member')).toEqual([ready, starting, last]);
   });
 
-  it("includes an address that two swarms list only if this swarm's member responds there", async () => {
+  it('includes an address that another cluster also claims only if the server at that address belongs to this cluster', async () => {
     const ready = await member('own', true);
     const lost = await member('other', true);
     const taken = await member('own', true);

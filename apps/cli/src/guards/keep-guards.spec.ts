@@ -22,7 +22,7 @@ it.each<[string, OperatorsChange, GuardAuthority[], number[]]>([
   ['skips a dismissed guard', RAISE, [tableOf(guard), tableOf()], []],
   ['skips a guard whose key was replaced', RAISE, [tableOf({ ...guard, publicKey: Uint8Array.of(2) })], []],
 ])(
-  'the step that copies authorizations of guards (monitoring services) into the member table, so that they survive a change of operators, %s',
+  'before operators change, copying the authorizations of guards (monitoring services) into the cluster configuration %s',
   (_, change, tables, ends) => {
     expect(guardsToRecord(change, [signed(5), signed(10)], tables).map(({ until }) => until)).toEqual(ends);
   },

@@ -115,7 +115,7 @@ describe('the CLI help', () => {
     ['concordat ticket request --kind pay', "required option '--once <key>' not specified"],
     ['concordat ticket vote 7 maybe', 'Allowed choices are approve, reject'],
     ['concordat decide {"a":1}', 'a shell would interpret'],
-  ])('has its usage examples validated by a check that rejects the invalid example `%s`', (example, message) =>
+  ])('is tested with an example checker that detects invalid command lines, such as `%s`', (example, message) =>
     expect(commandOf(example)).rejects.toThrow(message),
   );
 });

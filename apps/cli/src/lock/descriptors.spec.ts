@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { recordDescriptors } from './descriptors';
 
-it('a child command does not inherit a file descriptor that was closed and whose number was reused for another file', () => {
+it("a command started by the CLI inherits the CLI's original file descriptors, except those since closed and reused for another file", () => {
   const kept = openSync(__filename, 'r');
   const closed = openSync(__filename, 'r');
   const descriptors = recordDescriptors([]);

@@ -25,16 +25,22 @@ it.each<[string, Record<string, string>, Record<string, string>, string[]]>([
   ['nohup in the child command', {}, { cmdline: 'timeout\0concordat\0lock\0a\0--\0nohup\0make\0' }, []],
   ['nohup at a terminal', {}, { 'fdinfo/0': 'flags:\t0100001\n' }, ['SIGHUP']],
   ['input from /dev/null', {}, { 'fdinfo/0': 'flags:\t0100000\n' }, []],
-])('the CLI infers whether it was started with SIGHUP ignored, given %s', (_, env, files, expected) => {
-  jest.replaceProperty(process, 'ppid', -1);
-  jest.mocked(procFile).mockImplementation((_pid, name) => files[name] ?? '');
-  jest.mocked(descriptorTarget).mockReturnValue('/dev/null');
-  expect(ignoredSignals(env)).toEqual(expected);
-});
+])(
+  'the CLI detects whether it was launched with SIGHUP ignored, as under nohup (scenario: %s)',
+  (_, env, files, expected) => {
+    jest.replaceProperty(process, 'ppid', -1);
+    jest.mocked(procFile).mockImplementation((_pid, name) => files[name] ?? '');
+    jest.mocked(descriptorTarget).mockReturnValue('/dev/null');
+    expect(ignoredSignals(env)).toEqual(expected);
+  },
+);
 
-it.each(['shell', 'with=sign'])('withIgnoredSignals makes a program named "%s" survive SIGHUP', (name) => {
-  symlinkSync('/bin/sh', join(folder.path, name));
-  const words = [join(folder.path, name), '-c', 'kill -HUP $$; echo survived'];
-  const [file = '', ...args] = withIgnoredSignals(words, ['SIGHUP']);
-  expect(execFileSync(file, args, { encoding: 'utf8' })).toBe('survived\n');
-});
+it.each(['shell', 'with=sign'])(
+  'a program that the CLI launches with SIGHUP ignored survives that signal (program file name: %s)',
+  (name) => {
+    symlinkSync('/bin/sh', join(folder.path, name));
+    const words = [join(folder.path, name), '-c', 'kill -HUP $$; echo survived'];
+    const [file = '', ...args] = withIgnoredSignals(words, ['SIGHUP']);
+    expect(execFileSync(file, args, { encoding: 'utf8' })).toBe('survived\n');
+  },
+);

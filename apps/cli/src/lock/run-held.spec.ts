@@ -15,7 +15,7 @@ const ended = (outcome: 'idle' | 'gone'): Supervisor => ({
 
 describe('an external command run under a distributed lock', () => {
   it.each(['gone', 'idle'] as const)(
-    'is stopped with the "lock lost" exit code when its watchdog process exits early with the status "%s"',
+    'fails with the "lock lost" exit code if the watchdog process that supervises it exits first (watchdog status: %s)',
     async (outcome) => {
       await expect(runHeld(hold(10_000), ['sleep', '600'], ended(outcome), process.env)).rejects.toMatchObject({
         exitCode: EXIT.lockLost,

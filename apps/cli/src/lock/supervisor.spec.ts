@@ -64,7 +64,7 @@ describe('the watchdog process of an external command run under a distributed lo
     expect([pid, named, other.pid].map(runs)).toEqual([false, false, true]);
   });
 
-  it('sends SIGTERM at the deadline when the lock holder stops sending updates', async () => {
+  it('sends SIGTERM to the command when the deadline last set by the lock-holding process passes', async () => {
     const { mark, pid, child } = await start('echo $$; exec sleep 600');
     const [exit, termAtMs] = [once(child, 'exit'), machineMs() + 100];
     expect(await supervisor({ mark, pid }, inAnHour(), { termAtMs }).hasActed).toBe(true);
@@ -119,17 +119,17 @@ describe('the watchdog process of an external command run under a distributed lo
   });
 });
 
-describe('the SIGTERM and SIGKILL deadlines of a command under a lock', () => {
+describe('the deadlines for terminating an external command that runs under a distributed lock', () => {
   const signal = new AbortController().signal;
   it.each([
     { ttlMs: 10_000, leftMs: 9_000, termAtMs: 6_500, killAtMs: 8_500 },
     { ttlMs: 1_000, leftMs: 1_000, termAtMs: 750, killAtMs: 950 },
     { ttlMs: HOUR_MS, leftMs: 60_000, termAtMs: 54_500, killAtMs: 59_500 },
-  ])('come before a lease of $ttlMs ms expires', ({ ttlMs, leftMs, ...expected }) => {
+  ])("fall before the expiry of the lock's lease (lease duration: $ttlMs ms)", ({ ttlMs, leftMs, ...expected }) => {
     expect(deadlines({ ttlMs, leftMs: () => leftMs, signal }, 0)).toMatchObject(expected);
   });
 
-  it('are in the past once the lease is revoked', () => {
+  it("are due immediately once the lock's lease is revoked", () => {
     expect(deadlines({ ttlMs: 10_000, leftMs: () => 9_000, signal: AbortSignal.abort() }, 0).killAtMs).toBeLessThan(0);
   });
 });

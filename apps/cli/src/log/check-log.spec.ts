@@ -38,7 +38,7 @@ const lost = logOf('logger', events(1, 2, 3, 4, 5));
 const gap = restoreEvent(headOf(lost));
 const restored = logOf(RESTORED, [...events(1, 2), gap]);
 
-it('audit log verification reports the entries lost in a restore from backup, and marks earlier entries as unconfirmed if no export is given to compare', () => {
+it('verification of an audit log restored from backup reports the log as incomplete, and identifies the lost entries', () => {
   const trust = trusting(lost, restored);
   expect(describeLog(checkLog(restored, trust) as CheckedLog)).toMatch(
     /incomplete.*at entry 2.*5 entries.*entries 0 to 1/s,
@@ -58,7 +58,7 @@ it('audit log verification rejects a log restored from backup that does not decl
   expect(checkLog(silent, trusting(lost, silent))).toEqual(refusal('do not match its name'));
 });
 
-it('audit log verification uses the log size that members recorded when a log restored from backup understates how many entries were lost', () => {
+it('if an audit log restored from backup understates its original size, verification reports the size that the cluster recorded', () => {
   const modest = logOf(RESTORED, [...events(1, 2), restoreEvent({ ...headOf(lost), size: 3 })]);
   expect(checkLog(modest, trusting(lost, modest))).toMatchObject({ gaps: [{ index: 2, size: 5 }] });
 });
@@ -68,7 +68,7 @@ it('audit log verification reports that a log was restored from backup even if t
   expect(checkLog(pruned, trusting(lost, pruned))).toMatchObject({ holds: true, restores: 1 });
 });
 
-it('audit log verification rejects a log that is pruned beyond the checkpoint (size and root hash) that members recorded', () => {
+it('audit log verification rejects a log pruned so far that it cannot be compared with the root hash that the cluster recorded', () => {
   expect(checkLog(logOf('logger', events(9, 9, 9, 9), 3), trusting(exported))).toEqual(refusal('cannot be compared'));
 });
 
@@ -76,7 +76,7 @@ it('audit log verification rejects a restored log whose checkpoint (size and roo
   expect(checkLog(restored, trusting(lost))).toEqual(refusal('have not witnessed'));
 });
 
-it('audit log verification rejects an old log as out of date once a restore from backup has replaced it, unless the old log is being imported', () => {
+it('an audit log that was superseded by a restore from backup fails verification as outdated, except when verified for import', () => {
   expect(checkLog(lost, trusting(lost, restored))).toEqual(refusal('out of date'));
   expect(checkLog(exported, trusting(lost, restored), true)).toMatchObject({ holds: true });
 });
@@ -84,13 +84,10 @@ it('audit log verification rejects an old log as out of date once a restore from
 it.each([
   ['the number of required operator approvals was raised', { operatorThreshold: 2 }],
   ['the operator who authorized it was removed', { operators: operators.slice(1) }],
-])(
-  'after %s, audit log verification trusts the logging service only if the membership configuration lists that service',
-  (_, change) => {
-    const trustedTable = { ...genesis.table, epoch: 1 as Epoch, ...change };
-    expect(checkLog(lost, { genesis, across: { trustedTable } })).toEqual(refusal('operator'));
-    expect(checkLog(lost, { genesis, across: { trustedTable: { ...trustedTable, guards: [guard] } } })).toMatchObject({
-      holds: true,
-    });
-  },
-);
+])('an audit logger that the cluster configuration does not list is no longer trusted after %s', (_, change) => {
+  const trustedTable = { ...genesis.table, epoch: 1 as Epoch, ...change };
+  expect(checkLog(lost, { genesis, across: { trustedTable } })).toEqual(refusal('operator'));
+  expect(checkLog(lost, { genesis, across: { trustedTable: { ...trustedTable, guards: [guard] } } })).toMatchObject({
+    holds: true,
+  });
+});

@@ -6,7 +6,7 @@ const plan = (flags: Partial<ProxyFlags>, argv: string[] = [], TOKEN = 'hunter2'
   planProxy({ requireApproval: ['pay'], wait: 0, ...flags }, argv, { TOKEN });
 
 describe('the command line of the MCP proxy', () => {
-  it('distinguishes upstream servers by their credentials, but keeps the credentials out of the display name', () => {
+  it('treats one upstream URL with different credentials as different servers, and keeps the credentials out of the display name', () => {
     const flags = { url, header: ['Authorization: Bearer ${TOKEN}'] };
     const { server, http } = plan(flags);
     expect(http?.headers).toEqual({ authorization: 'Bearer hunter2' });
@@ -23,11 +23,11 @@ describe('the command line of the MCP proxy', () => {
     ['cmd /c npx -y bank', 'npx bank'],
     ['npx --otp hunter2 bank', 'npx'],
     ['uvx https://hunter2@bank.example/bank', 'uvx'],
-  ])('derives a server name without secrets from `%s`', (line, name) => {
+  ])("derives the upstream server's display name from its launch command, omitting any secret: `%s`", (line, name) => {
     expect(plan({}, line.split(' ')).server.shown.name).toBe(name);
   });
 
-  it('distinguishes upstream servers without a --name by their environment variables, except shell session variables', () => {
+  it('treats unnamed upstream servers as different if their environment variables differ, ignoring shell session variables such as SHLVL', () => {
     const bound = (env: Record<string, string>, flags = {}) =>
       planProxy({ requireApproval: ['pay'], wait: 0, ...flags }, ['bank'], env).server.environment;
     expect(bound({ DB: 'test' })).not.toBe(bound({ DB: 'live' }));
@@ -58,7 +58,10 @@ describe('the command line of the MCP proxy', () => {
     ['~', '/user'],
     ['/user/wo', undefined],
     ['/user/work/files', undefined],
-  ])("detects whether the path argument %s contains the swarm's key directory", (argument, found) => {
-    expect(argumentAbove([argument], '/user/work/.concordat/local', '/user')).toBe(found);
-  });
+  ])(
+    "detects whether a directory passed to the upstream server contains the cluster's keys (argument: %s)",
+    (argument, found) => {
+      expect(argumentAbove([argument], '/user/work/.concordat/local', '/user')).toBe(found);
+    },
+  );
 });

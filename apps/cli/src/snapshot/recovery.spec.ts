@@ -46,7 +46,7 @@ async function disaster(operatorThreshold: number) {
   };
 }
 
-describe("the operators' signed approval of a new cluster that replaces a lost one (disaster recovery)", () => {
+describe('operator approval to replace a lost cluster with a new one', () => {
   it('needs signatures from the threshold number of distinct operators', async () => {
     const { sign, verify, signed, verdictOn } = await disaster(2);
     expect(await sign(0)).toMatchObject({ exitCode: 6, out: text('1 more of operator-2, operator-3') });
@@ -63,7 +63,7 @@ describe("the operators' signed approval of a new cluster that replaces a lost o
   });
 
   it.each([1, 2])(
-    "is valid in the single-signature format only if one operator's approval suffices (approvals required: %i)",
+    "is valid with a single signature only if the lost cluster required just one operator's approval (approvals required: %i)",
     async (threshold) => {
       const { swarm, sign, signed, next, verdictOn } = await disaster(threshold);
       await sign(0);
@@ -78,7 +78,7 @@ describe("the operators' signed approval of a new cluster that replaces a lost o
     },
   );
 
-  it('cannot be verified or signed if the lost cluster is known to have reached a later epoch than the approval states', async () => {
+  it("is rejected if it is based on a membership epoch known not to be the lost cluster's last", async () => {
     const { swarm, sign, verify } = await disaster(1);
     await sign(0);
     const epochs = ['--epochs', fileWith(JSON.stringify(swarm.endEpoch().beginEpoch().snapshot().header['epochs']))];
@@ -93,7 +93,7 @@ describe("the operators' signed approval of a new cluster that replaces a lost o
     });
   });
 
-  it('is not signed for a snapshot forged with the keys of an ended epoch', async () => {
+  it('cannot be signed if the new cluster starts from a snapshot forged with member keys of a past epoch', async () => {
     const { swarm, sign, found, out } = await disaster(1);
     const [bytes, pages] = [swarm.ledger.encode(), swarm.ledger.pages()];
     const forged = writeSnapshot(fresh(), swarm.put(30, 'forged').snapshot(4));
@@ -107,7 +107,7 @@ describe("the operators' signed approval of a new cluster that replaces a lost o
     expect(existsSync(out)).toBe(false);
   });
 
-  it("is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster", async () => {
+  it("cannot be signed if the new cluster's initial state mismatches the snapshot, or an earlier signer approved a different cluster", async () => {
     const { sign, next, out, found, signed, verdictOn } = await disaster(2);
     const changed = (change: object) => ({ ...next, predecessor: { ...next.predecessor!, ...change } });
     const forged = fileWith(genesisText(changed({ initialState: ZERO_DIGEST })));
@@ -165,7 +165,7 @@ describe('creating a swarm from a snapshot', () => {
     expect([north, north?.predecessor?.sequence]).toEqual([south, 6]);
   });
 
-  it('`provision` warns that actions executed after the snapshot can run again, and rejects a rerun with another snapshot', async () => {
+  it('`provision` warns that the new cluster may repeat actions that the old cluster executed after the snapshot was taken', async () => {
     const { swarm, snapshot } = await disaster(1);
     const out = fresh();
     const provision = (file: string) => run(['provision', '--out', out, '--nodes', '1', '--from-snapshot', file]);

@@ -43,9 +43,12 @@ describe('a key-value import file', () => {
     { bytes: 1, sizes: [16, 16, 1] },
     { bytes: 30_000, sizes: [2, 1] },
     { bytes: 65_536, sizes: [1, 1] },
-  ])('is split into transactions of $sizes keys when values have $bytes bytes', ({ bytes, sizes }) => {
-    const length = sizes.reduce((sum, size) => sum + size);
-    const pairs = Array.from({ length }, (_, at) => ({ key: `k${at}`, value: 'x'.repeat(bytes) }));
-    expect([...groupsOf(pairs)].map((group) => group.length)).toEqual(sizes);
-  });
+  ])(
+    'is split into transactions limited by key count and size (bytes per value: $bytes, keys per transaction: $sizes)',
+    ({ bytes, sizes }) => {
+      const length = sizes.reduce((sum, size) => sum + size);
+      const pairs = Array.from({ length }, (_, at) => ({ key: `k${at}`, value: 'x'.repeat(bytes) }));
+      expect([...groupsOf(pairs)].map((group) => group.length)).toEqual(sizes);
+    },
+  );
 });

@@ -18,7 +18,7 @@ describe('the leases that `state put --ttl` creates for expiring keys', () => {
     leases.write(key, ttlMs, (lease) => swarm.state.put(key, '', { lease }));
   const living = (): number[] => [...member.state.leases.keys()];
 
-  it('stay at one per key after repeated, concurrent and rejected writes', async () => {
+  it('do not accumulate: one lease remains after repeated, concurrent and rejected writes to the same key', async () => {
     await put('a', DAY_MS);
     await Promise.all([put('a', DAY_MS), put('a', 60_000), put('a', DAY_MS)]);
     const create = leases.write('a', DAY_MS, (lease) => swarm.state.create('a', '', { lease }));
@@ -38,7 +38,7 @@ describe('the leases that `state put --ttl` creates for expiring keys', () => {
     expect([living(), member.state.get('plain')?.lease]).toEqual([[kept.lease], null]);
   });
 
-  it('are reclaimed at the lease limit if another client has deleted their keys', async () => {
+  it('are freed if their keys were deleted, once the owning client reaches its lease quota', async () => {
     await member.operator.state.setLimits({ owner_leases: 2 });
     for (const key of ['a', 'b']) await put(key, DAY_MS);
     await expect(put('c', DAY_MS)).rejects.toMatchObject({ code: 'STATE_FULL' });

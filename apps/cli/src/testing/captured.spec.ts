@@ -3,7 +3,7 @@ import { apiOf } from '../member-api';
 import { type Register } from '../session';
 import { run } from './captured';
 
-it('the CLI test harness fails a command without a server instead of using the default address', async () => {
+it('under the CLI test harness, a command given no server address fails instead of contacting the default address', async () => {
   const find: Register = (program, session) => {
     program.command('find').action(
       session.action(() => {

@@ -15,9 +15,12 @@ describe('the web link to a ticket', () => {
       'https://c.test/x/#ticket=7',
     ],
     [{}, { nats: 'nats://a.test' }, undefined],
-  ])('with environment %j and options %j is %s', (env, options, link) => {
-    expect(linksWith(env, options)(7)).toBe(link);
-  });
+  ])(
+    "is built from the dashboard URL or else a member's HTTP address, if there is one (environment %j, options %j, link: %s)",
+    (env, options, link) => {
+      expect(linksWith(env, options)(7)).toBe(link);
+    },
+  );
 
   it.each(['c.test', 'ftp://c.test', 'https://c.test/'.padEnd(257, 'x')])(
     'cannot be built from an invalid dashboard URL in CONCORDAT_PAGE_URL (case %#)',

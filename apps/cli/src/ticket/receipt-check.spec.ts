@@ -33,7 +33,7 @@ function verify(text: string, ...args: string[]): ReturnType<typeof run> {
   return run(['verify', at('receipt.json'), '--genesis', genesisFile, ...args]);
 }
 
-describe('concordat verify with a ticket receipt', () => {
+describe("`concordat verify` with a signed receipt of a ticket's state", () => {
   const good = JSON.stringify(receiptOf(genesis.table));
 
   it.each([
@@ -50,7 +50,7 @@ describe('concordat verify with a ticket receipt', () => {
     expect(await verify(text)).toMatchObject({ exitCode, out: expect.stringContaining(says) as string });
   });
 
-  it('needs the epoch chain for a receipt from a later epoch', async () => {
+  it('needs the chain of signed membership changes if the receipt was issued after a membership change', async () => {
     const { table, chain } = chainOf(genesis, keys);
     const text = JSON.stringify(receiptOf(table));
     writeFileSync(at('epochs.json'), JSON.stringify(chain));

@@ -8,7 +8,7 @@ import { queueForResource } from './resource-queue';
 beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] }));
 afterEach(() => jest.useRealTimers());
 
-it("the queue for a ticket's exclusive resource admits one process at a time, and a process stops waiting when its ticket is revoked", async () => {
+it('processes whose tickets need the same exclusive resource take turns, and a process stops waiting if its ticket is revoked', async () => {
   const member = new LoneMember();
   const { privateKey } = signatureSuite('ed25519').generate();
   const swarms = [1, 2, 3].map(() => member.client(privateKey));

@@ -74,6 +74,6 @@ it.each<[TicketState, string, number | undefined]>([
   ['no_effect', 'exit code 0', undefined],
   ['revoked', 'exit code 127', undefined],
 ])(
-  'for a command whose ticket ended in state %s with reason "%s", the CLI infers the exit code %s',
+  'the CLI derives a command\'s exit code, if any, from the outcome recorded in its ticket (state %s, reason "%s", exit code: %s)',
   (state, reason, exitCode) => expect(exitCodeIn(ticketOf({ state, reason }))).toBe(exitCode),
 );

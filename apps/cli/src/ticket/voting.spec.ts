@@ -8,7 +8,7 @@ const action = { kind: 'deploy', resource: 'web', arguments: { amount: 90 } };
 const open = ticketOf({ arguments: '{"amount":90}', digest: actionDigest(action) });
 const hidden = ticketOf({ arguments: null, digest: actionDigest({ ...action, salt }) });
 
-describe("an approver's vote on a ticket, whose action arguments are public or private (stored only as a salted digest)", () => {
+describe("an approver's vote on a ticket for an action with public or private (hashed) arguments", () => {
   it.each([
     ['on public arguments', open, {}, true, undefined],
     ['on matching private arguments', hidden, { arguments: { amount: 90 }, salt }, true, '{"amount":90}'],

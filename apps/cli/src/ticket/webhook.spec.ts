@@ -113,7 +113,7 @@ describe('webhook delivery of tickets', () => {
     }
   });
 
-  it('applies Retry-After to the next ticket too', async () => {
+  it('waits for the Retry-After delay received for one ticket before it posts the next ticket', async () => {
     const hook = await served([one, two], [503], { tries: 1, retryAfterMsMax: 300 }, { 'retry-after': '9' });
     await hook.told(3);
     expect(hook.ids()).toEqual([1, 2]);

@@ -103,7 +103,7 @@ describe('the response for a decided proposal', () => {
     ['in a past epoch', first, 1],
     ['at the last sequence of an epoch', first, END],
     ['in the current epoch', second, END + 1],
-  ] as const)('has a valid certificate for a decision %s', (_, table, at) => {
+  ] as const)('contains a valid certificate if the proposal was decided %s', (_, table, at) => {
     const answer = consensusAnswer(settledAt(table, at), { epochs, swarmId: id, byzantine: [] });
     if (answer.status !== 'decided') throw new Error(answer.status);
     const primitives = { hash, verifySignature: suite.verify };

@@ -30,16 +30,19 @@ describe("a client's signed key-value request", () => {
     [{ n2: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
     [{ n2: 'silent' }, ['n2', 'n3', 'n0']],
     [{ n2: 'refuses', n3: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
-  ] as const)('gets a result signed by f + 1 members when the faulty members are %j', async (faults, asked) => {
-    calls.member.sharing.faults = faults;
-    const { id, body } = stateEnvelope(calls.member, [PUT, { ...PUT, if_revision: 0 }]);
-    const answer = await calls.ask('state/submit', body);
-    expect(answer.body).toMatchObject({ epoch: 0, results: [{ revision: 1 }, { error: 'CONFLICT' }] });
-    expect(holds(answer, { envelope: id }, answer.body['results'])).toBe(true);
-    expect(calls.member.sharing.asked).toEqual(asked);
-  });
+  ] as const)(
+    'gets a result signed by f + 1 members, whether or not some peers lie or fail to sign (faults: %j)',
+    async (faults, asked) => {
+      calls.member.sharing.faults = faults;
+      const { id, body } = stateEnvelope(calls.member, [PUT, { ...PUT, if_revision: 0 }]);
+      const answer = await calls.ask('state/submit', body);
+      expect(answer.body).toMatchObject({ epoch: 0, results: [{ revision: 1 }, { error: 'CONFLICT' }] });
+      expect(holds(answer, { envelope: id }, answer.body['results'])).toBe(true);
+      expect(calls.member.sharing.asked).toEqual(asked);
+    },
+  );
 
-  it('makes the receiving member ask a peer to co-sign the result before consensus finishes, and not again afterwards', async () => {
+  it('has its result co-signed by a peer that the receiving member asks just once, while consensus is still running', async () => {
     const { member } = calls;
     member.decidesAtOnce = false;
     const { answer } = await calls.waiting('state/submit', stateEnvelope(member, [PUT]).body);
@@ -71,7 +74,7 @@ describe("a client's signed key-value request", () => {
     expect((await answer).body['attestations']).toMatchObject([{ node_id: 'n1' }, { node_id: 'n2' }]);
   });
 
-  it('is not sent for co-signing to a peer that did not respond for the previous request', async () => {
+  it('has its result co-signed by a different peer if the usual peer did not respond for the previous request', async () => {
     const { sharing } = calls.member;
     sharing.faults = { n2: 'silent' };
     await submit(PUT);
@@ -94,7 +97,7 @@ describe("a client's signed key-value request", () => {
     expect(await submit(PUT)).toMatchObject(refused(503, 'BEHIND'));
   });
 
-  it('fails with POOL_FULL (at capacity), not the generic NOT_EXECUTED, if execution refuses it while the cluster is at its limit of clients', async () => {
+  it('fails with HTTP 429 (POOL_FULL) if it is refused while the cluster has its maximum number of clients', async () => {
     const { member } = calls;
     member.outcomeOf = () => OUTCOMES.refused;
     jest.spyOn(member.sharing, 'execute').mockReturnValue([]);
@@ -146,7 +149,7 @@ describe('a long-polling watch on a key prefix', () => {
     expect((await answer).body).toEqual({ revision: 1, changes: [] });
   });
 
-  it("returns early with no changes, before writes to other keys push the watch's start revision out of the retained history", async () => {
+  it('returns an empty response early if writes outside the prefix are about to push its start revision out of the history', async () => {
     await setLimit(10_000);
     const { answer } = await calls.waiting('state/watch?prefix=b&after=1&wait_ms=5000&attest=true');
     for (let count = 0; count < 5; count++) await submit({ ...PUT, value: 'x'.repeat(3000) });
@@ -171,9 +174,9 @@ describe('a long-polling watch on a key prefix', () => {
   });
 });
 
-describe("a member's signature on a result", () => {
+describe("a member's signature on the result of a key-value request", () => {
   it.each([{ envelope: 'a'.repeat(64) }, { of: 'keys', prefix: '', after: 0, through: 1 }])(
-    'is refused with BEHIND if the member has not executed the request: %j',
+    'is refused with the error BEHIND if the member still has not executed the request after a short wait (query: %j)',
     async (question) => {
       const { answer } = await calls.waiting('state/attest', { question });
       calls.pass(1500);

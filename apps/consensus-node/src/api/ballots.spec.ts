@@ -16,7 +16,7 @@ const problem = (status: number, code: string, field?: string): object => ({
   body: { error: { code, ...(field === undefined ? {} : { details: [{ field }] }) } },
 });
 
-describe('the ballot REST API', () => {
+describe('the REST API for ballots (polls among clients)', () => {
   let swarm: BallotSwarm;
   let member: FakeMember;
   let app: NestFastifyApplication;

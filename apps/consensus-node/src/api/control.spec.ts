@@ -68,7 +68,7 @@ describe("a member's control endpoint", () => {
       expect(await post(note)).toMatchObject({ status: 403, text: expect.stringContaining('UNAUTHORISED') as string });
   });
 
-  it('accepts a view change only for the current view, and rejects an immediate repeat', async () => {
+  it('accepts a view-change command only if it names the current view, and rejects a second command sent immediately afterwards', async () => {
     expect(await ask({ ...leave, view: 1 })).toMatchObject({ status: 409 });
     expect(await ask({ ...leave, epoch: 1 })).toMatchObject({ status: 409 });
     expect(await ask(leave)).toMatchObject({ status: 200, text: 'requests a view change to leave view 2' });
@@ -78,7 +78,7 @@ describe("a member's control endpoint", () => {
     expect(member.obeyed).toEqual(['gives up view 2']);
   });
 
-  it('does not make the leader start a view change against itself', async () => {
+  it('acknowledges a view-change command but takes no action if the member is itself the leader', async () => {
     const state = { ...member.state(), view: view(1) };
     member.state = () => state;
     expect(await ask({ ...leave, view: 1 })).toMatchObject({
@@ -88,7 +88,7 @@ describe("a member's control endpoint", () => {
     expect(member.obeyed).toEqual([]);
   });
 
-  it("raises a requested client rate limit to the member's minimum, and exempts system requests", async () => {
+  it("applies the member's minimum client rate limit when told to set a lower one, and does not throttle system requests", async () => {
     expect((await ask({ kind: 'limit-clients', requests_per_second: 1, for_ms: 600_000 })).text).toMatch(
       /^accepts at most 2 /,
     );

@@ -34,7 +34,7 @@ describe('reading decisions after a cursor', () => {
     expect(await api.read({ ...ask, after: 1, wait_ms: 1 })).toMatchObject({ cursor: 1, batches: [] });
   });
 
-  it('delivers a new decision to all waiting readers, with one store read at a time', async () => {
+  it('delivers a new decision to 500 long-polling readers without ever reading the store concurrently', async () => {
     const waiting = Array.from({ length: 500 }, () => api.read({ ...ask, wait_ms: 20_000 }));
     await propose('for all');
     for (const { cursor } of await Promise.all(waiting)) expect(cursor).toBe(1);

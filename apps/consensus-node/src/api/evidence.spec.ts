@@ -89,12 +89,15 @@ describe('the REST API for evidence of misbehaviour', () => {
     ['/7', 400, 'INVALID_FIELD', 'id'],
     [`/${UNKNOWN}?limit=1`, 400, 'INVALID_FIELD', 'limit'],
     [`/${UNKNOWN}`, 404, 'UNKNOWN_EVIDENCE', 'id'],
-  ])('rejects %s with %i %s, and names the field %s', async (path, status, code, field) => {
-    const answer = await get(path);
-    expect([answer.status, answer.body.error?.code, answer.body.error?.details?.[0]?.field]).toEqual([
-      status,
-      code,
-      field,
-    ]);
-  });
+  ])(
+    'rejects an invalid query or unknown id, and names the parameter at fault (request %s, response %i %s, parameter %s)',
+    async (path, status, code, field) => {
+      const answer = await get(path);
+      expect([answer.status, answer.body.error?.code, answer.body.error?.details?.[0]?.field]).toEqual([
+        status,
+        code,
+        field,
+      ]);
+    },
+  );
 });

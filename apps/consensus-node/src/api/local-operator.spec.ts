@@ -13,7 +13,7 @@ import { LocalOperator, readLocalOperator } from './local-operator';
 
 const score = { node_id: 'n3', behavior_score: 0.95, reason: 'consistent_voting' };
 
-describe('automatic operator signing in a local swarm', () => {
+describe("a local development member that signs requests on the operator's behalf", () => {
   const apps: NestFastifyApplication[] = [];
   let member: FakeMember;
   beforeEach(() => (member = new FakeMember()));
@@ -47,7 +47,7 @@ describe('automatic operator signing in a local swarm', () => {
     expect((await ask([1])).code).toBe('INVALID_FIELD');
   });
 
-  it('picks an unused nonce, but does not replace a nonce that the caller gave', async () => {
+  it("picks an unused nonce for a request without one, but keeps a caller's nonce even if it is already used", async () => {
     const ask = await open();
     expect((await ask({ ...score, nonce: 8 })).status).toBe(200);
     // This request has no nonce, so the member chooses one. Its fake clock suggests 7, but the member must choose a
@@ -63,10 +63,13 @@ describe('automatic operator signing in a local swarm', () => {
     expect((await ask(score)).status).toBe(200);
   });
 
-  it.each(['10.0.0.7', '::ffff:10.0.0.7', 'fe80::1'])('rejects the remote address %s', async (remoteAddress) => {
-    const ask = await open();
-    expect(await ask({ ...score, nonce: 1 }, { remoteAddress })).toMatchObject({ status: 403, code: 'UNAUTHORISED' });
-  });
+  it.each(['10.0.0.7', '::ffff:10.0.0.7', 'fe80::1'])(
+    'rejects a request that does not come from localhost (source address: %s)',
+    async (remoteAddress) => {
+      const ask = await open();
+      expect(await ask({ ...score, nonce: 1 }, { remoteAddress })).toMatchObject({ status: 403, code: 'UNAUTHORISED' });
+    },
+  );
 
   it('rejects a request with a foreign Host header (DNS rebinding)', async () => {
     const ask = await open();
@@ -80,14 +83,14 @@ describe('automatic operator signing in a local swarm', () => {
     expect((await ask({ ...score, nonce: 1 }, { headers })).code).toBe('UNAUTHORISED');
   });
 
-  it('requires the operator role when tokens are enabled', async () => {
+  it('requires an access token with the operator role if token authentication is enabled', async () => {
     const ask = await open({ who: (role) => ({ name: 'somebody', role: role as Role }) });
     const stranger = { headers: { authorization: 'proposer' } };
     expect((await ask({ ...score, nonce: 1 }, stranger)).code).toBe('UNAUTHORISED');
     expect((await ask(score, { headers: { authorization: 'operator' } })).status).toBe(200);
   });
 
-  it('requires a genesis marked as local and a readable key file', () => {
+  it('loads the operator key only if the genesis marks the cluster as local and the key file is readable', () => {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-operator-'));
     try {
       const file = join(folder, 'operator.json');

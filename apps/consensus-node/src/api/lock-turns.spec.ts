@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { refused, StateCalls } from '../testing/state-calls';
 
-describe('a long poll by a lease that is queued for a lock', () => {
+describe('a long poll by a client that waits for a lock', () => {
   let calls: StateCalls;
   /** Lease 1 holds the lock. From revision 8 on, leases 2 to 4 wait for the lock. */
   beforeEach(async () => {
@@ -14,7 +14,7 @@ describe('a long poll by a lease that is queued for a lock', () => {
   const turn = (lease: number, after = 8): string =>
     `state/watch?of=locks&prefix=a&after=${after}&lease=${lease}&wait_ms=10000`;
 
-  it('returns when the lease gets the lock or ends, not when another lease gets the lock', async () => {
+  it('returns when that client gets the lock or its lease ends, but not when another client gets the lock', async () => {
     const third = await calls.waiting(turn(3));
     const fourth = await calls.waiting(turn(4));
     for (const lease of [1, 2, 4]) await calls.ask('state/revoke', { lease });
@@ -25,14 +25,14 @@ describe('a long poll by a lease that is queued for a lock', () => {
   it.each([
     ['that is still waiting', 2, 8],
     ['that a lagging member does not know yet', 20, 21],
-  ])('on timeout, reports as queued a lease %s', async (_, lease, after) => {
+  ])('on timeout, returns the status "queued" for a lease %s', async (_, lease, after) => {
     const { answer } = await calls.waiting(turn(lease, after));
     calls.pass(10_000);
     expect((await answer).body).toMatchObject({ holders: [{ lease: 1, fence: 5 }], queued: true });
   });
 
   it.each(['of=keys', 'of=locks&attest=true'])(
-    'is rejected with 400 if combined with the incompatible query %s',
+    'is rejected with HTTP 400 if it has an incompatible query parameter: %s',
     async (query) => {
       expect(await calls.ask(`state/watch?prefix=a&after=0&lease=2&${query}`)).toMatchObject(
         refused(400, 'INVALID_FIELD'),

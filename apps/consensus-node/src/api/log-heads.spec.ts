@@ -13,7 +13,7 @@ interface Answer {
   readonly body: Record<string, unknown> & { readonly error?: { readonly code: string } };
 }
 
-describe('the REST API through which the audit logger reads decisions and records log heads (signed size and root hash)', () => {
+describe('the REST API for the audit logger', () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
 
@@ -47,7 +47,7 @@ describe('the REST API through which the audit logger reads decisions and record
   };
   const witnessed = { log: 'logger', size: 1, root: 'ab'.repeat(32), sequence: sequence(1) };
 
-  it('submits a log head to consensus unchanged, and responds once it is recorded', async () => {
+  it('submits a signed audit log checkpoint to consensus unchanged, and responds once the checkpoint is recorded', async () => {
     const asked = growth();
     member.outcomeOf = ({ category, value }) => {
       expect([category, utf8Text(value)]).toEqual(['log_head', utf8Text(encodeGrowth(asked))]);
@@ -61,13 +61,13 @@ describe('the REST API through which the audit logger reads decisions and record
     });
   });
 
-  it('rejects an invalid log head without submitting it to consensus', async () => {
+  it('rejects an invalid audit log checkpoint without submitting it to consensus', async () => {
     member.headRefusal = 'the log has 3 entries, but had 4 before';
     const { status, body } = await ask('POST', 'log-heads', growth());
     expect([status, body.error?.code, member.decisions.records.length]).toEqual([409, 'HEAD_REFUSED', 0]);
   });
 
-  it('accepts only one of several concurrent heads of the same log', async () => {
+  it('accepts only one of several checkpoints submitted concurrently for the same audit log', async () => {
     member.outcomeOf = () => {
       member.heads = [witnessed];
       return OUTCOMES.decided;
@@ -81,13 +81,16 @@ describe('the REST API through which the audit logger reads decisions and record
   it.each([
     ['invalid', OUTCOMES.invalid],
     ['expired', OUTCOMES.expired],
-  ])('returns NOT_EXECUTED for a log head whose consensus outcome is %s', async (_, outcome) => {
-    member.outcomeOf = () => outcome;
-    expect(await ask('POST', 'log-heads', growth())).toMatchObject({
-      status: 503,
-      body: { error: { code: 'NOT_EXECUTED' } },
-    });
-  });
+  ])(
+    'returns the error NOT_EXECUTED if consensus discards a submitted audit log checkpoint as %s',
+    async (_, outcome) => {
+      member.outcomeOf = () => outcome;
+      expect(await ask('POST', 'log-heads', growth())).toMatchObject({
+        status: 503,
+        body: { error: { code: 'NOT_EXECUTED' } },
+      });
+    },
+  );
 
   it('returns decisions as a paginated list with valid certificates', async () => {
     for (const value of [1, 2, 3]) await member.gateway.propose(proposal(value)).then(() => member.decide());

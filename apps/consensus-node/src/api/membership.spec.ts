@@ -140,7 +140,7 @@ describe('the membership REST API', () => {
     expect(member.membership.next?.members[2]?.isolated).toBe(false);
   });
 
-  it("returns a member's updated reputation after a score is submitted, and marks a member Byzantine only on evidence of misbehaviour", async () => {
+  it("updates a member's reputation from a submitted score, but reports the member as Byzantine only if misbehaviour is proven", async () => {
     const answer = { proposal_id: 'n1:2:1', node_id: 'n3', sequence: 1, effective_epoch: 1, first_sequence: 49 };
     expect((await ask(scoreOf(1, 0))).body).toEqual({
       ...answer,
@@ -325,7 +325,7 @@ describe('the membership REST API', () => {
     expect(await ask(scoreOf(1))).toMatchObject({ status: 503, body: { error: { code: 'NO_QUORUM' } } });
   });
 
-  it('records a join without a key as a non-voting observer, and leaves the member table unchanged', async () => {
+  it('records a node that asks to join without a public key as an observer, and leaves the voting membership unchanged', async () => {
     const observer = { node_id: 'new_agent', capabilities: ['edge_deployment', 'gpu'], initial_reputation: 1 };
     const { status, body } = await call('POST', 'cluster/join', observer);
     expect({ status, body }).toMatchObject({

@@ -278,7 +278,7 @@ describe("a member's OpenAPI document", () => {
     expect(text).not.toContain('<script');
   });
 
-  it("lists exactly the server's routes, and each operation that takes input has an example request or is called by these tests", () => {
+  it('lists every GET and POST route of the server, and no route that the server lacks', () => {
     const patterns = [...routes].filter((route) => /^(GET|POST) /.test(route));
     expect(patterns.length).toBeGreaterThan(20);
 

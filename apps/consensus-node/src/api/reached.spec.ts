@@ -23,11 +23,11 @@ describe('a read at a key-value revision that the cluster has not reached yet', 
     'state/keys?at_least=2&read=latest',
     'tickets/ticket?ticket=1&at_least=2',
     'tickets/receipt?ticket=1&at_least=2',
-  ])('is rejected with FUTURE_REVISION by %s', async (path) => {
+  ])('is rejected with the error FUTURE_REVISION (request: %s)', async (path) => {
     expect(await ask(path)).toMatchObject(refused(400, 'FUTURE_REVISION', { details: { wanted: 2, revision: 1 } }));
   });
 
-  it('is not rejected if the member cannot confirm the latest revision through consensus', async () => {
+  it('returns an empty watch result instead of an error if the member cannot confirm the latest revision through consensus', async () => {
     calls.member.decidesAtOnce = false;
     expect(await ask('state/watch?after=2')).toMatchObject({ status: 200, body: { revision: 2, changes: [] } });
   });
@@ -47,10 +47,13 @@ describe("a pagination cursor that points beyond the member's last decided seque
   const pending = { timer: {} } as Partial<ReplicaState>;
   const history = `history?cursor=${cursorText({ sequence: 2, envelopeIndex: 0, requestIndex: 0 })}`;
 
-  it.each(['decisions?after=2', 'decisions?after=2&wait_ms=25000', history])('is rejected by %s', async (path) => {
-    hear([1, 1, 1]);
-    expect(await ask(path)).toMatchObject(refused(400, 'FUTURE_CURSOR', { details: { cursor: 2, executed: 1 } }));
-  });
+  it.each(['decisions?after=2', 'decisions?after=2&wait_ms=25000', history])(
+    'is rejected with the error FUTURE_CURSOR if no peer has reached that position either (request: %s)',
+    async (path) => {
+      hear([1, 1, 1]);
+      expect(await ask(path)).toMatchObject(refused(400, 'FUTURE_CURSOR', { details: { cursor: 2, executed: 1 } }));
+    },
+  );
 
   it.each<[string, number, number[], Partial<ReplicaState>, number]>([
     ['rejected if only one peer claims to have reached it', 2, [9, 1, 1], {}, 400],
@@ -64,13 +67,13 @@ describe("a pagination cursor that points beyond the member's last decided seque
     expect(await ask(`decisions?after=${after}`)).toMatchObject({ status });
   });
 
-  it('is accepted even if heartbeats show that no peer has reached it, while a broker backlog may make those heartbeats stale', async () => {
+  it('is accepted while a message backlog prevents the member from knowing how far its peers have advanced', async () => {
     hear([1, 1, 1]);
     calls.member.drainBacklog = () => new Promise(() => undefined);
     expect(await ask('decisions?after=1000000')).toMatchObject({ status: 200 });
   });
 
-  it('is not rejected based on heartbeats from before the request', async () => {
+  it('is accepted if no peer has reported its progress since the request arrived', async () => {
     expect(await ask('decisions?after=2')).toMatchObject({ status: 200, body: { cursor: 2, executed: 1 } });
   });
 });

@@ -49,7 +49,7 @@ describe('quorum reads over REST', () => {
     expect(await read(gets(READ_BOUNDS.reads))).toMatchObject({ status: 200, body: { revision: 0 } });
   });
 
-  it('count toward the client rate limit, unless another member sends them', async () => {
+  it('are rate limited when a client sends them, but not when another member does', async () => {
     const { member } = calls;
     jest.spyOn(member.control.clients, 'take').mockImplementation((requests) => requests <= 2);
     expect(await read(gets(2))).toMatchObject({ status: 200 });

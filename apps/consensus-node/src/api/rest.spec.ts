@@ -57,10 +57,10 @@ describe('the REST interface', () => {
   }
   const propose = (payload: unknown, query = ''): Promise<Answer> => call('POST', `/api/v1/propose${query}`, payload);
 
-  describe('propose-many', () => {
+  describe('proposing several values in one request', () => {
     const url = '/api/v1/propose-many?wait=true';
 
-    it('decides each value verbatim, and returns the signed batch that contains the values once, not once per value', async () => {
+    it('returns each decided value verbatim, and includes only one copy of the signed request batch in the response', async () => {
       const payload = '{"values": [ 1234567890123456789 , {"a": "]"} ]}';
       const { body } = await app.inject({
         method: 'POST',
@@ -87,7 +87,7 @@ describe('the REST interface', () => {
       },
     );
 
-    it('reports a rejected value as an error entry in the results', async () => {
+    it('responds with HTTP 200 and a per-value error if a value is rejected', async () => {
       member.verdict = reject('pool_full', 'full');
       expect(await call('POST', url, { values: [1] })).toMatchObject({
         status: 200,
@@ -189,7 +189,7 @@ describe('the REST interface', () => {
     for (const text of texts) expect(history.body).toContain(`"decided_value":${text},"view"`);
   });
 
-  it('compacts a value that fits the size limit only as compact JSON, and sets value_compacted', async () => {
+  it('minifies a proposed JSON value that would otherwise exceed the size limit, and says so in the response', async () => {
     const long = await propose(`{"value":[${'0.0, '.repeat(20_000)}1700000000000000003]}`, '?wait=true');
     expect(long).toMatchObject({ status: 200, body: { value_compacted: true } });
     const { body } = await app.inject('/api/v1/consensus/n1:2:1');
@@ -485,7 +485,7 @@ describe('the REST interface', () => {
       expect(body['text']).toContain(name);
   });
 
-  it('hides the details of internal errors, and treats a broken invariant as fatal', async () => {
+  it('hides the details of an internal error from the caller, and treats an invariant violation as fatal to the member', async () => {
     const failWith = (error: Error): void => {
       member.gateway.propose = () => Promise.reject(error);
     };

@@ -42,7 +42,7 @@ describe('the key-value REST API', () => {
     expect(calls.member.decisions.records).toEqual([]);
   });
 
-  it("has no bypass through the generic /propose endpoint, where a caller could forge a member's vote to expire a lease", async () => {
+  it('cannot be bypassed: the generic proposal endpoints reject key-value operations such as expiring a lease', async () => {
     const value = { leases: [[1, 0]], op: 'expire' };
     expect(await calls.ask('propose', { value, category: 'state' })).toMatchObject(refused(400, 'INVALID_FIELD'));
     expect(await calls.ask('propose-many', { values: [value], category: 'state' })).toMatchObject({ status: 400 });
@@ -73,7 +73,7 @@ describe('the key-value REST API', () => {
     ['/key?key=a&read=any', 0],
     ['/keys?at_least=0', 0],
   ])(
-    'serves the read %s without consensus, and uses %i consensus round(s) when too few members give matching responses',
+    'uses consensus for a read only if it must be up to date and too few members agree (read %s, fallback rounds: %i)',
     async (path, decisions) => {
       expect((await ask(path)).status).toBe(200);
       expect(calls.member.decisions.records).toHaveLength(0);
@@ -83,7 +83,7 @@ describe('the key-value REST API', () => {
     },
   );
 
-  it('retries a read that failed because its shared request batch was full', async () => {
+  it('retries a read that failed because the batch it shared with other requests exceeded the size limit', async () => {
     calls.member.readers.barrier = undefined;
     await put({ value: 'x'.repeat(65_536) });
     const execute = jest.spyOn(calls.member.sharing, 'execute');
@@ -134,7 +134,7 @@ describe('the lock REST API', () => {
 
   const CALL = { name: 'l', call_id: '0b9f6c1e-8f0a-4c57-9d3b-6a1f2e7c5d40' };
 
-  it('creates a lease as part of an acquire request, and releases the lock by the caller-chosen call_id', async () => {
+  it('lets a caller without a lease acquire a lock, and release it using an id that the caller chose', async () => {
     const { answer } = await calls.waiting('state/acquire', { ...CALL, ttl_ms: 9000, wait_ms: 5000 });
     await ask('/revoke', { lease: 1 });
     expect((await answer).body).toEqual({ revision: 6, lease: 4, fence: 6, ahead: null });

@@ -89,7 +89,7 @@ describe('the threshold key REST API', () => {
     });
   });
 
-  it('lists the signers when there are too few, and returns 404 for an unknown proposal', async () => {
+  it('responds to a certificate request with 503 and the signers so far if too few members signed, or 404 for an unknown proposal', async () => {
     share(true);
     const id = await decided();
     answers = [{ epoch: 0, have: 1, need: 3, from: [nodeId('n1')] }];
@@ -108,7 +108,7 @@ describe('the threshold key REST API', () => {
     expect(asked.map((statement) => statement.sequence)).toEqual([16, 8]);
   });
 
-  it('returns a partial signature only for a decision or checkpoint that the member has', async () => {
+  it("returns the member's signature share only for a decision or stable checkpoint that the member has stored", async () => {
     share(true);
     await decided();
     const api = new SwarmKeyApi(member);

@@ -22,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(() => calls.close());
 
-describe('a ticket requester without a signing key', () => {
+describe('a client that requests tickets over REST without its own signing key', () => {
   it('gets the same ticket when it repeats a request with reordered argument fields', async () => {
     expect(ticket).toMatchObject({ id: 3, state: 'granted', requester: '', arguments: '{"amount":90,"invoice":17}' });
     const again = await calls.ask('tickets/ask', { ...ASK, arguments: { amount: 90, invoice: 17 } });
@@ -42,7 +42,7 @@ describe('a ticket requester without a signing key', () => {
     expect(JSON.stringify(body)).toContain('in cents');
   });
 
-  it('sends large arguments in one request, and reads them in parts', async () => {
+  it('can submit 1 MiB of action arguments in one request, and read them back in chunks', async () => {
     // Only two of the parts differ, because the fake member has room for two waiting requests.
     const large = { kind: 'pay', key: 'large', arguments: new Array(16).fill('x'.repeat(65_534)).join('"') };
     const { body } = await calls.ask('tickets/ask', large);
@@ -60,7 +60,7 @@ describe('a ticket requester without a signing key', () => {
     [{ again: 3 }, refused(409, 'WRONG_STATE')],
     [{ arguments: undefined }, refused(400, 'INVALID_FIELD')],
   ])(
-    'gets a specific error code when it resends a ticket request with conflicting, unknown or missing fields: %j',
+    'gets an error code that identifies why its ticket request is rejected (fields changed from an accepted request: %j)',
     async (fields, refusal) => {
       expect(await calls.ask('tickets/ask', { ...ASK, ...fields })).toMatchObject(refusal);
     },
@@ -96,7 +96,7 @@ describe('the ticket query API', () => {
     ['/policies?after=payments', { policies: [] }],
     ['/budgets', { budgets: [{ name: 'money', reserved: 90 }] }],
     ['/halts', { halts: [] }],
-  ])('serves GET tickets%s', async (path, body) => {
+  ])('returns the requested data together with the current revision (request: GET tickets%s)', async (path, body) => {
     expect(await calls.ask(`tickets${path}`)).toMatchObject({ status: 200, body: { revision: 3, ...body } });
   });
 
@@ -122,12 +122,15 @@ describe('the ticket query API', () => {
     );
   });
 
-  it.each(['ticket', 'receipt'])('returns BEHIND instead of a %s older than the at_least revision', async (path) => {
-    const { answer } = await calls.waiting(`tickets/${path}?ticket=3&at_least=4`);
-    calls.member.decidesAtOnce = false;
-    calls.pass(2001);
-    expect(await answer).toMatchObject(refused(503, 'BEHIND'));
-  });
+  it.each(['ticket', 'receipt'])(
+    'returns the error BEHIND instead of a stale %s if the member has not reached the requested minimum revision',
+    async (path) => {
+      const { answer } = await calls.waiting(`tickets/${path}?ticket=3&at_least=4`);
+      calls.member.decidesAtOnce = false;
+      calls.pass(2001);
+      expect(await answer).toMatchObject(refused(503, 'BEHIND'));
+    },
+  );
 });
 
 describe('a ticket receipt', () => {

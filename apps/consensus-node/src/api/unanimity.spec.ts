@@ -9,7 +9,7 @@ interface Answer {
   readonly body: Record<string, unknown>;
 }
 
-describe('a proposal with require_unanimous', () => {
+describe("a proposal that needs every member's approval before consensus", () => {
   let swarm: BallotSwarm;
   let member: FakeMember;
   let app: NestFastifyApplication;
@@ -57,14 +57,14 @@ describe('a proposal with require_unanimous', () => {
     });
   });
 
-  it('has the status "approved", not "decided", when queried by the id of the preliminary ballot in which all members approved it', async () => {
+  it('is reported as "approved", not "decided", when looked up by the id of its approval poll', async () => {
     await propose();
     const { body } = await ask('GET', `/api/v1/consensus/${opened()}`);
     expect(body).toMatchObject({ proposal_id: opened(), status: 'approved', current_phase: 'approval', missing: [] });
     expect(body).not.toHaveProperty('decided_value');
   });
 
-  it('with wait=false returns after all approvals, without waiting for the decision', async () => {
+  it('if submitted with wait=false, gets a response once all members approve, without waiting for the consensus decision', async () => {
     const { body } = await propose({}, { wait: false });
     expect(body).toMatchObject({ approved_in: opened(), quorum_required: 3 });
     expect(body).not.toHaveProperty('status');
@@ -96,7 +96,7 @@ describe('a proposal with require_unanimous', () => {
     expect((await answer).body).toMatchObject({ status: 'rejected', reason: 'n2 rejects it: not on a Friday' });
   });
 
-  it('is reported as PRUNED, not as decided, after its approval ballot is pruned', async () => {
+  it('is reported as PRUNED, not as decided, after the record of its approval poll is deleted', async () => {
     swarm.silent.add(3);
     await propose({}, { stepMs: 1_000 });
     const id = opened();
@@ -115,7 +115,7 @@ describe('a proposal with require_unanimous', () => {
     expect(await answer).toMatchObject({ status: 503, body: { error: { code: 'STOPPING' } } });
   });
 
-  it('is rejected for membership changes and for oversized values', async () => {
+  it('is rejected if it is a membership change or its value is too large', async () => {
     const wrong = await propose({ category: 'system' });
     expect(wrong).toMatchObject({ status: 400, body: { error: { code: 'NOT_SUPPORTED' } } });
     const large = await propose({ value: 'x'.repeat(60_000) });

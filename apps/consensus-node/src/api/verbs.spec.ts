@@ -89,7 +89,7 @@ describe("a member's NATS API", () => {
       })),
     }).bytes;
 
-  it('registers every endpoint, and only `submit` takes raw bytes', () => {
+  it('has a handler for every endpoint, and only the `submit` endpoint takes raw bytes instead of JSON', () => {
     for (const verb of endpointsOf('member'))
       expect((api.handlerOf(verb).extras as EndpointExtras).raw ?? false).toBe(verb === 'submit');
   });
@@ -131,7 +131,7 @@ describe("a member's NATS API", () => {
     });
   });
 
-  it("returns, if a header asks for it, one certificate for the decided requests of a client's batch, without echoing the batch", async () => {
+  it("returns one certificate for all decided requests in a client's batch if the client sets the certificate header", async () => {
     member.outcomeOf = (_, id) => (id.endsWith(':8') ? OUTCOMES.expired : OUTCOMES.decided);
     const envelope = envelopeOf(7n, '1', '2', '3');
     const answer = (await api.ask('submit', envelope, { [CERTIFICATE_HEADER]: 'true' })) as AnswerOf<'submit_envelope'>;
@@ -147,7 +147,7 @@ describe("a member's NATS API", () => {
     expect(await api.ask('submit', envelopeOf(20n, '1'))).not.toHaveProperty('certificate');
   });
 
-  it('buffers at most 32 MiB when callers submit the same signed request batch concurrently', async () => {
+  it('rejects further concurrent copies of a request batch once the pending copies occupy 32 MiB', async () => {
     const envelope = envelopeOf(7n, ...Array.from({ length: 8 }, () => JSON.stringify('x'.repeat(62_000))));
     const answers = await Promise.allSettled(Array.from({ length: 70 }, () => api.ask('submit', envelope)));
     const full = { reason: { code: 'POOL_FULL' } };

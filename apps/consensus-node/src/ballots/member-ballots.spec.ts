@@ -15,8 +15,8 @@ async function opened(voters: number, choices?: readonly string[]): Promise<{ sw
 const countsAt = (swarm: BallotSwarm, member: number, id: string): readonly number[] | undefined =>
   swarm.members[member]?.countOf(id)?.result.counts;
 
-describe('members running a secret ballot', () => {
-  it('generate a key for the first ballot, and tally once all voters have voted', async () => {
+describe('members running a secret poll', () => {
+  it('generate an encryption key when the first poll opens, and count the votes once every voter has voted', async () => {
     const { swarm, id } = await opened(3, ['red', 'green', 'blue']);
     expect(swarm.logged.filter((text) => text.endsWith('the ballot key is ready')).length).toBeGreaterThan(0);
     for (const [voter, choice] of [2, 0, 2].entries()) swarm.cast(id, voter, choice);
@@ -63,17 +63,20 @@ describe('members running a secret ballot', () => {
 it.each([
   ['{"a":1}', { choice: 0, reason: '' }],
   ['{"a":', { choice: 1, reason: 'the value is not JSON text in UTF-8' }],
-])('members automatically approve a require_unanimous value only if it is valid JSON: %s', async (text, word) => {
-  const swarm = new BallotSwarm();
-  const voters = swarm.committee.table.members.map(({ publicKey: key }) => ({ key }));
-  const proposal = { category: 'general', value: utf8Bytes(text) } as const;
-  const terms = { voters, secrecy: 'open', rule: 'unanimous', proposal } as const;
-  const id = swarm.open(0, ['approve', 'reject'], terms);
-  expect(await swarm.until(() => swarm.view(id).isTallied)).toBe(true);
-  expect(swarm.view(id).casts.map(({ vote }) => decodeOpenVote(vote, 2))).toEqual(voters.map(() => word));
-});
+])(
+  'when a proposal needs unanimous approval, members approve it automatically only if its value is valid JSON (value: %s)',
+  async (text, word) => {
+    const swarm = new BallotSwarm();
+    const voters = swarm.committee.table.members.map(({ publicKey: key }) => ({ key }));
+    const proposal = { category: 'general', value: utf8Bytes(text) } as const;
+    const terms = { voters, secrecy: 'open', rule: 'unanimous', proposal } as const;
+    const id = swarm.open(0, ['approve', 'reject'], terms);
+    expect(await swarm.until(() => swarm.view(id).isTallied)).toBe(true);
+    expect(swarm.view(id).casts.map(({ vote }) => decodeOpenVote(vote, 2))).toEqual(voters.map(() => word));
+  },
+);
 
-describe('verification of encrypted ballot votes', () => {
+describe('verification of encrypted votes in a secret poll', () => {
   it("accepts a valid vote, and rejects the same vote under another voter's index", async () => {
     const { swarm, id } = await opened(2);
     const judge = (vote: ReturnType<BallotSwarm['vote']>) => swarm.members[3]?.verify(swarm.keyed(id), vote);
@@ -81,7 +84,7 @@ describe('verification of encrypted ballot votes', () => {
     expect(await judge({ ...swarm.vote(id, 0, 1), voter: 1 })).toMatchObject({ code: 'bad_choice' });
   });
 
-  it('reports a full queue at the limit of pending votes, until they are verified', async () => {
+  it('reports its queue as full at the maximum number of unverified votes, and has room again once they are verified', async () => {
     const { swarm, id } = await opened(2);
     let answer = (): void => undefined;
     const judged = new Promise<void>((done) => (answer = done));

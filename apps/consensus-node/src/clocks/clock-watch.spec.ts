@@ -88,7 +88,7 @@ describe('clock skew detection', () => {
     expect(member.apart).toEqual({});
   });
 
-  it("asks all peers for their time if a decision's certificate does not show which members voted for the timestamped batch", async () => {
+  it("asks all peers for their time if a decision's certificate does not reveal which of them accepted the decision's timestamp", async () => {
     const member = new Watching();
     await member.pass(100);
     const { batch, certificate } = signedBy(0, 1, 2, 3);
@@ -96,7 +96,7 @@ describe('clock skew detection', () => {
     expect(await member.pass(2_000)).toEqual(['n0', 'n2', 'n3']);
   });
 
-  it("asks a peer for its time if that peer did not vote, and asks all peers after the member rejects a proposal's timestamp", async () => {
+  it("checks the clock of a peer that missed a vote, and all peers' clocks after this member rejects a leader's timestamp", async () => {
     const member = new Watching();
     await member.pass(100);
     member.watch.onDecided(signedBy(0, 1, 2));
@@ -119,7 +119,7 @@ describe('clock skew detection', () => {
     expect(member.apart).toEqual({});
   });
 
-  it("bases deadlines on the log's timestamp if it is ahead of the clock", () => {
+  it("computes deadlines from the replicated log's latest timestamp if that is ahead of the local clock", () => {
     const member = new Watching();
     member.logTime = millis(START + HOUR_MS);
     expect(member.watch.deadlineTime()).toBe(START + HOUR_MS);

@@ -47,14 +47,14 @@ function storeOf(...records: readonly DecisionRecord[]) {
 
 const idAt = (at: number, index = 0): string => proposalId(envelope(at), index);
 
-describe("the search for the leader's proposal that set the replicated log's current timestamp", () => {
-  it('reads only the last decision if no clock was set back', async () => {
+describe("the search for the decision that last advanced the replicated log's timestamp", () => {
+  it('reads only the newest decision if timestamps have always increased', async () => {
     const store = storeOf(block(7, 70, 70), block(8, 80, 80));
     expect((await LogTimeOrigin.find(store)).proposal).toBe(idAt(8));
     expect(store.reads).toBe(1);
   });
 
-  it('needs few reads to find the last decision that advanced the timestamp, even if a clock was later set back', async () => {
+  it('reads fewer than 15 of about 1,000 decisions, even if the last 500 came from a clock that was set back', async () => {
     const before = Array.from({ length: 500 }, (_, index) => block(index + 1, index + 1, index + 1));
     const after = Array.from({ length: 500 }, (_, index) => block(index + 502, index % 7, 9_000));
     const store = storeOf(...before, block(501, 9_000, 9_000), ...after);

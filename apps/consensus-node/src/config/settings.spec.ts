@@ -78,12 +78,15 @@ describe('member settings', () => {
     ['low-latency', { BATCH_SIZE: '7' }, { batchSize: 7, pipelineDepth: 16 }],
     ['high-throughput', {}, { batchSize: 1000, phaseTimeoutMs: 2000, viewChangeTimeoutMaxMs: 16000 }],
     ['high-throughput', { PHASE_TIMEOUT_MS: '900' }, { phaseTimeoutMs: 900, batchSize: 1000 }],
-  ])('use the profile %s, with explicit values taking precedence: %p', (PROFILE, given, expected) => {
-    expect(settle({ ...needed, PROFILE, ...given }).replica).toMatchObject(expected);
-  });
+  ])(
+    'take their defaults from the selected tuning profile, and explicit values override those (profile %s, explicit values %p)',
+    (PROFILE, given, expected) => {
+      expect(settle({ ...needed, PROFILE, ...given }).replica).toMatchObject(expected);
+    },
+  );
 
   it.each([{ PROFILE: 'edge' }, { EDGE_OPTIMIZED: 'true' }])(
-    'use the defaults for small (edge) devices for %p',
+    'switch to the defaults for small devices when edge mode is enabled (environment: %p)',
     (env) => {
       const { local, replica } = settle({ ...needed, ...env });
       expect(local).toMatchObject({ COMPRESSION_ENABLED: true, NATS_PING_INTERVAL_MS: 15_000 });
@@ -94,7 +97,7 @@ describe('member settings', () => {
     },
   );
 
-  it('give PROFILE precedence over EDGE_OPTIMIZED, and require an idle heartbeat interval below a third of the consensus phase timeout', () => {
+  it('use the timing of the tuning profile named in PROFILE, even if EDGE_OPTIMIZED also requests small-device defaults', () => {
     const { local, replica } = settle({ ...needed, EDGE_OPTIMIZED: 'true', PROFILE: 'low-latency' });
     expect(local).toMatchObject({ COMPRESSION_ENABLED: true, GROUP_COMMIT: 'sync' });
     // The idle status interval must be less than a third of the 300 ms phase timeout, and also longer than the normal
@@ -107,7 +110,7 @@ describe('member settings', () => {
     expect(settle(asked).replica.idleStatusIntervalMs).toBe(333);
   });
 
-  it("clamp a default or profile value to the swarm's limit, but reject an explicit value above it", () => {
+  it("lower a default batch size to the cluster's limit, but reject an explicitly configured size above that limit", () => {
     const small = { ...table, batchRequestsMax: 50 };
     const settleIn = (env: Environment): NodeSettings =>
       settleSettings(
@@ -165,7 +168,7 @@ describe('member settings', () => {
     ['MIN_REPUTATION', { MIN_REPUTATION: '0.1' }],
     ['CONFIG_FILE', { CONFIG_FILE: '/nowhere.json' }],
   ];
-  it.each(bad)('report an error for %s given %p', (key, env) => {
+  it.each(bad)('are rejected with an error that names the invalid setting (setting %s, environment %p)', (key, env) => {
     expect(problemsOf({ ...needed, ...env })).toEqual([key]);
   });
 
@@ -181,7 +184,7 @@ describe('member settings', () => {
     expect(problemsOf(needed, file)).toEqual(keys);
   });
 
-  it('accept values that match the genesis or restate a default', () => {
+  it('accept redundant environment variables that only repeat a value from the genesis or a default', () => {
     const agreed = { TOTAL_NODES: '4', BYZANTINE_THRESHOLD: '1', CONSENSUS_PROTOCOL: 'pbft', WEIGHTED_VOTING: 'false' };
     const off = {
       REPUTATION_ENABLED: 'false',

@@ -117,7 +117,7 @@ describe("`concordat evidence` (proofs of a member's misbehaviour)", () => {
     ]);
   });
 
-  it("writes to an --out file ending in .json a JSON proof that `verify` and `isolate` (suspend a member's voting rights) accept", async () => {
+  it('saves a proof as a JSON file that `concordat verify` accepts unless the file is modified', async () => {
     expect((await ask(idOf('node-3'), '--out', file('proof.json'))).exitCode).toBe(EXIT.done);
     const written = readFileSync(file('proof.json'), 'utf8');
     expect(JSON.parse(written)).toMatchObject({ format: 'concordat.evidence.v1', accused: 'node-3' });
@@ -162,7 +162,7 @@ describe("`concordat evidence` (proofs of a member's misbehaviour)", () => {
     ['a missing file', () => ['--file', file('nowhere')], 'cannot be read (ENOENT)'],
     ['an evidence id together with --file', () => [idOf('node-3'), '--file', file('none')], 'not both'],
     ['--out without an evidence id', () => ['--out', file('x')], 'specify its id'],
-  ])('rejects %s', async (_, args, says) => {
+  ])('fails with a usage error when given %s', async (_, args, says) => {
     expect(await ask(...args())).toMatchObject({
       exitCode: EXIT.usage,
       err: expect.stringContaining(says) as string,

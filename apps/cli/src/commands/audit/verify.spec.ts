@@ -82,7 +82,7 @@ describe('concordat verify', () => {
     expect(out).toContain('swarm_id does not match the genesis');
   });
 
-  describe('a certificate from a later epoch', () => {
+  describe('a decision certificate issued after a membership change', () => {
     const epochsFile = join(folder.path, 'epochs.json');
     let chainText: string;
     let later: string;
@@ -98,7 +98,7 @@ describe('concordat verify', () => {
       writeFileSync(epochsFile, chainText);
     });
 
-    it('is valid with the chain of membership certificates (epoch chain) from the genesis', async () => {
+    it('is valid if the chain of signed membership changes since the genesis is supplied', async () => {
       const { exitCode, out } = await verify('--epochs', epochsFile, '--json');
       expect(exitCode).toBe(EXIT.done);
       expect(JSON.parse(out)).toMatchObject({ holds: true, epoch: 1, trusted_epoch: 0 });
@@ -117,7 +117,7 @@ describe('concordat verify', () => {
       expect(out).toContain(says);
     });
 
-    it('is valid when its epoch is the configured minimum (pinned) epoch, while a certificate from an earlier epoch is rejected', async () => {
+    it('is accepted if --pin-epoch sets its epoch as the minimum, whereas a certificate from an earlier epoch is rejected', async () => {
       const pinned = async (pin: string, ...more: string[]): Promise<number> =>
         (await verify('--pin-epoch', pin, ...more)).exitCode;
       expect(await pinned('1', '--epochs', epochsFile)).toBe(EXIT.done);
@@ -128,7 +128,7 @@ describe('concordat verify', () => {
       expect(await pinned('1')).toBe(EXIT.unjudged);
     });
 
-    it('is reported as unverifiable, not invalid, without the epoch chain', async () => {
+    it('is reported as unverifiable, not invalid, if the chain of signed membership changes is unavailable', async () => {
       const { exitCode, out } = await verify();
       expect(exitCode).toBe(EXIT.unjudged);
       expect(out).toMatch(
@@ -139,7 +139,7 @@ describe('concordat verify', () => {
       expect(told).toMatchObject({ holds: false, missing: 'epochs' });
     });
 
-    it('is verified with an epoch chain fetched from a member, unless that chain is forged', async () => {
+    it('is verified by fetching the signed membership changes from a member, and stays unverified if those are forged', async () => {
       let answer: unknown = JSON.parse(chainText);
       const none = { ...(answer as object), changes: [] };
       const routes = {
@@ -151,7 +151,7 @@ describe('concordat verify', () => {
       expect((await verify()).exitCode).toBe(EXIT.unjudged);
     });
 
-    it('is rejected with a modified epoch chain', async () => {
+    it('is rejected if the supplied chain of signed membership changes was tampered with', async () => {
       writeFileSync(epochsFile, chainText.replace('"f":1', '"f":0'));
       const { exitCode, out } = await verify('--epochs', epochsFile);
       expect(exitCode).toBe(EXIT.no);
@@ -163,7 +163,7 @@ describe('concordat verify', () => {
     it.each([
       ['cannot be read', (): string => join(folder.path, 'no'), 'cannot be read (ENOENT)'],
       ['is not JSON', (): string => join(folder.path, 'text'), 'is not JSON'],
-    ])('causes exit code 2 when the epoch chain file %s', async (_, path, says) => {
+    ])('causes exit code 2 when the file of signed membership changes %s', async (_, path, says) => {
       writeFileSync(join(folder.path, 'text'), 'epochs');
       const { exitCode, err } = await verify('--epochs', path());
       expect(exitCode).toBe(EXIT.usage);

@@ -22,7 +22,7 @@ const genesisJson = goldenOf('core/protocol/golden/genesis.json');
 const record = goldenOf('sdk/client/golden/ballot.json') as BallotRecord;
 const seedOf = (voter: number): Uint8Array => new Uint8Array(32).fill(200 + voter);
 
-describe('concordat ballot', () => {
+describe('`concordat ballot` (polls among clients)', () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   const suite = signatureSuite('ed25519');
@@ -72,7 +72,7 @@ describe('concordat ballot', () => {
     server.requests.length = 0;
   });
 
-  it('`open` combines --voter and --voters, and requires at least one voter', async () => {
+  it('`open` creates a poll with the voters from both --voter and the --voters file, and fails without any voter', async () => {
     writeFileSync(file('voters.txt'), 'bbb\nccc\n');
     const { exitCode, out } = await ask('open', 'Lunch?', '--voter', 'aaa', '--voters', file('voters.txt'));
     expect([exitCode, out]).toEqual([EXIT.done, expect.stringContaining('key being made') as string]);

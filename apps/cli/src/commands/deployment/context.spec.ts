@@ -29,7 +29,7 @@ afterAll(() => {
 });
 
 describe('`concordat context` (saved connection profiles)', () => {
-  it('adds, selects, lists, shows and removes a context', async () => {
+  it('adds, selects, lists, shows and removes a profile', async () => {
     await context('add b --genesis swarm/genesis.json --server a:1,b:2 --server https://c/ --pin-epoch 4 --use');
     expect(await json('show')).toMatchObject({
       name: 'b',
@@ -45,13 +45,13 @@ describe('`concordat context` (saved connection profiles)', () => {
     expect(existsSync('swarm/client.json')).toBe(true);
   });
 
-  it('clears the current context, and warns of an environment variable that overrides it', async () => {
+  it('`use` warns if CONCORDAT_CONTEXT overrides the selected profile, and `use --none` clears the selection', async () => {
     expect((await context('use prod', { CONCORDAT_CONTEXT: 'other' })).err).toContain('still use other');
     await context('use --none');
     expect(await json('list')).toMatchObject({ selected: null });
   });
 
-  it('--replace changes one field, and the output masks passwords and tokens', async () => {
+  it('masks passwords and tokens in its output when a profile is updated, shown or listed', async () => {
     const lines = ['add prod --from prod --replace --nats nats://me:secret@a:1,nats://secret@b:2', 'show prod', 'list'];
     for (const line of lines) {
       const { out } = await context(`${line} --json`);
@@ -62,7 +62,7 @@ describe('`concordat context` (saved connection profiles)', () => {
     expect(statSync(saved).mode & 0o777).toBe(0o600);
   });
 
-  it('finds the files of a context whose directory was copied', async () => {
+  it("uses the key file in the new location after a profile's directory is copied", async () => {
     cpSync('swarm', 'copy', { recursive: true });
     expect(await json('show copy/context.json')).toMatchObject({ key: join(home, 'copy/client.json') });
   });

@@ -107,11 +107,14 @@ describe('concordat genesis', () => {
     ['pbft', []],
     ['pbft', ['--protocol', 'pbft']],
     ['hotstuff', ['--protocol', 'hotstuff']],
-  ] as const)('selects the consensus engine %s given the options %j', async (engine, more) => {
-    const { exitCode, out } = await run(['genesis', ...memberArgs(4), ...more]);
-    expect(exitCode).toBe(EXIT.done);
-    expect(parsed(out).table.engine).toBe(engine);
-  });
+  ] as const)(
+    'records the consensus engine chosen with --protocol, or PBFT by default (engine %s, options %j)',
+    async (engine, more) => {
+      const { exitCode, out } = await run(['genesis', ...memberArgs(4), ...more]);
+      expect(exitCode).toBe(EXIT.done);
+      expect(parsed(out).table.engine).toBe(engine);
+    },
+  );
 
   it('--profile edge (for small devices) lowers the batch limits and changes nothing else', async () => {
     const args = ['genesis', ...memberArgs(4)];

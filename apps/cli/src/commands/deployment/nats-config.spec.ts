@@ -23,7 +23,7 @@ describe('concordat nats-config', () => {
   });
 
   it.each(['a', 'b'])(
-    'rebuilds from public keys the same config that `concordat provision` wrote for NATS server "%s"',
+    'regenerates, from public keys alone, the NATS server configuration that `concordat provision` wrote (server name: %s)',
     async (server) => {
       const { exitCode, out } = await run(['nats-config', ...options, '--server', server]);
       expect(exitCode).toBe(EXIT.done);

@@ -29,7 +29,7 @@ const contents = (folder: string): Readonly<Record<string, string>> =>
 const COMMON = ['ca.pem', 'genesis.json', 'nats.nk'];
 const SERVER = ['tls-key.pem', 'tls.pem'];
 
-describe('concordat provision', () => {
+describe("`concordat provision` (generates a cluster's credentials)", () => {
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
   const provision = (name: string, ...more: string[]) =>
@@ -104,7 +104,7 @@ describe('concordat provision', () => {
     expect([uses('orchestrator'), uses('node-0'), uses('broker')]).toEqual([1, 1, 2]);
   });
 
-  it('recreates only missing files on a rerun, and needs no CA key if none is missing', async () => {
+  it("on a rerun, recreates lost files, and does not need the certificate authority's key if no file is lost", async () => {
     const [folder, options] = [join(temporary.path, 'again'), ['--nats-server', 'broker']];
     await provision('again', ...options);
     renameSync(join(folder, 'authority'), join(temporary.path, 'authority-elsewhere'));
@@ -149,7 +149,7 @@ describe('concordat provision', () => {
       expect(new X509Certificate(after[`${server}/tls.pem`]!).verify(publicKey)).toBe(true);
   });
 
-  it('resumes a run interrupted before the genesis was written, and tolerates lost+found', async () => {
+  it("completes an interrupted run and keeps the key already generated, even if the key's directory contains a lost+found directory", async () => {
     const folder = join(temporary.path, 'half');
     await provision('half');
     const key = readFileSync(join(folder, 'node-0', 'key.json'), 'utf8');

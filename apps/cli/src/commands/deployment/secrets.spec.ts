@@ -77,13 +77,13 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
   });
   afterEach(() => server.close());
 
-  it('`create` makes one Kubernetes Secret per identity, and none on a second run', async () => {
+  it('`create` makes one Secret for each member or client, and creates nothing more when run again', async () => {
     expect(await create('ids')).toEqual({ exitCode: EXIT.done, out: 'created s-client, s-node-0\n', err: '' });
     expect(Buffer.from(cluster.kept.get('s-node-0')?.data['key.json'] ?? '', 'base64').toString()).toBe('{"secret":0}');
     expect((await create('ids')).out).toBe('all 2 Secrets already exist\n');
   });
 
-  it('`create` keeps a complete set of existing Secrets when the local keys differ', async () => {
+  it('`create` changes nothing if all Secrets already exist, even if they contain other keys than the local files', async () => {
     await create('ids');
     const before = new Map(cluster.kept);
     expect((await create('other')).exitCode).toBe(EXIT.done);

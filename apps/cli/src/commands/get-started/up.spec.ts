@@ -226,7 +226,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     ['pbft', 'Swarm local is up. As a test, it decided', 'leader'],
     ['hotstuff', 'Swarm local is up with HotStuff and rotating leaders. As a test, it decided', 'member'],
   ] as const)(
-    'marks a member as leader in its output only if the consensus engine does not rotate leaders: %s',
+    'labels a member as leader in its output under PBFT, but not under HotStuff, whose leaders rotate (engine: %s)',
     (engine, says, role) => {
       const state = openSwarmState({
         folder: join(folder.path, `text-${engine}`),
@@ -270,7 +270,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(system.children[1]?.signals).toEqual(['SIGTERM']);
   });
 
-  it('on request, restarts a member with a temporary broker address and the same password, and restores the address when the requester disconnects', async () => {
+  it('lets a control client redirect a member to another broker address, and undoes the redirect when that client disconnects', async () => {
     const data = join(folder.path, 'detour');
     const { system, ended, says } = up(['--data', data, '--nodes', '1', '--no-guards', '--json']);
     await says('"ready"');
@@ -287,7 +287,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('refuses to replace a member that still takes part in consensus, or an unknown member', async () => {
+  it('rejects a request to replace a member if that member is unknown or still takes part in consensus', async () => {
     const data = join(folder.path, 'replace');
     const { system, ended, says } = up(['--data', data, '--nodes', '1', '--no-guards', '--json']);
     await says('"ready"');
@@ -302,7 +302,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('starts members without the operator key if that key file is damaged', async () => {
+  it("still starts the members if the operator's key file is corrupt, but does not pass that file to them", async () => {
     const data = join(folder.path, 'operator');
     openSwarmState({ folder: data, swarm: 'local', nodes: 1 });
     writeFileSync(join(data, 'operator.json'), '{');
@@ -367,7 +367,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(said.errText).toBe('{"event":"member_ready","node_id":"node-2"}\n');
   });
 
-  it('uses another member, and prints its URL, if the first member rejects the test proposal', async () => {
+  it("prints the second member's URL for the user if the first member rejects the test proposal sent at startup", async () => {
     const data = join(folder.path, 'refusing');
     const refusing = { proposeAnswer: { proposal_id: 'p', status: 'refused' }, proposeAnswerOf: 'node-0' };
     const { system, said, ended, says } = up(['--data', data, '--no-guards'], refusing);

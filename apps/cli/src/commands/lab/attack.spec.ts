@@ -38,7 +38,7 @@ describe('`concordat attack` (fault injection into a local cluster)', () => {
     ],
     ['an unknown attack', ['bribe', '--data', local], EXIT.usage, 'Allowed choices are flood, equivocate, withhold'],
     ['an attack strength above 1', ['flood', '--strength', '2'], EXIT.usage, 'a number above 0, at most 1'],
-  ])('rejects %s', async (_, args, exitCode, says) => {
+  ])('refuses to run when given %s', async (_, args, exitCode, says) => {
     const ended = await run(['attack', ...args]);
     expect(ended).toMatchObject({ exitCode, out: '' });
     expect(ended.err).toContain(says);
@@ -47,7 +47,7 @@ describe('`concordat attack` (fault injection into a local cluster)', () => {
   it.each([
     ['an unknown member', ['--data', local, '--member', 'node-9'], 'there is no member node-9'],
     ['a swarm that tolerates no fault', ['--data', join(folder.path, 'small')], 'tolerates no faulty member'],
-  ])('with a running broker, rejects %s', async (_, args, says) => {
+  ])('fails with a usage error if the target is %s', async (_, args, says) => {
     const broker = await startTestBroker();
     const ended = await run(['attack', 'flood', '--nats', broker.url, ...args]);
     await broker.stop();

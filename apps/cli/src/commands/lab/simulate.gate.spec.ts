@@ -15,7 +15,7 @@ describe('concordat simulate', () => {
     expect(timeless(first.out)).toMatchObject({ first_seed: 11, schedules: 1, canary: null, violations: [] });
   });
 
-  it('runs --count seeds, and prints the fault coverage', async () => {
+  it('runs the number of seeded simulations given by --count, and prints which kinds of fault they injected', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '400', '--count', '3', '--jobs', '1']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('3 from seed 400');
@@ -107,7 +107,7 @@ describe('concordat simulate --messages', () => {
     );
   });
 
-  it('estimates no message growth curve from only two cluster sizes, and is required for the --members option', async () => {
+  it('fits no growth curve to the message counts if only two cluster sizes are simulated', async () => {
     const { out } = await run(['simulate', '--messages', '--members', '4', '7', '--json']);
     expect((JSON.parse(out) as MessagesReport).fits).toEqual({ pbft: null, hotstuff: null });
     expect((await run(['simulate', '--members', '4'])).exitCode).toBe(EXIT.usage);

@@ -31,7 +31,7 @@ const membershipOf = (genesis: Genesis) =>
     proves: (proof, { nodeId }) => toBase64Url(proof) === 'Cf8A' && nodeId === 'node-3',
   });
 
-describe('membership commands', () => {
+describe("the CLI's membership commands", () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   let genesis: Genesis;
@@ -121,7 +121,7 @@ describe('membership commands', () => {
   const what = (...args: string[]): Promise<Captured> => ask('what-if', ...args);
   const key = (node: string): string => join(folder.path, node, 'key.json');
 
-  it('`join` and `rotate` prove possession of the new key, and sign with the default operator key', async () => {
+  it("`join` adds a member and `rotate` replaces a member's key, both signed with the default operator key", async () => {
     const more = ['--capability', 'planning', '--capability', 'vision', '--initial-reputation', '0.25', '--f', '1'];
     const joined = await ask('join', '--node-id', 'node-4', '--key', file('new.json'), ...more);
     expect(joined).toMatchObject({
@@ -139,7 +139,7 @@ describe('membership commands', () => {
     expect(server.requests.at(-1)?.url).toBe('/api/v1/cluster/rotate?wait=epoch&timeout_ms=30000');
   });
 
-  it("fail after a future timestamp was used as the operator's nonce, unless --nonce-above selects a higher nonce", async () => {
+  it("are rejected if the operator's last nonce is a future timestamp, and succeed once --nonce-above selects a higher nonce", async () => {
     const score = ['reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
     const ahead = Date.now() + 3_600_000;
     expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
@@ -166,7 +166,7 @@ describe('membership commands', () => {
     ]);
   });
 
-  it('in a local cluster, succeed even if the last used nonce is a timestamp an hour in the future, but fail if it is a year in the future', async () => {
+  it("in a local cluster, still succeed after the operator's clock is set back by an hour, but not by a year", async () => {
     const local = { ...genesis, local: true } as const;
     writeFileSync(file('local.json'), JSON.stringify(genesisToJson(local)));
     membership = membershipOf(local);
@@ -190,7 +190,7 @@ describe('membership commands', () => {
     }
   });
 
-  it("`upgrade` records a member's protocol version only if it is newer than the recorded one", async () => {
+  it('`upgrade` records that a member supports a newer protocol version, but refuses to record a downgrade', async () => {
     const told = () => membership.next?.members.map(({ protocol }) => protocol);
     expect(await ask('upgrade')).toMatchObject({
       exitCode: EXIT.done,
@@ -266,7 +266,7 @@ describe('membership commands', () => {
     },
   );
 
-  it('exit with code 1 if the membership change is not yet in effect (with --no-wait: not yet accepted)', async () => {
+  it('exit with code 0 only once the change has taken effect or, with --no-wait, once the cluster has accepted it', async () => {
     status = 'accepted';
     const args = ['reputation', '--node-id', 'node-1', '--score', '1'];
     expect((await ask(...args)).exitCode).toBe(EXIT.no);

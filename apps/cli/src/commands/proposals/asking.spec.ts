@@ -139,7 +139,7 @@ describe('proposal and status commands', () => {
     { text: 'plain words', value: 'plain words' },
     { text: '{"action":', value: '{"action":' },
   ];
-  it('`propose --unanimous` waits, and names the member that did not approve', async () => {
+  it('`propose --unanimous` waits for the outcome and, if the proposal is rejected, names the member that did not approve', async () => {
     const rejected = { ...active, status: 'rejected', reason: 'not approved by node-2', missing: ['node-2'] };
     proposeAnswer = { body: { ...accepted, ...rejected } };
     const { exitCode, out } = await ask('propose', 'x', '--unanimous');
@@ -150,11 +150,14 @@ describe('proposal and status commands', () => {
     expect([exitCode, out]).toEqual([EXIT.no, expect.stringMatching(/reason\s+not approved by node-2/) as string]);
   });
 
-  it.each(values)('`propose` sends the value $text', async ({ text, value }) => {
-    const { exitCode, out } = await ask('propose', text, '--json');
-    expect({ exitCode, out: JSON.parse(out) as unknown }).toEqual({ exitCode: EXIT.done, out: accepted });
-    expect(server.requests).toEqual([{ method: 'POST', url: '/api/v1/propose', body: { value } }]);
-  });
+  it.each(values)(
+    '`propose` sends its command-line argument to the server as the proposed value (argument: $text)',
+    async ({ text, value }) => {
+      const { exitCode, out } = await ask('propose', text, '--json');
+      expect({ exitCode, out: JSON.parse(out) as unknown }).toEqual({ exitCode: EXIT.done, out: accepted });
+      expect(server.requests).toEqual([{ method: 'POST', url: '/api/v1/propose', body: { value } }]);
+    },
+  );
 
   it('`propose` sends all its options in the request', async () => {
     const options = ['--category', 'configuration', '--priority', 'high', '--proposer', 'me', '--timeout-ms', '2000'];
@@ -186,7 +189,7 @@ describe('proposal and status commands', () => {
     { status: 'decided', options: ['--wait', '--json', '--priority', 'high'], exitCode: EXIT.done },
     { status: 'expired', options: ['--timeout-ms', '2000'], exitCode: EXIT.no },
   ])(
-    '`decide` gives the same output as `propose --wait` for a proposal that ends as $status, with the options $options',
+    '`decide` behaves exactly like `propose --wait` (proposal outcome: $status, options: $options)',
     async ({ status, options, exitCode }) => {
       proposeAnswer = { body: { ...accepted, ...decided, status } };
       const ofDecide = await ask('decide', 'x', ...options);
@@ -325,15 +328,18 @@ describe('proposal and status commands', () => {
     { name: 'a full request pool', status: 429, code: 'POOL_FULL', exitCode: EXIT.no },
     { name: 'no quorum', status: 503, code: 'NO_QUORUM', exitCode: EXIT.no },
   ];
-  it.each(failures)('`propose` maps $name ($status) to exit code $exitCode', async ({ status, code, exitCode }) => {
-    proposeAnswer = { status, body: { error: { code, message: 'because' } } };
-    const answer = await ask('propose', 'x', '--json');
-    expect({ ...answer, err: JSON.parse(answer.err) as unknown }).toEqual({
-      exitCode,
-      out: '',
-      err: { error: { code, message: `${server.url}: because` } },
-    });
-  });
+  it.each(failures)(
+    "`propose` prints the server's error and exits with the matching code ($name: HTTP $status, exit code $exitCode)",
+    async ({ status, code, exitCode }) => {
+      proposeAnswer = { status, body: { error: { code, message: 'because' } } };
+      const answer = await ask('propose', 'x', '--json');
+      expect({ ...answer, err: JSON.parse(answer.err) as unknown }).toEqual({
+        exitCode,
+        out: '',
+        err: { error: { code, message: `${server.url}: because` } },
+      });
+    },
+  );
 
   it('`status` detects a server that is not a Concordat member', async () => {
     for (const body of ['<html>', '{"hello":"world"}']) {

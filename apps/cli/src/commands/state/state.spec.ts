@@ -57,7 +57,7 @@ describe('local input validation of the state and lock commands', () => {
   });
 });
 
-describe("the client's signing key", () => {
+describe("the CLI's client signing key", () => {
   const id = (env: Record<string, string>, ...args: string[]) => run(['state', 'id', ...genesis, ...args], env);
 
   it('is generated once, in an owner-only file', async () => {
@@ -80,7 +80,7 @@ describe("the client's signing key", () => {
     ['without HOME', {}, 'specify a key file with --key'],
     ['when HOME is not a directory', { HOME: at('binary') }, 'cannot be stored in'],
     ['when the configured file is missing', { CONCORDAT_KEY_FILE: at('none') }, at('none')],
-  ])('is reported as unavailable %s', async (_, env, says) => {
+  ])('cannot be loaded, which causes a usage error, %s', async (_, env, says) => {
     expect(await id(env)).toMatchObject({ exitCode: EXIT.usage, err: expect.stringContaining(says) as string });
   });
 });
@@ -89,12 +89,15 @@ describe('lock inspection', () => {
   const claim = { lease: 4, owner: 'o', value: 'host\u001b[2J', fence: 5, left_ms: 8_200 };
   const lock = { name: 'a', permits: 1, held: 1, waiting: 1, holders: [claim], waiters: [{ ...claim, fence: null }] };
 
-  it.each([[['state', 'why', 'a']], [['why', '--lock', 'a']]])('%j prints holders and waiters', async (args) => {
-    const server = await FakeServer.listen({ 'GET /api/v1/state/lock': () => ({ body: { revision: 6, lock } }) });
-    const { out } = await run([...args, '--server', server.url]);
-    await server.close();
-    expect(out).toMatch(/^a: 1 of 1 held, 1 waiting\n.*holds.* 5 .*8\.2 s.*host\\u001b\[2J.*waits 1/s);
-  });
+  it.each([[['state', 'why', 'a']], [['why', '--lock', 'a']]])(
+    'prints the holders of a lock and the clients waiting for it (CLI arguments: %j)',
+    async (args) => {
+      const server = await FakeServer.listen({ 'GET /api/v1/state/lock': () => ({ body: { revision: 6, lock } }) });
+      const { out } = await run([...args, '--server', server.url]);
+      await server.close();
+      expect(out).toMatch(/^a: 1 of 1 held, 1 waiting\n.*holds.* 5 .*8\.2 s.*host\\u001b\[2J.*waits 1/s);
+    },
+  );
 
   it('`state locks` lists all locks when the server paginates the list', async () => {
     const server = await FakeServer.listen({

@@ -54,7 +54,7 @@ describe("`concordat override` (an operator's manual command to the threat respo
   const override = (...args: string[]): Promise<Captured> =>
     run(['override', ...args, '--genesis', file('genesis.json'), '--orchestrator', server.url]);
 
-  it('signs with the operator key stored next to the genesis, and fails with a non-operator key', async () => {
+  it("signs by default with the operator key in the genesis file's directory, and fails if given a non-operator key", async () => {
     expect(await override('level', 'maximum')).toEqual({ exitCode: EXIT.done, out: 'so be it\n', err: '' });
     expect(heard.at(-1)).toEqual({ kind: 'level', level: 'maximum' });
     const stranger = await override('level', 'minimal', '--operator-key', join(folder.path, 'node-0', 'key.json'));
@@ -64,7 +64,7 @@ describe("`concordat override` (an operator's manual command to the threat respo
     });
   });
 
-  it("`view-change` sends the members' current epoch and view", async () => {
+  it('`view-change` requests a leader change for the epoch and view that the cluster currently reports', async () => {
     expect((await override('view-change', '--server', server.url)).exitCode).toBe(EXIT.done);
     expect(heard.at(-1)).toEqual({ kind: 'members', command: { kind: 'view-change', epoch: 2, view: 7 } });
   });
@@ -81,7 +81,7 @@ describe("`concordat override` (an operator's manual command to the threat respo
     expect(suite.verify(operator, bytes, fromBase64Url(sent.approval))).toBe(true);
   });
 
-  it('mentions clock skew in a nonce error only if the last nonce is dated in the future', async () => {
+  it("suggests clock skew as the cause of a rejected nonce only if the operator's previous nonce is a future timestamp", async () => {
     const told = async (highest: number): Promise<string> => {
       refusal = `nonce 7 is not above ${highest}, operator 0's last`;
       return (await override('release', '--node-id', 'node-2')).out;

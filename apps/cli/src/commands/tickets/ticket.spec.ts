@@ -89,7 +89,7 @@ describe('local input validation of `concordat ticket`', () => {
 });
 
 describe('concordat ticket whoami', () => {
-  it('prints the same client id as `state id`, without a swarm', async () => {
+  it('prints the same client id as `concordat state id`, and needs no running cluster', async () => {
     const { out } = await run(['ticket', 'whoami'], HOME);
     expect(out).toMatch(/^[\w-]{43}\n$/);
     expect((await run(['state', 'id', ...genesis], HOME)).out).toBe(out);
