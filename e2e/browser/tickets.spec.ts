@@ -136,7 +136,7 @@ describe('the ticket view of the web dashboard', () => {
     await Promise.all([page, ...clients].map((each) => each.close()));
   });
 
-  it('opens a ticket by its link, and shows 1 MiB of text before it allows approval', async () => {
+  it('allows approval of a ticket with 1 MiB of arguments only after it has displayed those arguments', async () => {
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const swarm = { servers: up.urlOf('node-3'), genesis };
     const [operator, agent] = await Promise.all([

@@ -38,7 +38,7 @@ it.each([
   expect(new Set(images.filter(isOurs))).toEqual(imagesAt(registry));
 });
 
-it('the compose file of a checkout builds the images of this version, and pulls none of them', () => {
+it("the repository's Docker Compose file builds the project's images locally, tagged with the current version, instead of pulling them", () => {
   const ours = servicesOf(join(ROOT, 'docker-compose.yml')).filter(({ image }) => isOurs(image));
   expect(new Set(ours.map(({ image }) => image))).toEqual(imagesAt(CONFIG.imageRegistry));
   for (const service of ours) expect(service).toMatchObject({ pull_policy: 'never', build: { context: '.' } });

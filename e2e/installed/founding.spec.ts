@@ -119,7 +119,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
     await decide(without(party)).finally(() => party.start(RUN));
   });
 
-  it("keeps deciding while the leader's NATS server drops routed messages", async () => {
+  it("keeps deciding while the leader's NATS server drops consensus traffic to and from the other NATS servers", async () => {
     const party = await leader();
     const dropping = 'cluster { permissions { import { deny: "bft.>" }, export { deny: "bft.>" } }';
     await party.logs(/Route connection created/, () => party.editBroker('cluster {', dropping));
@@ -132,7 +132,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
 });
 
 describe('one malicious organisation among four that each run a member and a NATS server', () => {
-  it("can read others' proposals, publish on their NATS subjects, and receive queue-group requests", async () => {
+  it("can, as a known limitation, read the others' proposals, publish on their NATS subjects, and intercept their service requests", async () => {
     const [nkey] = /U[A-Z2-7]{55}/.exec(await delta.run('concordat key any.nk --nkey'))!;
     await delta.editBroker('users: [', `users: [ { nkey: ${nkey} }`);
     const unrestricted = await delta.connect(delta.file('any.nk'));

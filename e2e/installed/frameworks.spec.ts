@@ -107,7 +107,7 @@ describe('agent frameworks with a running swarm', () => {
     beforeAll(() => void (agent = launch()));
     afterAll(() => agent.kill());
 
-    it('pauses for approval, and requests a new ticket after a restart if the first has expired', async () => {
+    it('requests a new ticket when a paused agent is restarted after its first ticket has expired', async () => {
       const script = await scripted([[17]], {}, { life_ms: 1000 });
       expect(await agent.step(script, 'start')).toEqual(PAUSED);
       await agent.kill();
@@ -128,7 +128,7 @@ describe('agent frameworks with a running swarm', () => {
       expect(paid(script)).toEqual([17]);
     });
 
-    it('does not run a tool that is approved in the framework but has no votes in the swarm', async () => {
+    it("does not run a tool call that was approved only through the framework's own mechanism, with no votes on its ticket", async () => {
       const script = await scripted([[17]]);
       await agent.step(script, 'start');
       const expected = name.startsWith('Lang') ? PAUSED : { told: [matching(/is waiting for approval/)] };

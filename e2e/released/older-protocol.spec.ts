@@ -12,7 +12,7 @@ interface Chain {
 }
 
 describe.each(RELEASES.filter(({ protocol }) => protocol === 2))(
-  'a local start with the older protocol (`concordat up --protocol-version 2`)',
+  'a local cluster started with the older protocol version 2',
   (release) => {
     let up: LocalUp;
     let released: ReturnType<typeof clientOf>;
@@ -22,7 +22,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 2))(
     });
     afterAll(() => up.stop());
 
-    it(`creates a swarm whose decisions and proofs the client of ${release.version} verifies`, async () => {
+    it(`produces decisions and proofs that the client of release ${release.version} can verify`, async () => {
       const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
       const client = await released.connect({ servers: up.urlOf('node-0'), genesis });
       try {
@@ -37,7 +37,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 2))(
       expect(JSON.stringify(up.events)).toContain('each of the 2 operators can change the swarm alone');
     });
 
-    it('keeps the monitoring services healthy after a protocol upgrade and after two operator approvals become required', async () => {
+    it('keeps its monitoring services healthy after it is upgraded and set to require two operators for admin changes', async () => {
       for (const command of [['upgrade'], ['operator', 'threshold', '2']])
         expect(await concordat(...command, '--swarm', up.folder)).toMatchObject({ exitCode: 0 });
       await until('the member table lists the guards', async () => {

@@ -26,7 +26,7 @@ const rejected = (member: MemberProcess, code: string): Promise<number> =>
   metric(member, `consensus_rejections_total{code="${code}"}`);
 const resident = (member: MemberProcess): Promise<number> => metric(member, 'process_resident_memory_bytes');
 
-describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () => {
+describe(`when a member is offline for ${String(MISSED)} decisions and two membership epochs`, () => {
   let swarm: Swarm;
   let bus: NatsBus;
   let liar: CatchUpLiar;
@@ -70,7 +70,7 @@ describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () 
     }
   });
 
-  it('members return PRUNED for a pruned decision, and still count it in the history total', async () => {
+  it('the other members return a PRUNED error for a decision that they have deleted, but still include it in their decision count', async () => {
     for (const member of honest()) {
       for (const path of ['consensus/', 'why?proposal_id='])
         expect(await member.get(`/api/v1/${path}${firstProposal}`)).toMatchObject({

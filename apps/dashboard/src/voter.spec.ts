@@ -44,7 +44,7 @@ describe('a vote on a ticket from the browser', () => {
     ['kind', { kind: 'look' }, { kind: 'look' }],
     ['resource', { resource: 'sandbox' }, { resource: 'sandbox' }],
   ])(
-    "signs the action and cost that the user saw, not the digest from the server, when the server has altered the action's %s",
+    'is signed over the action shown to the user, so a lying server cannot get another action approved (falsified field: %s)',
     async (_, told, shown) => {
       const { sent, askServer } = server();
       const voter = await openVoter(askServer, SEED);
@@ -80,7 +80,7 @@ describe('a vote on a ticket from the browser', () => {
   });
 });
 
-describe('verification of the displayed action before a vote', () => {
+describe("the dashboard's check of an action before the user votes on its ticket", () => {
   const DIFFERS = expect.stringContaining('not the requested action') as string;
 
   it.each([
@@ -91,11 +91,14 @@ describe('verification of the displayed action before a vote', () => {
     ['a short salt', '{"amount":90,"invoice":17}', 'x', 'salt: must be text of 16 characters or more.'],
     ['a number out of range', '{"amount":1e400}', SALT, expect.stringContaining('arguments.amount') as string],
     ['invalid JSON', '{amount', SALT, 'The arguments are not valid JSON.'],
-  ])("checks pasted arguments against the ticket's digest: %s", (_, text, salt, fault) => {
-    expect(problemWith(shownAction(hidden, { text, salt }), hidden.digest)).toEqual(fault);
-  });
+  ])(
+    'accepts pasted arguments only if they are well-formed and match the hash in the ticket (input has %s)',
+    (_, text, salt, fault) => {
+      expect(problemWith(shownAction(hidden, { text, salt }), hidden.digest)).toEqual(fault);
+    },
+  );
 
-  it("checks stored arguments against the ticket's digest", () => {
+  it("compares the arguments stored in the ticket with the ticket's hash of the action", () => {
     const { digest } = askedTicket();
     expect(problemWith(shownAction(askedTicket()), digest)).toBeUndefined();
     expect(problemWith(shownAction(askedTicket({ arguments: '{}' })), digest)).toEqual(DIFFERS);

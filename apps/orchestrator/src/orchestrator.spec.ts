@@ -56,11 +56,11 @@ const WITHOUT_PROGRESS = {
 };
 const level = (orchestrator: Orchestrator): unknown => orchestrator.health()['protection_level'];
 
-describe("an operator's manual override of the protection level (strictness of automatic threat response)", () => {
+describe("an operator's command that sets the strictness of the threat response service", () => {
   const notes = new NoteWriter(id, operator, Date.now);
   const choose = (chosen: ProtectionLevel): SignedNote => notes.write('override', { kind: 'level', level: chosen });
 
-  it('stays in effect if an earlier override is replayed after a restart', async () => {
+  it('stays in effect if an older command is replayed after the service restarts', async () => {
     const saved = (): SavedState => new SavedState(folder, () => undefined);
     const [earlier, later] = [choose('minimal'), choose('maximum')];
     const { orchestrator } = begun(saved());
@@ -74,13 +74,13 @@ describe("an operator's manual override of the protection level (strictness of a
     expect(level(restarted)).toBe('maximum');
   });
 
-  it('is rejected if the members report an older epoch than the threat response service saved before its restart', async () => {
+  it('is rejected if the members report an older membership epoch than the service has already seen', async () => {
     const saved = new SavedState(join(folder, 'behind'), () => undefined);
     saved.writeProgress({ swarm_id: id, epoch: 1, revision: 0 });
     await expect(begun(saved).orchestrator.override(choose('minimal'))).rejects.toMatchObject({ status: 403 });
   });
 
-  it('is accepted even if the data directory records a later epoch of a different swarm, as after disaster recovery', async () => {
+  it("is accepted even if the service's saved state contains a later membership epoch of a different cluster", async () => {
     const saved = new SavedState(join(folder, 'inherited'), () => undefined);
     saved.writeProgress({ swarm_id: 'b'.repeat(64), epoch: 1, revision: 7 });
     await expect(begun(saved).orchestrator.override(choose('minimal'))).resolves.toMatchObject({ done: true });
@@ -96,7 +96,7 @@ describe("an operator's manual override of the protection level (strictness of a
     expect([level(orchestrator), published]).toEqual(['maximum', ['bft.test.threat.o.response']]);
   });
 
-  it('is published again after a restart, for monitors that missed it', async () => {
+  it('is announced to the security monitors again after the service restarts', async () => {
     jest.useFakeTimers();
     const { orchestrator, said } = begun({
       ...WITHOUT_PROGRESS,

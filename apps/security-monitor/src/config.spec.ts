@@ -60,7 +60,7 @@ describe('settings of a security monitor', () => {
     ['DETECT_REPLAYS must be a number above 0', { DETECT_REPLAYS: '0' }],
     ['appoints the role orchestrator', { APPOINTMENT_FILE: appointmentOf('orchestrator') }],
   ])(
-    'are rejected for an invalid value or another service\'s authorization file, with an error that contains "%s"',
+    'are rejected if a value is invalid or the authorization file belongs to another service (error: "%s")',
     (says, wrong) => expect(() => configure({ ...env, ...wrong })).toThrow(says),
   );
 });

@@ -7,7 +7,7 @@ import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { validatorHandlers } from './handlers';
 import { golden, goldenCertificate, goldenMessage, WatchedSwarm } from './testing/watched-swarm';
 
-describe("the validator's REST API", () => {
+describe('the REST API of the service that audits consensus messages', () => {
   let swarm: WatchedSwarm;
   let app: NestFastifyApplication;
 
@@ -76,7 +76,7 @@ describe("the validator's REST API", () => {
     expect(await post('evidence', { ...fields, accused: 'nobody' })).toMatchObject({ body: { verdict: 'invalid' } });
   });
 
-  it('validates a ballot record and individual votes, and rejects a copied vote', async () => {
+  it("verifies a secret poll's record and its individual votes, and rejects a vote copied from another voter", async () => {
     const record = goldenCertificate('ballot') as { casts: { voter: number; vote: string }[] };
     expect(await post('ballot', record)).toMatchObject({
       status: 200,

@@ -10,7 +10,7 @@ const commit = (letter: string, at = 9): Draft => ({
 });
 const changed = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, (bytes[at] ?? 0) ^ 1);
 
-describe('verification of consensus messages by the validator (an auditing service)', () => {
+describe("the auditing service's verification of consensus messages", () => {
   const swarm = new WatchedSwarm();
 
   it.each(['commit', 'pre-prepare', 'view-change', 'new-view', 'checkpoint', 'decided', 'status', 'fetch-observer'])(
@@ -38,7 +38,7 @@ describe('verification of consensus messages by the validator (an auditing servi
     expect(verdict).toMatchObject({ verdict: 'invalid', confidence: 1, details: { code } });
   });
 
-  it('accepts an epoch-change message by its content alone, and therefore reports no authenticated sender', async () => {
+  it('accepts a membership-change message with valid content, but names no sender, since this message type does not authenticate one', async () => {
     const verdict = await swarm.validator.checkMessage(changed(goldenMessage('epoch-change'), 70));
     expect(verdict).toMatchObject({
       verdict: 'valid',
@@ -73,7 +73,7 @@ describe('verification of consensus messages by the validator (an auditing servi
     expect(swarm.validator.evidence().map(({ kind }) => kind)).toContain('contradictory-new-view');
   });
 
-  it('stores evidence that is too large for the broker', async () => {
+  it("stores evidence of misbehaviour locally, without publishing it, if it exceeds the broker's message size limit", async () => {
     const small = new WatchedSwarm('genesis', 100);
     for (const letter of ['a', 'b'])
       expect(await small.validator.checkMessage(small.signAs(1, commit(letter)))).toMatchObject({ verdict: 'valid' });
@@ -81,7 +81,7 @@ describe('verification of consensus messages by the validator (an auditing servi
   });
 });
 
-describe('verification of certificates by the validator (an auditing service)', () => {
+describe("the auditing service's verification of quorum certificates", () => {
   const swarm = new WatchedSwarm();
   swarm.answers.set('cluster.epochs', goldenCertificate('epochs'));
   const check = (certificate: object, key?: unknown) => swarm.validator.checkCertificate(certificate, key);
@@ -108,7 +108,7 @@ describe('verification of certificates by the validator (an auditing service)', 
     expect(await check(certificate)).toMatchObject({ verdict: 'invalid', confidence: 0.9 });
   });
 
-  it('verifies a threshold signature only with a valid group public key from the caller or the members', async () => {
+  it("accepts a threshold signature only once the caller or the members have supplied the cluster's valid public key", async () => {
     const compact = goldenCertificate('decision-compact');
     await expect(check(compact)).rejects.toMatchObject({ status: 503, code: 'SWARM_KEY_UNKNOWN' });
     expect(await check(compact, goldenCertificate('swarm-key'))).toMatchObject({ verdict: 'valid' });

@@ -2,7 +2,7 @@ import { type MemberCommand } from '@concordat/guards';
 import { nodeId, view } from '@concordat/protocol';
 import { ControlHandler, type ControlPorts } from './control-handler';
 
-it("a member's handler of control commands spends under 30% of its time on verification when flooded with invalid evidence", () => {
+it('a member flooded with invalid evidence of misbehaviour spends under 30% of its time verifying that evidence', () => {
   const clock = { now: 0, judged: 0 };
   const command: MemberCommand = { kind: 'approve-isolation', node_id: 'n1', proof: 'AA' };
   const ports: ControlPorts = {

@@ -28,8 +28,8 @@ describe('the temporary client rate limit', () => {
   });
 });
 
-describe('timeout jitter', () => {
-  it('lengthens only leader timeouts, never shortens them, and expires automatically', () => {
+describe("temporary random jitter on a member's timeouts", () => {
+  it('only ever lengthens the timeouts that detect a failed leader, and ends after its set duration', () => {
     let now = 0;
     let random = 0.5;
     const patience = new TimeoutJitter(
@@ -46,7 +46,7 @@ describe('timeout jitter', () => {
   });
 });
 
-describe('the waiting period before a member isolated for misbehaviour may be readmitted', () => {
+describe('the waiting period before a member suspended for misbehaviour may be readmitted', () => {
   let now = 0;
   const clock = new IsolationClock(() => now);
   const committee = new Committee(table, nativeHash);
@@ -61,7 +61,7 @@ describe('the waiting period before a member isolated for misbehaviour may be re
     probationMs: 1_000,
   });
 
-  it('ends probationMs after the local member first saw the isolation', () => {
+  it('is measured by each peer from the moment when that peer first saw the suspension', () => {
     clock.look(withIsolated('n3'));
     now = 999;
     clock.look(withIsolated('n2', 'n3'));
@@ -74,7 +74,7 @@ describe('the waiting period before a member isolated for misbehaviour may be re
     expect(approvals.release('n2')).toHaveProperty('declined');
   });
 
-  it('restarts when the member is isolated again', () => {
+  it('restarts when the member is suspended again', () => {
     clock.look(withIsolated());
     clock.look(withIsolated('n3'));
     expect(approvals.release('n3')).toHaveProperty('declined');

@@ -10,7 +10,7 @@ const demoQuery = OPERATIONS.run_demo.request;
 const ask = (num_agents: number, byzantine_count: number, strategy: DemoQuestion['strategy'] = 'colluding', seed = 1) =>
   runDemo({ num_agents, byzantine_count, strategy, seed });
 
-describe('the consensus demo', () => {
+describe('the demo that simulates consensus among agents', () => {
   it('reaches agreement with f Byzantine agents, and gives the same result for the same seed', () => {
     const answer = ask(7, 2);
     expect(answer).toMatchObject({
@@ -31,7 +31,7 @@ describe('the consensus demo', () => {
     expect(reached).toEqual(STRATEGIES_OF.pbft);
   });
 
-  it('reports exactly the agents whose misbehaviour can be proven', () => {
+  it('reports agents as Byzantine if they signed conflicting messages, but not if they were only silent or slow', () => {
     const named = (...question: Parameters<typeof ask>): unknown[] => {
       const agents = Object.values(ask(...question).results_by_node);
       return [...new Set(agents.map(({ byzantine_detected: liars }) => liars.join(' ')))];
@@ -60,7 +60,7 @@ describe('the consensus demo', () => {
     expect([reached, analysis]).toEqual([false, { agreement: true, total_decisions: 0, avg_latency_ms: null }]);
   });
 
-  it('offers every Byzantine strategy of the simulator', () => {
+  it('lets the user choose any Byzantine behaviour that the PBFT simulator implements', () => {
     expect(demoQuery.shape.strategy.unwrap().options.toSorted()).toEqual(['colluding', ...STRATEGIES_OF.pbft].sort());
   });
 

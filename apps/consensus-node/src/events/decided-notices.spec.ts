@@ -1,6 +1,6 @@
 import { DecidedNotices } from './decided-notices';
 
-describe('decision notifications', () => {
+describe("a member's notifications of new decisions", () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -13,7 +13,7 @@ describe('decision notifications', () => {
     return { published, notices: new DecidedNotices<number>((notice) => published.push(notice), { setTimer }) };
   }
 
-  it('are published immediately after an idle period, and otherwise together within 50 ms', () => {
+  it('are batched for up to 50 ms, except that the first one after an idle period is published immediately', () => {
     const { published, notices } = paced();
     for (const notice of [1, 2, 3]) notices.add(notice);
     expect(published).toEqual([1]);
@@ -26,7 +26,7 @@ describe('decision notifications', () => {
     expect(published).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('are all published by a flush, which also cancels the timer', () => {
+  it('are published immediately when their buffer is flushed, leaving no batching timer running', () => {
     const { published, notices } = paced();
     for (const notice of [1, 2]) notices.add(notice);
     notices.flush();

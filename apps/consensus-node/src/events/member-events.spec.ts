@@ -4,7 +4,7 @@ import { type LiveEvent } from './frames';
 import { LiveEvents } from './live-events';
 import { MessageEvents } from './member-events';
 
-describe('live events for consensus messages', () => {
+describe('the events that a member streams to clients about consensus messages', () => {
   const { committee } = new FakeMember();
 
   const said = (kind: MessageKind, fields: object = {}): Signed => {

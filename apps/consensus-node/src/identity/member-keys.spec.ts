@@ -6,7 +6,7 @@ import { Committee, createEpochTable, nodeId } from '@concordat/protocol';
 import { MemberKeys } from './member-keys';
 import { type KeyLocation } from './voting-state';
 
-describe("rotation of a member's signing key to a prepared next key", () => {
+describe('a member that rotates its signing key', () => {
   let folder: string;
   let key: StoredKey;
   let nextFile: string;
@@ -25,7 +25,7 @@ describe("rotation of a member's signing key to a prepared next key", () => {
   const naming = (node: string, publicKey: Uint8Array): Committee =>
     new Committee(createEpochTable({ members: [{ nodeId: nodeId(node), publicKey }] }), nativeHash);
 
-  it("uses whichever key the membership lists, but a newly created key only after binding it, once, to the member's data directory", () => {
+  it("signs with the new key only after the key is listed in the membership and bound to the member's data directory", () => {
     const both = keys();
     both.useWith(adopt);
     const next = createKeyFile(nextFile, 'ed25519');
@@ -38,13 +38,13 @@ describe("rotation of a member's signing key to a prepared next key", () => {
     expect(both.in(naming('n2', key.publicKey))).toBeUndefined();
   });
 
-  it('binds a next key that already exists at startup to the data directory', () => {
+  it('binds the new key to its data directory at startup if the key file already exists', () => {
     createKeyFile(nextFile, 'ed25519');
     keys().useWith(adopt);
     expect(adopted).toHaveLength(1);
   });
 
-  it('does not use a next key that could not be bound to the data directory', () => {
+  it('does not use the new key if binding that key to its data directory fails', () => {
     const next = createKeyFile(nextFile, 'ed25519');
     const both = keys();
     expect(() =>
@@ -55,7 +55,7 @@ describe("rotation of a member's signing key to a prepared next key", () => {
     expect(both.in(naming('n1', next.publicKey))).toBeUndefined();
   });
 
-  it('rejects a next key that is world-readable or has another signature scheme', () => {
+  it("rejects a new key whose file is world-readable or whose signature scheme differs from the current key's", () => {
     createKeyFile(nextFile, 'ed25519');
     chmodSync(nextFile, 0o644);
     expect(() => keys().useWith(adopt)).toThrow(KeyFileError);
@@ -67,7 +67,7 @@ describe("rotation of a member's signing key to a prepared next key", () => {
     expect(adopted).toEqual([]);
   });
 
-  it('ignores a next key that is a copy of the current key', () => {
+  it('ignores a new key that is a copy of the current key', () => {
     copyFileSync(join(folder, 'key.json'), nextFile);
     keys().useWith(adopt);
     expect(adopted).toEqual([]);

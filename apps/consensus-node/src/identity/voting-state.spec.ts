@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { digest } from '@concordat/protocol';
 import { type KeyLocation, type VotingIdentity, VotingState, VotingStateError } from './voting-state';
 
-describe("the binding of a member's signing key to one data directory (prevents double voting after data loss)", () => {
+describe("the binding of a member's signing key to one data directory", () => {
   let folder: string;
   let identity: VotingIdentity;
 
@@ -41,7 +41,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
   };
   const begin = (): void => check().bind();
 
-  it('is created with owner-only permissions', () => {
+  it("is stored in a file that only the file's owner can access", () => {
     begin();
     const bound = `${identity.key.file}.voting-state`;
     expect(statSync(bound).mode & 0o077).toBe(0);
@@ -49,7 +49,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
     expect(readdirSync(identity.dataDir)).toEqual(['member.json']);
   });
 
-  it('is accepted after a restart', () => {
+  it('lets the member restart with the same key and directory', () => {
     begin();
     expect(() => check().bind()).not.toThrow();
   });
@@ -57,23 +57,26 @@ describe("the binding of a member's signing key to one data directory (prevents 
   it.each([
     ['lost', (path: string) => rmSync(path)],
     ['damaged', (path: string) => writeFileSync(path, '{"format":')],
-  ])('explains how to restore member.json from its copy when the file is %s', (_, spoil) => {
-    begin();
-    writeFileSync(join(identity.dataDir, 'votes-1.log'), 'a vote'.repeat(20));
-    const labels = [join(identity.dataDir, 'member.json'), `${identity.key.file}.voting-state`] as const;
-    spoil(labels[0]);
-    expect(refusal()).toMatch(`with a copy of ${labels[1]}`);
-    copyFileSync(labels[1], labels[0]);
-    expect(refusal()).toBe('granted');
-  });
+  ])(
+    "fails the startup check, with instructions for restoring a backup, if the directory's identity file is %s",
+    (_, spoil) => {
+      begin();
+      writeFileSync(join(identity.dataDir, 'votes-1.log'), 'a vote'.repeat(20));
+      const labels = [join(identity.dataDir, 'member.json'), `${identity.key.file}.voting-state`] as const;
+      spoil(labels[0]);
+      expect(refusal()).toMatch(`with a copy of ${labels[1]}`);
+      copyFileSync(labels[1], labels[0]);
+      expect(refusal()).toBe('granted');
+    },
+  );
 
-  it('can be created after a first start that ended before anything was signed', () => {
+  it("can still be created if the member's first run ended before it signed anything", () => {
     check();
     expect(() => check().bind()).not.toThrow();
     expect(() => check().bind()).not.toThrow();
   });
 
-  it('is revoked once the directory is known to have lost votes', () => {
+  it('blocks startup once the directory is marked as having lost votes', () => {
     begin();
     check().renounce('its key has voted for sequence 7');
     expect(refusal()).toBe(
@@ -81,7 +84,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
     );
   });
 
-  it('stays revoked when member.json is restored from its copy or deleted', () => {
+  it("keeps blocking startup after votes were lost, even if the directory's identity file is deleted or restored from backup", () => {
     begin();
     const [label, copy] = [join(identity.dataDir, 'member.json'), `${identity.key.file}.voting-state`];
     check().renounce('its key has voted for sequence 7');
@@ -91,7 +94,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
     expect(refusal()).toMatch(/must no longer vote from .*/);
   });
 
-  it('stays revoked when a crash prevented the update of the copy of member.json', () => {
+  it('keeps blocking startup after votes were lost, even if a crash left the loss recorded in only one of its two files', () => {
     begin();
     const [label, copy] = [join(identity.dataDir, 'member.json'), `${identity.key.file}.voting-state`];
     const before = readFileSync(copy);
@@ -102,7 +105,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
     expect(refusal()).toMatch(/must no longer vote from .*/);
   });
 
-  it('is revoked even if the directory has been deleted', () => {
+  it('records that the key must no longer vote, even if the directory was deleted before the loss of votes was noticed', () => {
     begin();
     const state = check();
     rmSync(identity.dataDir, { recursive: true });
@@ -126,7 +129,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
     expect(refusal()).toMatch(message);
   });
 
-  it('rejects a directory that was recreated at the same path', () => {
+  it('blocks startup if the directory was deleted and recreated at the same path', () => {
     begin();
     rmSync(identity.dataDir, { recursive: true });
     rmSync(`${identity.key.file}.voting-state`);
@@ -142,18 +145,18 @@ describe("the binding of a member's signing key to one data directory (prevents 
     ['swarm_id', { swarmId: digest('b'.repeat(64)) }],
     ['node_id', { nodeId: 'n2' }],
     ['public_key', { key: { publicKey: new Uint8Array(32), file: '/nowhere/key.json' } }],
-  ])("rejects another member's directory, whose %s differs", (field, change) => {
+  ])('blocks startup from a directory that belongs to another member (mismatched field: %s)', (field, change) => {
     begin();
     expect(refusal(change)).toContain(`belongs to another member: its ${field}`);
   });
 
-  it('records whether the key has been used before', () => {
+  it('records whether the member has already run with this key', () => {
     expect(check().hasRun).toBe(false);
     begin();
     expect(check().hasRun).toBe(true);
   });
 
-  describe('a second key for rotation', () => {
+  describe('during key rotation', () => {
     const next = (): KeyLocation => ({
       publicKey: new Uint8Array(32).fill(8),
       file: join(folder, 'keys', 'next.json'),
@@ -169,7 +172,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
       return said;
     };
 
-    it("is adopted by the first key's directory, after which either key can start the member", () => {
+    it('lets the member start with either key once the new key is bound to the same directory', () => {
       begin();
       expect(refusal({ key: next() })).toMatch(/belongs to another member: its public_key/);
       adopt();
@@ -180,7 +183,7 @@ describe("the binding of a member's signing key to one data directory (prevents 
       expect(restarts(next())).toBe('granted');
     });
 
-    it('is rejected with a different or deleted directory', () => {
+    it('blocks startup with the new key if the bound directory is deleted or another directory is given', () => {
       begin();
       adopt();
       const elsewhere = { dataDir: join(folder, 'other') };
@@ -189,13 +192,13 @@ describe("the binding of a member's signing key to one data directory (prevents 
       expect(refusal({ key: next() })).toMatch(/does not contain its voting state/);
     });
 
-    it('counts as used once it is adopted', () => {
+    it('treats the new key as already used as soon as that key is bound to the directory', () => {
       begin();
       adopt();
       expect(check({ key: next() }).hasRun).toBe(true);
     });
 
-    it('is revoked together with the first key', () => {
+    it('blocks startup with both the old and the new key once the directory is marked as having lost votes', () => {
       begin();
       const state = check();
       state.adopt(next());
@@ -205,14 +208,14 @@ describe("the binding of a member's signing key to one data directory (prevents 
       expect(refusal()).toMatch(/must no longer vote from .*/);
     });
 
-    it('is not adopted if it was used with another directory', () => {
+    it('rejects a new key that is already bound to another directory', () => {
       check({ key: next(), dataDir: join(folder, 'other') }).bind();
       begin();
       expect(() => adopt()).toThrow(/does not contain its voting state/);
       expect(refusal({ key: next() })).toMatch(/belongs to another member: its public_key/);
     });
 
-    it('can be adopted again after an interrupted adoption', () => {
+    it('can be extended to the new key by a retry if the first attempt was interrupted', () => {
       begin();
       adopt();
       rmSync(`${next().file}.voting-state`);

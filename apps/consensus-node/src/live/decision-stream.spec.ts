@@ -7,13 +7,13 @@ import { until } from '@concordat/until';
 import { FakeMember } from '../testing/fake-member';
 import { DecisionStream, isTurnOf, rarelyWhileQuiet } from './decision-stream';
 
-describe('rotation of decision publishers', () => {
+describe('the choice of members that publish a decision to the message broker', () => {
   it.each([
     [4, 1],
     [7, 2],
     [9, 2],
     [1, 0],
-  ])('with %i members and f = %i, assigns f + 1 publishers to each decision, evenly', (n, f) => {
+  ])('assigns f + 1 members to each decision, and spreads the work evenly (%i members, f = %i)', (n, f) => {
     const committee = { n, table: { f } } as unknown as Committee;
     const turns = Array.from({ length: n }, (_, self) =>
       Array.from({ length: n }, (__, sequence) => isTurnOf(memberIndex(self), committee, sequence)),
@@ -146,7 +146,7 @@ describe('the JetStream stream of decisions', () => {
   }
 
   it.each(['go on', 'are started again'])(
-    'has each decision once after the broker loses recent writes, when the members %s',
+    'again contains every decision exactly once after the broker loses recent writes (the publishing members %s)',
     async (how) => {
       for (const stream of streams.splice(0)) stream.stop();
       const manager = await bus.connection.jetstreamManager(PATIENT);
@@ -174,7 +174,7 @@ describe('the JetStream stream of decisions', () => {
   );
 });
 
-it('the periodic check of the JetStream stream of decisions runs at every timer tick under load and after a reconnect, but only at every twelfth tick when idle', () => {
+it("a member checks the broker's stream of decisions less often while idle, but checks promptly after a reconnect", () => {
   let turn = 0;
   const isDue = rarelyWhileQuiet(
     () => turn >= 2,

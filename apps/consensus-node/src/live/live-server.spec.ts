@@ -14,7 +14,7 @@ import { serveLive } from './serve-live';
 
 const CALLERS: Readonly<Record<string, Caller>> = { 'Bearer let-me-read': { name: 'eye', role: 'reader' } };
 
-describe('the WebSocket interface', () => {
+describe("a member's WebSocket API", () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
   let stop: () => void;
@@ -98,7 +98,7 @@ describe('the WebSocket interface', () => {
     expect(member.relayed).toEqual([]);
   });
 
-  it("relays a member's signed vote, and rejects invalid votes and view changes", async () => {
+  it('relays a submitted consensus vote with a valid member signature, and rejects invalid votes and invalid view-change messages', async () => {
     const watcher = await watch();
     const proof = member.equivocation(0, 'commit', 1);
     if (proof.kind !== 'equivocation') throw new Error('another proof');
@@ -152,17 +152,17 @@ describe('the WebSocket interface', () => {
     ['/other', '404'],
     ['/ws/a?events=all', '400'],
     ['/ws/a?after=soon', '400'],
-  ])('refuses a connection to %s with %s', async (path, status) => {
+  ])('refuses a connection with an invalid path or query (URL %s, HTTP status %s)', async (path, status) => {
     await expect(watch(path)).rejects.toThrow(status);
   });
 
-  it('rejects a foreign Origin, and accepts its own', async () => {
+  it("rejects a connection from another website's page, and accepts one from a page of the same origin", async () => {
     await expect(watch('/ws/a', { headers: { origin: 'https://evil.example' } })).rejects.toThrow('403');
     const page = await watch('/ws/a', { headers: { origin: url.replace('ws', 'http') }, protocols: ['concordat.v1'] });
     await page.next('subscribed');
   });
 
-  it('accepts a token in a header or a subprotocol, and enforces its role', async () => {
+  it("accepts an access token in a header or as a subprotocol, and allows only what the token's role permits", async () => {
     await expect(watch('/ws/a', { headers: { authorization: 'Bearer other' } })).rejects.toThrow('401');
     const browser = await watch('/ws/a', { protocols: ['concordat.v1', 'concordat.bearer.let-me-read'] });
     browser.send({ type: 'propose', value: 1 });
@@ -265,7 +265,7 @@ describe('the WebSocket interface', () => {
     }
 
     it.each(ALL_OPERATIONS.filter(({ topic }) => topic === 'Shared state'))(
-      "enforces the required role for $name, and responds in the HTTP API's format",
+      "check the caller's role, and respond in the same format as the HTTP API (operation: $name)",
       async ({ name, role, example, answer, errors }) => {
         const fields = example ?? (name.startsWith('submit') ? { envelope: 'AAAA' } : {});
         const ofReader = await call(await watch('/ws/a', READER), name, fields);
@@ -277,7 +277,7 @@ describe('the WebSocket interface', () => {
       },
     );
 
-    it('writes and reads a key, and returns a conflict with the current entry', async () => {
+    it('write and read a key, and return CONFLICT with the current entry on an attempt to create the key again', async () => {
       const watcher = await watch();
       const create = { key: 'a', value: 'first', if_revision: 0 };
       expect(await call(watcher, 'put_key', create)).toMatchObject({ type: 'answer', revision: 1 });
@@ -286,7 +286,7 @@ describe('the WebSocket interface', () => {
       expect(await call(watcher, 'put_key', create)).toMatchObject({ code: 'CONFLICT', details: { entry } });
     });
 
-    it('streams key and lock changes to a reader until `unwatch`', async () => {
+    it('stream key and lock changes to a client until the client cancels the watch', async () => {
       const [reader, writer] = [await watch('/ws/a?events=', READER), await watch()];
       await call(writer, 'put_key', { key: 'a/1', value: 'old' });
       reader.send({ type: 'watch', request_id: 'keys', prefix: 'a/', after: 0 });
@@ -301,7 +301,7 @@ describe('the WebSocket interface', () => {
       expect(await reader.next('changes')).toMatchObject({ watch_id: 2, revision: 4, changes });
     });
 
-    it('ignores requests from a client that was disconnected as too slow', async () => {
+    it('are ignored if they come from a client that was disconnected for reading too slowly', async () => {
       const slow = await watch('/ws/slow?events=vote');
       const get = jest.spyOn(member.sharing.state, 'get');
       slow.pause();

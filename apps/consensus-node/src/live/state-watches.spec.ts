@@ -83,7 +83,7 @@ describe('key watches on a WebSocket connection', () => {
   beforeEach(() => (scene = new Scene()));
   afterEach(() => scene.member.shared.stop());
 
-  it('start at the current revision without `after`, and report only keys with their prefix', async () => {
+  it('report only new changes to keys with the watched prefix if no start revision is given', async () => {
     scene.put('a/old');
     scene.watch({ prefix: 'a/' });
     scene.put('b/other');
@@ -154,7 +154,7 @@ describe('key watches on a WebSocket connection', () => {
     ]);
   });
 
-  it('fail with FUTURE_REVISION for a revision that the swarm has not reached, but wait if the member lags', async () => {
+  it('fail with FUTURE_REVISION if the start revision is ahead of the whole cluster, but wait if only the serving member is behind', async () => {
     scene.watch({ after: 1 });
     scene.watch({ after: 9 });
     scene.put('a');
@@ -187,7 +187,7 @@ describe('key watches on a WebSocket connection', () => {
     expect(scene.revisions(1)).toEqual([]);
   });
 
-  it("are limited to 32, and together count as one waiting request toward the member's limit until the connection closes", async () => {
+  it("are limited to 32, and together occupy only one of the member's slots for waiting requests", async () => {
     const until = jest.spyOn(scene.member.shared, 'until');
     for (let count = 0; count < WATCHES_MAX; count++) scene.watch();
     expect(() => scene.watch()).toThrow('one connection may have at most 32 watches');
@@ -209,7 +209,7 @@ describe('key watches on a WebSocket connection', () => {
     expect(scene.told[1]).toMatchObject({ type: 'error', code: 'LEAVING', watch_id: 1 });
   });
 
-  it('are rejected in protocol version 1', () => {
+  it('are rejected if the cluster runs protocol version 1, which has no key-value store', () => {
     const { table } = scene.member.committee;
     const members = table.members.map((member) => ({ ...member, protocol: 1 }));
     const committee = new Committee({ ...table, members }, nativeHash);

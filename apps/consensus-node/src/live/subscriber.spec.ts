@@ -100,7 +100,7 @@ describe('a subscriber to decisions', () => {
     expect(scene.told).toEqual(['subscribed@5', '6']);
   });
 
-  it('receives FUTURE_CURSOR and then new decisions if the swarm has not reached its cursor', async () => {
+  it("receives a FUTURE_CURSOR error, followed by new decisions, if it asks to resume beyond the cluster's latest decision", async () => {
     const fresh = new Scene();
     fresh.reached = 0;
     fresh.subscriber.subscribe(DECIDED, 5);
@@ -109,7 +109,7 @@ describe('a subscriber to decisions', () => {
     expect(fresh.told).toEqual(['subscribed@5', 'FUTURE_CURSOR@', '1']);
   });
 
-  it('receives DECISIONS_GONE for pruned decisions, and then the stored ones', async () => {
+  it('receives a DECISIONS_GONE error if it asks for pruned decisions, followed by the decisions that are still stored', async () => {
     const scene = new Scene();
     [scene.executed, scene.oldest] = [9, 6];
     scene.subscriber.subscribe(DECIDED, 2);
@@ -117,7 +117,7 @@ describe('a subscriber to decisions', () => {
     expect(scene.told).toEqual(['subscribed@2', 'DECISIONS_GONE@', ...range(6, 9)]);
   });
 
-  it('retries the read of a decision that is executed but not yet stored', async () => {
+  it('still receives a decision that the member had executed but not yet stored when the subscription began', async () => {
     const scene = new Scene();
     [scene.executed, scene.lag] = [1, 1];
     scene.subscriber.subscribe(DECIDED, 0);

@@ -18,15 +18,23 @@ it.each<[string, Partial<Progress>, string | undefined]>([
   ],
   ['"stalled" for a member with pending work and no progress', { hasWork: true, isWorkReported: true }, 'stalled'],
   ['the state "reported" if only peers have pending work', { isWorkReported: true }, 'reported'],
-])('the check for message broker problems reports %s', (_, progress, trouble) => {
+])("a member's diagnosis of its message broker connection returns %s", (_, progress, trouble) => {
   expect(troubleOf({ ...IDLE, ...progress })).toBe(trouble);
 });
 
 it.each<[string, Record<string, string[]>, number[]]>([
-  ['all tie if votes pass between all of them', { a: ['a', 'b'], b: ['a', 'b'] }, [2.5, 2.5]],
-  ['a larger connected group beats the tie-break server', { a: ['a'], b: ['b', 'c'], c: ['b', 'c'] }, [1.5, 2, 2]],
-  ['the tie-break server wins between groups of equal size', { a: ['a'], b: ['b'] }, [1.5, 1]],
+  [
+    'all servers rank equally if consensus votes pass between all of them',
+    { a: ['a', 'b'], b: ['a', 'b'] },
+    [2.5, 2.5],
+  ],
+  [
+    'servers in a larger connected group outrank a server in a smaller group, even the one preferred in ties',
+    { a: ['a'], b: ['b', 'c'], c: ['b', 'c'] },
+    [1.5, 2, 2],
+  ],
+  ['a designated server wins the tie between equally well connected servers', { a: ['a'], b: ['b'] }, [1.5, 1]],
   ['a server that drops votes ranks lowest', { a: [], b: ['b'] }, [0, 1]],
-])('ranking NATS servers by connectivity, to choose one to connect to: %s', (_, links, scores) => {
+])('when a member ranks NATS servers to choose one to connect to, %s', (_, links, scores) => {
   expect([...scoreLinks(new Map(Object.entries(links)), 'a').values()]).toEqual(scores);
 });

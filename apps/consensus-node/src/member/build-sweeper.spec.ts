@@ -3,7 +3,7 @@ import { Committee, utf8Text } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { buildSweeper } from './build-sweeper';
 
-describe('triggering the eviction of old entries when the replicated table of known clients is full', () => {
+describe('a member that finds the replicated table of known clients full', () => {
   /** Returns the requests that a member with the given protocol version submits within five seconds. */
   function orderedBy(protocol: number, changed: Partial<FakeMember> = {}): string[][] {
     const member = new FakeMember();
@@ -21,15 +21,15 @@ describe('triggering the eviction of old entries when the replicated table of kn
     return ordered;
   }
 
-  it('submits a no-op state request in protocol version 2', () => {
+  it('triggers eviction of old clients by submitting a no-op key-value request, in protocol version 2', () => {
     expect(orderedBy(2)).toEqual([['state', '{"op":"tick"}']]);
   });
 
-  it('submits an ordinary proposal in protocol version 1, which has no shared state', () => {
+  it('triggers eviction of old clients by proposing a dummy value in protocol version 1, which has no key-value store', () => {
     expect(orderedBy(1)).toEqual([['general', '{"concordat":"tick"}']]);
   });
 
-  it('submits nothing while the member is shutting down', () => {
+  it('submits no request to evict old clients while it is shutting down', () => {
     expect(orderedBy(2, { isLeaving: true })).toEqual([]);
   });
 });

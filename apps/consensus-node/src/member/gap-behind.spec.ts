@@ -19,7 +19,7 @@ const members = [1, 2, 3, 4].map((n) => ({
  * written immediately and flushed first. If the member is killed now, it restarts with its old state and a gap before
  * decision 9. The member must still be able to continue.
  */
-describe('a member that crashed after a state transfer, having saved a later decision but not the transferred state', () => {
+describe('a member that crashed before it saved the state received in a state transfer', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'concordat-gap-'));
@@ -27,7 +27,7 @@ describe('a member that crashed after a state transfer, having saved a later dec
   afterEach(() => rmSync(folder, { recursive: true }));
 
   it.each(['decisions', 'a state'])(
-    'resumes at the sequence number from before the transfer, and can catch up by fetching %s',
+    'restarts at its log position from before the transfer, and can catch up by fetching %s',
     async (how) => {
       const before = await DecisionStore.open({ folder, hash: nativeHash });
       const port = new StoredDecisions(before);

@@ -23,28 +23,28 @@ async function watched(reachable: readonly number[], response: string | undefine
   return member;
 }
 
-describe('detection of peers that run with a different genesis file', () => {
-  it('suspects the local genesis if most peers report a different one', async () => {
+describe('a member that compares its genesis file with those of its peers', () => {
+  it('advises checking its own file first if most peers report a different one', async () => {
     expect(explainUnready(await watched([], OTHER))[1]).toMatch(/reported by n0, n2, n3, .* first on n1$/);
   });
 
-  it('keeps a member with a quorum ready when one peer reports a different genesis', async () => {
+  it('stays ready when one peer reports a different file, as long as a quorum is reachable', async () => {
     const member = await watched([0, 2], OTHER);
     expect(member.problems()[0]?.message).toMatch(/reported by n3, .* first on n3$/);
     expect(explainUnready(member)).toEqual([]);
   });
 
-  it('ignores a genesis mismatch reported for a peer whose signed heartbeats arrive', async () => {
+  it("ignores a report that a peer's file differs while it receives validly signed heartbeats from that peer", async () => {
     expect((await watched([0, 2, 3], OTHER)).problems()).toEqual([]);
     expect(Object.assign(await watched([], OTHER), { reachable: [0, 2, 3] }).problems()).toEqual([]);
   });
 
   it.each([JSON.stringify({ swarm_id: new FakeMember().swarmId }), '{}', '{"swarm_id":"x"}', 'null', '{', undefined])(
-    'reports no mismatch for a matching, malformed or missing peer response: %s',
+    "reports no mismatch if a peer's response matches, is malformed or is missing (response: %s)",
     async (response) => expect((await watched([0, 2], response)).problems()).toEqual([]),
   );
 
-  it('reports the problem "no_peer_responds", not a genesis mismatch, when all peers are silent', async () => {
+  it('reports that no peer responds, rather than a mismatch, when all peers are silent', async () => {
     expect((await watched([], undefined)).problems()).toMatchObject([{ code: 'no_peer_responds' }]);
   });
 });

@@ -2,7 +2,7 @@ import { type MemberIndex, type View } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { Regroup } from './hand-on';
 
-describe('a leader that may step down voluntarily when a single member requests a view change', () => {
+describe('voluntary leader handover at the request of a single peer', () => {
   const asked = { asking: [2 as MemberIndex], poolEnvelopes: 0 };
 
   function regroup(state: object, swarm: object = {}): (nowMs: number) => boolean {
@@ -20,12 +20,12 @@ describe('a leader that may step down voluntarily when a single member requests 
     };
   }
 
-  it('steps down after 2 s without pending requests, at most once in 30 s', () => {
+  it('happens once the leader has been idle for 2 s, and at most once in 30 s', () => {
     const isDue = regroup(asked);
     expect([0, 1_999, 2_000, 2_100, 31_999, 32_000].map(isDue)).toEqual([false, false, true, false, false, true]);
   });
 
-  it('stays leader of a new view for 30 s, so that one member cannot choose the leader by repeated requests', () => {
+  it('does not happen in the first 30 s of a view, so that repeated requests cannot select a particular leader', () => {
     const member = new FakeMember();
     const its = { ...member.state(), leader: member.self, ...asked };
     let [nowMs, view] = [0, 7 as View];
@@ -45,13 +45,13 @@ describe('a leader that may step down voluntarily when a single member requests 
 
   it.each([
     ['no member requests a view change', { asking: [] }],
-    ['that member is proven Byzantine', { proven: asked.asking }],
-    ['a request is pending', { poolEnvelopes: 1 }],
+    ['the requesting peer is proven Byzantine', { proven: asked.asking }],
+    ['a client request is pending', { poolEnvelopes: 1 }],
     ['the epoch is about to end', { boundary: 96 }],
-    ['another member is the leader', { leader: 3 as MemberIndex }],
-    ['it has already requested a view change', { promisedView: 7 as View }],
-    ['it cannot reach a quorum', {}, { reachesQuorum: false }],
-  ])('does not step down if %s', (_, state, swarm = { reachesQuorum: true }) => {
+    ['the member that receives the request is not the leader', { leader: 3 as MemberIndex }],
+    ['the leader has already requested a view change itself', { promisedView: 7 as View }],
+    ['the leader cannot reach a quorum', {}, { reachesQuorum: false }],
+  ])('does not happen if %s', (_, state, swarm = { reachesQuorum: true }) => {
     const isDue = regroup({ ...asked, ...state }, swarm);
     expect([0, 10_000, 60_000].map(isDue)).toEqual([false, false, false]);
   });

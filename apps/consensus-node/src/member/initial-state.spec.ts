@@ -18,16 +18,16 @@ describe('a member of a swarm created from a snapshot', () => {
       SNAPSHOT_FILE: file,
     }).start.recovered.state;
 
-  it('starts from the snapshot next to its genesis', () => {
+  it('loads its initial state from the snapshot file in the directory of the genesis file', () => {
     expect(startWith('')?.bytes).toEqual(ledger.encode());
   });
 
-  it('keeps its own newer state instead of the snapshot, even without a stable checkpoint', () => {
+  it('restarts from its own newer saved state rather than from the snapshot, even before its first stable checkpoint', () => {
     const state = { sequence: sequence(4), bytes: Uint8Array.of(1), pages: undefined };
     expect(startWith('', { ...NOTHING_RECOVERED, state })?.sequence).toBe(4);
   });
 
-  it('does not start without the snapshot, or with another one', () => {
+  it('refuses to start if the snapshot file is missing or is not the one that the genesis file names', () => {
     const other = join(folder.path, 'other');
     expect(() => startWith(other)).toThrow(/ENOENT.*Set SNAPSHOT_FILE/);
     expect(() => startWith(writeSnapshot(other, old.put(1).snapshot()))).toThrow('names sequence 2');

@@ -68,7 +68,7 @@ describe("a member's network adapter for NATS", () => {
     expect(sent).toEqual([Uint8Array.of(9), Uint8Array.of(9), encodeMessage(commit)]);
   });
 
-  it('bounds its subject cache, because non-voting nodes can choose any node id', () => {
+  it('keeps its cache of NATS subject names bounded when it sends to 40,000 different node ids', () => {
     const { network } = busThat(() => true);
     for (let i = 0; i < 40_000; i++) network.send(nodeId(`stranger-${i}`), commit);
     const { names } = network as unknown as { names: Map<string, string> };
@@ -156,7 +156,7 @@ describe('the write queue of the on-disk decision store', () => {
 
   const flushed = (port: StoredDecisions): Promise<Error | undefined> => new Promise((resolve) => port.flush(resolve));
 
-  it('appends at once while the store keeps up', async () => {
+  it('passes each decision straight to the store while the store signals no backpressure', async () => {
     const store = new LaggingStore();
     const port = new StoredDecisions(store);
     for (const sequence of [1, 2]) port.append(block(sequence), []);
@@ -164,7 +164,7 @@ describe('the write queue of the on-disk decision store', () => {
     expect([await flushed(port), store.calls]).toEqual([undefined, ['flush after 2']]);
   });
 
-  it('queues decisions while the store is full, and a flush writes them in order', async () => {
+  it('holds decisions back while the store signals backpressure, and writes them in order when flushed', async () => {
     const store = new LaggingStore();
     const port = new StoredDecisions(store);
     store.full = true;

@@ -6,7 +6,7 @@ import { SwarmWatch } from './swarm-watch';
 
 const AT = 1_700_000_000_000;
 
-describe('peer liveness across an epoch change', () => {
+describe('peer health tracking after a membership change renumbers the members', () => {
   const fake = new FakeMember();
   const { committee } = fake;
   const { members } = committee.table;
@@ -33,12 +33,12 @@ describe('peer liveness across an epoch change', () => {
     return watch.view.members.map(({ nodeId, state }) => `${nodeId} ${state}`);
   }
 
-  it('keeps a peer healthy under its new index until its last heartbeat times out', () => {
+  it("treats a peer as healthy until the peer's last heartbeat from before the change times out", () => {
     expect(statesAt(AT + 1_000, [])).toEqual(['n1 healthy', 'n2 healthy', 'n3 unreachable']);
     expect(statesAt(AT + 1_001, [])).toEqual(['n1 healthy', 'n2 unreachable', 'n3 unreachable']);
   });
 
-  it("maps a peer's broken links to the new indexes, and drops removed members", () => {
+  it('keeps the broken links that were reported between remaining members, and forgets links to removed members', () => {
     const watch = new SwarmWatch(
       () => ({ ...fake.state(), peers: [] }),
       () => millis(AT),
@@ -52,7 +52,7 @@ describe('peer liveness across an epoch change', () => {
     ]);
   });
 
-  it('prefers a heartbeat from the new epoch to one from the previous epoch', () => {
+  it("uses a peer's heartbeat from after the change in preference to one from before it", () => {
     const now = { ...peer(1), receivedAt: millis(AT + 5_000) };
     expect(statesAt(AT + 5_500, [now])).toEqual(['n1 healthy', 'n2 healthy', 'n3 unreachable']);
   });

@@ -27,7 +27,7 @@ describe("a member's readiness check", () => {
     expect(unreadyBecause(Object.assign(new FakeMember(), picture))).toEqual(reasons);
   });
 
-  it('fails when the member has no vote in this epoch', () => {
+  it('fails when the member has no voting rights in the current membership', () => {
     const member = new FakeMember();
     const state = { ...member.state(), votes: false };
     expect(unreadyBecause(Object.assign(member, { state: () => state }))).toEqual(['it has no vote in this epoch']);
@@ -70,7 +70,7 @@ describe("a member's readiness check", () => {
     expect(unreadyBecause(stuck)).toEqual(['its clock is 60 minutes ahead of the others']);
   });
 
-  it('passes when all clocks are reported wrong, because otherwise no member would be ready', () => {
+  it("passes despite a wrong clock if every member's clock is reported wrong, since otherwise no member would be ready", () => {
     expect(unreadyBecause(withWrongClock(true))).toEqual([]);
   });
 });

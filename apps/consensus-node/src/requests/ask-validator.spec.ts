@@ -5,7 +5,7 @@ import { askValidator } from './ask-validator';
 
 const json = (value: unknown): Uint8Array => asciiBytes(JSON.stringify(value));
 
-describe("a member's request to the external message validation service (validator)", () => {
+describe("a member's request to the external validation service (validator)", () => {
   const sent: [subject: string, payload: string][] = [];
   let reply: BusReply | Error = { bytes: json({ verdict: 'valid' }) };
   const ask = askValidator(
@@ -18,7 +18,7 @@ describe("a member's request to the external message validation service (validat
     'fake',
   );
 
-  it('is sent on the subject for its kind, with base64url data decoded to raw bytes', async () => {
+  it('is sent on a separate NATS subject for evidence, messages and certificates, with base64url data decoded to bytes', async () => {
     const proof = toBase64Url(asciiBytes('proof'));
     expect(await ask('evidence', { proof, id: 'x' })).toEqual({ verdict: 'valid' });
     await ask('message', { message: '*' });

@@ -84,7 +84,7 @@ describe('graceful shutdown of a member', () => {
     expect(steps.slice(2, 5)).toEqual(['ready for all: false', 'gives itself up', 'watchers are told']);
   });
 
-  it('returns LEAVING to a client that is waiting for the next decision', async () => {
+  it('returns a LEAVING error to a client that is waiting for the next decision', async () => {
     const waits = app.inject({ url: '/api/v1/decisions?after=0&wait_ms=20000' });
     await new Promise(setImmediate);
     await leave(1_000);

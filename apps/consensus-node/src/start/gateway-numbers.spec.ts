@@ -43,12 +43,12 @@ const envelopeOf = (firstNonce: bigint, count: number): Authentic => {
   return assembleEnvelope(nativeHash, body, encodeEnvelopeBody(body), new Uint8Array(64)) as Authentic;
 };
 
-describe('the first nonce that a member uses to sign requests for clients without a key', () => {
-  it('is 1 for a member that still has its genesis key', () => {
+describe('the request counter of a member that signs requests on behalf of keyless clients', () => {
+  it('starts at 1 if the member still has the signing key listed in the genesis file', () => {
     expect(firstGatewayNumber(gateway('n1', 1), NOW)).toBe(1n);
   });
 
-  it('is above all used nonces after data loss and a key change, so new requests are executed', () => {
+  it('restarts above all earlier values after data loss and a key change, so new requests are not dropped as duplicates', () => {
     const epochs = new Epochs(nativeHash, table);
     const executionVerifier = { verify: () => false, possesses: () => false, proves: () => false };
     const ledger = new Ledger({
@@ -66,7 +66,7 @@ describe('the first nonce that a member uses to sign requests for clients withou
     expect(execute(2, envelopeOf(first, 10))).toEqual(new Set([OUTCOMES.decided]));
   });
 
-  it('is derived from the clock for a node that is not in the genesis', () => {
+  it("starts at a value derived from the clock if the member is not one of the cluster's founding members", () => {
     const first = firstGatewayNumber(gateway('n5', 5), NOW);
     expect(first).toBe(1_700_000_000_000_000n);
     // A gateway's first request number grows by one million for each second of clock time. A gateway cannot use that

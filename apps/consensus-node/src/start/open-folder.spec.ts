@@ -40,7 +40,7 @@ describe("a member's data directory", () => {
   const WAY_OUT =
     /[Gg]ive the member a new key and an empty data directory; in a local swarm, run `concordat replace-node`/;
 
-  it('can be reopened, also after member.json is restored from its copy', async () => {
+  it('can be reopened, even after its identity file is restored from a backup', async () => {
     expect([await start(), await start()]).toEqual(['started', 'started']);
     rmSync(join(dataDir, 'member.json'));
     expect(await start()).toMatch(/with a copy of .*key\.json\.voting-state/);
@@ -51,15 +51,18 @@ describe("a member's data directory", () => {
   it.each([
     ['everything in it', () => readdirSync(dataDir)],
     ['its vote log', votes],
-  ])('is rejected at every start once %s is lost, even with member.json restored', async (_, lost) => {
-    await start();
-    for (const name of lost()) rmSync(join(dataDir, name), { recursive: true });
-    for (let tries = 0; tries < 3; tries++) {
-      expect(await start()).toMatch(WAY_OUT);
-      expect(votes()).toEqual([]);
-      restoreLabel();
-    }
-  });
+  ])(
+    'is rejected at every start once %s is lost, even if its identity file is restored from a backup',
+    async (_, lost) => {
+      await start();
+      for (const name of lost()) rmSync(join(dataDir, name), { recursive: true });
+      for (let tries = 0; tries < 3; tries++) {
+        expect(await start()).toMatch(WAY_OUT);
+        expect(votes()).toEqual([]);
+        restoreLabel();
+      }
+    },
+  );
 
   it('is rejected with advice to use a new key if it was recreated with an empty vote log', async () => {
     await start();

@@ -45,8 +45,8 @@ function createSwarm(silent: readonly string[] = []) {
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
-describe("peers' signatures on a request's result, requested before consensus finishes", () => {
-  it('are awaited with a timeout that starts only when the request is decided', async () => {
+describe('a member that asks peers in advance to sign the result of a still undecided request', () => {
+  it('starts the timeout for their signatures only when the request is decided', async () => {
     const { attesters, asked } = createSwarm(['n2']);
     const early = attesters.askEarly(QUESTION);
     await jest.advanceTimersByTimeAsync(1000);
@@ -58,7 +58,7 @@ describe("peers' signatures on a request's result, requested before consensus fi
   });
 
   it.each(['n2', 'n2b'])(
-    'are discarded if the signer n2 is then replaced by a member with a new key and the id %s',
+    "discards the signature of peer n2 if a member with a new key then replaces that peer (replacement's id: %s)",
     async (name) => {
       const { attesters, replaceN2, signatureOf } = createSwarm(['n0', 'n3']);
       const early = attesters.askEarly(QUESTION);
@@ -68,7 +68,7 @@ describe("peers' signatures on a request's result, requested before consensus fi
     },
   );
 
-  it('are limited to a maximum number of pending requests, above which signatures are requested only after execution', async () => {
+  it('postpones asking until after execution if too many advance requests are already pending', async () => {
     const { attesters, asked } = createSwarm();
     const within = Array.from({ length: EARLY_REQUESTS_MAX }, () => attesters.askEarly(QUESTION));
     const beyond = attesters.askEarly(QUESTION);

@@ -5,7 +5,7 @@ import { FakeMember } from '../testing/fake-member';
 
 const NONCE = digest('7'.repeat(64));
 
-describe('a member that is asked to prove that its membership epoch is still current', () => {
+describe('a member that is asked to confirm that a membership epoch is still current', () => {
   let member: FakeMember;
   beforeEach(() => {
     member = new FakeMember();
@@ -17,7 +17,7 @@ describe('a member that is asked to prove that its membership epoch is still cur
     jest.spyOn(member, 'state').mockReturnValue({ executed, boundary } as ReturnType<FakeMember['state']>);
 
   it.each([{}, { n0: 'silent' }, { n0: 'lies' }, { n2: 'refuses' }] as const)(
-    'collects a quorum of signatures without a consensus round, with the peer faults %j',
+    'collects a quorum of signatures without running consensus if at most one peer is faulty (faults: %j)',
     async (faults) => {
       const { committee, swarmId, sharing } = member;
       sharing.faults = faults;
@@ -28,12 +28,12 @@ describe('a member that is asked to prove that its membership epoch is still cur
     },
   );
 
-  it('fails with NOT_ATTESTED when no quorum signs', async () => {
+  it('returns a NOT_ATTESTED error if fewer than a quorum of members sign the confirmation', async () => {
     member.sharing.faults = { n0: 'lies', n2: 'refuses' };
     await expect(member.confirmations.collect(NONCE)).rejects.toMatchObject({ code: 'NOT_ATTESTED' });
   });
 
-  it("signs only until it has executed the epoch's last sequence", async () => {
+  it('refuses once it has executed the last batch of that epoch', async () => {
     at(31, 32);
     expect(await member.confirmations.own(NONCE, 0)).toMatchObject({ signatures: [{ node_id: 'n1' }] });
     at(32, 32);
@@ -41,7 +41,7 @@ describe('a member that is asked to prove that its membership epoch is still cur
     await expect(member.confirmations.collect(NONCE)).rejects.toMatchObject({ code: 'BEHIND' });
   });
 
-  it('does not sign an epoch that it knows has ended, even while still executing that epoch', async () => {
+  it("refuses if it knows that the epoch has ended, even while it is still executing that epoch's batches", async () => {
     const next = new Committee(
       { ...member.committee.table, epoch: epoch(1), baseSequence: sequence(1024) },
       nativeHash,
@@ -52,7 +52,7 @@ describe('a member that is asked to prove that its membership epoch is still cur
     });
   });
 
-  it('does not sign an epoch other than its current one', async () => {
+  it('refuses if it is in a different epoch itself', async () => {
     await expect(member.confirmations.own(NONCE, 1)).rejects.toMatchObject({ code: 'BEHIND' });
   });
 });

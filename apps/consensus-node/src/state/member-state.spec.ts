@@ -84,7 +84,7 @@ describe("a member's key-value and lease service", () => {
   const stableAt = (revision: number, sequence = 8): StableState =>
     ({ certificate: { sequence }, shape: { shared: { pages: ZERO_DIGEST, revision } } }) as StableState;
 
-  it('makes a request for a stable checkpoint wait for one from the current epoch, not the previous epoch', async () => {
+  it('does not serve a stable checkpoint from the previous membership epoch, but waits for one from the current epoch', async () => {
     member.sharing.stable = stableAt(0, member.committee.table.baseSequence);
     const waiting = member.shared.stable(0, 1000);
     await jest.advanceTimersByTimeAsync(0);
@@ -93,7 +93,7 @@ describe("a member's key-value and lease service", () => {
     expect(await waiting).toEqual(stableAt(0));
   });
 
-  it('advances the log with no-op requests, shared by all waiting callers, until a checkpoint includes the revision that they wait for', async () => {
+  it('submits no-op requests to reach the next checkpoint while callers wait for a checkpoint that includes a given revision', async () => {
     const { sharing, shared } = member;
     execute({ op: 'put', key: 'a', value: '' });
     sharing.stable = stableAt(0);
@@ -115,7 +115,7 @@ describe("a member's key-value and lease service", () => {
   });
 });
 
-describe('the cache of recent results', () => {
+describe("a member's cache of recent request results", () => {
   const of = (envelope: string, result: Result) =>
     ({ envelope, results: [result] }) as unknown as EnvelopeResults<Result>;
 
@@ -128,10 +128,13 @@ describe('the cache of recent results', () => {
   it.each([
     ['long strings', { message: 'x'.repeat(65_536) }],
     ['long arrays', { ended: Array<number>(8192).fill(1) }],
-  ])('evicts the oldest large results (%s), and keeps small ones', (_, large) => {
-    const recent = new RecentResults();
-    recent.add(of('small', { revision: 1 }));
-    for (let n = 0; n < 260; n++) recent.add(of(`large${n}`, { revision: 1, ...large }));
-    expect(['small', 'large0', 'large259'].map((id) => recent.get(id) !== undefined)).toEqual([true, false, true]);
-  });
+  ])(
+    'evicts the oldest large results when full, but keeps an even older small result (large results contain %s)',
+    (_, large) => {
+      const recent = new RecentResults();
+      recent.add(of('small', { revision: 1 }));
+      for (let n = 0; n < 260; n++) recent.add(of(`large${n}`, { revision: 1, ...large }));
+      expect(['small', 'large0', 'large259'].map((id) => recent.get(id) !== undefined)).toEqual([true, false, true]);
+    },
+  );
 });

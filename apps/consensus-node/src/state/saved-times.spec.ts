@@ -2,7 +2,7 @@ import { setImmediate as aTurn } from 'node:timers/promises';
 import { type Elapsed } from '@concordat/shared-state';
 import { SavedTimes } from './saved-times';
 
-describe('persistence of elapsed lease times', () => {
+describe("the periodic saving of each lease's elapsed time to disk", () => {
   const logger = { warn: jest.fn() };
   const store = { read: jest.fn(), write: jest.fn() };
   beforeEach(() => {
@@ -22,10 +22,13 @@ describe('persistence of elapsed lease times', () => {
     [0, 0],
     [1, 20],
     [20_000, 2],
-  ])('with %i leases, writes %i times in 20 s', async (length, writes) => {
-    await runFor(20, Array<Elapsed>(length).fill([1, 0, 0]));
-    expect(store.write).toHaveBeenCalledTimes(writes);
-  });
+  ])(
+    'is skipped without leases, and is less frequent with very many (%i leases: %i writes in 20 s)',
+    async (length, writes) => {
+      await runFor(20, Array<Elapsed>(length).fill([1, 0, 0]));
+      expect(store.write).toHaveBeenCalledTimes(writes);
+    },
+  );
 
   it('retries a failed write, and logs the failure once', async () => {
     store.write.mockRejectedValue(new Error('ENOSPC'));
@@ -33,7 +36,7 @@ describe('persistence of elapsed lease times', () => {
     expect([store.write.mock.calls.length, logger.warn.mock.calls.length]).toEqual([3, 1]);
   });
 
-  it('starts empty and logs a warning if the saved times cannot be read', async () => {
+  it('restores no times and logs a warning if the saved times cannot be read at startup', async () => {
     store.read.mockRejectedValue(new Error('damaged'));
     expect((await SavedTimes.open(store, logger)).restored).toEqual([]);
     expect(logger.warn).toHaveBeenCalledTimes(1);

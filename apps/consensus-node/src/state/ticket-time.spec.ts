@@ -54,7 +54,7 @@ describe("a member's ticket expiry timer", () => {
     return Infinity;
   }
 
-  it('submits an expiry vote at expires_at, and repeats it until the vote is executed', async () => {
+  it('makes the member vote to expire the ticket at its deadline, and resend that vote until the cluster executes it', async () => {
     execute(ASK);
     expect([await silentMs(), await silentMs()]).toEqual([1000, 1000]);
     expect(ordered).toEqual([said([2, 0]), said([2, 0])]);
@@ -72,12 +72,12 @@ describe("a member's ticket expiry timer", () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
-  it('counts only the remaining time of an older ticket, as after a restart', async () => {
+  it('waits only for the remaining lifetime if the ticket was created before the timer started', async () => {
     execute(ASK, BY_OPERATOR, Date.now() - 700);
     expect(await silentMs()).toBe(300);
   });
 
-  it("fires after the ticket's lifetime even if the log's timestamp is far ahead of the clock", async () => {
+  it("fires once the ticket's lifetime has elapsed, even if the ticket's creation time is an hour ahead of the local clock", async () => {
     execute(ASK, BY_OPERATOR, Date.now() + 3_600_000);
     expect(await silentMs()).toBe(1100);
   });

@@ -22,14 +22,14 @@ const after = async <T>(ms: number, work: Promise<T>) => {
 };
 const ANSWERED = { revision: 0, results: [{ entry: null }] };
 
-describe('a member that signs quorum reads', () => {
+describe('a member that is asked to sign the result of a quorum read', () => {
   const answer = () => member.reads.signer.answer(0, [question()]);
   const progress = (executed: number, barrier: number | undefined) => {
     Object.assign(member.readers, { executed, barrier });
     member.reads.signer.onProgress();
   };
 
-  it('waits to execute the batches that it voted for before the read, but not later ones', async () => {
+  it('signs as soon as it has executed the batches that it had voted for when the read arrived', async () => {
     progress(0, 2);
     const answering = answer();
     progress(1, 3);
@@ -44,7 +44,7 @@ describe('a member that signs quorum reads', () => {
     expect(await after(BARRIER_WAIT_MS, answer())).toBeUndefined();
   });
 
-  it('refuses if it learns of an epoch boundary before it signs', async () => {
+  it('refuses if it learns, before signing, that the current membership epoch is ending', async () => {
     progress(0, 1);
     const answering = answer();
     progress(1, 1);
@@ -74,21 +74,27 @@ describe('a member that coordinates quorum reads', () => {
   const rounds = () =>
     member.readers.asked.filter(({ node }) => node === 'n3').map(({ questions }) => questions.length);
 
-  it.each(['silent', 'lies', 'refuses'] as const)('does not wait for a member with the fault "%s"', async (fault) => {
-    member.sharing.faults = { n2: fault };
-    expect(await after(0, read())).toMatchObject(ANSWERED);
-    expect(jest.getTimerCount()).toBe(0);
-  });
+  it.each(['silent', 'lies', 'refuses'] as const)(
+    'completes a read without waiting for a single faulty peer (fault: %s)',
+    async (fault) => {
+      member.sharing.faults = { n2: fault };
+      expect(await after(0, read())).toMatchObject(ANSWERED);
+      expect(jest.getTimerCount()).toBe(0);
+    },
+  );
 
   it.each([
     [{ n2: 'refuses', n3: 'refuses' }, 0],
     [{ n2: 'lies', n3: 'silent' }, 50],
     [{ n2: 'silent', n3: 'silent' }, 1_000],
-  ] as const)('reports no read quorum when the faulty members are %j, after %i ms', async (faults, ms) => {
-    member.sharing.faults = faults;
-    expect(await after(ms, read(2))).toBeUndefined();
-    expect(member.readers.counted).toEqual({ ok: 0, no_quorum: 2 });
-  });
+  ] as const)(
+    'reports that it found no quorum if two of four members are faulty (faults: %j, reported within %i ms)',
+    async (faults, ms) => {
+      member.sharing.faults = faults;
+      expect(await after(ms, read(2))).toBeUndefined();
+      expect(member.readers.counted).toEqual({ ok: 0, no_quorum: 2 });
+    },
+  );
 
   it('batches concurrent reads into shared requests to its peers, within the size limits', async () => {
     const reads = [...Array.from({ length: READ_BOUNDS.questions + 2 }, () => read()), read(READ_BOUNDS.reads)];

@@ -30,8 +30,8 @@ async function finished(n = 4): Promise<KeySwarm> {
   return swarm;
 }
 
-describe("distributed key generation from dealings (members' secret-sharing contributions)", () => {
-  it('completes with f + 1 dealings and a quorum of signatures on the public key', async () => {
+describe("distributed generation of the cluster's threshold key", () => {
+  it('completes once f + 1 members have contributed secret shares and a quorum has signed the public key', async () => {
     const swarm = await finished();
     expect(swarm.agreement.dealings.map(({ dealer }) => dealer)).toEqual([0, 1]);
     expect(new Set(swarm.keys()).size).toBe(1);
@@ -39,7 +39,7 @@ describe("distributed key generation from dealings (members' secret-sharing cont
     expect(swarm.logged.toSorted()).toEqual([0, 1, 2, 3].map((member) => `n${member}: certified by 3`));
   });
 
-  it('takes a dealing from exactly one additional member when an expected member sends none', async () => {
+  it('uses the contribution of exactly one substitute member when an expected contributor sends nothing', async () => {
     const swarm = new KeySwarm();
     swarm.start(1, 2, 3);
     await swarm.look(5, 10);
@@ -50,7 +50,7 @@ describe("distributed key generation from dealings (members' secret-sharing cont
     expect(swarm.keys()).not.toContain(undefined);
   });
 
-  it('logs the sender of a malformed dealing, and completes without that dealing', async () => {
+  it('logs the sender of a malformed contribution, and completes without that contribution', async () => {
     const swarm = new KeySwarm();
     expect(swarm.order(0, nonsense)).toBeUndefined();
     expect(swarm.order(0, nonsense)).toBe('expected part 1 of 1');
@@ -63,7 +63,7 @@ describe("distributed key generation from dealings (members' secret-sharing cont
     expect(swarm.keys()).not.toContain(undefined);
   });
 
-  it("keeps a member's dealing across a restart, and recovers its share from the log", async () => {
+  it('lets a restarted member keep its earlier contribution and recover its key share from the replicated log', async () => {
     const swarm = new KeySwarm();
     swarm.start(0);
     await swarm.look(2);
@@ -79,7 +79,7 @@ describe("distributed key generation from dealings (members' secret-sharing cont
     expect(swarm.ceremony(2).usable?.made.share).toEqual(before);
   });
 
-  it('submits no dealing after it is stopped', async () => {
+  it('submits no contribution from a member on which key generation has been stopped', async () => {
     const swarm = new KeySwarm();
     swarm.start(0, 1, 2, 3);
     for (const member of [0, 1, 2, 3]) swarm.ceremony(member).stop();

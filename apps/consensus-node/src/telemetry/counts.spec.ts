@@ -10,7 +10,7 @@ describe('the count of failed HotStuff views', () => {
     expect(views).toMatchObject({ total: 2, sinceDecision: 0 });
   });
 
-  it('includes failures since the last decision, and does not count them twice at the next one', () => {
+  it('rises as soon as a view fails, and does not count that view again when the next block is decided', () => {
     const views = new FailedViews(sequence(0));
     views.onDecided(sequence(1), view(1));
     views.onFailed();

@@ -122,7 +122,7 @@ describe('view change telemetry', () => {
   });
 });
 
-describe('evidence of misbehaviour', () => {
+describe("evidence that a member finds of a peer's misbehaviour", () => {
   const said = (letter: string, signatureBytes: number): SignedStatement => ({
     statement: {
       kind: 'commit',

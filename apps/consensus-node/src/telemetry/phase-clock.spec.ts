@@ -82,12 +82,12 @@ it.each(rows)('the timer for consensus phase latency $name', ({ events, measured
   expect(run(events)).toEqual({ measured, underWay }),
 );
 
-it('the timer for consensus phase latency tracks at most 4,096 undecided sequences', () => {
+it('the measurement of consensus phase latency tracks at most 4,096 undecided batches at a time', () => {
   const votes = Array.from({ length: 5_000 }, (_, index): Event => [index, 'prepare', index + 1]);
   expect(run(votes).underWay).toBe(4_096);
 });
 
-it('the timer for consensus phase latency ends the prepare phase at a fast-path decision', () => {
+it('when a batch is decided in a single voting round, its prepare-phase latency is measured up to the decision', () => {
   const times = [10, 14];
   const clock = new PhaseClock({ phaseSeconds: { observe: () => undefined } as never }, () => times.shift()!);
   clock.onVote('prepare', 1);

@@ -9,7 +9,7 @@ it.each([
   [2, ['node-0'], ['a', 'b', 'node-1'], 'a and b, or a quorum of members (missing: node-1)'],
   [1, ['node-0'], ['node-1'], 'a quorum of members (missing: node-1)'],
 ])(
-  'the dashboard lists who can still approve a pending administrative action that needs %i operator(s) and is approved by %j',
+  'the dashboard lists whose approval a pending administrative action still lacks (operators required: %i, approved so far: %j)',
   (threshold, approved, missing, text) => {
     expect(missingText({ threshold, approvals: approved.map(signer), missing: missing.map(signer) })).toBe(text);
   },

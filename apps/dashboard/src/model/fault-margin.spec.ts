@@ -4,7 +4,7 @@ import { faultMargin } from './fault-margin';
 const down = { state: 'unreachable', total_decisions: null } as const;
 const liar = { state: 'byzantine', isolated: true, weight: 0 } as const;
 
-describe("the cluster's remaining fault tolerance, as the dashboard computes it", () => {
+describe("the dashboard's calculation of the cluster's remaining fault tolerance", () => {
   it.each([
     { name: 'tolerates one failure among four members', status: swarm(4), spare: 1, missing: 0, needed: [] },
     { name: 'tolerates two failures among seven members', status: swarm(7), spare: 2, missing: 0, needed: [] },
@@ -30,17 +30,17 @@ describe("the cluster's remaining fault tolerance, as the dashboard computes it"
       ...{ spare: 0, missing: 0, needed: ['node-0', 'node-2', 'node-3'] },
     },
     {
-      name: 'reports a missing member if too few are reachable, even if others may have a quorum',
+      name: 'shows the quorum as one member short if two of four are unreachable, even if the server says that consensus is possible',
       status: swarm(4, { 1: down, 2: down }, { consensus_possible: true }),
       ...{ spare: 0, missing: 1, needed: ['node-0', 'node-3'] },
     },
     {
-      name: 'needs one member to recover if two of four are down',
+      name: 'shows the quorum as one member short if two of four are down',
       status: swarm(4, { 1: down, 2: down }),
       ...{ spare: 0, missing: 1, needed: ['node-0', 'node-3'] },
     },
     {
-      name: 'needs two members to recover if three of four are down',
+      name: 'shows the quorum as two members short if three of four are down',
       status: swarm(4, { 0: down, 1: down, 2: down }),
       ...{ spare: 0, missing: 2, needed: ['node-3'] },
     },

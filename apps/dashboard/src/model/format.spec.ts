@@ -2,13 +2,15 @@ import { swarm } from '../testing/answers';
 import { lookOf } from './member-look';
 import { agoText, durationText, grouped, listed, rateText } from './format';
 
-describe('display formatting', () => {
+describe("the dashboard's text formatting", () => {
   it.each([
     [[], 'nobody'],
     [['a'], 'a'],
     [['a', 'b'], 'a and b'],
     [['a', 'b', 'c', 'd', 'e'], 'a, b, c and 2 more'],
-  ])('formats the list %j as %j', (names, text) => expect(listed(names)).toBe(text));
+  ])('joins a list of names into a phrase, and shortens a long list (%j becomes %j)', (names, text) =>
+    expect(listed(names)).toBe(text),
+  );
 
   it('formats durations, ages, counts and rates compactly', () => {
     expect([37.6, 1_240].map(durationText)).toEqual(['38 ms', '1.2 s']);
@@ -25,7 +27,7 @@ describe('display formatting', () => {
     [{ state: 'byzantine' }, 'proven', 'proven Byzantine'],
     [{ isolated: true }, 'proven', 'proven Byzantine'],
   ] as const)(
-    'maps a member\'s status (healthy defaults, overridden by %j) to the display style "%s"',
+    "picks a member's label and style from its health (differences from a healthy member: %j, style: %s)",
     (change, kind, label) => {
       const [node] = swarm(1, { 0: change }).node_statuses;
       if (node === undefined) throw new Error('no member');

@@ -81,7 +81,8 @@ describe("member labels in the dashboard's ring diagram of the cluster", () => {
   it.each([
     ['node-7', 6, 'node-7'],
     ['planning-agent-eu-west-8', 12, 'plan…-west-8'],
-  ])('show the name %s in at most %d characters', (name, letters, short) =>
-    expect(shortName(name, letters)).toBe(short),
+  ])(
+    'are shortened in the middle only if the name is too long (name %s, limit %d characters)',
+    (name, letters, short) => expect(shortName(name, letters)).toBe(short),
   );
 });

@@ -1,6 +1,6 @@
 import { RUNS_MAX, runsOf, tooltipText } from './letter-runs';
 
-describe('runs of right-to-left letters, which could visually reorder dashboard text,', () => {
+describe('sequences of right-to-left letters in dashboard text', () => {
   it.each([
     ['spaces and digits', '\u05d0\u05d1 9\u05d2', ['\u05d0\u05d1', '\u05d2']],
     ['Arabic digits and punctuation', '\u0627\u0661\u06f2\u0628\u060c\u062a', ['\u0627', '\u0628', '\u062a']],
@@ -13,7 +13,7 @@ describe('runs of right-to-left letters, which could visually reorder dashboard 
     expect(runs.map((run) => run.text).join('')).toBe(text);
   });
 
-  it('are shown as escape sequences once the maximum number of runs is reached', () => {
+  it('are displayed as letters up to a maximum number per text, and as Unicode escapes after that', () => {
     const runs = runsOf(`${'\u05d0 '.repeat(RUNS_MAX)}\u05d1\u05d2 9`);
     expect(runs.filter((run) => run.isRightToLeft)).toHaveLength(RUNS_MAX);
     expect(runs.at(-1)).toEqual({ text: ' \\u{5d1}\\u{5d2} 9', isRightToLeft: false });

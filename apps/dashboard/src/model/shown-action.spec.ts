@@ -1,7 +1,7 @@
 import { askedTicket } from '../testing/tickets';
 import { argumentsText, shownAction, withLineEnds } from './shown-action';
 
-describe('display of ticket arguments', () => {
+describe("the dashboard's display of the arguments of an action that awaits approval", () => {
   it.each([
     ['a line break', 'a\nb', String.raw`"a\nb"`],
     ['a terminal escape', '\u001b[2J\u009b', String.raw`"\u001b[2J\u{9b}"`],
@@ -26,7 +26,7 @@ describe('display of ticket arguments', () => {
     expect(argumentsText(many)).toBe(JSON.stringify(many));
   });
 
-  it('uses arguments pasted by the user only if the ticket stores none', () => {
+  it('shows arguments that the user pasted only if the ticket itself stores no arguments', () => {
     const pasted = { text: 'null', salt: 's' };
     expect(shownAction(askedTicket(), pasted)).toMatchObject({ arguments: { amount: 90 }, salt: undefined });
     expect(shownAction(askedTicket({ arguments: null }), pasted)).toMatchObject({ arguments: null, salt: 's' });

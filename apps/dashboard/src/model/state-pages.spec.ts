@@ -33,7 +33,10 @@ describe("pagination of the dashboard's key, lock and lease lists", () => {
     [withPrefix(BEGINNING, 'b/'), 'keys', 'There are no keys with this prefix.'],
     [withPrefix(BEGINNING, 'b/'), 'leases', 'There are no leases.'],
     [second, 'keys', 'There are no more keys.'],
-  ] as const)('explains why a list is empty (case %#)', (place, list, text) => {
-    expect(emptyText(place, list)).toBe(text);
-  });
+  ] as const)(
+    'says whether an empty page means no items, no prefix matches or no further items (case %#)',
+    (place, list, text) => {
+      expect(emptyText(place, list)).toBe(text);
+    },
+  );
 });

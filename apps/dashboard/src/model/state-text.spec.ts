@@ -32,13 +32,10 @@ describe("the dashboard's formatting of keys, locks and leases", () => {
     [{ permits: 1, held: 1, waiting: 1 }, ''],
     [{ permits: 1, held: 1, waiting: 2 }, '1 more waiting'],
     [{ permits: 3, held: 3, waiting: 9 }, '3 of 3 permits taken, 2 more holders, 8 more waiting'],
-  ])(
-    'shows how many more holders and waiters a lock has than are listed by name, for the totals %j',
-    (counts, text) => {
-      const named = [{} as Claim];
-      expect(queueText({ name: 'a', ...counts, holders: named, waiters: named })).toBe(text);
-    },
-  );
+  ])('summarises a lock\'s unlisted holders and waiters as "N more" (lock totals: %j)', (counts, text) => {
+    const named = [{} as Claim];
+    expect(queueText({ name: 'a', ...counts, holders: named, waiters: named })).toBe(text);
+  });
 
   it.each([
     [0, 200, 0, '0 %', 'good'],
@@ -47,9 +44,12 @@ describe("the dashboard's formatting of keys, locks and leases", () => {
     [199, 200, 99.5, '99 %, nearly full', 'care'],
     [300, 200, 100, 'full', 'bad'],
     [0, 0, 100, 'full', 'bad'],
-  ])('shows how full the store is with %d keys and a limit of %d', (used, limit, percent, percentText, tone) => {
-    const answer = { usage: { bytes: 0, keys: used, leases: 0 }, limits: { bytes: 1, keys: limit, leases: 1 } };
-    const [, keys] = sharesOf(answer as StateAnswer);
-    expect(keys).toEqual({ title: 'Keys', percent, percentText, tone, detail: `${used} of ${limit}` });
-  });
+  ])(
+    "shows how much of the store's key limit is used (%d keys, limit %d)",
+    (used, limit, percent, percentText, tone) => {
+      const answer = { usage: { bytes: 0, keys: used, leases: 0 }, limits: { bytes: 1, keys: limit, leases: 1 } };
+      const [, keys] = sharesOf(answer as StateAnswer);
+      expect(keys).toEqual({ title: 'Keys', percent, percentText, tone, detail: `${used} of ${limit}` });
+    },
+  );
 });

@@ -11,8 +11,16 @@ describe('debouncing of the displayed swarm status', () => {
       said: [well, stopped, stopped],
       shown: [well, well, stopped],
     },
-    { name: 'shows a lost quorum immediately in the first report', said: [stopped, well], shown: [stopped, well] },
-    { name: 'shows a missing response immediately', said: [well, null, stopped], shown: [well, null, stopped] },
+    {
+      name: 'shows a lost quorum without delay if there is no earlier status to show',
+      said: [stopped, well],
+      shown: [stopped, well],
+    },
+    {
+      name: 'shows without delay that the server did not respond',
+      said: [well, null, stopped],
+      shown: [well, null, stopped],
+    },
   ])('$name', ({ said, shown }) => {
     let state: SteadyStatus = { received: null, shown: null };
     const seen = said.map((heard) => (state = steady(state, heard)).shown);

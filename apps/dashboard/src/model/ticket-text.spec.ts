@@ -30,9 +30,12 @@ describe("the dashboard's display of approval tickets", () => {
       countedText({ id: 5, state: 'refused', reason: 'too few approve' }),
       'Your vote is counted. Ticket 5 is refused: too few approve.',
     ],
-  ])('describes an approver list, approval rule, deadline or status as %j', (text, expected) => {
-    expect(text).toBe(expected);
-  });
+  ])(
+    'renders approvers, approval rules, deadlines and statuses as readable text (expected text: %j)',
+    (text, expected) => {
+      expect(text).toBe(expected);
+    },
+  );
 
   it.each([
     [{}, { percentText: '50 %', tone: 'good', detail: '50 spent and 0 reserved of 100' }],
@@ -42,10 +45,7 @@ describe("the dashboard's display of approval tickets", () => {
       { percentText: 'spent', tone: 'bad' },
     ],
     [{ window_ms: 60_000 }, { detail: '50 spent and 0 reserved of 100; resets in 45 s' }],
-  ])(
-    "shows a spending budget's usage as the spent plus the reserved amount, with the budget fields %j",
-    (changed, share) => {
-      expect(budgetShare({ ...budget, ...changed }, 15_000)).toMatchObject(share);
-    },
-  );
+  ])("counts both spent and reserved amounts in a spending budget's usage (budget settings: %j)", (changed, share) => {
+    expect(budgetShare({ ...budget, ...changed }, 15_000)).toMatchObject(share);
+  });
 });

@@ -6,7 +6,7 @@ const dismiss = { kind: 'dismiss', node_id: 'g' };
 const put = { op: 'put', key: 'k' };
 
 it.each([
-  ['a change of the member table in full', dismiss, dismiss],
+  ['the full content of the action if it is a membership change', dismiss, dismiss],
   [
     'an approved write without the written value',
     { kind: 'state', request: { ...put, value: 'secret' } },

@@ -90,10 +90,10 @@ it('the audit logger logs certified decisions, and skips batches that contain on
 });
 
 it.each([
-  ['too few members signed', [decided(1, 'general', [0, 1])], /decision 1: commits/],
-  ['a sequence is skipped', [decided(1), decided(3)], 'requested decision 2, but received 3'],
+  ['too few members signed its certificate', [decided(1, 'general', [0, 1])], /decision 1: commits/],
+  ['it does not have the next sequence number', [decided(1), decided(3)], 'requested decision 2, but received 3'],
   ['the certificate is missing', [{}], /decision 1: /],
-])("the audit logger rejects a member's decisions if %s", async (_, decisions, reason) => {
+])('the audit logger rejects a decision fetched from a member if %s', async (_, decisions, reason) => {
   const { feed, events, failures } = feedOf({ '': told(decisions) });
   await feed.pull();
   expect(failures[0]).toMatch(reason);
@@ -112,14 +112,14 @@ it('the audit logger fetches a decision from the next member after an invalid re
   expect(events).toHaveLength(1);
 });
 
-it('the audit logger logs a gap and continues once all members report that they lack the decisions', async () => {
+it('the audit logger records a range of decisions as missing, and moves on, once every member reports not having them', async () => {
   const later = told([], 9, 5);
   const { feed, events, failures } = feedOf({ '': later, n0: told([], 9, 999), n1: later, n2: later, n3: later });
   await feed.pull();
   expect([events, feed.settled, failures]).toEqual([[{ kind: 'gap', from: 1, through: 4 }], 4, []]);
 });
 
-it('the audit logger waits 30 s for an unresponsive member before it logs a gap', async () => {
+it('the audit logger waits 30 s for an unresponsive member before it records decisions that the other members lack as missing', async () => {
   const later = told([], 9, 5);
   const { feed, events, clock } = feedOf({ '': later, n0: later, n1: later, n2: later });
   for (clock.ms = 0; clock.ms < 30_000; clock.ms += 10_000) await feed.pull();
@@ -139,7 +139,7 @@ it('the audit logger logs nothing while there are no new decisions', async () =>
   expect([await feed.pull(), events, failures]).toEqual([false, [], []]);
 });
 
-it('the audit logger logs no gap for a decision that a slow member still has', async () => {
+it('the audit logger does not record a decision as missing if a slow member can still supply it', async () => {
   // n0 and n1 joined later, and never stored the first decision.
   const answers: Record<string, Told> = { '': told([], 9, 5), n0: told([], 9, 5), n1: told([], 9, 5) };
   const { feed, events } = feedOf(answers);
@@ -149,7 +149,7 @@ it('the audit logger logs no gap for a decision that a slow member still has', a
   expect(events).toEqual([logged(1, decided(1).batch_digest)]);
 });
 
-it('the audit logger logs no gap after a restart for batches that were deliberately skipped', async () => {
+it('after a restart, the audit logger does not report batches as missing that it had filtered out on purpose', async () => {
   const first = feedOf({ '': told([decided(1), decided(2, 'log_head'), decided(3, 'log_head')], 3) });
   await first.feed.pull();
   expect(first.feed.settled).toBe(3);

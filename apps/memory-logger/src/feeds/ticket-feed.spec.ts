@@ -119,12 +119,15 @@ it.each<[string, (after: number) => object]>([
 it.each<[string, (after: number) => object]>([
   ['claims a larger gap', () => gone(4)],
   ['returns a stale response', (after) => signed(after, after, [])],
-])('the audit logger logs the history gap that f + 1 members confirm, although one member %s', async (_name, lie) => {
-  const { swarm, feed, logged } = begun({ lie });
-  swarm.compacted = 3;
-  for (let pulls = 0; pulls < 3; pulls++) await feed.pull();
-  expect(logged()).toEqual([[2, 3], 4]);
-});
+])(
+  'the audit logger records as missing only the ticket changes that f + 1 members report as compacted, although one member %s',
+  async (_name, lie) => {
+    const { swarm, feed, logged } = begun({ lie });
+    swarm.compacted = 3;
+    for (let pulls = 0; pulls < 3; pulls++) await feed.pull();
+    expect(logged()).toEqual([[2, 3], 4]);
+  },
+);
 
 it('the audit logger catches up with members that keep compacting their history', async () => {
   const { swarm, feed, logged } = begun();
@@ -144,7 +147,7 @@ it('the audit logger reports a failure if no member responds, and logs all ticke
   expect({ logged: logged(), failures }).toEqual({ logged: [2, 4], failures: [expect.stringContaining('no member')] });
 });
 
-it('the audit logger fetches ticket changes again if the log stopped accepting entries during the request', async () => {
+it('the audit logger fetches ticket changes again if the audit log became unwritable during the first fetch', async () => {
   const { swarm, feed, logged } = begun();
   swarm.onAsk = () => Number((swarm.isOpen = false));
   await feed.pull();
@@ -154,7 +157,7 @@ it('the audit logger fetches ticket changes again if the log stopped accepting e
   expect(logged()).toEqual([2, 4]);
 });
 
-it('the audit logger requests no ticket changes under protocol version 1', async () => {
+it('the audit logger does not ask for ticket changes in protocol version 1, which has no tickets', async () => {
   const { swarm, feed, failures } = begun({ protocol: 1 });
   expect([await feed.pull(), swarm.asked, failures]).toEqual([false, 0, []]);
 });

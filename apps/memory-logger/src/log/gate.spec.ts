@@ -4,7 +4,7 @@ import { Gate } from './gate';
 const decision: LogEvent = { kind: 'gap', from: 1, through: 2 };
 const note: LogEvent = { kind: 'note', subject: 'threat', speaker: 'monitor', note: {} };
 
-it('an audit log at its size limit rejects threat reports, but still writes already fetched decisions to avoid a gap', () => {
+it('a full audit log rejects threat reports, but still appends consensus decisions that were already fetched from members', () => {
   const written: LogEvent[] = [];
   let hasRoom = true;
   const gate = new Gate(

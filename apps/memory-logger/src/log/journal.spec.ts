@@ -49,14 +49,14 @@ describe("the audit log's buffered writer", () => {
   });
 });
 
-describe('the gate that holds back events until the audit log may be written', () => {
+describe("the audit logger's startup buffer", () => {
   const gateOf = () => {
     const written: boolean[] = [];
     const write = (_: LogEvent, critical: boolean): void => void written.push(critical);
     return { written, gate: new Gate(write, () => true) };
   };
 
-  it('buffers events until the gate is opened', () => {
+  it('holds events back until writing to the audit log is enabled', () => {
     const { written, gate } = gateOf();
     expect([gate.pass(event, true), gate.pass(event, false), written.length]).toEqual([true, true, 0]);
     gate.open();
@@ -64,7 +64,7 @@ describe('the gate that holds back events until the audit log may be written', (
     expect(written).toEqual([true, false, true]);
   });
 
-  it('writes neither buffered nor new events after the gate is closed', () => {
+  it('passes on neither buffered nor new events after writing to the audit log is disabled', () => {
     const { written, gate } = gateOf();
     gate.pass(event, true);
     gate.close();

@@ -26,7 +26,7 @@ async function write(...events: LogEvent[]): Promise<void> {
   await files.flush();
 }
 
-it('the audit logger resumes ticket logging after the last ticket entry or the saved revision, whichever is later', async () => {
+it('a restarted audit logger resumes reading ticket changes from its last logged change or its saved position, whichever is later', async () => {
   expect(await findRevision(files)).toBe(0);
   await write(resumed(2));
   await rememberRevision(files, 7);
@@ -41,13 +41,13 @@ it('the audit logger resumes ticket logging after the last ticket entry or the s
   expect(await findRevision(files)).toBe(20);
 });
 
-it('the audit logger ignores a saved ticket revision that lies beyond the end of a truncated log', async () => {
+it('the audit logger ignores its saved resume position for ticket changes if the audit log was since truncated to an earlier point', async () => {
   await write(resumed(2));
   await files.setBookmark(JSON.stringify({ revision: 9, size: 5, root: 'b'.repeat(64) }), 'tickets');
   expect(await findRevision(files)).toBe(2);
 });
 
-it('the audit logger, when it searches its log for the last recorded ticket revision, ignores an entry that falsely claims to come from the members', async () => {
+it('a log entry that falsely claims to come from the members does not affect where the audit logger resumes reading ticket changes', async () => {
   const note = { value: { about: 'gap', from: 1, through: 99 }, key: 'k', signature: 's' };
   await write(resumed(2), { kind: 'note', subject: 'response', speaker: 'members', note });
   expect(await findRevision(files)).toBe(2);

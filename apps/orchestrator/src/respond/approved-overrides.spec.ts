@@ -60,7 +60,7 @@ it('the threat response service does not execute a manual command that operators
   expect(await overrides.outcomeAt(3)).toMatchObject({ done: true });
 });
 
-it('the threat response service applies an operator-approved change of its strictness exactly once, even if the approval was compacted out of the history', async () => {
+it('the threat response service applies an operator-approved strictness setting exactly once, even if the members have compacted that part of their history', async () => {
   const { actions, start } = swarmWith([applied(2, MAXIMUM, 0)], 5);
   await start().poll();
   await start().poll();

@@ -85,7 +85,7 @@ describe("an operator's membership change that fails at every member it is sent 
     'n3 is not isolated',
   );
 
-  it('is reported with the real reason for the rejection, not with another member\'s "nonce already used" error', async () => {
+  it('is reported with the more specific error if one member returns "nonce already used" and another gives a different reason', async () => {
     for (const refusals of [
       { n0: used, n1: refused },
       { n0: refused, n1: used },
@@ -93,7 +93,7 @@ describe("an operator's membership change that fails at every member it is sent 
       expect(await after(refusals)).toEqual({ done: false, code: 'NONCE_USED', detail: 'n3 is not isolated' });
   });
 
-  it('is reported as "nonce already used" or "no answer" if no member gives another reason', async () => {
+  it('is reported as "nonce already used" if all members say so, and as "no answer" if none responds', async () => {
     expect(await after({ n0: used, n1: used })).toMatchObject({ detail: 'nonce 7 is not above 7' });
     expect(await after({})).toEqual({ done: false, code: '', detail: 'no answer' });
   });
@@ -110,14 +110,14 @@ describe("a membership change that needs the members' approval", () => {
     ]);
   });
 
-  it('succeeds even if one member stalls, and is not submitted through the member whose voting rights it suspends', async () => {
+  it('succeeds despite one stalled member, and is never submitted through the member that is to be suspended', async () => {
     const all = [0, 1, 2, 3].map((member) => answerOf(member, 1));
     const { changes, handedIn } = changesOf([all], [], 'n0');
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });
     expect(handedIn.map(({ node }) => node)).not.toContain('n3');
   });
 
-  it('is retried until a quorum approves the same nonce', async () => {
+  it('is put to the members again if their approvals carry different nonces and therefore form no quorum', async () => {
     const { changes, handedIn } = changesOf([
       [answerOf(0, 2), answerOf(1, 1), answerOf(2, 2), declined(3)],
       [answerOf(0, 2), answerOf(1, 2), answerOf(2, 2), declined(3)],

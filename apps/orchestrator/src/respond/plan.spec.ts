@@ -16,7 +16,7 @@ const suspected: SuspectedThreat = {
 };
 const proven: Threat = { ...suspected, certainty: 'proven', kind: 'equivocation', level: 'low', proofs: [] };
 
-describe('planning of countermeasures by protection level (configured strictness)', () => {
+describe("the threat response service's planner", () => {
   it.each([
     ['minimal', 'critical', 0],
     ['standard', 'medium', 0],
@@ -24,11 +24,14 @@ describe('planning of countermeasures by protection level (configured strictness
     ['enhanced', 'low', 0],
     ['enhanced', 'medium', 2],
     ['maximum', 'low', 2],
-  ] as const)('at %s protection, a suspected %s threat gets %i countermeasures', (level, of, count) => {
-    expect(planFor({ ...suspected, level: of }, POLICIES[level], 'n0')).toHaveLength(count);
-  });
+  ] as const)(
+    'acts on an unproven threat only if it is severe enough for the configured strictness (strictness %s, severity %s: %i actions)',
+    (level, of, count) => {
+      expect(planFor({ ...suspected, level: of }, POLICIES[level], 'n0')).toHaveLength(count);
+    },
+  );
 
-  it('plans at least one countermeasure against a proven threat at every protection level', () => {
+  it('plans at least one countermeasure against a proven threat, whatever strictness is configured', () => {
     for (const policy of Object.values(POLICIES)) expect(planFor(proven, policy, 'n0')).not.toEqual([]);
   });
 
@@ -42,7 +45,7 @@ describe('planning of countermeasures by protection level (configured strictness
     );
   });
 
-  it('plans a single view change if the suspect is the leader', () => {
+  it('plans exactly one view change if the member suspected of an attack is the leader', () => {
     expect(planFor(suspected, POLICIES.enhanced, 'n1')[0]).toBe('view-change');
     expect(planFor({ ...suspected, kind: 'slow-leader' }, POLICIES.enhanced, 'n1')).toEqual(['view-change']);
   });
@@ -57,7 +60,7 @@ describe('planning of countermeasures by protection level (configured strictness
     ['standard', 'low', ['view-change']],
     ['enhanced', 'low', ['view-change']],
   ] as const)(
-    'at %s protection, a slow or censoring leader with threat level %s gets the countermeasures %j',
+    'replaces a slow or censoring leader unless the configured strictness is minimal (strictness %s, severity %s: plan %j)',
     (level, of, planned) => {
       for (const kind of ['slow-leader', 'censorship'] as const) {
         expect(planFor({ ...suspected, kind, level: of }, POLICIES[level], 'n1')).toEqual(planned);

@@ -40,7 +40,7 @@ it.each([
   ['is too long, with surrogate pairs at odd offsets', `${'x'.repeat(11)}${'😀'.repeat(600)}`],
   ['contains a lone surrogate', 'no \ud83d'],
 ])(
-  'the threat response service publishes a report of each countermeasure, even if a member refuses with an error text that %s',
+  "the threat response service still reports its countermeasures when a member's error message %s",
   async (_, refused) => {
     const { responder, reports } = responderOf([{ node: 'n1', body: undefined, refused }]);
     await responder.onThreat(threat);
@@ -63,7 +63,7 @@ it('the threat response service sends one rate limit command for two concurrent 
   ]);
 });
 
-describe('response to a slow leader', () => {
+describe('the threat response service, when the leader is slow,', () => {
   const SECOND_MS = 1_000;
   const slow = (leader: string): SuspectedThreat => ({
     ...{ id: `slow ${leader}`, certainty: 'suspected', kind: 'slow-leader', level: 'low', members: [leader] },
@@ -85,7 +85,7 @@ describe('response to a slow leader', () => {
     expect(changedAt).toEqual([0, 60, 180, 420, 900, 1_380, 1_860, 2_340, 2_820, 3_300]);
   });
 
-  it('retries the view change after 5 s if at most f other members agreed', async () => {
+  it('requests a view change again after 5 s if at most f non-leader members accepted the first request', async () => {
     let now = 0;
     const answers: MemberAnswer[] = [
       ...['n0', 'n1'].map((node) => ({ node, body: {}, refused: undefined })),

@@ -19,7 +19,7 @@ const reportsOf = (counts = true): Reports =>
   });
 const said = (bytes: number): Uint8Array => utf8Bytes(JSON.stringify('x'.repeat(bytes)));
 
-it('the threat response service removes non-members from a threat report, and ignores a report without a valid signature', () => {
+it('the threat response service accepts only validly signed threat reports, and drops suspects that are not cluster members', () => {
   expect(reportsOf().read(said(1))).toEqual({ threat: { ...threat, members: ['n1'] }, sender: 'monitor' });
   expect(reportsOf(false).read(said(1))).toBeUndefined();
 });
