@@ -14,8 +14,8 @@ function poolOf(...entries: readonly [string, Priority][]): Pool {
   return pool;
 }
 
-describe('the mempool of envelopes (signed request bundles)', () => {
-  it('selects envelopes by priority, but reserves part of each batch for the oldest', () => {
+describe('the mempool of signed request bundles', () => {
+  it('fills a batch by priority, but reserves part of it for the oldest bundles', () => {
     const pool = poolOf(
       ['low1', 'low'],
       ['low2', 'low'],
@@ -29,7 +29,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect(pool.hasUnproposed).toBe(false);
   });
 
-  it("keeps envelopes from the previous epoch even above a member's quota, and rejects new ones until there is room", () => {
+  it("keeps all bundles carried over from the previous epoch, but rejects a member's new bundles while it is over quota", () => {
     const pool = new Pool({ envelopesMax: 4, bytesMax: 1 << 20, members: 2 });
     const held = ['a', 'b', 'c'].map((id) => envelopeOf(id));
     for (const envelope of held) pool.takeOver(envelope, self);
@@ -41,13 +41,13 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect(pool.admit(envelopeOf('d'), self)).toBeUndefined();
   });
 
-  it('does not starve a low-priority envelope', () => {
+  it('does not starve a low-priority bundle', () => {
     const pool = poolOf(['low', 'low']);
     for (let i = 0; i < 50; i++) pool.admit(envelopeOf(`urgent${String(i)}`, { priority: 'critical' }), self);
     expect(pool.take(first, 4, 1 << 20).map(name)[0]).toBe('low');
   });
 
-  it('does not starve normal envelopes under a flood of expedited ones (those that a peer waits for), or the reverse', () => {
+  it('lets neither urgent nor non-urgent bundles starve when it is flooded with the other kind', () => {
     const pool = new Pool({ envelopesMax: 10_000, bytesMax: 1 << 24, members: 1 });
     const missed = (index: number): void => {
       const envelope = envelopeOf(`flood${String(index)}`, { count: 10 });
@@ -71,7 +71,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect([1, 2, 3].flatMap((at) => large.take(at as Sequence, 10, 1 << 20).map(name))).toContain('overdue');
   });
 
-  it('respects the batch limits, but puts an envelope with too many requests in its own batch', () => {
+  it('keeps batches within their limits, except that a bundle with too many requests gets a batch of its own', () => {
     const pool = new Pool({ envelopesMax: 100, bytesMax: 1 << 20, members: 1 });
     const large = envelopeOf('large', { count: 20 });
     pool.admit(large, self);
@@ -85,14 +85,14 @@ describe('the mempool of envelopes (signed request bundles)', () => {
   });
 
   it.each<[string, (pool: Pool) => ReturnType<Pool['admit']>, string]>([
-    ['an envelope that is already pending', (pool) => pool.admit(envelopeOf('A'), other), 'redundant'],
+    ['a bundle that is already pending', (pool) => pool.admit(envelopeOf('A'), other), 'redundant'],
     [
-      "envelopes above a member's count quota",
+      "bundles above a member's count quota",
       (pool) => ['B', 'C', 'D', 'E'].map((id) => pool.admit(envelopeOf(id), self)).at(-1),
       'pool_full',
     ],
     [
-      "envelopes above a member's byte quota",
+      "bundles above a member's byte quota",
       (pool) => pool.admit(envelopeOf('A', { nonce: 9n, text: 'x'.repeat(3000) }), self),
       'pool_full',
     ],
@@ -104,7 +104,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect(pool.admit(envelopeOf('Z'), other)).toBeUndefined();
   });
 
-  it("frees a member's quota when an envelope is removed", () => {
+  it("frees a member's quota when one of that member's bundles is removed", () => {
     const pool = new Pool({ envelopesMax: 2, bytesMax: 4096, members: 2 });
     expect(pool.admit(envelopeOf('A'), self)).toBeUndefined();
     expect(pool.admit(envelopeOf('B'), self)?.code).toBe('pool_full');
@@ -112,7 +112,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect(pool.admit(envelopeOf('B'), self)).toBeUndefined();
   });
 
-  it('tracks the oldest envelope, and makes proposed envelopes available again for a new view', () => {
+  it('tracks its oldest bundle, and lets uncommitted bundles be proposed again after a view change', () => {
     const pool = poolOf(['A', 'normal'], ['B', 'normal']);
     const [taken] = pool.take(first, 1, 1 << 20);
     expect(pool.oldest()).toBe(taken?.id);
@@ -126,7 +126,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect([pool.size, pool.bytes, pool.oldest()]).toEqual([0, 0, undefined]);
   });
 
-  it('accepts an envelope from a proposal even when full', () => {
+  it('exceeds its capacity to store a bundle that the leader has already proposed', () => {
     const pool = new Pool({ envelopesMax: 1, bytesMax: 4096, members: 2 });
     pool.admit(envelopeOf('A'), self);
     const proposed: Authentic = envelopeOf('B');
@@ -135,7 +135,7 @@ describe('the mempool of envelopes (signed request bundles)', () => {
     expect(pool.size).toBe(2);
   });
 
-  it('can mark the envelopes proposed up to a given sequence as not yet proposed, without affecting later ones', () => {
+  it('can requeue the bundles proposed up to a given sequence number, without requeuing those proposed later', () => {
     const pool = poolOf(['A', 'normal'], ['B', 'normal'], ['C', 'normal']);
     for (const sequence of [1, 2, 3]) pool.take(sequence as Sequence, 1, 1 << 20);
     expect(pool.hasUnproposed).toBe(false);

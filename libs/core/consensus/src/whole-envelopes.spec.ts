@@ -31,7 +31,7 @@ function outcomesOf(envelopes: readonly Envelope[], ledger = testLedger(committe
   return [...ledger.execute(1 as Sequence, createBatch(portableHash, 1000 as Millis, envelopes)).outcomes];
 }
 
-it('the state machine executes a bundle of ordinary requests without decoding them', () => {
+it('the state machine marks a bundle of opaque application requests as decided without decoding each request', () => {
   const envelope = envelopeWith({}, { category: 'configuration' });
   const decodeRequests = jest.spyOn(envelope, 'decodeRequests');
   const ledger = testLedger(committee);
@@ -41,7 +41,7 @@ it('the state machine executes a bundle of ordinary requests without decoding th
   expect(decodeRequests).not.toHaveBeenCalled();
 });
 
-it('the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle', () => {
+it('an expired, invalid or duplicate request does not make the other requests in its signed bundle fail', () => {
   const { decided, expired, refused, invalid, duplicate } = OUTCOMES;
   const around = (unusual: EnvelopeOptions): number[] => outcomesOf([envelopeWith({}, unusual, {})]);
   expect(around({ expiresAt: 999 })).toEqual([decided, expired, decided]);
@@ -51,7 +51,7 @@ it('the state machine gives an expired, invalid or duplicate request its own out
   expect(outcomesOf(overlapping)).toEqual([decided, decided, duplicate, decided]);
 });
 
-it('marking a range of nonces as used equals marking them one by one', () => {
+it('the request deduplication table reaches the same state whether nonces are recorded as a range or one by one', () => {
   const encoded = (table: Deduplication): Uint8Array => {
     const writer = new Writer();
     table.write(writer);

@@ -134,7 +134,7 @@ describe('equivocation evidence', () => {
     ],
   ];
 
-  describe('false evidence', () => {
+  describe('when it falsely accuses a member', () => {
     it.each(framed)('is rejected with %s', (_, evidence, reason) => expect(judged(swarm, evidence)).toBe(reason));
   });
 
@@ -224,11 +224,11 @@ describe('evidence of a NEW-VIEW that contradicts its VIEW-CHANGEs', () => {
     ],
   ];
 
-  describe('false evidence', () => {
+  describe('when it falsely accuses a leader', () => {
     it.each(framed)('is rejected with %s', (_, evidence, reason) => expect(judged(swarm, evidence)).toBe(reason));
   });
 
-  it('is rejected if a message does not match its signed digest', () => {
+  it('is rejected if the content of an included VIEW-CHANGE does not match its signed digest', () => {
     const committeeOf = () => swarm.committee;
     const hollow = { ...third, prepared: [] };
     const verdict = evaluateEvidence(swarm.basis, committeeOf, proof(honest, [first, second, hollow]));
@@ -238,7 +238,7 @@ describe('evidence of a NEW-VIEW that contradicts its VIEW-CHANGEs', () => {
     });
   });
 
-  it('is rejected with a VIEW-CHANGE for another view, or a NEW-VIEW from another member', () => {
+  it('is rejected if the messages are for different views, or if the accused member did not send the NEW-VIEW', () => {
     const later = swarm.signMessage(2, { kind: 'viewChange', ...AT, view: view(2), stable: undefined, prepared: [] });
     const mixed = [first, second, later];
     expect(judged(swarm, proof(starts(mixed, 'A'), mixed))).toBe(
@@ -254,19 +254,16 @@ describe('evidence of a NEW-VIEW that contradicts its VIEW-CHANGEs', () => {
   it.each([
     [1, 'a VIEW-CHANGE reports votes in an epoch without the fast path'],
     [2, 'convicts n1'],
-  ])(
-    "may include a VIEW-CHANGE that lists its sender's latest votes only from protocol version 2 on: version %i",
-    (protocol, verdict) => {
-      const own = new TestSwarm({ protocol });
-      const votes = [{ view: view(0), sequence: sequence(1), digest: digestOf('A') }];
-      const part = own.signMessage(1, { kind: 'viewChange', ...AT, stable: undefined, prepared: [], votes });
-      const entries = [{ sequence: sequence(1), digest: digestOf('B') }];
-      const viewChanges = [{ sender: part.sender, digest: part.digest }];
-      expect(judged(own, proof(own.signMessage(1, { kind: 'newView', ...AT, viewChanges, entries }), [part]))).toBe(
-        verdict,
-      );
-    },
-  );
+  ])('may include fast-path votes only in protocol version 2 or later (tested version: %i)', (protocol, verdict) => {
+    const own = new TestSwarm({ protocol });
+    const votes = [{ view: view(0), sequence: sequence(1), digest: digestOf('A') }];
+    const part = own.signMessage(1, { kind: 'viewChange', ...AT, stable: undefined, prepared: [], votes });
+    const entries = [{ sequence: sequence(1), digest: digestOf('B') }];
+    const viewChanges = [{ sender: part.sender, digest: part.digest }];
+    expect(judged(own, proof(own.signMessage(1, { kind: 'newView', ...AT, viewChanges, entries }), [part]))).toBe(
+      verdict,
+    );
+  });
 });
 
 it('the verifier of misbehaviour evidence rejects malformed bytes', () => {
@@ -277,7 +274,7 @@ it('the verifier of misbehaviour evidence rejects malformed bytes', () => {
   });
 });
 
-it('evidence of misbehaviour can exclude a member from voting only until the end of the next epoch, but stays verifiable', () => {
+it('evidence of misbehaviour from two epochs ago still verifies, but can no longer exclude the offender from voting', () => {
   const swarm = new TestSwarm();
   const says = (letter: string): SignedStatement =>
     swarm.statement('commit', 2, { view: 1, sequence: 5, says: letter });

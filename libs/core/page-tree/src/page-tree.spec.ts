@@ -46,7 +46,7 @@ describe.each([
   { name: 'small entries', seed: 1, prefix: 0, sizes: [0, 1, 100, 300] },
   { name: 'the longest keys', seed: 2, prefix: KEY_BYTES_MAX - 4, sizes: [0, 10] },
   { name: 'values larger than a page among small ones', seed: 3, prefix: 300, sizes: [0, 10, 100, 100, 3000, 9000] },
-])('a Merkle B-tree with $name under random puts and deletes', ({ seed, prefix, sizes }) => {
+])('a Merkle B-tree under random puts and deletes (test data: $name)', ({ seed, prefix, sizes }) => {
   const draw = numbers(seed);
   const named = (n: number) => `${'k'.repeat(prefix)}${n}`;
   const rounds = [9, 9, 9, 9, 5, 5, 1, 1, 0, 0].map((putsOfTen) =>
@@ -78,7 +78,7 @@ describe.each([
     expect(kept.at(-1)!.version.digest).toBe(new PageTree(hash).commit().digest);
   });
 
-  it('has the same digest regardless of how often it is committed and reloaded', () => {
+  it('has the same root hash however often it is saved and reloaded', () => {
     const [once, stored] = [new PageTree(hash), new Map<Digest, Uint8Array>()];
     let often = new PageTree(hash);
     let last: Version | undefined;
@@ -92,7 +92,7 @@ describe.each([
     expect(often.commit().digest).toBe(once.commit().digest);
   });
 
-  it('has the same digest whether committed once or after each change', () => {
+  it('has the same root hash whether it is saved once at the end or after each change', () => {
     const [once, often] = [new PageTree(hash), new PageTree(hash)];
     for (const change of rounds.slice(0, 8).flat()) {
       for (const tree of [once, often]) apply(tree, [change]);
@@ -101,7 +101,7 @@ describe.each([
     expect(often.commit().digest).toBe(once.commit().digest);
   });
 
-  it('lists exactly the pages that an older or newer version lacks', () => {
+  it('lists, for any two of its versions, exactly the tree nodes that one has and the other lacks', () => {
     const tree = new PageTree(hash);
     const versions = [tree.commit(), ...rounds.map((changes) => (apply(tree, changes), tree.commit()))];
     for (const one of versions)
@@ -219,7 +219,7 @@ describe('rebuilding a Merkle tree from pages (tree nodes) fetched from a peer',
     expect(assembly.version().pagesBeyond(before)).toEqual(version.pagesBeyond(before));
   });
 
-  it('reuses the pages of an abandoned transfer', () => {
+  it('does not fetch a page again that an earlier, abandoned transfer already fetched', () => {
     const earlier = new Assembly(hash, before.digest);
     serve(earlier, before, 100);
     expect(serve(new Assembly(hash, version.digest, { earlier }), version)).toBe(version.nodes.length - 97);
@@ -232,7 +232,7 @@ describe('rebuilding a Merkle tree from pages (tree nodes) fetched from a peer',
     expect(serve(new Assembly(hash, version.digest, { earlier }), version)).toBe(version.nodes.length - 97);
   });
 
-  it('rejects a page of another version, and recognizes a duplicate page', () => {
+  it('rejects a page from a different version of the tree, and recognizes a page received twice', () => {
     const assembly = new Assembly(hash, version.digest);
     expect(assembly.take(before.root.bytes)).toBeUndefined();
     expect([assembly.take(version.root.bytes), assembly.take(version.root.bytes)]).toEqual([0, 'known']);

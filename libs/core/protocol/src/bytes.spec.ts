@@ -17,7 +17,7 @@ fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 const anyBytes = fc.uint8Array({ maxLength: 70 });
 const plain = (bytes: Uint8Array): number[] => Array.from(bytes);
 
-describe('hexadecimal text', () => {
+describe('the hexadecimal codec', () => {
   it('matches the Node.js encoding, and round-trips', () => {
     fc.assert(
       fc.property(anyBytes, (bytes) => {
@@ -39,7 +39,7 @@ it('the byte encoders write 10,000 bytes as hex and base64url exactly as Node.js
   expect(toBase64Url(bytes)).toBe(Buffer.from(bytes).toString('base64url'));
 });
 
-describe('base64url text', () => {
+describe('the base64url codec', () => {
   /**
    * The test vectors of RFC 4648 §10 without padding, plus cases for `-` and `_`, the two characters in which base64url
    * differs from base64.
@@ -95,8 +95,8 @@ describe('base64url text', () => {
   );
 });
 
-describe('ASCII text', () => {
-  it('round-trips through bytes', () => {
+describe('the ASCII codec', () => {
+  it('round-trips text through bytes', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(0x7f), { maxLength: 40 }), (codes) => {
         const text = String.fromCharCode(...codes);
@@ -138,7 +138,7 @@ it('equalBytes detects any difference in content or length', () => {
   );
 });
 
-describe('UTF-8', () => {
+describe('the UTF-8 codec', () => {
   it('matches the Node.js encoding for any text, and round-trips', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
@@ -177,7 +177,7 @@ describe('UTF-8', () => {
   it('rejects an unpaired surrogate', () => expect(() => utf8Bytes('a\ud800')).toThrow(RangeError));
 });
 
-describe('UTF-8 boundary cases', () => {
+describe('the UTF-8 codec on boundary values', () => {
   const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const outcomeOf = (read: () => string): string | undefined => {
     try {

@@ -548,14 +548,16 @@ beforeAll(() => {
 
 const stored = (file: string): unknown => JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));
 
-describe('golden files (stored test vectors of the wire formats)', () => {
-  it('the directory contains exactly the expected files', () => {
+describe('the stored test vectors of the wire formats', () => {
+  it('have no missing or unexpected files', () => {
     expect(existsSync(FOLDER) ? readdirSync(FOLDER).sort() : []).toEqual(goldens.map(([file]) => file).sort());
   });
 
-  it.each(goldens)('%s matches the generated content', (file, golden) => expect(stored(file)).toEqual(golden));
+  it.each(goldens)('equal what the current code generates (file %s)', (file, golden) =>
+    expect(stored(file)).toEqual(golden),
+  );
 
-  it.each(goldens.filter(([, golden]) => 'signatures' in golden))('%s has valid signatures', (file) => {
+  it.each(goldens.filter(([, golden]) => 'signatures' in golden))('have valid signatures (file %s)', (file) => {
     const { signatures } = stored(file) as { signatures: GoldenSignature[] };
     expect(signatures.length).toBeGreaterThan(0);
     for (const { signer, signing_bytes, signature } of signatures)
@@ -563,7 +565,7 @@ describe('golden files (stored test vectors of the wire formats)', () => {
   });
 
   it.each(samples.map((sample) => [`message-${fileOf(sample.name)}`, sample] as const))(
-    '%s decodes to a valid message',
+    'decode to valid messages (file %s)',
     (file, { message, by }) => {
       const frame = decodeFrame(fromHex((stored(file) as { hex: string }).hex), by.limits);
       if (isRejection(frame)) throw new Error(frame.reason);
@@ -574,7 +576,7 @@ describe('golden files (stored test vectors of the wire formats)', () => {
     },
   );
 
-  it('packed-pre-prepare.json unpacks to the frame of message-pre-prepare.json', () => {
+  it('include a compressed PRE-PREPARE that decompresses to the stored uncompressed one', () => {
     const bytesOf = (file: string): Uint8Array => fromHex((stored(file) as { hex: string }).hex);
     const packed = decodeTransportFrame(bytesOf('packed-pre-prepare.json'), limits);
     if (isRejection(packed)) throw new Error(packed.reason);
@@ -586,7 +588,7 @@ describe('golden files (stored test vectors of the wire formats)', () => {
     ['genesis.json', swarm],
     ['genesis-hotstuff.json', linear],
     ['genesis-local.json', { genesis: local, id: swarmId(portableHash, local) }],
-  ])('%s parses to the expected genesis and swarm id', (file, by) => {
+  ])('yield the expected initial cluster configuration and cluster id (file %s)', (file, by) => {
     const { fields, swarm_id } = stored(file) as { fields: unknown; swarm_id: string };
     const read = genesisFromJson(fields);
     expect(read).toEqual(by.genesis);
@@ -594,7 +596,7 @@ describe('golden files (stored test vectors of the wire formats)', () => {
     expect(digestOfBytes(fromHex(swarm_id))).toBe(by.id);
   });
 
-  it('certificate-commit-chained.json contains a valid certificate', () => {
+  it('include a valid HotStuff commit certificate', () => {
     const { hex } = stored('certificate-commit-chained.json') as { hex: string };
     const certificate = readCommitCertificate(new Reader(fromHex(hex)), linear.limits);
     const check = checkCommitCertificate(linear.committee, portableHash, certificate, linear.context);

@@ -48,16 +48,19 @@ it('portableHash computes SHA-256', () => {
   );
 });
 
-it.each(PURPOSES)('prefixes the hash input with the domain separator for %s', (purpose) => {
-  fc.assert(
-    fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 4 }), (parts) => {
-      const expected = sha256(`concordat/1 ${purpose}\n`, ...parts);
-      expect(purposeDigest(portableHash, purpose, ...parts)).toBe(expected);
-      expect(toHex(purposeHash(portableHash, purpose, concatBytes(...parts)))).toBe(expected);
-    }),
-    { numRuns: 20 },
-  );
-});
+it.each(PURPOSES)(
+  'every hash input is prefixed with a domain separator that names its purpose (purpose: %s)',
+  (purpose) => {
+    fc.assert(
+      fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 4 }), (parts) => {
+        const expected = sha256(`concordat/1 ${purpose}\n`, ...parts);
+        expect(purposeDigest(portableHash, purpose, ...parts)).toBe(expected);
+        expect(toHex(purposeHash(portableHash, purpose, concatBytes(...parts)))).toBe(expected);
+      }),
+      { numRuns: 20 },
+    );
+  },
+);
 
 it('no hash domain separator is a prefix of another', () => {
   const prefixes = PURPOSES.map((purpose) => `concordat/1 ${purpose}\n`);

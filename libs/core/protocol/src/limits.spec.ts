@@ -35,7 +35,7 @@ function fullBatch(swarm: TestSwarm): Batch {
   return batch;
 }
 
-describe.each([4, 31, 100])('the largest HotStuff messages with %s members', (n) => {
+describe.each([4, 31, 100])('HotStuff message sizes in a cluster of %s members', (n) => {
   const swarm = createSwarm({ n, engine: 'hotstuff', table: { batchBytesMax: 1024 } });
   const { limits } = swarm;
   const everybody = Array.from({ length: n }, (_, index) => index);
@@ -83,25 +83,28 @@ describe.each([4, 31, 100])('the largest HotStuff messages with %s members', (n)
     swarm.signMessage(draft.kind === 'proposal' ? swarm.committee.leaderOf(view(9)) : 1, draft),
   ]);
 
-  it.each(sealed)('%s fits the size limit and round-trips', (_, message) => {
-    const bytes = encodeMessage(message);
-    expect(bytes.length).toBeLessThanOrEqual(limits.messageBytesMax);
-    const frame = decodeFrame(bytes, limits);
-    if (!('payload' in frame)) throw new Error(frame.reason);
-    expect(decodePayload(portableHash, frame, limits)).toEqual(message);
-  });
+  it.each(sealed)(
+    'stay within the size limit in the worst case, which still decodes correctly (message: %s)',
+    (_, message) => {
+      const bytes = encodeMessage(message);
+      expect(bytes.length).toBeLessThanOrEqual(limits.messageBytesMax);
+      const frame = decodeFrame(bytes, limits);
+      if (!('payload' in frame)) throw new Error(frame.reason);
+      expect(decodePayload(portableHash, frame, limits)).toEqual(message);
+    },
+  );
 
-  it('the size limit equals the size of the largest possible message', () =>
+  it('reach the size limit exactly for the largest possible message', () =>
     expect(Math.max(...sealed.map(([, message]) => encodeMessage(message).length))).toBe(limits.messageBytesMax));
 
-  it('a proposal with the largest batch and both certificates has the expected size', () => {
+  it('match the size formula for a proposal with a full batch, a quorum certificate and a timeout certificate', () => {
     const signature = 2 + 64;
     const certificates = 1 + (48 + 2 + n * (2 + signature)) + (8 + 2 + n * (2 + 40 + signature));
     expect(encodeMessage(sealed[0]![1])).toHaveLength(HEADER_BYTES + signature + 40 + 32 + certificates + 1024);
     expect(blockDigest(portableHash, { ...proposal, batch: batch.digest })).toBe(proposal.digest);
   });
 
-  it("fit the broker's payload limit with the default batch size", () => {
+  it("stay within the message broker's payload limit when the default batch size is used", () => {
     const members = memberNames(n).map((name) => ({ nodeId: nodeId(name), publicKey: toyKeys.publicKey(name) }));
     const { messageBytesMax } = wireLimits(createEpochTable({ engine: 'hotstuff', members }));
     expect(messageBytesMax).toBeLessThanOrEqual(BROKER_PAYLOAD_BYTES);
@@ -115,7 +118,7 @@ it.each([
   [4, 524_736],
   [31, 526_572],
   [100, 531_264],
-])('the PBFT message size limit for %s members is %s bytes', (n, bytes) => {
+])('the default PBFT message size limit grows with the cluster (%s members: %s bytes)', (n, bytes) => {
   const members = memberNames(n).map((name) => ({ nodeId: nodeId(name), publicKey: toyKeys.publicKey(name) }));
   expect(wireLimits(createEpochTable({ members }))).toMatchObject({ messageBytesMax: bytes, chained: false });
 });

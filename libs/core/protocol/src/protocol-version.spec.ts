@@ -18,7 +18,7 @@ it('an epoch uses the highest protocol version that all its members support', ()
   expect(protocolOf(known(4, 2, 3, 9))).toBe(2);
 });
 
-it('older software reports a newer protocol version as unsupported only once it takes effect, which is when all members support it', () => {
+it('an old release reports that it needs an upgrade only once the whole cluster has moved to a newer protocol version', () => {
   const next = PROTOCOL_VERSION + 1;
   expect(unknownRules(known(next, next, next, PROTOCOL_VERSION))).toBeUndefined();
   expect(unknownRules(known(next, next, next + 1, next))).toBe(

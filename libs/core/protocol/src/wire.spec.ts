@@ -104,7 +104,7 @@ it('the binary Reader stays within a slice of a larger buffer', () => {
   expect(() => reader.u8()).toThrow(LayoutError);
 });
 
-it('Reader throws LayoutError on truncated input, and does not read past the end', () => {
+it('the binary decoder throws on truncated input, and does not read past the end', () => {
   fc.assert(
     fc.property(fc.array(anyField, { minLength: 1, maxLength: 5 }), fc.nat(), (fields, place) => {
       const writer = new Writer();
@@ -120,7 +120,7 @@ it('Reader throws LayoutError on truncated input, and does not read past the end
   );
 });
 
-describe('Writer byte layout', () => {
+describe('the binary encoder', () => {
   const rows: [name: string, writer: Writer, hex: string][] = [
     ['u8', new Writer().u8(0xab), 'ab'],
     ['u16', new Writer().u16(0x0102), '0102'],

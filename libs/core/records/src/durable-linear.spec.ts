@@ -178,15 +178,12 @@ describe("recovery of a member's own HotStuff votes from the write-ahead log", (
     { name: 'proposal of the null batch', own: proposal(5, 9), sequence: 9 },
     { name: 'vote', own: vote(5, 9), sequence: 9 },
     { name: 'TIMEOUT', own: timeout(6), sequence: 0 },
-  ])(
-    'restores a $name byte for byte, from a log record that uses the block height as its sequence number',
-    ({ own, sequence: expected }) => {
-      const record = encodeOwnVote(own);
-      expect(record).toMatchObject({ kind: DURABLE_KINDS.vote, sequence: expected });
-      expect(recovered(record)).toEqual({ ...NOTHING, votes: [own] });
-      expect(recovered(record).votes.map(encodeMessage)).toEqual([encodeMessage(own)]);
-    },
-  );
+  ])('restores a signed message byte for byte (message: $name)', ({ own, sequence: expected }) => {
+    const record = encodeOwnVote(own);
+    expect(record).toMatchObject({ kind: DURABLE_KINDS.vote, sequence: expected });
+    expect(recovered(record)).toEqual({ ...NOTHING, votes: [own] });
+    expect(recovered(record).votes.map(encodeMessage)).toEqual([encodeMessage(own)]);
+  });
 
   it('keeps only the newest vote of each kind, in any log order', () => {
     const all = [vote(5, 9), vote(6, 9), vote(7, 8), timeout(4), timeout(8), timeout(6)];
@@ -224,17 +221,20 @@ describe("recovery of a member's own HotStuff votes from the write-ahead log", (
     { name: 'proposals', first: proposal(5, 9), second: proposal(5, 9, { batch: BATCH }) },
     { name: 'proposals at two heights', first: proposal(5, 9), second: proposal(5, 10) },
     { name: 'TIMEOUTs', first: timeout(6), second: timeout(6, { ...parent, view: view(3) }) },
-  ])('rejects a log with two conflicting $name in one view', ({ first, second }) => {
-    expect(errorOf([first, second].map(encodeOwnVote))).toMatchObject({
-      code: 'contradictory',
-      kind: 'vote',
-      index: 1,
-    });
-    expect(errorOf([encodeOwnVote(second), stableAt(16), encodeOwnVote(first)])).toMatchObject({
-      code: 'contradictory',
-      index: 2,
-    });
-  });
+  ])(
+    'fails if the log shows that the member equivocated within one view (conflicting messages: $name)',
+    ({ first, second }) => {
+      expect(errorOf([first, second].map(encodeOwnVote))).toMatchObject({
+        code: 'contradictory',
+        kind: 'vote',
+        index: 1,
+      });
+      expect(errorOf([encodeOwnVote(second), stableAt(16), encodeOwnVote(first)])).toMatchObject({
+        code: 'contradictory',
+        index: 2,
+      });
+    },
+  );
 
   it.each([
     { name: 'proposal', own: proposal(5, 9, { sender: OTHER }) },
@@ -244,7 +244,7 @@ describe("recovery of a member's own HotStuff votes from the write-ahead log", (
   );
 });
 
-describe('recovery of blocks that a member voted for', () => {
+describe('recovery from the write-ahead log of HotStuff blocks that a member voted for', () => {
   it("restores another member's proposal together with its batch", () => {
     const message = proposal(5, 9, { batch: BATCH, sender: OTHER });
     const record = votedFor(message);
@@ -266,7 +266,7 @@ describe('recovery of blocks that a member voted for', () => {
     );
   });
 
-  it('skips records of an older epoch, and rejects those of a later epoch', () => {
+  it('ignores records from a past epoch, and fails on records from a future epoch', () => {
     const later = { ...OPTIONS, epoch: epoch(1) };
     const own = [votedFor(proposal(5, 9)), lock(5), ...[vote(5, 9), timeout(6), proposal(5, 9)].map(encodeOwnVote)];
     expect(recover(own, later)).toEqual(NOTHING);
@@ -297,12 +297,12 @@ describe.each([
   ['abstention', 'abstained'],
   ['reservation', 'reserved'],
 ] as const)(
-  'recovery of HotStuff %s records (view limits that prevent double signing after a crash)',
+  'crash recovery of a view limit that prevents double signing in HotStuff (record type: %s)',
   (kind, field) => {
     const record = (through: number, inEpoch = 0) =>
       encodeDurableRecord({ kind, epoch: epoch(inEpoch), through: view(through) });
 
-    it('restores the highest view, skips an older epoch, and rejects a later epoch', () => {
+    it("restores the current epoch's highest limit, ignores past epochs, and fails on a future epoch", () => {
       expect(recovered(record(9), record(12), record(10), stableAt(16))).toEqual({
         ...recovered(stableAt(16)),
         [field]: 12,
@@ -323,13 +323,16 @@ it.each([
   { kind: 'vote', record: encodeOwnVote(proposal(5, 9, { batch: BATCH })) },
   { kind: 'vote', record: encodeOwnVote(vote(5, 9)) },
   { kind: 'vote', record: encodeOwnVote(timeout(6)) },
-])('recovery reports the kind and index of a truncated or overlong $kind record', ({ kind, record }) => {
-  const longer = { ...record, payload: Uint8Array.of(...record.payload, 0) };
-  expect(errorOf([stableAt(1), longer])).toMatchObject({ code: 'undecodable', kind, index: 1 });
-  for (let length = 0; length < record.payload.length; length++)
-    expect(errorOf([{ ...record, payload: record.payload.subarray(0, length) }])).toMatchObject({
-      code: 'undecodable',
-      kind,
-      index: 0,
-    });
-});
+])(
+  'write-ahead log recovery reports the type and position of a truncated or overlong record (type: $kind)',
+  ({ kind, record }) => {
+    const longer = { ...record, payload: Uint8Array.of(...record.payload, 0) };
+    expect(errorOf([stableAt(1), longer])).toMatchObject({ code: 'undecodable', kind, index: 1 });
+    for (let length = 0; length < record.payload.length; length++)
+      expect(errorOf([{ ...record, payload: record.payload.subarray(0, length) }])).toMatchObject({
+        code: 'undecodable',
+        kind,
+        index: 0,
+      });
+  },
+);

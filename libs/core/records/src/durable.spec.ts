@@ -176,7 +176,7 @@ const KINDS = [
   { name: 'NEW-VIEW', vote: newView(5), sequence: 0 },
 ];
 
-describe("recovery of a member's own PBFT votes", () => {
+describe("recovery of a member's own PBFT votes from the write-ahead log", () => {
   it.each(KINDS)('restores a $name byte for byte', ({ vote: own, sequence: expected }) => {
     const record = encodeOwnVote(own);
     expect(record).toMatchObject({ kind: DURABLE_KINDS.vote, sequence: expected });
@@ -240,7 +240,7 @@ describe('write-ahead log records other than votes', () => {
 describe('recovery from the vote log (write-ahead log)', () => {
   it('finds nothing in an empty log', () => expect(recovered()).toEqual(NOTHING));
 
-  it('selects the newest state, checkpoint and prepared certificates, in any log order', () => {
+  it('selects the newest snapshot, checkpoint and prepared certificates, whatever the order of the records', () => {
     const records = [
       stateRecord(128, 2),
       stateRecord(64, 1),
@@ -283,7 +283,7 @@ describe('recovery from the vote log (write-ahead log)', () => {
     );
   });
 
-  it('returns a batch once for each sequence at which it was proposed', () => {
+  it('removes duplicate records of a batch, unless they are for different sequence numbers', () => {
     const found = recovered(batchRecord(5), batchRecord(6), batchRecord(5));
     expect(found.batches.map((held) => held.sequence)).toEqual([5, 6]);
   });
@@ -318,7 +318,7 @@ describe('recovery from the vote log (write-ahead log)', () => {
     expect(found).toEqual({ ...NOTHING, prepared: [preparedAt(66, 0)], stable: stableAt(65) });
   });
 
-  it('skips the batches of an older, larger membership, and keeps those of the current epoch', () => {
+  it("restores only the current epoch's batches after a reconfiguration has shrunk the cluster", () => {
     const smaller = { ...LIMITS, membersMax: signatures.length - 1, baseSequence: sequence(64) };
     const options = { ...OPTIONS, limits: smaller, epoch: epoch(1) };
     const log = [batchRecord(63), preparedRecord(preparedAt(63, 0)), stableRecord(64)];

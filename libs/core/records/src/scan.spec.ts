@@ -69,7 +69,7 @@ describe('scanning a log file for checksummed groups of records', () => {
     }
   });
 
-  it('reports any bit flip as corruption if the whole file is known to be durable', () => {
+  it('reports any bit flip as corruption, never as a torn write, if the whole file is known to have been synced', () => {
     for (let bit = 0; bit < FILE.bytes.length * 8; bit++) {
       for (const durableBytes of ['all', FILE.bytes.length] as const) {
         const scan = scanSegment(flipped(FILE.bytes, bit), { segment: SEGMENT, durableBytes });
@@ -93,7 +93,7 @@ describe('scanning a log file for checksummed groups of records', () => {
     }
   });
 
-  it('uses the header of a torn last group as proof that earlier groups were durable', () => {
+  it("reports a damaged group as corruption if the next group's header shows it was synced, even if that next group is torn", () => {
     const start = FILE.offsets.at(-2)!;
     const torn = FILE.bytes.slice(0, start + GROUP_HEADER_BYTES);
     expect(scanSegment(torn, { segment: SEGMENT })).toMatchObject({ verdict: 'torn-tail', badOffset: start });
@@ -104,7 +104,7 @@ describe('scanning a log file for checksummed groups of records', () => {
     });
   });
 
-  it('reports a zeroed group as a torn write, not as corruption, if no later group records that it was synced to disk', () => {
+  it('reports a zeroed group as a torn write, not as corruption, if nothing later in the file proves it was synced', () => {
     const { bytes, offsets } = write([[], [record(1, 1)], [record(2, 2)]], { durableOffset: 0 });
     expect(scanSegment(bytes, { segment: SEGMENT }).verdict).toBe('clean');
     bytes.fill(0, offsets[1], offsets[2]);
@@ -120,7 +120,7 @@ describe('scanning a log file for checksummed groups of records', () => {
     });
   });
 
-  it("does not mistake payload bytes for a record group if they imitate one but lack the log file's salt", () => {
+  it("is not fooled by a payload that imitates a group header without knowing the file's salt", () => {
     const place = { role: 'records', segment: SEGMENT, previousBytes: 0, oldestSegment: 1 } as const;
     const hidden = encodeGroup({ ...place, salt: SALT + 1, durableOffset: GROUP_HEADER_BYTES + 1 }, []);
     const { bytes } = write([[], [{ kind: 1, sequence: 1, payload: hidden }]]);
@@ -134,7 +134,7 @@ describe('scanning a log file for checksummed groups of records', () => {
     expect(scanSegment(forged, { segment: SEGMENT }).verdict).toBe('corrupt');
   });
 
-  it('reports corruption for a wrong segment number or a missing first group', () => {
+  it('reports corruption if the file carries an unexpected log segment number, or lacks its first group', () => {
     expect(scanSegment(FILE.bytes, { segment: SEGMENT + 1 })).toMatchObject({ verdict: 'corrupt', badOffset: 0 });
     const headless = FILE.bytes.subarray(FILE.offsets[1]);
     expect(scanSegment(headless, { segment: SEGMENT })).toMatchObject({ verdict: 'corrupt', badOffset: 0 });

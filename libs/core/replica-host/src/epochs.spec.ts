@@ -66,7 +66,7 @@ describe("an epoch change (reconfiguration) in the replica's I/O runtime", () =>
     ]);
   });
 
-  it('rejects requests signed by a member whose key is different in the next epoch', async () => {
+  it('rejects a waiting request if the member that signed it has a different key in the new epoch', async () => {
     const bench = ending({ keyChanges: true });
     const answer = bench.submit(envelopeOf(1));
     await begin(bench);

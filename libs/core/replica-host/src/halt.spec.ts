@@ -68,7 +68,7 @@ const faults: Row[] = [
     },
   },
   {
-    name: 'any other error of the replica',
+    name: 'an unexpected exception in the consensus engine',
     code: 'defect',
     fault: (bench) => {
       bench.replica.step = () => {
@@ -78,7 +78,7 @@ const faults: Row[] = [
     },
   },
   {
-    name: 'a halt of the replica',
+    name: 'a halt request from the consensus engine',
     code: 'replica',
     fault: (bench) => {
       bench.replica.on('prepare 2 of 0', { kind: 'halt', reason: 'state differs' }, voteFor('commit', 3));
@@ -144,7 +144,7 @@ describe("the replica's I/O runtime halts (fail-stop)", () => {
     expect(bench.take().filter((line) => LEAVES.test(line))).toEqual([]);
   });
 
-  it('when a lagging decision store fails to flush', async () => {
+  it('when flushing a backlog of committed batches to disk fails', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.decisions.append = () => (bench.decisions.isLagging = true);
@@ -164,7 +164,7 @@ describe("the replica's I/O runtime halts (fail-stop)", () => {
     expect(bench.take()).toEqual(['step start', 'halted']);
   });
 
-  it("before processing a message that contains this member's own vote, if its write-ahead log lacks that vote", async () => {
+  it("when a peer's message contains a vote by this replica that the replica has no record of casting", async () => {
     const bench = new Bench().started();
     bench.replica.unknownVote = () => 'its key has voted';
     receive(bench, 1);
@@ -192,7 +192,7 @@ describe("the replica's I/O runtime halts (fail-stop)", () => {
   });
 });
 
-describe('a vote that contradicts an earlier one', () => {
+describe("a vote that contradicts the member's own earlier vote or view change", () => {
   it.each([
     {
       name: 'another digest for a slot',
@@ -210,7 +210,7 @@ describe('a vote that contradicts an earlier one', () => {
       first: askForView(2),
       second: voteFor('commit', 5, { inView: 1 }),
     },
-  ])('is never signed: $name', async ({ first, second }) => {
+  ])('makes the member halt instead of signing (case: $name)', async ({ first, second }) => {
     let sealed = 0;
     const bench = new Bench(
       {},

@@ -38,7 +38,7 @@ const entered = signAs({
   entries: [],
 }) as Signed<NewView>;
 
-describe("the replica's I/O runtime, when ordering disk writes and sends", () => {
+describe("a replica's disk and network I/O layer", () => {
   it('delays a vote and all later output until the vote is durable', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
@@ -65,7 +65,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     ]);
   });
 
-  it('sends a HotStuff proposal before syncing it, if a durable record already reserves that view for proposing', async () => {
+  it('sends a HotStuff proposal without waiting for a disk sync, if its intent to propose in that view is already durable', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     const reservation = { kind: 'reservation', epoch: epoch(0), through: view(2) } as const;
@@ -95,7 +95,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
   it.each([
     { name: 'a batch', effect: persistBatch(5, batchOf(1)) },
     { name: 'an entered view', effect: { kind: 'persist', record: { kind: 'newView', message: entered } } as const },
-  ])('delays later output until the record of $name is durable', async ({ effect }) => {
+  ])('after logging $name, holds back all further output until that record is synced to disk', async ({ effect }) => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', effect, { kind: 'viewEntered', view: view(3), leader: memberIndex(3) });
@@ -107,7 +107,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     expect(bench.take()).toEqual(['sync ends', 'entered 3 led by 3']);
   });
 
-  it('processes events during a disk sync, and delays their votes until the next sync', async () => {
+  it('keeps processing messages during a disk sync, but sends the resulting votes only after the next sync', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', voteFor('commit', 5));
@@ -161,7 +161,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     expect(answer).toBeUndefined();
   });
 
-  it('returns the rejection reason to the client', async () => {
+  it('tells the client the reason when the consensus engine rejects its request', async () => {
     const bench = new Bench().started();
     const rejection = { rejected: true, code: 'nonce_used', reason: 'used' } as const;
     bench.replica.on('submit 9', { kind: 'refused', id: envelopeOf(9).id, rejection });
@@ -228,7 +228,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     expect(bench.network.sentBytes).toEqual([]);
   });
 
-  it('logs the block and the lock before the vote, and sends messages only after the sync', async () => {
+  it('logs the HotStuff proposal and locked block before its vote, and sends nothing until they are synced', async () => {
     const bench = new Bench().started();
     const message = signAs(draftOf(proposeBlock(7, 9, batchOf(1))), memberIndex(3)) as Signed<BlockProposal>;
     const locked = { view: view(5), digest: digestOf('c') };
@@ -267,7 +267,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     expect(bench.network.sentBytes).toHaveLength(1);
   });
 
-  it('reports view changes, sends messages and publishes evidence in the order that the replica requested', async () => {
+  it('reports view changes, sends messages and reports misbehaviour in the order that the consensus engine requested', async () => {
     const bench = new Bench().started();
     bench.replica.on(
       'prepare 5 of 0',
@@ -305,7 +305,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     expect(bench.rejections).toEqual(['redundant of 2']);
   });
 
-  it('delivers a message received before startup only after the consensus engine has handled its start event and a queue-empty event', async () => {
+  it('holds back a message received before startup until the consensus engine has finished starting', async () => {
     const bench = new Bench();
     bench.host.receive(prepareFrom(0, 5));
     await bench.settle();
@@ -322,7 +322,7 @@ describe("the replica's I/O runtime, when ordering disk writes and sends", () =>
     ]);
   });
 
-  describe('with a blocking sync', () => {
+  describe('with synchronous disk writes', () => {
     it('syncs at the end of the event loop turn, before sending the vote', () => {
       const bench = new Bench({ groupCommit: 'sync' }).started();
       bench.replica.on('prepare 5 of 0', statusOf(1), voteFor('commit', 5), statusOf(2));

@@ -47,7 +47,7 @@ describe('a fair queue for messages from several members', () => {
     expect(Array.from({ length: 7 }, () => queue.take())).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3', undefined]);
   });
 
-  it('limits messages and bytes per member, but accepts one message of any size', () => {
+  it('limits messages and bytes per member, but accepts an oversized message if that member has nothing queued', () => {
     const queue = queueOf(2, 10);
     expect([queue.push(memberIndex(0), 'huge', 50), queue.push(memberIndex(0), 'more', 1)]).toEqual([true, false]);
     expect(['x', 'y', 'z'].map((item) => queue.push(memberIndex(1), item, 5))).toEqual([true, true, false]);

@@ -23,7 +23,7 @@ const stable = [
 ] as const;
 
 describe("a member's CHECKPOINT message", () => {
-  it('is sent only after the decisions are flushed and then the state is synced', async () => {
+  it('is sent only after first the committed batches, and then the state snapshot, are synced to disk', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;
@@ -47,7 +47,7 @@ describe("a member's CHECKPOINT message", () => {
     expect(bench.take().slice(0, 3)).toEqual(['sync ends', 'broadcast: checkpoint 64', 'broadcast: status 1']);
   });
 
-  it('waits for a second flush of committed batches if the checkpoint was taken while the first flush was running', async () => {
+  it('waits for another disk flush if it covers batches that were committed after the running flush began', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.replica.on('prepare 5 of 0', decide(64), persistState(64));
@@ -90,8 +90,8 @@ describe("a member's CHECKPOINT message", () => {
   });
 });
 
-describe('a state received by state transfer', () => {
-  it('is synced to disk only after the gap that it leaves in the log of committed batches is recorded, and before any message is sent', async () => {
+describe('a replica that receives a snapshot by state transfer', () => {
+  it('durably records which batches it skipped before it syncs the snapshot or sends any message', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;
@@ -117,8 +117,8 @@ describe('a state received by state transfer', () => {
   });
 });
 
-describe('decisions (committed batches) that were pruned from storage', () => {
-  it('are reported to the replica before it starts, and again after each pruning', async () => {
+describe('the sequence number of the oldest committed batch still in storage', () => {
+  it('is reported to the consensus engine at startup, and again whenever old batches are deleted', async () => {
     const bench = new Bench();
     bench.decisions.oldestSequence = 5;
     bench.replica.on('start', { kind: 'startTimer', timer: 'status', delayMs: 10 });
@@ -137,7 +137,7 @@ describe('decisions (committed batches) that were pruned from storage', () => {
   });
 });
 
-describe('a stable checkpoint', () => {
+describe('write-ahead log cleanup at a stable checkpoint', () => {
   it('deletes old log files once the checkpoint and the decisions are durable', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
@@ -154,7 +154,7 @@ describe('a stable checkpoint', () => {
     expect(bench.take()).toEqual(['flush ends', 'drop below 64']);
   });
 
-  it('flushes decisions and rotates a full log file before deleting older files', async () => {
+  it('flushes committed batches and rotates a full log file before it deletes older files', async () => {
     const bench = new Bench().started();
     bench.log.isSegmentFull = true;
     bench.decisions.flushes.held = true;

@@ -35,7 +35,7 @@ function ask(bench: Bench, n: number, ...effects: Extract<Effect, { kind: 'suppl
   bench.host.receive(prepareFrom(0, n));
 }
 
-describe('serving decisions (committed batches) to lagging peers', () => {
+describe('a member that serves decisions (committed batches) to lagging peers', () => {
   it('sends the requested decisions in order, up to the last stored one', async () => {
     const bench = benchWith(7);
     ask(bench, 1, supply(2, 3, 20));
@@ -77,7 +77,7 @@ describe('serving decisions (committed batches) to lagging peers', () => {
     expect(sentTo(bench.take(), 2)).toEqual([1, 2]);
   });
 
-  it('starts only after the votes that the serving member cast earlier are synced to disk', async () => {
+  it('sends none until its own earlier votes are synced to disk', async () => {
     const bench = benchWith(2);
     bench.log.syncs.held = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1), supply(2, 1, 2), statusOf(1));
@@ -89,7 +89,7 @@ describe('serving decisions (committed batches) to lagging peers', () => {
     expect(sentTo(bench.take(), 2)).toEqual([1, 2]);
   });
 
-  it("does not resend decisions when a peer's requests overlap, and skips those that the newest request omits", async () => {
+  it("sends each decision once if a peer's requests overlap, and drops unsent ones that the peer no longer requests", async () => {
     const bench = benchWith(8);
     bench.network.flushes.held = true;
     ask(bench, 1, supply(2, 1, 4));
@@ -133,7 +133,7 @@ describe('serving decisions (committed batches) to lagging peers', () => {
     expect(new Set(strangers)).toEqual(new Set(['send to stranger-0']));
   });
 
-  it('serves a new request after all earlier requests are complete', async () => {
+  it("still serves a peer's second request after it has fully answered the first", async () => {
     const bench = benchWith(2);
     for (const n of [1, 2]) {
       ask(bench, n, supply(2, n, n));
@@ -156,7 +156,7 @@ describe('serving decisions (committed batches) to lagging peers', () => {
     expect(bench.halts).toEqual([]);
   });
 
-  it('halts the host when decisions cannot be read', async () => {
+  it('halts if it cannot read the decisions from disk', async () => {
     const bench = benchWith(1);
     bench.decisions.reads.held = true;
     ask(bench, 1, supply(2, 1, 1));
@@ -166,7 +166,7 @@ describe('serving decisions (committed batches) to lagging peers', () => {
     expect(bench.halts).toMatchObject([{ code: 'storage', message: 'EIO' }]);
   });
 
-  it('halts the host if a read throws, and still allows shutdown', async () => {
+  it('halts if a disk read throws, and can still be shut down', async () => {
     const bench = benchWith(1);
     bench.decisions.read = () => {
       throw new Error('EIO');

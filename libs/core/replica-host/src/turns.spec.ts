@@ -38,7 +38,7 @@ const steps = (bench: Bench): string[] =>
     .map((line) => line.slice(5));
 
 describe("an event loop turn of the replica's I/O runtime", () => {
-  it('stamps every event with the local time, and only client submissions also with the time used to check request deadlines', async () => {
+  it('passes the time of the separate request-deadline clock to the consensus engine only with client requests', async () => {
     const deadlineClock = (): Millis => 9_000_000 as Millis;
     const bench = new Bench({}, { deadlineClock }).started();
     const step = jest.spyOn(bench.replica, 'step');
@@ -54,7 +54,7 @@ describe("an event loop turn of the replica's I/O runtime", () => {
     expect(events.filter(({ clock }) => clock > 1_000_000)).toEqual([]);
   });
 
-  it('processes all queued messages, then signals the end of input to the replica once', async () => {
+  it('delivers all queued messages to the consensus engine, then tells it once that the queue is empty', async () => {
     const bench = new Bench().started();
     for (const n of [1, 2, 3]) bench.host.receive(prepareFrom(0, n));
     await bench.settle();
@@ -81,7 +81,7 @@ describe("an event loop turn of the replica's I/O runtime", () => {
     expect(steps(bench)).toEqual(['prepare 3 of 0', 'drained']);
   });
 
-  it('sends the consensus engine no queue-empty event if the only received message was rejected as malformed', async () => {
+  it('does not call the consensus engine at all if the only received message is malformed', async () => {
     const bench = new Bench().started();
     bench.beforeOpen = () => {
       throw new RangeError('a decoder stumbles');
@@ -171,7 +171,7 @@ describe("a replica's queue of incoming messages", () => {
     expect(steps(bench).sort()).toEqual(['drained', ...[1, 2, 4, 5].map((n) => `prepare ${String(n)} of 0`)]);
   });
 
-  it('charges the quota of the broker-authenticated sender, not of the signer', async () => {
+  it('counts a forwarded message against the quota of the member that forwarded it, not the member that signed it', async () => {
     const bench = new Bench({ inboxPerMemberMessagesMax: 1 }).started();
     bench.host.receive(prepareFrom(0, 1), memberIndex(3));
     bench.host.receive(prepareFrom(0, 2), memberIndex(3));
@@ -190,7 +190,7 @@ describe("a replica's queue of incoming messages", () => {
     expect(await first).toBeUndefined();
   });
 
-  it('rejects bad frames, wrong epochs, non-members and non-leader proposals before verification', async () => {
+  it('drops malformed, wrong-epoch and non-member messages, and proposals from non-leaders, before verifying any signature', async () => {
     const bench = new Bench().started();
     bench.beforeOpen = () => {
       throw new Error('opened');
@@ -230,7 +230,7 @@ describe("a replica's queue of incoming messages", () => {
     expect(bench.rejections).toEqual([]);
   });
 
-  it("accepts the member's own block from a peer, because a crash may have lost it", async () => {
+  it("accepts the replica's own HotStuff proposal back from a peer, since the replica may have lost it in a crash", async () => {
     const committee = new Committee({ ...COMMITTEE.table, engine: 'hotstuff' }, portableHash);
     const bench = new Bench({}, { committee }).started();
     const inView = [1, 2, 3, 4, 5].find((each) => committee.leaderOf(view(each)) === SELF)!;
@@ -293,7 +293,7 @@ describe("a replica's timers", () => {
     expect(steps(bench)).toEqual(['timer progress', 'drained']);
   });
 
-  it('do not fire, even if already due, when a message queued before them cancels or restarts them', async () => {
+  it('do not fire, even if already due, when the handling of an earlier message cancels or restarts them', async () => {
     const bench = new Bench();
     bench.replica.on('start', start('progress', 100), start('status', 100));
     bench.replica.on('prepare 1 of 0', { kind: 'cancelTimer', timer: 'progress' }, start('status', 50));
@@ -338,7 +338,7 @@ describe('the measured commit latency of a request', () => {
     { what: 'a PRE-PREPARE', engine: 'pbft', proposal: propose(1, batchOf(1, 2)), next: voteFor('commit', 1) },
     { what: 'a block', engine: 'hotstuff', proposal: proposeBlock(1, 1, batchOf(1, 2)), next: voteForBlock(1, 1) },
   ] as const)(
-    'starts at the arrival of $what that contains the request, if no peer forwarded the request earlier',
+    "starts when the leader's proposal arrives, if the member had not seen the request before (proposal: $what)",
     async ({ engine, proposal, next }) => {
       const committee = new Committee({ ...COMMITTEE.table, engine }, portableHash);
       const epochs = new Epochs(portableHash, committee.table);

@@ -195,7 +195,7 @@ const rows: { readonly name: string; readonly sealed: Effect[]; readonly next: E
 
 describe('double-signing protection', () => {
   it.each(rows)(
-    'decides whether a member that has voted may sign $name (allowed: $sound)',
+    'allows only messages consistent with those the member already signed (attempt: $name; allowed: $sound)',
     ({ sealed: before, next, sound }) => {
       const book = new VoteRegistry(100);
       for (const effect of before) seal(book, effect);
@@ -205,7 +205,7 @@ describe('double-signing protection', () => {
   );
 
   it.each(rows)(
-    'decides after a restart whether a member that has voted may sign $name (allowed: $sound)',
+    'after a restart, allows only messages consistent with those signed before it (attempt: $name; allowed: $sound)',
     ({ sealed: before, next, sound }) => {
       const book = new VoteRegistry(100);
       for (const effect of before) book.recall(sealed(effect));
@@ -227,7 +227,7 @@ describe('double-signing protection', () => {
     expect(() => seal(book, voteFor('prepare', 5, { inView: 3 }))).not.toThrow();
   });
 
-  it('rejects votes for pruned sequences, unless they cannot conflict with a pruned vote', () => {
+  it('after discarding the votes up to a checkpoint, refuses any vote that could conflict with a discarded one', () => {
     const book = new VoteRegistry(100);
     seal(book, voteFor('prepare', 5));
     seal(book, checkpointAt(64));
@@ -264,7 +264,7 @@ describe('double-signing protection', () => {
     expect(() => book.recall(sealed(voteFor('commit', 5, { inView: 2 })))).toThrow(InvariantError);
   });
 
-  it('remembers the latest HotStuff votes after pruning at a stable checkpoint', () => {
+  it('still refuses conflicting HotStuff votes after it has discarded old votes at a stable checkpoint', () => {
     const book = new VoteRegistry(1);
     for (const effect of [proposeBlock(5, 9), voteForBlock(5, 9), timeoutEffect(5)]) seal(book, effect);
     book.forgetThrough(sequence(64));

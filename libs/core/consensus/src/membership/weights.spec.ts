@@ -4,7 +4,7 @@ import { millionths, reputationAfter, weightsByReputation } from './weights';
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 500 });
 
-describe('voting weights from reputations', () => {
+describe("voting weights derived from members' reputation scores", () => {
   it.each([
     ['are equal for equal reputations', [1, 1, 1, 1], 1, [100, 100, 100, 100]],
     ['are computed for a single member', [0.5], 0, [50]],
@@ -36,7 +36,7 @@ describe('voting weights from reputations', () => {
     [4, -1],
     [4, 0.5],
     [0, 0],
-  ])('cannot be computed for the invalid combination of %d members and f = %d', (n, f) =>
+  ])('cannot be computed unless f is a non-negative integer and n >= 3f + 1 (n = %d, f = %d)', (n, f) =>
     expect(() =>
       weightsByReputation(
         Array.from({ length: n }, () => REPUTATION_ONE),
@@ -51,7 +51,7 @@ describe('voting weights from reputations', () => {
       fc.record({ reputations: fc.constant(reputations), f: fc.nat(faultsTolerated(reputations.length)) }),
     );
 
-  it('always allow a quorum, and preserve the order of reputations', () => {
+  it('always allow a quorum, and never give a member less weight than one with a lower score', () => {
     fc.assert(
       fc.property(committee, ({ reputations, f }) => {
         const weights = weightsByReputation(reputations, f);
@@ -66,7 +66,7 @@ describe('voting weights from reputations', () => {
     );
   });
 
-  it('use the highest cap that keeps the f heaviest members below a third of the total', () => {
+  it('are capped no more than needed to keep the f heaviest members below a third of the total weight', () => {
     fc.assert(
       fc.property(committee, ({ reputations, f }) => {
         const raw = reputations.map((reputation) => Math.max(1, Math.floor(reputation / 10_000)));
@@ -114,5 +114,7 @@ describe("a member's reputation (a moving average of behaviour scores, stored in
     [1.5, 1_000_000],
     [-3, 0],
     [1e308, 1_000_000],
-  ])('converts %d to %d millionths', (value, expected) => expect(millionths(value)).toBe(expected));
+  ])('is converted from a decimal by clamping to 0..1 and rounding (%d becomes %d millionths)', (value, expected) =>
+    expect(millionths(value)).toBe(expected),
+  );
 });

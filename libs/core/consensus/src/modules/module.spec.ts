@@ -78,15 +78,15 @@ const ledgerOf = (...modules: Module[]): Ledger => testLedger(testCommittee(), m
 const execute = (ledger: Ledger, ...envelopes: Envelope[]): Execution =>
   ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
 
-describe('the list of state machine modules, each of which executes some request categories', () => {
+describe('a state machine built from modules that each execute certain request categories', () => {
   it.each<[string, Module[], string]>([
     ['two modules claim one category', [first, recorder('other', 'general')], 'first and other both claim'],
     ['a module claims the system category', [recorder('other', 'system' as 'general')], 'belongs to the engine'],
     ['two modules have the same name', [first, recorder('first')], 'must be unique: first, first'],
     ['two modules use the Merkle tree store', [tree, first, paged('other')], 'these do: tree, other'],
-  ])('is rejected if %s', (_, modules, message) => expect(() => ledgerOf(...modules)).toThrow(message));
+  ])('cannot be created if %s', (_, modules, message) => expect(() => ledgerOf(...modules)).toThrow(message));
 
-  it('throws when the state of an unlisted module is requested', () => {
+  it('throws when asked for the state of a module that it does not contain', () => {
     expect(() => ledgerOf(first).moduleView(second)).toThrow('does not run the module second');
   });
 });
@@ -107,7 +107,7 @@ describe('a state machine module', () => {
     expect(ledger.moduleView(second)).toEqual(['create in epoch 0', 'end batch', 'end batch']);
   });
 
-  it('can mark a request as invalid, which still consumes the nonce', () => {
+  it('can mark a request as invalid, and a later request with the same nonce then counts as a duplicate', () => {
     const ledger = ledgerOf(first);
     const { outcomes } = execute(ledger, envelopeOf('A', { text: 'bad' }), envelopeOf('A'), envelopeOf('B'));
     expect([...outcomes]).toEqual([OUTCOMES.invalid, OUTCOMES.duplicate, OUTCOMES.decided]);
@@ -128,7 +128,7 @@ describe('a state machine module', () => {
     expect(resultsOf(first, execute(ledger, envelopeOf('C', { text: 'bad' })))).toEqual([]);
   });
 
-  it('is first restored in the old epoch during an epoch change (reconfiguration), and then notified that the new epoch begins', () => {
+  it('has its state restored before it is notified of the new epoch, when the cluster is reconfigured', () => {
     const ending = testLedger(testCommittee(4, { operators: [OPERATOR] }), [first]);
     execute(ending, envelopeOf('A'));
     const next = nextEpochOf(ending);
@@ -136,7 +136,7 @@ describe('a state machine module', () => {
   });
 });
 
-it('the state machine accepts an application request that no module handles, but marks an unhandled request of a built-in category, such as a ballot, as invalid', () => {
+it("if no state machine module handles a request's category, application requests still succeed, but requests for built-in features are invalid", () => {
   const outcomeOf = (category: Category): number | undefined =>
     execute(ledgerOf(), envelopeOf('A', { category })).outcomes[0];
   const invalid = CATEGORIES.filter((category) => outcomeOf(category) === OUTCOMES.invalid);
@@ -155,12 +155,12 @@ describe('the serialized state of a state machine that consists of modules', () 
     return ledger;
   }
 
-  it('ends with the states of the modules in list order', () => {
+  it("ends with each module's state, in the order in which the modules were registered", () => {
     expect([...written(first, second).encode().slice(-4)]).toEqual([1, 0x41, 1, 0x42]);
     expect([...written(second, first).encode().slice(-4)]).toEqual([1, 0x42, 1, 0x41]);
   });
 
-  it('includes and restores the Merkle tree root of a module that is not first in the list', () => {
+  it("preserves a module's Merkle root, even if that module was not registered first", () => {
     expect(sharedRootOf(ledgerOf(first, tree).encode())).toBeUndefined();
     const ledger = written(first, tree);
     expect(sharedRootOf(ledger.encode())).toEqual({ pages: ledger.pages()?.digest, revision: 1 });
@@ -174,7 +174,7 @@ describe('the serialized state of a state machine that consists of modules', () 
     ['one more module', [first, second], [first], /2 unexpected bytes follow .* runs: first$/],
     ['one module fewer', [first], [first, second], /the module second cannot read its state: .* runs: first, second$/],
     ['an extra module that uses a Merkle tree', [tree], [], /no module uses pages.* runs: none$/],
-  ])('is rejected if it was written with %s, and the current state is unchanged', (_, writers, readers, message) => {
+  ])('fails to load, changing nothing, if the state machine that wrote it had %s', (_, writers, readers, message) => {
     const source = written(...writers);
     const ledger = ledgerOf(...readers);
     const before = ledger.encode();

@@ -70,12 +70,12 @@ const rows: Row[] = [
     effects: ['persist batch', 'prepare 0/2 B', 'persist batch', 'prepare 0/1 A', 'execute 1 A [0]', 'execute 2 B [0]'],
   },
   {
-    name: 'accuses a leader of two proposals for one slot and keeps to the first',
+    name: 'reports a leader that sends two proposals for one slot, and keeps the first proposal',
     run: (m) => m.prePrepare('A').prePrepare('B'),
     effects: ['persist batch', 'prepare 0/1 A', 'persist evidence', 'accuse 0', 'reject conflicting_proposal'],
   },
   {
-    name: 'accuses a member that prepares two digests, once',
+    name: 'reports a peer only once for sending conflicting PREPAREs',
     run: (m) => m.prepare(2, 'A').prepare(2, 'B').prepare(2, 'C'),
     effects: ['persist evidence', 'accuse 2'],
   },
@@ -151,7 +151,7 @@ const rows: Row[] = [
   },
 ];
 
-describe('PBFT normal case', () => {
+describe('a PBFT member in normal operation', () => {
   it.each(rows)('$name', ({ self = 1, n = 4, run, effects }) => {
     const member = new Driver(self, { committee: testCommittee(n) });
     run(member);
@@ -177,7 +177,7 @@ describe('PBFT normal case', () => {
     { eagerDepth: 2, sizes: [1, 1, 2, 2] },
     { eagerDepth: 9, sizes: [1, 1, 1, 1] },
   ])(
-    'lets the leader propose partly filled batches only while fewer than $eagerDepth proposals are in flight',
+    'as leader, waits for full batches once a configured number of proposals is in flight (threshold: $eagerDepth)',
     ({ eagerDepth, sizes }) => {
       const leader = new Driver(0, { config: { pipelineDepth: 4, batchSize: 2, eagerDepth } });
       for (const name of ['A', 'B', 'C', 'D', 'E', 'F', 'G']) leader.submit(envelopeOf(name)).drained();
@@ -186,7 +186,7 @@ describe('PBFT normal case', () => {
     },
   );
 
-  it('relays the first request of a burst immediately, and the rest in one message', () => {
+  it('forwards the first client request of a burst to its peers immediately, and the rest later in one message', () => {
     const member = new Driver(1);
     member.submit(envelopeOf('A')).drained().submit(envelopeOf('B')).drained().submit(envelopeOf('C')).drained();
     expect(member.takeEffects()).toEqual(['broadcast requests']);
@@ -223,7 +223,7 @@ describe('PBFT normal case', () => {
     expect(run()).toEqual(run());
   });
 
-  it('takes the time of a batch from the batch, never from its own clock', () => {
+  it("executes a batch with the timestamp that the leader put in it, not with the local clock's time", () => {
     const member = new Driver(1);
     member.now = 5000;
     member.prePrepare('A');

@@ -20,12 +20,12 @@ const VOTED = ['persist batch', 'prepare 0/1 A'];
 const COMMITTED = ['persist prepared', 'commit 0/1 A'];
 const EXECUTED = 'execute 1 A [0]';
 
-describe('the PBFT fast path (deciding without COMMITs when all members vote)', () => {
+describe("a member with PBFT's fast path (unanimous PREPAREs decide without COMMITs)", () => {
   it.each([
     { last: 'a vote for a new sequence', again: 2, told: [] },
     { last: 'a repeated vote', again: 1, told: ['persist prepared', 'commit 0/3 C'] },
   ])(
-    'waits for a member only if it recently sent a new vote, not a duplicate (its last message: $last)',
+    "waits for a peer's PREPARE only if that peer recently cast a new vote (peer's last message: $last)",
     ({ again, told }) => {
       const m = member().prepare(3, 'A');
       m.now += 200;
@@ -47,7 +47,11 @@ describe('the PBFT fast path (deciding without COMMITs when all members vote)', 
     ['does not count a vote from another view', (m) => m.prepare(2, 'A').prepare(3, 'A', { view: 1 }), []],
     ['sends COMMIT when the wait for the last PREPARE times out', (m) => m.prepare(2, 'A').timer('commit'), COMMITTED],
     ['sends COMMIT as soon as another member does', (m) => m.prepare(2, 'A').commit(3, 'A'), COMMITTED],
-    ['does not wait after another member’s COMMIT', (m) => m.commit(3, 'A').prepare(2, 'A'), COMMITTED],
+    [
+      'sends COMMIT on a quorum of PREPAREs, without waiting for the rest, if a peer already sent COMMIT',
+      (m) => m.commit(3, 'A').prepare(2, 'A'),
+      COMMITTED,
+    ],
     [
       'decides on the last PREPARE even after sending COMMIT',
       (m) => m.prepare(2, 'A').timer('commit').prepare(3, 'A'),
@@ -75,7 +79,7 @@ describe('the PBFT fast path (deciding without COMMITs when all members vote)', 
       },
     ],
     ['fastPath set to false', { config: { fastPath: false } }],
-  ])('is not used with %s', (_, options) => {
+  ])('always runs the COMMIT phase if configured with %s', (_, options) => {
     const m = member(options).prePrepare('A').prepare(2, 'A').prepare(3, 'A');
     expect(m.takeEffects()).toEqual([...VOTED, ...COMMITTED, 'reject redundant']);
   });
@@ -87,7 +91,7 @@ describe('the PBFT fast path (deciding without COMMITs when all members vote)', 
     expect(m.prepare(4, 'A').takeEffects()).toEqual([EXECUTED]);
   });
 
-  it('lets a member that is excluded from voting still learn the decision', () => {
+  it('still learns the decision if it is itself excluded from voting', () => {
     const m = member({ self: 4, committee: isolating(testCommittee(5, { protocol: 2 }), 4) });
     expect(m.prePrepare('A').prepare(1, 'A').prepare(2, 'A').prepare(3, 'A').takeEffects()).toEqual([EXECUTED]);
   });
@@ -109,7 +113,7 @@ describe('the wait for PREPAREs from all members, which lets PBFT skip the COMMI
     return told.filter((text) => text.startsWith('start commit'));
   }
 
-  it('lasts the average time to collect a quorum of votes, and at most a quarter of the leader timeout', () => {
+  it('times out after the average time to reach a quorum, capped at a quarter of the leader timeout', () => {
     expect(decide(member(), 1, 'comes')).toEqual(['start commit 2']);
     const m = member();
     expect([decide(m, 1, 'comes', 40), decide(m, 2, 'comes', 0)]).toEqual([['start commit 40'], ['start commit 35']]);
@@ -129,14 +133,14 @@ describe('the wait for PREPAREs from all members, which lets PBFT skip the COMMI
     expect(waits).toEqual([...Array<number>(6).fill(1), ...Array<number>(17).fill(0), 1]);
   });
 
-  it('is skipped while a member is silent', () => {
+  it('does not take place if a peer has sent no message recently', () => {
     const m = member();
     m.timer('status').now += 1000;
     expect(decide(m, 1, 'comes')).toEqual([]);
   });
 });
 
-describe('a PBFT view change when batches can be decided by unanimous PREPAREs alone (fast path)', () => {
+describe('a PBFT view change with the one-round fast path', () => {
   const giveUp = (m: Driver, view: number): string[] => {
     m.takeEffects();
     for (const sender of [0, 1, 2, 3].filter((other) => other !== m.self).slice(0, 2))
@@ -144,7 +148,7 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
     return m.takeEffects().filter((text) => text.startsWith('viewChange'));
   };
 
-  it('makes a member list in VIEW-CHANGE its last vote for each sequence, including votes for the null (no-op) batch', () => {
+  it('makes each member report its last vote per sequence, even a vote for a no-op batch', () => {
     const m = member({ self: 3 }).prePrepare('A').prePrepare('null', { sequence: 3 });
     expect(giveUp(m, 1)).toEqual(['viewChange 1 {} voted 0/1 A voted 0/3 null']);
   });
@@ -152,7 +156,7 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
   it('puts no past votes into VIEW-CHANGE in protocol version 1, which has no fast path', () =>
     expect(giveUp(member({ self: 3, committee: testCommittee() }).prePrepare('A'), 1)).toEqual(['viewChange 1 {}']));
 
-  it('makes a leader report the entries of its own NEW-VIEW as votes in its next VIEW-CHANGE, even before they are on disk', () => {
+  it('makes a former leader report its NEW-VIEW proposals as its own votes, even if they are not yet on disk', () => {
     const m = member().prePrepare('A');
     const voted = [m.slotOf('A')];
     const step = (sender: number, view: number) =>
@@ -177,7 +181,7 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
     expect(m.takeEffects()).toContain('newView 3 {1 A}');
   });
 
-  it('makes the new leader fetch a batch known only from votes before it sends NEW-VIEW', () => {
+  it('delays NEW-VIEW until the new leader has fetched a missing batch that most VIEW-CHANGE senders voted for', () => {
     const m = member();
     for (const sender of [2, 3]) m.receive(m.viewChange(sender, 1, [], [m.slotOf('A')]));
     const told = m.takeEffects();
@@ -187,7 +191,7 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
     expect(m.takeEffects()).toEqual(expect.arrayContaining(['persist batch', 'newView 1 {1 A}']));
   });
 
-  it('does not make the new leader wait for a batch that only one member reports', () => {
+  it('completes without fetching a batch that only one member claims to have voted for', () => {
     const m = member();
     m.receive(m.viewChange(2, 1, [], [m.slotOf('A')])).receive(m.viewChange(3, 1));
     expect(m.takeEffects()).toContain('newView 1 {}');
@@ -200,10 +204,10 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
    * `-` means that the member sent no VIEW-CHANGE.
    */
   it.each<[string, string[], string | undefined, Committee?]>([
-    ['re-proposes a batch that two of three members voted for', ['0 A', '0 A', ''], 'A'],
-    ['drops a batch that one of three members voted for', ['0 A', '', ''], undefined],
-    ['drops a batch that two of four members voted for', ['0 A', '0 A', '', ''], undefined],
-    ['re-proposes a batch that three of four members voted for', ['0 A', '0 A', '0 B', '0 A'], 'A'],
+    ['re-proposes a batch that two of three VIEW-CHANGE senders voted for', ['0 A', '0 A', ''], 'A'],
+    ['drops a batch that one of three VIEW-CHANGE senders voted for', ['0 A', '', ''], undefined],
+    ['drops a batch that two of four VIEW-CHANGE senders voted for', ['0 A', '0 A', '', ''], undefined],
+    ['re-proposes a batch that three of four VIEW-CHANGE senders voted for', ['0 A', '0 A', '0 B', '0 A'], 'A'],
     ['adds up votes for one batch from different views', ['0 A', '2 A', '1 B'], 'A'],
     ['prefers a majority for the null batch to an older certificate', ['1 null', '1 null', '0 A!'], 'null'],
     ['prefers a majority of votes to an older certificate', ['2 A', '2 A', '1 B!'], 'A'],
@@ -212,8 +216,13 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
     ['prefers a certificate if only two of four votes are newer', ['0 A', '2 A', '2 A', '1 B!'], 'B'],
     ['re-proposes a batch whose voters have enough weight', ['0 A', '0 A', '', '-', '0 A', '-'], 'A', WEIGHTED],
     ['drops a batch whose voters have too little weight', ['0 A', '', '', '-', '0 A', '0 A'], undefined, WEIGHTED],
-    ['ignores the vote of an isolated member', ['0 A', '', '', '0 A'], undefined, isolating(FAST, 3)],
-    ['excludes an isolated member when computing the majority', ['0 A', '0 A', '', ''], 'A', isolating(FAST, 3)],
+    ['ignores the vote of a member that is proven Byzantine', ['0 A', '', '', '0 A'], undefined, isolating(FAST, 3)],
+    [
+      'leaves out a proven Byzantine member when computing the majority',
+      ['0 A', '0 A', '', ''],
+      'A',
+      isolating(FAST, 3),
+    ],
   ])('%s', (...[, said, entry, committee = FAST]) => {
     const m = member({ committee });
     const parts = said.flatMap((text, sender) => {
@@ -227,7 +236,7 @@ describe('a PBFT view change when batches can be decided by unanimous PREPAREs a
   });
 });
 
-describe("a member's own PREPARE in a certificate from a peer", () => {
+describe("a PBFT member that finds its own PREPARE in a peer's certificate", () => {
   const shown = (m: Driver): string | undefined => {
     const signatures = FAST.voters.map((sender) => ({ sender, signature: stubSignature(sender) }));
     const certificate: CommitCertificate = { ...m.slotOf('A'), signatures, unanimous: true };
@@ -237,8 +246,8 @@ describe("a member's own PREPARE in a certificate from a peer", () => {
     );
   };
 
-  it('is accepted if the member has a record of that vote', () =>
+  it('reports no problem if it remembers casting that vote', () =>
     expect(shown(member().prePrepare('A'))).toBeUndefined());
-  it('is reported as a sign of a restore from an old backup if the member has no record of that vote', () =>
+  it('reports that it may have been restored from an old backup if it does not remember casting that vote', () =>
     expect(shown(member())).toMatch(/an older copy/));
 });

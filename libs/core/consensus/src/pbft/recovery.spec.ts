@@ -109,7 +109,7 @@ describe('a restarted PBFT member', () => {
     expect(again.replica.state()).toMatchObject({ view: 0, promisedView: 1 });
   });
 
-  it('resumes in the last entered view, with the entries of its NEW-VIEW', () => {
+  it('resumes in the last view that it entered, and continues voting on the batches re-proposed in that view', () => {
     const member = new Durable(2);
     member.prePrepare('A').prepare(1, 'A').timer('progress');
     const own = member.signed.at(-1) as Signed;
@@ -133,7 +133,7 @@ describe('a restarted PBFT member', () => {
     expect(again.takeEffects()).toContain('prePrepare 0/2 B');
   });
 
-  it('replays the decisions after its stored state without emitting them again', () => {
+  it('rebuilds its state from the committed batches after its last snapshot, without announcing them as new decisions', () => {
     const member = new Durable(1);
     for (let sequence = 1; sequence <= 6; sequence++) {
       member.prePrepare(`X${String(sequence)}`, { sequence });
@@ -155,7 +155,7 @@ describe('a restarted PBFT member', () => {
     expect(again.start().takeEffects(['start '])).toContain('start progress 500');
   });
 
-  it('leaves its view after a torn write, which may have lost votes', () => {
+  it('requests a view change if its write-ahead log ends in a torn write, since votes may have been lost', () => {
     const member = new Durable(1);
     member.prePrepare('A');
     const again = member.restarted({ tornTail: true });
@@ -163,7 +163,7 @@ describe('a restarted PBFT member', () => {
     expect(again.prePrepare('B', { sequence: 2 }).takeEffects()).toEqual([]);
   });
 
-  it('requests view 2 and refuses to enter view 1, if it had requested view 1 and its log ends in a torn write', () => {
+  it('skips the view that it last requested and requests the next, if its write-ahead log ends in a torn write', () => {
     const member = new Durable(1);
     member.submit(envelopeOf('A')).timer('progress');
     const again = member.restarted({ tornTail: true });
@@ -174,7 +174,7 @@ describe('a restarted PBFT member', () => {
     expect(again.replica.state()).toMatchObject({ view: 0, promisedView: 2 });
   });
 
-  it('keeps its stored evidence, and does not report it again', () => {
+  it('remembers its proof that a peer equivocated, and does not report that peer again', () => {
     const member = new Durable(1);
     member.prepare(2, 'A').prepare(2, 'B');
     expect(member.replica.state().proven).toEqual([2]);

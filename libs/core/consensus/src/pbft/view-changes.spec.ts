@@ -21,7 +21,7 @@ function waiting(self: number): Driver {
   return member;
 }
 
-describe('a PBFT member at the start of a view change', () => {
+describe('view change handling in a PBFT member', () => {
   it('asks for the next view when a known request is not executed in time', () => {
     const member = waiting(1);
     expect(member.timer('progress').takeEffects()).toEqual(['leave view 0: timeout', 'viewChange 1 {}']);
@@ -48,7 +48,7 @@ describe('a PBFT member at the start of a view change', () => {
     expect(member.commit(0, 'A').commit(2, 'A').commit(3, 'A').takeEffects()).toEqual(['execute 1 A [0]']);
   });
 
-  it('joins the lowest requested view when f + 1 members request higher views', () => {
+  it('requests a view change once f + 1 peers have, and picks the lowest view that they requested', () => {
     const member = new Driver(1);
     expect(member.receive(member.viewChange(2, 5)).takeEffects()).toEqual([]);
     expect(member.receive(member.viewChange(3, 3)).takeEffects()).toEqual(['leave view 0: joined', 'viewChange 3 {}']);
@@ -59,14 +59,14 @@ describe('a PBFT member at the start of a view change', () => {
     expect(member.receive(member.viewChange(0, 7)).takeEffects()).toEqual(['leave view 0: joined', 'viewChange 1 {}']);
   });
 
-  it('ignores repeated VIEW-CHANGEs from a single backup', () => {
+  it('stays in its view if only one backup sends VIEW-CHANGEs, however many it sends', () => {
     const member = new Driver(1);
     for (let view = 1; view < 20; view++) member.receive(member.viewChange(2, view));
     expect(member.takeEffects()).toEqual([]);
     expect(member.replica.state().promisedView).toBe(0);
   });
 
-  it('starts the NEW-VIEW timer on a quorum of VIEW-CHANGEs, and doubles it per failed view up to a cap', () => {
+  it('starts the NEW-VIEW timer on a quorum of VIEW-CHANGEs, and doubles the timeout after each failed view, up to a cap', () => {
     const member = waiting(1);
     const delays: string[] = [];
     member.timer('progress');
@@ -99,7 +99,7 @@ describe('a PBFT member at the start of a view change', () => {
     expect(member.timer('progress').takeEffects()).toContain('leave view 0: timeout');
   });
 
-  it('restarts its timer for the next request when the oldest is executed', () => {
+  it('restarts the view-change timer when the oldest pending request is executed while another still waits', () => {
     const member = new Driver(1);
     member.submit(envelopeOf('A')).submit(envelopeOf('B'));
     member.takeEffects(ALL);
@@ -139,7 +139,7 @@ describe('a PBFT member that enters a new view', () => {
     ]);
   });
 
-  it('builds NEW-VIEW only from VIEW-CHANGEs whose batches it has, and fetches missing batches', () => {
+  it('as leader, leaves a VIEW-CHANGE out of its NEW-VIEW while it is still fetching a batch named in that VIEW-CHANGE', () => {
     const leader = waiting(1);
     const liar = leader.viewChange(2, 1, [leader.certificate('L')]);
     leader.receive(liar).receive(leader.viewChange(3, 1));
@@ -156,7 +156,7 @@ describe('a PBFT member that enters a new view', () => {
     expect(leader.takeEffects()).toEqual(['persist batch', 'newView 1 {1 L}', 'persist newView', 'enter view 1']);
   });
 
-  it('as a backup, accepts a NEW-VIEW that matches its VIEW-CHANGEs, and votes for the entries', () => {
+  it('as a backup, votes for the re-proposed batches if the NEW-VIEW is consistent with the VIEW-CHANGEs that it cites', () => {
     const member = new Driver(2);
     member.prePrepare('A').prepare(1, 'A');
     member.timer('progress');
@@ -176,7 +176,7 @@ describe('a PBFT member that enters a new view', () => {
     ['replaces the prepared digest with the null digest', ['null']],
     ['replaces the prepared digest with another digest', ['B']],
     ['appends an entry that nobody prepared', ['A', 'B']],
-  ])('accuses a leader whose NEW-VIEW %s, and asks for the next view', (_, entries) => {
+  ])('reports the leader as Byzantine and requests another view change if the NEW-VIEW %s', (_, entries) => {
     const member = new Driver(2);
     member.prePrepare('A').prepare(1, 'A');
     member.timer('progress');
@@ -221,7 +221,7 @@ describe('a PBFT member that enters a new view', () => {
     expect(member.takeEffects()).toEqual(['persist batch', 'prepare 1/1 A']);
   });
 
-  it('does not vote for an entry whose batch arrives after a stable checkpoint covers it', () => {
+  it('does not vote for a re-proposed batch that arrives after a stable checkpoint has passed its sequence number', () => {
     const ahead = new Driver(3);
     for (const [index, name] of ['A', 'B', 'C', 'D'].entries()) {
       ahead.prePrepare(name, { sequence: index + 1 });
@@ -240,7 +240,7 @@ describe('a PBFT member that enters a new view', () => {
     expect(member.takeEffects()).toEqual(['execute 1 A [0]']);
   });
 
-  it('ignores a NEW-VIEW for a view lower than the requested one', () => {
+  it('ignores a NEW-VIEW if it has itself already requested a higher view', () => {
     const member = waiting(2);
     member.timer('progress').receive(member.viewChange(0, 3)).receive(member.viewChange(3, 3));
     expect(member.replica.state().promisedView).toBe(3);
@@ -278,7 +278,7 @@ describe('a PBFT member that enters a new view', () => {
     expect(leader.drained().takeEffects()).toEqual(['persist batch', 'prePrepare 1/2 B']);
   });
 
-  it('accuses a member of two VIEW-CHANGEs, and a leader of two NEW-VIEWs, for one view', () => {
+  it('reports a peer as Byzantine for sending two different VIEW-CHANGEs, or two different NEW-VIEWs, for one view', () => {
     const member = new Driver(2);
     member.receive(member.viewChange(3, 1)).receive(member.viewChange(3, 1, [member.certificate('A')]));
     expect(member.takeEffects()).toEqual(['persist evidence', 'accuse 3']);
@@ -312,7 +312,7 @@ describe('the computation of PBFT NEW-VIEW entries from VIEW-CHANGEs', () => {
     expect(plan.entries).toEqual([{ sequence: 1, digest: member.digest('new') }]);
   });
 
-  it('starts after the highest stable checkpoint that any member reports', () => {
+  it('covers only sequence numbers above the highest stable checkpoint that any member reports', () => {
     const plan = plan0([
       viewChange(0, [member.certificate('A', { sequence: 2 }), member.certificate('B', { sequence: 6 })]),
       viewChange(1, [], 4),
@@ -343,12 +343,12 @@ describe('the computation of PBFT NEW-VIEW entries from VIEW-CHANGEs', () => {
     expect(followsPlan([], plan)).toBe(false);
   });
 
-  it('uses a test fixture in which member 1 is the leader of view 1 (check of the test setup)', () => {
+  it('is tested on a cluster in which member 1 leads view 1', () => {
     expect(member.committee.leaderOf(1 as never)).toBe(1 as MemberIndex);
   });
 });
 
-it('a new leader requests a missing batch from f + 1 members, not counting members excluded as Byzantine', () => {
+it('a new PBFT leader that lacks a batch requests it from enough peers to include f + 1 not proven Byzantine', () => {
   const { table } = testCommittee(7, { f: 1, protocol: 2 });
   const members = table.members.map((member, index) => ({ ...member, isolated: index === 0 }));
   const leader = new Driver(2, { committee: new Committee({ ...table, epoch: 1 as Epoch, members }, portableHash) });

@@ -45,12 +45,12 @@ describe('a passive monitor that checks PBFT NEW-VIEW messages', () => {
     { name: 'reports a NEW-VIEW with an extra batch', entries: ['A', 'B'], found: PROOF },
   ];
 
-  it.each(rows)('$name, received after its VIEW-CHANGEs', ({ entries, found }) => {
+  it.each(rows)('$name, when the VIEW-CHANGEs arrive first', ({ entries, found }) => {
     const scene = new NewViewScene();
     expect(scene.read(...scene.parts, scene.newView(...entries))).toEqual(found);
   });
 
-  it.each(rows)('$name, received before its VIEW-CHANGEs', ({ entries, found }) => {
+  it.each(rows)('$name, when the VIEW-CHANGEs arrive later', ({ entries, found }) => {
     const scene = new NewViewScene();
     expect(scene.read(scene.newView(...entries), ...scene.parts.slice(0, 2))).toEqual([]);
     expect(scene.read(...scene.parts.slice(2))).toEqual(found);
@@ -73,7 +73,7 @@ describe('a passive monitor that checks PBFT NEW-VIEW messages', () => {
     expect(scene.read(scene.newView())).toEqual(PROOF);
   });
 
-  it('reports a leader whose PRE-PREPARE conflicts with its NEW-VIEW entry', () => {
+  it('reports a leader whose PRE-PREPARE and NEW-VIEW propose different batches for the same view and sequence', () => {
     const scene = new NewViewScene();
     scene.read(scene.newView('A'));
     const { swarm } = scene;
@@ -82,7 +82,7 @@ describe('a passive monitor that checks PBFT NEW-VIEW messages', () => {
     ]);
   });
 
-  it('reports a vote inside a VIEW-CHANGE that conflicts with an earlier vote', () => {
+  it('reports a member whose PREPARE, embedded in a VIEW-CHANGE, conflicts with a PREPARE seen from it earlier', () => {
     const scene = new NewViewScene();
     const { swarm } = scene;
     swarm.observe(swarm.statement('prepare', 3, { sequence: 1, says: 'B' }));

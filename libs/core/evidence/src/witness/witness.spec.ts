@@ -23,20 +23,20 @@ const SLOTS: readonly [EngineName, MessageKind, object, object?][] = [
 describe.each(SLOTS)('in %s, two conflicting %s messages from one member', (engine, kind, slot, same = slot) => {
   const swarm = (): ObservedSwarm => new ObservedSwarm({ engine });
 
-  it('produce evidence exactly once', () => {
+  it('are reported as equivocation exactly once', () => {
     const { observe, statement } = bound(swarm());
     expect(observe(statement(kind, 2, { ...slot, says: 'A' }))).toEqual([]);
     expect(observe(statement(kind, 2, { ...same, says: 'B' }))).toEqual([`proof 2 ${kind}`]);
     expect(observe(statement(kind, 2, { ...slot, says: 'B' }), statement(kind, 2, { ...slot, says: 'C' }))).toEqual([]);
   });
 
-  it('produce no evidence if either message is forged', () => {
+  it('are not reported as equivocation if either message is forged', () => {
     const { observe, statement, forge } = bound(swarm());
     expect(observe(statement(kind, 1, { ...slot, says: 'A' }), forge(kind, 1, { ...same, says: 'B' }))).toEqual([]);
     expect(observe(forge(kind, 2, { ...slot, says: 'A' }), statement(kind, 2, { ...same, says: 'B' }))).toEqual([]);
   });
 
-  it('produce evidence even if forged messages arrive first', () => {
+  it('are reported as equivocation even if forged messages arrive first', () => {
     const { observe, statement, forge } = bound(swarm());
     const [a, b] = [statement(kind, 2, { ...slot, says: 'A' }), statement(kind, 2, { ...same, says: 'B' })];
     expect(observe(forge(kind, 2, { ...slot, says: 'A' }), a, b)).toEqual([`proof 2 ${kind}`]);
@@ -46,7 +46,7 @@ describe.each(SLOTS)('in %s, two conflicting %s messages from one member', (engi
     ]);
   });
 
-  it('produce evidence even with messages for 1000 other slots in between', () => {
+  it('are reported as equivocation even with messages for 1000 other slots in between', () => {
     const { observe, statement } = bound(swarm());
     observe(statement(kind, 2, { ...slot, says: 'A' }));
     for (let more = 1; more <= 1_000; more++) {
@@ -119,8 +119,8 @@ const decision = (swarm: ObservedSwarm, sequence: number): SignedStatement[] => 
   ...[0, 1, 2, 3].map((member) => swarm.statement('commit', member, { sequence })),
 ];
 
-describe('an equivocation monitor that watches a healthy swarm', () => {
-  it('reports nothing and verifies few signatures with PBFT', () => {
+describe('an equivocation monitor that watches only honest members', () => {
+  it('raises no alert and verifies fewer than 200 signatures during 1000 PBFT decisions', () => {
     const swarm = new ObservedSwarm();
     for (let sequence = 1; sequence <= 1_000; sequence++)
       expect(swarm.observe(...decision(swarm, sequence))).toEqual([]);
@@ -139,7 +139,7 @@ describe('an equivocation monitor that watches a healthy swarm', () => {
     expect(swarm.verified).toBeLessThan(200);
   });
 
-  it('reports nothing when it starts in the middle of the log', () => {
+  it('raises no alert if it starts watching after a million batches were already committed', () => {
     const swarm = new ObservedSwarm();
     for (let sequence = 1_000_000; sequence < 1_000_200; sequence++)
       expect(swarm.observe(...decision(swarm, sequence))).toEqual([]);
@@ -162,7 +162,7 @@ describe('anomaly detection in consensus messages', () => {
     expect(swarm.observe(swarm.statement('prepare', 2, slot), swarm.statement('commit', 3, slot))).toEqual([]);
   });
 
-  it('briefly tolerates a COMMIT without PREPAREs after the monitor has lost messages', () => {
+  it('briefly stops flagging COMMITs that lack PREPAREs after learning that it has missed messages', () => {
     const swarm = working();
     swarm.witness.missed();
     expect(swarm.observe(swarm.statement('commit', 1, { sequence: 101 }))).toEqual([]);
@@ -205,7 +205,7 @@ describe('anomaly detection in consensus messages', () => {
     expect(swarm.observe(...ahead.slice(1))).toEqual(['proof 1 checkpoint']);
   });
 
-  it('flags votes for an unknown epoch or a very old epoch', () => {
+  it('flags a vote for an epoch that it does not know yet, or from two epochs ago', () => {
     const swarm = working();
     expect(swarm.observe(swarm.statement('commit', 1, { epoch: 1, sequence: 3 }))).toEqual(['unknown-epoch 1']);
     for (const after of [104, 160]) swarm.changeEpoch(after);
@@ -225,7 +225,7 @@ describe('equivocation detection across epochs', () => {
     ]);
   });
 
-  it('detects a conflicting vote in a certificate received in the next epoch', () => {
+  it('detects that a vote inside a certificate conflicts with an earlier vote, even if the certificate arrives an epoch later', () => {
     const swarm = new ObservedSwarm();
     swarm.observe(swarm.statement('commit', 1, { sequence: 3, says: 'B' }));
     const commits = [0, 1, 2].map((sender) => swarm.statement('commit', sender, { sequence: 3 }));

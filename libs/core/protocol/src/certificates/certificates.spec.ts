@@ -69,7 +69,7 @@ describe('PBFT commit certificates', () => {
   const signed = (signatures: CommitCertificate['signatures']): CommitCertificate => ({ ...good, signatures });
 
   it.each([[[0, 1, 2]], [[0, 2, 3]], [[1, 2, 3]], [[0, 1, 2, 3]]])(
-    'are valid when signed by the quorum %s',
+    'are valid when signed by at least three of four members (signers: %s)',
     (senders) => expect(commit(swarm.commitCertificate(slot, senders))).toBeUndefined(),
   );
 
@@ -148,7 +148,7 @@ describe('PBFT prepared certificates', () => {
   const proposal = swarm.statement('prePrepare', LEADER, slot);
 
   it.each([[[0, 2]], [[0, 3]], [[2, 3]], [[0, 2, 3]]])(
-    'are valid when signed by the leader and the members %s',
+    'are valid when signed by the leader and at least two of three backups (backups: %s)',
     (senders) => expect(prepared(swarm.preparedCertificate(slot, senders))).toBeUndefined(),
   );
 
@@ -211,7 +211,7 @@ describe('checkpoint certificates', () => {
 
   it('are valid when signed by a quorum', () => expect(checkpoint(good)).toBeUndefined());
 
-  it("sign a digest of the sequence, the state, the epoch's last sequence and the next epoch's membership", () => {
+  it("carry signatures that cover the sequence number, the state, the end of the epoch and the next epoch's membership", () => {
     const all = { stateDigest: digest, boundary: sequence(32), nextTableHash: someDigest('next') };
     const bytes = new Writer().u64(16).digest(digest).u64(32).digest(someDigest('next')).bytes();
     expect(checkpointDigest(portableHash, sequence(16), all)).toBe(purposeDigest(portableHash, 'checkpoint', bytes));
@@ -298,7 +298,7 @@ describe('weighted quorums', () => {
     );
   });
 
-  it('never require more than two thirds of the total weight', () => {
+  it('need at most two thirds of the total weight, if that total is divisible by three', () => {
     const weights = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(weights, fc.nat(3), (chosen, f) => {
@@ -317,7 +317,7 @@ describe('weighted quorums', () => {
   });
 });
 
-describe('certificate verification cost', () => {
+describe('the quorum certificate verifier', () => {
   const counted = (): { verify: CertificateVerifier; count: () => number } => {
     let count = 0;
     return {

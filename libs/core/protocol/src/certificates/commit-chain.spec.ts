@@ -90,7 +90,7 @@ describe('HotStuff commit certificates', () => {
     ['the maximum height', forge({ sequence: Number.MAX_SAFE_INTEGER - 2 })],
   ])('are valid with %s', (_, certificate) => expect(check(certificate)).toBeUndefined());
 
-  it('yield block headers that each link to the previous block', () => {
+  it('contain enough data to rebuild the hash-linked headers of the committed block and its descendants', () => {
     const headers = chainHeaders(portableHash, longer, chainOf(longer));
     expect(headers.map((header) => [header.view, header.sequence])).toEqual([
       [5, 9],
@@ -265,7 +265,7 @@ describe('HotStuff commit certificate encoding', () => {
   };
 
   it.each([[[6, 7]], [[8, 9, 10]], [Array.from({ length: UNDECIDED_MAX }, (_, i) => 6 + i)]])(
-    'round-trips a certificate whose committed block is followed by blocks from views %s',
+    'round-trips a certificate together with the descendants of its committed block (their views: %s)',
     (above) => {
       const certificate = forge({ above });
       expect(read(bytesOf(certificate))).toEqual(certificate);

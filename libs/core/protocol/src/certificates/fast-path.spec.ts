@@ -52,7 +52,7 @@ describe('a PBFT fast-path certificate (unanimous votes instead of a COMMIT phas
     ['protocol 1', createSwarm()],
     ['HotStuff', createSwarm({ engine: 'hotstuff', table: { protocol: 2 } })],
     ['aggregate certificates', createSwarm({ table: { protocol: 2, certificateForm: 'bls-aggregate' } })],
-  ])('is rejected in an epoch with %s', (_name, swarm) =>
+  ])('is rejected if the cluster has no fast path because it uses %s', (_name, swarm) =>
     expect(faultOf(swarm, unanimous(swarm, [0, 1, 2, 3]))).toMatch(/this epoch has no fast path/),
   );
 
@@ -67,7 +67,7 @@ describe('a PBFT fast-path certificate (unanimous votes instead of a COMMIT phas
   });
 });
 
-describe("the sender's latest votes per sequence, listed in a PBFT VIEW-CHANGE", () => {
+describe('the past votes that a member reports in its PBFT VIEW-CHANGE', () => {
   const limits = wireLimits(fast.committee.table);
   const vote = (at: number, inView = 5): LastVote => ({ ...slot, view: view(inView), sequence: sequence(at) });
   const asking = (votes: readonly LastVote[], swarm = fast, prepared = []): Signed =>

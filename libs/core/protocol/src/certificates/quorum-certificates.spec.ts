@@ -50,7 +50,7 @@ describe('HotStuff quorum certificates', () => {
   const reason = (...args: Parameters<typeof check>): string | undefined => check(...args)?.reason;
 
   it.each([[[0, 1, 2]], [[0, 2, 3]], [[1, 2, 3]], [[0, 1, 2, 3]]])(
-    'are valid when signed by the quorum %s',
+    'are valid when signed by a quorum (signers: %s)',
     (senders) => expect(check(forger.votes(senders, block))).toBeUndefined(),
   );
 
@@ -121,7 +121,7 @@ describe('HotStuff timeout certificates', () => {
   const all = (senders: readonly number[], lie: Lie = {}): TimeoutSignature[] =>
     senders.map((sender) => forger.timeout(sender, highest, { view: 7 }, lie));
 
-  it("sign a digest of the signer's highest certified block", () =>
+  it('carry signatures that each cover the highest certified block known to that signer', () =>
     expect(timeoutDigest(portableHash, { view: view(5), digest: block.digest })).toBe(forgedTimeout(highest)));
 
   it('are valid with a quorum, even if the signers report different highest blocks', () => {
@@ -347,7 +347,7 @@ describe('HotStuff proposals', () => {
     checkProposal(swarm.committee, portableHash, proposal(change), swarm.context);
   const first: Partial<BlockProposal> = { view: view(1), sequence: sequence(1), parent: root, justify: undefined };
 
-  it("are valid if they extend the certified block or the epoch's root block", () => {
+  it("are valid if their parent is the block that their quorum certificate names, or the epoch's initial block", () => {
     expect(check()).toBeUndefined();
     expect(check(first)).toBeUndefined();
     expect(check({ view: view(8), timeouts: timeoutsOf(7, named, named, root) })).toBeUndefined();
@@ -400,7 +400,7 @@ describe('HotStuff proposals', () => {
   ];
   it.each(rows)('are rejected with %s', (_, change, reason) => expect(check(change)?.reason).toBe(reason));
 
-  it('are valid as the first block of an epoch only at the height directly after the end of the previous epoch', () => {
+  it("must continue from the previous epoch's last block height, not restart at 1, when a new epoch begins", () => {
     const change = { view: view(1), parent: later.root, justify: undefined };
     const at = (height: number) =>
       checkProposal(later.committee, portableHash, { ...proposal(change), sequence: sequence(height) }, later.context)

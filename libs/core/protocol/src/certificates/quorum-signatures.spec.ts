@@ -81,9 +81,9 @@ describe('a certificate with a BLS aggregate signature', () => {
     ['another swarm', aggregated({ random: someDigest('another') })],
     ['another epoch', aggregated({ epoch: 1 })],
     ['another member table', aggregated({ table: { nonceWindow: 64 } })],
-  ])('is invalid for %s', (_, other) => expect(verdict(good, other)).toBe(unsound));
+  ])('is rejected when verified against %s', (_, other) => expect(verdict(good, other)).toBe(unsound));
 
-  it('is rejected by a swarm that uses signature lists', () =>
+  it('is rejected by a cluster that is configured for lists of individual signatures', () =>
     expect(verdict(good, createSwarm())).toBe(`${what}: the signatures must have the form 'signature-list'`));
 
   it('does not count a signer that is excluded as Byzantine towards the quorum', () => {
@@ -180,7 +180,7 @@ describe('BLS signature shares', () => {
     },
   );
 
-  it('cover the same bytes for all signers, and add up to the aggregate', () => {
+  it("of different members for the same vote add up to the certificate's aggregate signature", () => {
     const { sender: _, ...said } = swarm.statement('commit', 0, slot);
     expect(toySum([0, 2, 3].map((member) => swarm.share(member, said)))).toEqual(sum.signature);
   });

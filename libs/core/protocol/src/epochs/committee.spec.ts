@@ -16,7 +16,7 @@ const withMembers = (change: (index: number) => object): Committee =>
     portableHash,
   );
 
-describe('a member that is isolated (excluded as proven Byzantine)', () => {
+describe('a member that is excluded from voting as proven Byzantine', () => {
   const committee = withMembers((index) => ({ isolated: index === 1 }));
 
   it('has no voting weight, and does not lower the quorum', () => {
@@ -35,7 +35,7 @@ describe('a member that is isolated (excluded as proven Byzantine)', () => {
     expect(new Set(leaders)).toEqual(new Set(membersOf(0, 2, 3, 4, 5, 6)));
   });
 
-  it('makes the member table invalid if f others are already isolated', () => {
+  it('makes the cluster configuration invalid if f other members are already excluded', () => {
     expect(() => withMembers((index) => ({ isolated: index < 3 }))).toThrow(/3 are isolated, at most f = 2/);
   });
 });
@@ -60,7 +60,7 @@ describe('leader rotation', () => {
     expect(Array.from({ length: 5 }, (_, at) => createSwarm().committee.leaderOf(view(at)))).toEqual([0, 1, 2, 3, 0]));
 });
 
-describe('leader schedule by reputation', () => {
+describe("the leader rotation weighted by members' reputation scores", () => {
   const reputations = [1_000_000, 0, 333_334, 1_000_000];
   const byReputation = {
     ...createSwarm().committee.table,
@@ -77,12 +77,12 @@ describe('leader schedule by reputation', () => {
     expect(turns).toEqual([4, 1, 2, 4]);
   });
 
-  it('has a fixed, deterministic order', () => {
+  it('produces one fixed order of leaders for a given set of scores', () => {
     expect(leaderSchedule(byReputation)).toEqual([0, 3, 2, 0, 3, 1, 0, 3, 2, 0, 3]);
   });
 });
 
-describe('a certificate', () => {
+describe('a quorum certificate', () => {
   it('is rejected for a sequence before the start of the epoch', () => {
     const old = { view: view(0), sequence: 16 as never, digest: someDigest('d'), signatures: [] };
     const refused = checkCommitCertificate(swarm.committee, portableHash, old, swarm.context);

@@ -78,7 +78,7 @@ describe('validation of a member table (cluster configuration) in JSON', () => {
       { operators: [...(json()['operators'] as string[]), ...(json()['operators'] as string[])] },
     ],
   ];
-  it.each(rows)('rejects the field %s: %s', (field, _, change) => {
+  it.each(rows)('names the invalid field in its error (field %s, defect: %s)', (field, _, change) => {
     expect.assertions(1);
     try {
       epochTableFromJson({ ...json(), ...change });

@@ -118,7 +118,9 @@ describe('validation of a member table (cluster configuration)', () => {
       aggregated((index) => ({ bls: { ...blsKey(index), possession: new Uint8Array(index === 1 ? 95 : 96) } })),
     ],
   ];
-  it.each(rows)('rejects the field %s: %s', (field, _, change) => expect(refusedField(change)).toBe(field));
+  it.each(rows)('names the invalid field in its error (field %s, defect: %s)', (field, _, change) =>
+    expect(refusedField(change)).toBe(field),
+  );
 });
 
 describe('validation of a correct member table (cluster configuration)', () => {

@@ -84,7 +84,7 @@ it('the swarm (cluster) id is a hash of the name, random value and member table 
   expect(new Set(others.map((other) => swarmId(portableHash, other))).size).toBe(others.length);
 });
 
-it('the optional flag "local" of a genesis file (initial cluster configuration) round-trips through JSON, and is omitted if unset', () => {
+it('the initial cluster configuration keeps its optional "local" flag through a JSON round trip, and omits it if unset', () => {
   expect(reread(genesisToJson({ ...genesis, local: true }))).toEqual({ ...genesis, local: true });
   expect(json()).not.toHaveProperty('local');
 });
@@ -155,12 +155,13 @@ describe('field validation of a genesis file (initial cluster configuration)', (
     ['members[1].weight', '0', member({ weight: 0 })],
     ['members[1].weight', 'not a number', member({ weight: '1' })],
   ];
-  it.each(rows)('rejects the field %s: %s', (field, _, change) =>
+  it.each(rows)('names the invalid field in its error (field %s, defect: %s)', (field, _, change) =>
     expect(refusedField({ ...json(), ...change })).toBe(field),
   );
 
-  it.each([undefined, null, 7, 'genesis', [], [json()]])('rejects the non-object %j', (value) =>
-    expect(refusedField(value)).toBe('genesis'),
+  it.each([undefined, null, 7, 'genesis', [], [json()]])(
+    'rejects a top-level JSON value that is not an object: %j',
+    (value) => expect(refusedField(value)).toBe('genesis'),
   );
 });
 

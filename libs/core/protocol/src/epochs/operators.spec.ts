@@ -29,20 +29,23 @@ const VARIANTS: Partial<TableOptions>[] = [
   { guards: guards(GUARDS_MAX) },
 ];
 
-describe('the cluster settings for required operator approvals, operator names and guards (monitoring services)', () => {
+describe('the cluster settings for operators and monitoring services', () => {
   it('are covered by the configuration hash', () => {
     const hashes = [{}, ...VARIANTS].map((options) => epochTableHash(portableHash, tableWith(options)));
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it.each(VARIANTS)('round-trip through bytes and JSON, and require protocol version 3 (sample %#)', (options) => {
-    const table = tableWith(options);
-    expect(decodeEpochTable(encodeEpochTable(table))).toEqual(table);
-    expect(epochTableFromJson(epochTableToJson(table))).toEqual(table);
-    expect(() => tableWith({ ...options, protocol: 2 })).toThrow('needs protocol 3');
-  });
+  it.each(VARIANTS)(
+    'round-trip through bytes and JSON, and are rejected before protocol version 3 (sample %#)',
+    (options) => {
+      const table = tableWith(options);
+      expect(decodeEpochTable(encodeEpochTable(table))).toEqual(table);
+      expect(epochTableFromJson(epochTableToJson(table))).toEqual(table);
+      expect(() => tableWith({ ...options, protocol: 2 })).toThrow('needs protocol 3');
+    },
+  );
 
-  it('must be omitted from the encoding when they have default values', () => {
+  it('are not encoded when they have default values, and an explicitly encoded default is rejected', () => {
     const plain = tableWith({});
     expect(encodeEpochTable(tableWith({ operatorThreshold: 1, operatorNames: [], guards: [] }))).toEqual(
       encodeEpochTable(plain),
@@ -61,7 +64,7 @@ describe('the cluster settings for required operator approvals, operator names a
     ['a appears twice', { operatorNames: ['a', 'b', 'a'] }],
     ['guards length', { guards: guards(GUARDS_MAX + 1) }],
     ['guards: a key appears twice', { guards: [guard(0), { ...guard(0), nodeId: 'other' }] }],
-  ])('are rejected when invalid, with an error that contains "%s"', (message, options) =>
+  ])('are rejected if out of range or duplicated (expected error text: "%s")', (message, options) =>
     expect(() => tableWith(options)).toThrow(message),
   );
 });

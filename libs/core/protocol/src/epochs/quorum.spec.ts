@@ -11,7 +11,7 @@ const committees = Array.from({ length: 100 }, (_, i) => i + 1).flatMap((n) =>
 /** Returns the minimum overlap of two sets of `size` members out of n. */
 const overlap = (n: number, size: number): number => Math.max(0, 2 * size - n);
 
-describe('quorums by count, all n <= 100 and every f', () => {
+describe('unweighted quorums, for up to 100 members and every tolerable number of faults f', () => {
   it('any two quorums share more than f members', () => {
     for (const { n, f } of committees) expect([n, f, overlap(n, quorumByCount(n, f)) > f]).toEqual([n, f, true]);
   });
@@ -68,15 +68,18 @@ describe('2f + 1 as a quorum size', () => {
     return { common, honestCommon: common.filter((member) => !common.slice(0, f).includes(member)) };
   }
 
-  it.each([5, 6, 8, 9, 11, 12])('is unsafe for n = %s: two such sets may share no honest member', (n) => {
-    const f = faultsTolerated(n);
-    const unsafe = split(n, f, 2 * f + 1);
-    expect(unsafe.common).toHaveLength(overlap(n, 2 * f + 1));
-    expect(unsafe.honestCommon).toEqual([]);
-    const ours = split(n, f, quorumByCount(n, f));
-    expect(ours.common).toHaveLength(overlap(n, quorumByCount(n, f)));
-    expect(ours.honestCommon.length).toBeGreaterThan(0);
-  });
+  it.each([5, 6, 8, 9, 11, 12])(
+    'is unsafe when n > 3f + 1, because two quorums may share no honest member (n = %s)',
+    (n) => {
+      const f = faultsTolerated(n);
+      const unsafe = split(n, f, 2 * f + 1);
+      expect(unsafe.common).toHaveLength(overlap(n, 2 * f + 1));
+      expect(unsafe.honestCommon).toEqual([]);
+      const ours = split(n, f, quorumByCount(n, f));
+      expect(ours.common).toHaveLength(overlap(n, quorumByCount(n, f)));
+      expect(ours.honestCommon.length).toBeGreaterThan(0);
+    },
+  );
 
   it('is safe only when n = 3f + 1', () => {
     for (const { n, f } of committees) {
@@ -87,8 +90,8 @@ describe('2f + 1 as a quorum size', () => {
   });
 });
 
-describe('faultsTolerated', () => {
-  it('is the greatest f with n >= 3f + 1', () => {
+describe('the calculation of how many Byzantine faults n members tolerate', () => {
+  it('returns the greatest f with n >= 3f + 1', () => {
     for (let n = 1; n <= 300; n++) {
       const f = faultsTolerated(n);
       expect(n >= 3 * f + 1 && n < 3 * (f + 1) + 1).toBe(true);
@@ -119,8 +122,8 @@ const anyTable = anyWeights.chain((weights) =>
   fc.record({ weights: fc.constant(weights), f: fc.nat(Math.floor((weights.length - 1) / 3)) }),
 );
 
-describe('weighted quorums', () => {
-  it('faultyWeightMax returns the highest total weight of any f members', () => {
+describe('the weighted quorum calculation', () => {
+  it('takes the f heaviest members as the worst case for faulty weight', () => {
     fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
         let greatest = 0;
@@ -132,7 +135,7 @@ describe('weighted quorums', () => {
     );
   });
 
-  it('rejects weights exactly when f members can have a third of the total or more', () => {
+  it('throws if and only if the f heaviest members hold at least a third of the total weight', () => {
     let refused = 0;
     fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
@@ -148,7 +151,7 @@ describe('weighted quorums', () => {
     expect(refused).toBeGreaterThan(20);
   });
 
-  it('any two quorums share more weight than any f members hold, and one exists without any f members', () => {
+  it('ensures that any two quorums share an honest member, and that a quorum remains when any f members fail', () => {
     let tables = 0;
     fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
@@ -183,7 +186,7 @@ describe('weighted quorums', () => {
     { weights: [2, 1, 1, 2], f: 1, quorum: undefined },
     { weights: [4, 4, 4, 1], f: 1, quorum: 9 },
     { weights: [4, 4, 3, 1], f: 1, quorum: undefined },
-  ])('the quorum for weights $weights with f = $f is $quorum', ({ weights, f, quorum }) => {
+  ])('returns the expected threshold (weights $weights, f = $f, threshold $quorum)', ({ weights, f, quorum }) => {
     if (quorum === undefined) expect(() => quorumByWeight(weights, f)).toThrow(RangeError);
     else expect(quorumByWeight(weights, f)).toBe(quorum);
   });

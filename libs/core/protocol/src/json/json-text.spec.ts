@@ -2,16 +2,16 @@ import { compactJson, isExactJson, jsonMeaning } from './json-meaning';
 import { memberTexts } from './json-scan';
 import { JsonText, writeJson } from './json-text';
 
-describe('raw JSON text embedded in a value', () => {
+describe('a pre-serialized JSON fragment inside a larger value', () => {
   const texts = ['1700000000000000003', '{ "a": 1,\n "a": 2 }', '1e999', '"\\ud83d"', '-0', '[1.0, 1E2]'];
 
-  it.each(texts)('is written unchanged: %s', (text) => {
+  it.each(texts)("is copied verbatim into the serializer's output: %s", (text) => {
     const value = new JsonText(text);
     expect(writeJson(value)).toBe(text);
     expect(writeJson({ a: [1, { value, b: undefined }], c: value })).toBe(`{"a":[1,{"value":${text}}],"c":${text}}`);
   });
 
-  it('is not confused with a string that equals its internal placeholder', () => {
+  it("is not substituted for a user's string that happens to equal the serializer's internal marker for fragments", () => {
     const value = new JsonText(texts[0]!);
     let mark = '';
     // Capture the placeholder that `writeJson` uses internally for raw JSON text. The test then passes the placeholder
@@ -44,8 +44,9 @@ describe('splitting a JSON object into the source texts of its properties', () =
     expect(memberTexts('{"__proto__": 1}').get('__proto__')).toBe('1');
   });
 
-  it.each(['{}', '[1]', '"{"', '7', ' { } '])('finds no properties in %s', (text) =>
-    expect(memberTexts(text).size).toBe(0),
+  it.each(['{}', '[1]', '"{"', '7', ' { } '])(
+    'returns nothing for an empty object or a value that is not an object: %s',
+    (text) => expect(memberTexts(text).size).toBe(0),
   );
 
   it('terminates without throwing on truncated JSON', () => {
@@ -62,7 +63,9 @@ describe('JSON normalization', () => {
     ['0.00001', '1e-5'],
     ['1e400', '10.0e399'],
     ['"é/\\u2028"', '"\\u00e9\\/\u2028"'],
-  ])('treats %s and %s as equal', (a, b) => expect(jsonMeaning(a)).toBe(jsonMeaning(b)));
+  ])('treats two spellings of the same value as equal: %s and %s', (a, b) =>
+    expect(jsonMeaning(a)).toBe(jsonMeaning(b)),
+  );
 
   it.each([
     ['1700000000000000003', '1700000000000000004'],
@@ -72,7 +75,9 @@ describe('JSON normalization', () => {
     ['{"a":1,"a":2}', '{"a":2,"a":1}'],
     ['1', '"1"'],
     ['[1,2]', '[2,1]'],
-  ])('treats %s and %s as different', (a, b) => expect(jsonMeaning(a)).not.toBe(jsonMeaning(b)));
+  ])('keeps texts distinct if they carry different data: %s and %s', (a, b) =>
+    expect(jsonMeaning(a)).not.toBe(jsonMeaning(b)),
+  );
 
   it.each([
     ['9007199254740993', false],
@@ -83,9 +88,11 @@ describe('JSON normalization', () => {
     [' {"b": 1.0, "2": 0.1, "1": 1e21} ', true],
     ['"\\ud83d"', true],
     ['-0', true],
-  ])('reports whether %s parses without loss: %s', (text, is) => expect(isExactJson(text)).toBe(is));
+  ])('detects whether JSON.parse would lose numeric precision or duplicate keys (input %s, lossless: %s)', (text, is) =>
+    expect(isExactJson(text)).toBe(is),
+  );
 
-  it('compactJson shortens white space, numbers and escapes without losing data', () => {
+  it('can shorten white space, numbers and escapes without losing data', () => {
     expect(compactJson('{ "b" : [ 1.0, 1e5, 1700000000000000003, 0.10 ], "a": "\\u00e9\\/", "b": null }')).toBe(
       '{"b":[1,1e5,1700000000000000003,0.1],"a":"é/","b":null}',
     );

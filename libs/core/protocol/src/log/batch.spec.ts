@@ -56,7 +56,7 @@ it('the batch encoding matches the specification', () => {
   expect(toHex(encodeBatch(batch))).toBe(`0100000000000001020001${length}${toHex(envelope.bytes)}`);
 });
 
-it('the batch digest covers the time, and the count and ids of the envelopes (signed groups of requests)', () => {
+it("a batch's digest covers its timestamp, and the number and ids of its signed request bundles", () => {
   const [a, b] = [envelopeOf(1, 0), envelopeOf(2, 100)];
   const leaf = (bytes: Uint8Array): Uint8Array => portableHash(concatBytes(Uint8Array.of(0), bytes));
   const node = (left: Uint8Array, right: Uint8Array): Uint8Array =>
@@ -75,7 +75,7 @@ it('the batch digest covers the time, and the count and ids of the envelopes (si
   expect(new Set(digests).size).toBe(digests.length);
 });
 
-describe('decoding a batch of envelopes (signed groups of requests)', () => {
+describe('the decoder for batches of requests', () => {
   const batch = batchOf(1, 2);
   const bytes = encodeBatch(batch);
 
@@ -85,7 +85,7 @@ describe('decoding a batch of envelopes (signed groups of requests)', () => {
     expect(() => decode(Uint8Array.of(...bytes, 0))).toThrow(LayoutError);
   });
 
-  it('rejects any changed byte, or decodes a batch with a different digest', () => {
+  it('either fails or yields a different batch digest if any one input byte is changed', () => {
     for (let at = 0; at < bytes.length; at++) {
       const changed = bytes.with(at, bytes[at]! ^ 0x41);
       let read: Batch;
@@ -138,7 +138,7 @@ describe('decoding a batch of envelopes (signed groups of requests)', () => {
     expect(decode(bytes, exact)).toEqual(batch);
   });
 
-  it('throws only LayoutError on random input', () => {
+  it('throws nothing but its malformed-input error on random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(bytes.length), (junk, cut) => {
         const any = Uint8Array.of(...bytes.subarray(0, cut), ...junk);
@@ -184,7 +184,7 @@ describe('Merkle proofs that a batch includes an envelope (signed group of reque
   });
 });
 
-it('decodeBatch reuses known envelopes (signed groups of requests) instead of decoding them again', () => {
+it('the batch decoder reuses cached request bundles instead of decoding them again', () => {
   const batch = batchOf(1, 2, 1);
   const [first] = batch.envelopes;
   const read = decodeBatch(portableHash, encodeBatch(batch), LIMITS, (id) => (id === first!.id ? first : undefined));
@@ -193,7 +193,7 @@ it('decodeBatch reuses known envelopes (signed groups of requests) instead of de
   expect(read.envelopes[1]).not.toBe(batch.envelopes[1]);
 });
 
-it('a decoded batch keeps its input buffer only if some of its requests point into that buffer', () => {
+it('a decoded batch retains its input buffer, unless all its requests came from a cache', () => {
   const envelope = createSwarm().gatewayEnvelope(0, 1n, [someRequest('a')]);
   const bytes = encodeBatch(createBatch(portableHash, millis(5), [envelope]));
   const limits = { requestsMax: 1, envelopeBytesMax: bytes.length, batchBytesMax: bytes.length };

@@ -22,7 +22,7 @@ function expected(purpose: string, ...parts: readonly (bigint | Uint8Array)[]): 
 const table = someDigest('table');
 const root = rootDigest(portableHash, table);
 
-it("the digest of an epoch's root block is derived from the member table hash", () => {
+it("the digest of an epoch's initial HotStuff block is derived from the hash of the cluster configuration", () => {
   expect(root).toBe(expected('root-block', digestBytes(table)));
   expect(ROOT_VIEW).toBe(0);
 });

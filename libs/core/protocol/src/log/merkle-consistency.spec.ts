@@ -27,13 +27,13 @@ const claim = (start: number, end: number, count: number): Claim => ({
 const holds = ({ start, end, count, part, whole, proof }: Claim): boolean =>
   verifyMerkleConsistency(portableHash, { start, end, root: part }, count, proof, whole);
 
-it('consistency proofs match the examples of RFC 9162 §2.1.5', () => {
+it('Merkle consistency proofs match the examples of RFC 9162 §2.1.5', () => {
   expect(claim(0, 3, 7).proof).toEqual([rootOf(2, 3), rootOf(3, 4), rootOf(0, 2), rootOf(4, 7)]);
   expect(claim(0, 4, 7).proof).toEqual([rootOf(4, 7)]);
   expect(claim(0, 6, 7).proof).toEqual([rootOf(4, 6), rootOf(6, 7), rootOf(0, 4)]);
 });
 
-it('proves every prefix of Merkle trees with up to 33 leaves, and rejects a wrong prefix size', () => {
+it('a Merkle consistency proof verifies only with the correct old tree size, for all trees of up to 33 leaves', () => {
   for (let count = 1; count <= 33; count++)
     for (let end = 1; end <= count; end++) {
       const honest = claim(0, end, count);
@@ -44,7 +44,7 @@ it('proves every prefix of Merkle trees with up to 33 leaves, and rejects a wron
     }
 });
 
-it("a Merkle proof for a range of leaves is valid only at that range's position, and cannot be built unless the range starts at a subtree boundary", () => {
+it('a Merkle range proof can be built only for a subtree-aligned range, and fails verification at a shifted position', () => {
   const count = 21;
   let subtrees = 0;
   for (let start = 1; start < count; start++)
@@ -62,7 +62,7 @@ it("a Merkle proof for a range of leaves is valid only at that range's position,
   expect(subtrees).toBeGreaterThan(40);
 });
 
-it('rejects a consistency proof with a changed, missing or extra hash', () => {
+it('a Merkle consistency proof is rejected if it has a changed, missing or extra hash', () => {
   const sizes = fc
     .integer({ min: 2, max: 70 })
     .chain((count) => fc.tuple(fc.integer({ min: 1, max: count - 1 }), fc.constant(count)));
@@ -93,13 +93,13 @@ it.each([
   { name: 'a negative start', start: -1, end: 1, count: 3 },
   { name: 'a fractional leaf count', start: 0, end: 1.5, count: 3 },
   { name: 'an infinite tree size', start: 0, end: 1, count: Number.POSITIVE_INFINITY },
-])('rejects a consistency proof with $name', ({ start, end, count }) => {
+])('a Merkle consistency proof is rejected with $name', ({ start, end, count }) => {
   const root = portableHash();
   expect(verifyMerkleConsistency(portableHash, { start, end, root }, count, [], root)).toBe(false);
   if (end !== 1) expect(() => merkleConsistency(portableHash, leavesOf(3), start, end)).toThrow(RangeError);
 });
 
-it('consistency verification terminates for a tree of 2^53 - 1 leaves', () => {
+it('verification of a Merkle consistency proof terminates for a tree of 2^53 - 1 leaves', () => {
   const proof = Array.from({ length: 54 }, () => new Uint8Array(32));
   const range = { start: 0, end: Number.MAX_SAFE_INTEGER - 1, root: new Uint8Array(32) };
   expect(verifyMerkleConsistency(portableHash, range, Number.MAX_SAFE_INTEGER, proof, new Uint8Array(32))).toBe(false);

@@ -23,7 +23,7 @@ const ROOTS = [
 ];
 
 it.each(ROOTS.map((root, count) => ({ root, count })))(
-  'matches the reference Merkle root of $count leaves',
+  'the computed Merkle root matches the reference value for a tree of $count leaves',
   ({ root, count }) => expect(toHex(merkleRoot(portableHash, LEAVES.slice(0, count)))).toBe(root),
 );
 
@@ -123,8 +123,9 @@ it('Merkle path verification terminates for a tree of 2^53 - 1 leaves', () => {
   );
 });
 
-it.each([-1, 3, 0.5, Number.NaN])('merklePath throws for leaf index %s in a tree of 3', (index) =>
-  expect(() => merklePath(portableHash, leavesOf(3), index)).toThrow(RangeError),
+it.each([-1, 3, 0.5, Number.NaN])(
+  'building a Merkle inclusion proof throws for an invalid leaf index (index %s, 3 leaves)',
+  (index) => expect(() => merklePath(portableHash, leavesOf(3), index)).toThrow(RangeError),
 );
 
 it('rejects a Merkle sibling hash that is not 32 bytes, even if the root matches', () => {
@@ -134,7 +135,7 @@ it('rejects a Merkle sibling hash that is not 32 bytes, even if the root matches
   expect([31, 32, 33, 0].map(holds)).toEqual([false, true, false, false]);
 });
 
-it('MerkleTree returns the same roots and paths as merkleRoot and merklePath', () => {
+it('the MerkleTree class returns the same roots and inclusion proofs as the standalone Merkle functions', () => {
   for (let count = 0; count <= 40; count++) {
     const leaves = leavesOf(count);
     const tree = new MerkleTree(portableHash, leaves);

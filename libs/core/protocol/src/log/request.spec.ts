@@ -71,7 +71,7 @@ it('an envelope (signed group of requests) round-trips through its encoding', ()
   );
 });
 
-it('an envelope (signed group of requests) summarizes the count, categories, priority, deadlines and proposer of its requests', () => {
+it('a decoded request bundle reports its request count, categories, highest priority, deadline range and common submitter', () => {
   fc.assert(
     fc.property(anyBody, (body) => {
       const { requests } = body;
@@ -117,14 +117,14 @@ it('the encoding of an envelope (signed group of requests) matches the specifica
   );
 });
 
-it("a member's API gateway and a client with the same id count as different request signers", () => {
+it('a cluster member and a client count as different request signers, even if their ids are equal', () => {
   expect(signerKey(portableHash, gateway)).toBe('g:n1');
   const id = clientId(portableHash, client.publicKey);
   expect(id).toMatch(/^[A-Za-z0-9_-]{43}$/);
   expect(signerKey(portableHash, { ...gateway, nodeId: nodeId(id) })).not.toBe(signerKey(portableHash, client));
 });
 
-describe('decoding an envelope (signed group of requests)', () => {
+describe('the decoder for envelopes (signed groups of requests)', () => {
   const { bytes } = sealed({ signer: gateway, firstNonce: 7n, requests: [someRequest('a'), someRequest('b')] });
 
   it('rejects truncated input and a trailing byte', () => {
@@ -133,7 +133,7 @@ describe('decoding an envelope (signed group of requests)', () => {
     expect(() => decode(Uint8Array.of(...bytes, 0))).toThrow(LayoutError);
   });
 
-  it('rejects any changed byte, or decodes an envelope with a different id', () => {
+  it('either fails or yields a different envelope id if any one input byte is changed', () => {
     for (let at = 0; at < bytes.length; at++) {
       for (const mask of [0x01, 0x80, 0xff]) {
         const changed = bytes.with(at, bytes[at]! ^ mask);
@@ -220,7 +220,7 @@ describe('decoding an envelope (signed group of requests)', () => {
     ['with an empty signature, which is verified later', { signatureBytes: 0 }],
   ] satisfies typeof refused)('accepts an envelope %s', (_, part) => expect(decode(by(part)).bytes).toEqual(by(part)));
 
-  it('rejects nonces above 2^64 - 1', () => {
+  it('rejects an envelope whose consecutive request nonces would run past 2^64 - 1', () => {
     const requests = [someRequest('a'), someRequest('b')];
     const { bytes: last } = sealed({ signer: gateway, firstNonce: NONCE_MAX - 1n, requests });
     expect(proposalId(decode(last), 1)).toBe(`n1:3:${String(NONCE_MAX)}`);
@@ -250,7 +250,7 @@ describe('decoding an envelope (signed group of requests)', () => {
     );
   });
 
-  it('throws only LayoutError on random input', () => {
+  it('throws nothing but its malformed-input error on random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), fc.boolean(), (junk, headed) => {
         const any = headed ? Uint8Array.of(1, 2, 2, 0x6e, 0x31, ...junk) : junk;
@@ -284,7 +284,7 @@ describe('encoding the body of an envelope (signed group of requests)', () => {
   it.each(rows)('throws for %s', (_, act) => expect(act).toThrow(RangeError));
 });
 
-describe('the text format of proposal ids (request identifiers)', () => {
+describe('the text format of request ids', () => {
   it('gives each request a unique id, which parses back to the signer and nonce', () => {
     fc.assert(
       fc.property(anyBody, (body) => {
@@ -319,13 +319,16 @@ describe('the text format of proposal ids (request identifiers)', () => {
     ['n0:12:18446744073709551615', 'g:n0', NONCE_MAX, 12],
     ['n0:9007199254740991:1', 'g:n0', 1n, Number.MAX_SAFE_INTEGER],
     ['abc:5', 'c:abc', 5n, undefined],
-  ])('parses %s', (text, signer, nonce, acceptedView) => {
-    expect(parseProposalId(text)).toEqual({
-      signerKey: signer,
-      nonce,
-      ...(acceptedView === undefined ? {} : { acceptedView }),
-    });
-  });
+  ])(
+    'yields the signer, the nonce and an optional view number when parsed: %s',
+    (text, signer, nonce, acceptedView) => {
+      expect(parseProposalId(text)).toEqual({
+        signerKey: signer,
+        nonce,
+        ...(acceptedView === undefined ? {} : { acceptedView }),
+      });
+    },
+  );
 
   it.each([
     '',
@@ -347,7 +350,7 @@ describe('the text format of proposal ids (request identifiers)', () => {
     'n0:0:18446744073709551616',
     'n0:9007199254740992:1',
     'n0:0x1',
-  ])('rejects %j', (text) => expect(parseProposalId(text)).toBeUndefined());
+  ])('rejects a malformed id: %j', (text) => expect(parseProposalId(text)).toBeUndefined());
 });
 
 it('an envelope (signed group of requests) has the highest priority of its requests', () => {

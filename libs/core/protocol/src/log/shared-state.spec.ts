@@ -38,7 +38,7 @@ function open(message: Signed): Signed | Rejection {
   return isRejection(frame) ? frame : decodePayload(portableHash, frame, swarm.limits);
 }
 
-describe("validation of state transfer messages for pages (nodes of the state's Merkle tree)", () => {
+describe("validation of the messages that transfer the state's Merkle tree to a peer", () => {
   it.each<[string, Draft]>([
     ['a FETCH of one page', forPages(1)],
     ['a FETCH of the maximum number of pages', forPages(FETCH_PAGES_MAX)],
@@ -75,17 +75,17 @@ describe("validation of state transfer messages for pages (nodes of the state's 
     ['another root', { ...shape, shared: { ...shared, pages: someDigest('other') } }],
     ['another revision', { ...shape, shared: { ...shared, revision: 8 } }],
     ['no pages', offer.shape],
-  ])('rejects a state offer that differs from its certificate: %s', (_, other) => {
+  ])('rejects an offered snapshot that does not match its checkpoint certificate (the offer has %s)', (_, other) => {
     const message = swarm.signMessage(1, { ...sharedOffer, shape: other });
     expect(checkContent(swarm.context, message)).toMatchObject({ code: 'bad_certificate' });
   });
 });
 
-describe('requests of the category "state" (operations on keys, locks and tickets)', () => {
+describe('requests that operate on keys, locks or tickets', () => {
   it.each([
     [1, 'malformed'],
     [2, undefined],
-  ])('are accepted only from protocol version 2 on (version %i, validation error: %s)', (protocol, code) => {
+  ])('are rejected in protocol version 1 and accepted in version 2 (version %i, error: %s)', (protocol, code) => {
     const by = createSwarm({ table: { protocol } });
     const envelopes = [by.clientEnvelope('client', 1n, [someRequest('a'), someRequest('b', { category: 'state' })])];
     const batch = createBatch(portableHash, millis(1), envelopes);
@@ -99,18 +99,13 @@ describe('requests of the category "state" (operations on keys, locks and ticket
   it.each<[Category, number]>([
     ['state', STATE_REQUEST_BYTES_MAX],
     ['general', VALUE_BYTES_MAX],
-  ])(
-    'have a size limit separate from that of other categories: a request of category "%s" may carry at most %i bytes',
-    (category, bytes) => {
-      const by = createSwarm();
-      const decode = (length: number) => {
-        const envelope = by.clientEnvelope('client', 1n, [
-          someRequest('', { category, value: new Uint8Array(length) }),
-        ]);
-        return decodeEnvelope(portableHash, envelope.bytes, by.limits).requests[0]?.value.length;
-      };
-      expect(decode(bytes)).toBe(bytes);
-      expect(() => decode(bytes + 1)).toThrow(String(bytes));
-    },
-  );
+  ])('have a different size limit than general-purpose requests (category "%s": %i bytes)', (category, bytes) => {
+    const by = createSwarm();
+    const decode = (length: number) => {
+      const envelope = by.clientEnvelope('client', 1n, [someRequest('', { category, value: new Uint8Array(length) })]);
+      return decodeEnvelope(portableHash, envelope.bytes, by.limits).requests[0]?.value.length;
+    };
+    expect(decode(bytes)).toBe(bytes);
+    expect(() => decode(bytes + 1)).toThrow(String(bytes));
+  });
 });

@@ -76,11 +76,11 @@ const WITH_OPEN_PROOF: readonly MessageKind[] = ['proposal', 'timeout'];
 
 const codeOf = (result: Signed | Frame | Rejection): string => (isRejection(result) ? result.code : 'accepted');
 
-describe('message codec', () => {
+describe('the consensus message codec', () => {
   it('has a test sample for every message kind', () =>
     expect(new Set(samples.map(({ message }) => message.kind))).toEqual(new Set(kinds)));
 
-  it.each(samples)('$name: round-trips through canonical bytes', ({ message, by }) => {
+  it.each(samples)('decodes an encoded message to the original (message: $name)', ({ message, by }) => {
     const bytes = encodeMessage(message);
     const read = open(bytes, by.limits);
     expect(read).toEqual(message);
@@ -88,14 +88,14 @@ describe('message codec', () => {
     expect(bytes).toHaveLength(PAYLOAD_AT + encodePayload(message).length);
   });
 
-  it.each(samples)('$name: decodes from a slice of a larger buffer', ({ message, by }) => {
+  it.each(samples)('decodes a message from a slice of a larger buffer (message: $name)', ({ message, by }) => {
     const bytes = encodeMessage(message);
     const larger = new Uint8Array(bytes.length + 9).fill(0xee);
     larger.set(bytes, 5);
     expect(open(larger.subarray(5, 5 + bytes.length), by.limits)).toEqual(message);
   });
 
-  it.each(samples)('$name: is rejected when truncated', ({ message, by }) => {
+  it.each(samples)('rejects a truncated message (message: $name)', ({ message, by }) => {
     const bytes = encodeMessage(message);
     for (let length = 0; length < bytes.length; length++) {
       const cut = bytes.subarray(0, length);
@@ -111,12 +111,12 @@ describe('message codec', () => {
     }
   });
 
-  it.each(samples)('$name: is rejected with a trailing byte', ({ message, by }) => {
+  it.each(samples)('rejects a message with a trailing byte (message: $name)', ({ message, by }) => {
     expect(['malformed', 'bad_digest']).toContain(codeOf(open(Uint8Array.of(...encodeMessage(message), 0), by.limits)));
   });
 
   it.each(samples)(
-    '$name: with any byte changed, is rejected or re-encodes to the changed bytes',
+    'accepts input with one changed byte only if it is itself a canonical encoding (message: $name)',
     ({ message, by }) => {
       const bytes = encodeMessage(message);
       for (let at = 0; at < bytes.length; at++) {
@@ -136,7 +136,7 @@ describe('message codec', () => {
   );
 
   it.each(samples)(
-    '$name: a corrupted payload with a recomputed digest is either rejected or a canonical encoding',
+    'accepts an altered payload only if it is canonically encoded, even when its digest matches (message: $name)',
     ({ message, by }) => {
       const payload = encodePayload(message);
       for (let at = 0; at < payload.length; at++) {
@@ -149,7 +149,7 @@ describe('message codec', () => {
     },
   );
 
-  it.each(kinds)('%s: has its kind code in the second byte', (kind) => {
+  it.each(kinds)('writes the message kind into the second byte (kind: %s)', (kind) => {
     const bytes = encodeMessage(samples.find(({ message }) => message.kind === kind)!.message);
     expect([bytes[0], bytes[1]]).toEqual([WIRE_VERSION, MESSAGE_KINDS[kind]]);
   });
@@ -189,7 +189,7 @@ describe('decoding the frame (header and raw payload) of a consensus message', (
   ];
   it.each(rows)('rejects %s', (_, wrong, code) => expect(codeOf(decodeFrame(wrong, limits))).toBe(code));
 
-  it("allows only an epoch change message to be as large as the broker's payload limit", () => {
+  it("lets an epoch change message exceed the size limit for other messages, up to the broker's payload limit", () => {
     const proof = encodeMessage(sampleMessage(swarm, 'epochChange'));
     const padded = (length: number, from: Uint8Array): Uint8Array => {
       const larger = new Uint8Array(length);
@@ -213,7 +213,7 @@ describe('decoding the frame (header and raw payload) of a consensus message', (
 describe('the signed digest in a consensus message header', () => {
   const batch = someBatch(swarm);
   it.each(samples.filter(({ message }) => !['prepare', 'commit', 'vote'].includes(message.kind)))(
-    '$name: must match the payload, if there is one',
+    'must match the payload, unless the message has no payload (message: $name)',
     ({ name, message, by }) => {
       const read = open(encodeMessage({ ...message, digest: someDigest('other') }), by.limits);
       // A PRE-PREPARE without its batch has no payload to compare with the digest, so the decoder accepts any digest.
@@ -221,13 +221,13 @@ describe('the signed digest in a consensus message header', () => {
     },
   );
 
-  it('CHECKPOINT signs a digest of sequence and content', () => {
+  it('covers both the sequence number and the content of a CHECKPOINT', () => {
     const message = sampleMessage(swarm, 'checkpoint');
     expect(message.digest).toBe(checkpointDigest(portableHash, message.sequence, message.content));
     expect(codeOf(open(encodeMessage({ ...message, sequence: sequence(16) })))).toBe('bad_digest');
   });
 
-  it('is the batch digest in a PRE-PREPARE, and may be the null (no-op) digest only if no batch is attached', () => {
+  it('identifies the attached batch of a PRE-PREPARE, which is rejected if it has a batch but the no-op digest', () => {
     const message = sampleMessage(swarm, 'prePrepare');
     expect(message.digest).toBe(batch.digest);
     const fields = { ...message, digest: NULL_DIGEST };
@@ -507,7 +507,7 @@ describe('decoding the payload of a consensus message', () => {
   );
 });
 
-describe('message decoder fuzzing', () => {
+describe('the consensus message decoder under fuzzing', () => {
   const valid = samples.map(({ message }) => encodeMessage(message));
   const junk = fc.uint8Array({ maxLength: 300 });
 
@@ -531,7 +531,7 @@ describe('message decoder fuzzing', () => {
     );
   });
 
-  it('accepts a mutated payload with a matching digest only if it is canonical', () => {
+  it('accepts a mutated payload only if it is canonically encoded, even when its digest matches', () => {
     const payloads = samples.map(({ message }) => [message, encodePayload(message)] as const);
     const mangled = fc
       .tuple(fc.constantFrom(...payloads), fc.nat(800), fc.nat(40), junk, fc.boolean())
@@ -553,7 +553,7 @@ describe('message decoder fuzzing', () => {
     );
   });
 
-  it('rejects a message with a changed kind, or re-encodes it to the same bytes', () => {
+  it('accepts a message with an altered kind byte only if it is a canonical encoding of the new kind', () => {
     for (const { message } of samples) {
       for (const kind of kinds) {
         if (kind === message.kind) continue;

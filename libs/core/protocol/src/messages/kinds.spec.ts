@@ -17,26 +17,29 @@ const said = (kind: MessageKind, change: Partial<Statement> = {}): Statement => 
 });
 const other = { digest: someDigest('other') };
 
-describe('equivocation detection on signed statements (message headers)', () => {
-  it.each(kinds)('two %s statements conflict only if they are different votes for one slot or view', (kind) => {
-    const both = (change: Partial<Statement>): boolean => {
-      const result = contradict(said(kind), said(kind, change));
-      expect(contradict(said(kind, change), said(kind))).toBe(result);
-      return result;
-    };
-    const perSlot = PER_SLOT.includes(kind);
-    const perView = PER_VIEW.includes(kind);
-    expect(both(other)).toBe(perSlot || perView);
-    expect(both({ ...other, sequence: sequence(10) })).toBe(perView);
-    expect(EVIDENCE_KINDS.includes(kind)).toBe(perSlot || perView);
-    // Two statements with the same digest never conflict, even if other fields differ.
-    expect(both({})).toBe(false);
-    expect(both({ sequence: sequence(10) })).toBe(false);
-    for (const apart of [{ epoch: epoch(3) }, { view: view(8) }, { sender: memberIndex(2) }])
-      expect(both({ ...other, ...apart })).toBe(false);
-  });
+describe('equivocation detection', () => {
+  it.each(kinds)(
+    'finds a conflict only between different votes by one member for the same slot or view (message kind: %s)',
+    (kind) => {
+      const both = (change: Partial<Statement>): boolean => {
+        const result = contradict(said(kind), said(kind, change));
+        expect(contradict(said(kind, change), said(kind))).toBe(result);
+        return result;
+      };
+      const perSlot = PER_SLOT.includes(kind);
+      const perView = PER_VIEW.includes(kind);
+      expect(both(other)).toBe(perSlot || perView);
+      expect(both({ ...other, sequence: sequence(10) })).toBe(perView);
+      expect(EVIDENCE_KINDS.includes(kind)).toBe(perSlot || perView);
+      // Two statements with the same digest never conflict, even if other fields differ.
+      expect(both({})).toBe(false);
+      expect(both({ sequence: sequence(10) })).toBe(false);
+      for (const apart of [{ epoch: epoch(3) }, { view: view(8) }, { sender: memberIndex(2) }])
+        expect(both({ ...other, ...apart })).toBe(false);
+    },
+  );
 
-  it('statements of different kinds never conflict', () => {
+  it('never finds a conflict between messages of different kinds', () => {
     for (const one of kinds)
       for (const two of kinds) if (one !== two) expect(contradict(said(one), said(two, other))).toBe(false);
   });

@@ -34,18 +34,21 @@ describe("validation of a consensus message's sender, epoch and kind", () => {
   ];
   const ownOf = (kind: MessageKind): TestSwarm => engines.find(([named]) => named === kind)?.[1] ?? swarm;
 
-  it.each(kinds)('accepts %s from any member, unless the kind is reserved for the leader', (kind) => {
-    const leads = kind === 'prePrepare' || kind === 'newView' || kind === 'proposal';
-    const by = ownOf(kind);
-    // In PBFT, member 1 leads view 5. In HotStuff each member leads two consecutive views, so member 2 leads view 5.
-    const leader = by === swarm ? 1 : 2;
-    for (let sender = 0; sender < 4; sender++)
-      expect(checkMembership(by.committee, by.statement(kind, sender, at))?.code).toBe(
-        leads && sender !== leader ? 'not_the_leader' : undefined,
-      );
-  });
+  it.each(kinds)(
+    'accepts proposals and NEW-VIEWs only from the leader, and other messages from any member (kind: %s)',
+    (kind) => {
+      const leads = kind === 'prePrepare' || kind === 'newView' || kind === 'proposal';
+      const by = ownOf(kind);
+      // In PBFT, member 1 leads view 5. In HotStuff each member leads two consecutive views, so member 2 leads view 5.
+      const leader = by === swarm ? 1 : 2;
+      for (let sender = 0; sender < 4; sender++)
+        expect(checkMembership(by.committee, by.statement(kind, sender, at))?.code).toBe(
+          leads && sender !== leader ? 'not_the_leader' : undefined,
+        );
+    },
+  );
 
-  it.each(engines)('rejects %s in a swarm that runs the other consensus engine', (kind, own, other) => {
+  it.each(engines)('rejects PBFT messages in a HotStuff cluster, and the reverse (kind: %s)', (kind, own, other) => {
     for (let sender = 0; sender < 4; sender++)
       expect(checkMembership(other.committee, other.statement(kind, sender, at))).toMatchObject({
         code: 'malformed',
@@ -54,7 +57,7 @@ describe("validation of a consensus message's sender, epoch and kind", () => {
     expect([own, other].map(({ committee }) => committee.table.engine).sort()).toEqual(['hotstuff', 'pbft']);
   });
 
-  it('accepts the shared message kinds in both PBFT and HotStuff', () => {
+  it('accepts message kinds that are specific to neither PBFT nor HotStuff under both algorithms', () => {
     for (const kind of kinds.filter((all) => !engines.some(([named]) => named === all)))
       for (const by of [swarm, linear])
         expect(checkMembership(by.committee, by.statement(kind, 1, at))).toBeUndefined();
@@ -242,7 +245,7 @@ describe('content validation of PBFT messages', () => {
   ];
   it.each(rows)('rejects %s', (_, message, expected) => expect(verdict(message)).toBe(expected));
 
-  it('verifies the signed requests in a PRE-PREPARE, but not those in a DECIDED (a batch with its commit certificate)', () => {
+  it('verifies request signatures in a proposed batch, but skips them in a batch that has a commit certificate', () => {
     const asked: string[] = [];
     const context = {
       ...swarm.context,
@@ -381,7 +384,7 @@ it('message validation rejects an epoch change that switches the consensus algor
   );
 });
 
-describe('extracting envelopes (signed groups of requests) from a message', () => {
+describe('extracting signed request bundles from a consensus message', () => {
   const envelopes = [{ id: 'a' }, { id: 'b' }];
   it.each([
     ['a REQUESTS message', { kind: 'requests', envelopes }, ['a', 'b']],
@@ -389,7 +392,7 @@ describe('extracting envelopes (signed groups of requests) from a message', () =
     ['a block of HotStuff', { kind: 'proposal', batch: { envelopes } }, ['a', 'b']],
     ['an empty block', { kind: 'proposal', batch: undefined }, []],
     ['a vote', { kind: 'vote' }, []],
-  ])('returns the request envelopes, if any, of %s', (_, message, ids) => {
+  ])('returns every bundle that the message carries, or an empty list (input: %s)', (_, message, ids) => {
     expect(envelopesIn(message as unknown as Signed).map(({ id }) => id)).toEqual(ids);
   });
 });

@@ -41,7 +41,7 @@ const OPERATIONS: readonly Operation[] = [
 
 describe("parsing a request to change the cluster's membership or configuration", () => {
   it.each(OPERATIONS.map((operation) => [operation.kind, operation.nonce, operation] as const))(
-    'round-trips %s with nonce %d, with JSON keys in any order',
+    'returns the encoded operation, whatever the order of the JSON keys (operation %s, nonce %d)',
     (_kind, _nonce, operation) => {
       const value = approvedBy(operation, 'root', 'n1');
       const read = parseSystemRequest(value);
@@ -229,8 +229,8 @@ describe("parsing a request to change the cluster's membership or configuration"
   });
 });
 
-describe('in a membership request, the signed bytes', () => {
-  it('of an approval consist of the domain prefix, swarm id and canonical JSON', () => {
+describe('the signed bytes in a membership change request', () => {
+  it('are, for an approval, a domain separator, the cluster id and the change as canonical JSON', () => {
     const bytes = operationBytes(SWARM_ID, leaveOf(7, 'n1', 0));
     expect(toHex(bytes)).toBe(
       toHex(asciiBytes('concordat/1 operation\n')) +
@@ -239,7 +239,7 @@ describe('in a membership request, the signed bytes', () => {
     );
   });
 
-  it('of a join proof consist of the domain prefix, swarm id, epoch, sequence, node id and key', () => {
+  it("are, for a joining node's proof, a domain separator, the cluster id, epoch, sequence, node id and key", () => {
     const { epoch, stable_sequence } = { epoch: 3, stable_sequence: 0x0102 };
     const publicKey = keyOf('n9');
     const claim = { epoch, stableSequence: stable_sequence, nodeId: 'n9', publicKey } as unknown as Parameters<

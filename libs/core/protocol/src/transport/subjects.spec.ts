@@ -44,20 +44,23 @@ const rows: [subject: string, made: string][] = [
   ['bft.local.api.validate.message', subjects.api('validate.message')],
   ['bft.local.api.cluster.status.n3', subjects.api('cluster.status', 'n3')],
 ];
-it.each(rows)('builds the NATS subject %s', (subject, made) => expect(made).toBe(subject));
+it.each(rows)('NATS subject names are built in the expected format: %s', (subject, made) => expect(made).toBe(subject));
 
-it.each(['', 'a.b', '>', '*', 'a b', 'ä', 'x'.repeat(64)])('rejects %j as a NATS subject token', (text) => {
-  const acts: (() => unknown)[] = [
-    () => subjectsOf(text),
-    () => subjects.consensus(text, 'commit'),
-    () => subjects.direct(text, 'n0', 'commit'),
-    () => subjects.direct('n0', text, 'commit'),
-    () => subjects.allDirect(text),
-    () => subjects.threat(text, 'evidence'),
-    () => subjects.api('propose', text),
-  ];
-  for (const act of acts) expect(act).toThrow(RangeError);
-});
+it.each(['', 'a.b', '>', '*', 'a b', 'ä', 'x'.repeat(64)])(
+  'a string that is not a valid part of a NATS subject name is rejected: %j',
+  (text) => {
+    const acts: (() => unknown)[] = [
+      () => subjectsOf(text),
+      () => subjects.consensus(text, 'commit'),
+      () => subjects.direct(text, 'n0', 'commit'),
+      () => subjects.direct('n0', text, 'commit'),
+      () => subjects.allDirect(text),
+      () => subjects.threat(text, 'evidence'),
+      () => subjects.api('propose', text),
+    ];
+    for (const act of acts) expect(act).toThrow(RangeError);
+  },
+);
 
 it('the names of the event kinds published on NATS are unique', () => {
   expect(new Set(EVENT_KINDS).size).toBe(EVENT_KINDS.length);
