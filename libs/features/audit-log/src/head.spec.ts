@@ -21,7 +21,7 @@ describe('a request to record an audit log head (size and Merkle root)', () => {
   ])('is rejected if it has %s', (_, text, reason) => expect(readGrowth(utf8Bytes(text))).toBe(reason));
 });
 
-describe("validation of a signed audit log head (size and Merkle root) and its signer's appointment (authorization by an operator)", () => {
+describe('verification of an audit log head that a logging service signed', () => {
   it.each([
     ['accepts a head from an appointed logger', appointed(), undefined],
     [

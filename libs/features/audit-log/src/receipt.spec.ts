@@ -14,15 +14,15 @@ const first = cut(chain, 7);
 const rest = new LogChain(hash, begun(first));
 for (const text of texts.slice(7)) rest.take(text);
 
-describe('a pruned audit log', () => {
-  it('verifies against later log heads (size and Merkle root), but not against a forged head', () => {
+describe('an audit log whose oldest entries were pruned', () => {
+  it('passes verification against its real Merkle roots, and fails against a forged root', () => {
     const heads = [7, 8, 13, 20].map((size) => headOf(chain, size).value);
     expect(verifyLog(hash, texts.slice(7), heads, begun(first))).toMatchObject({ holds: true, size: 20 });
     const forged = heads.with(2, { ...heads[2]!, root: heads[1]!.root });
     expect(verifyLog(hash, texts.slice(7), forged, begun(first))).toMatchObject({ holds: false, index: 13 });
   });
 
-  it('can be pruned a second time, and the second signed summary of pruned entries must extend the first', () => {
+  it('can be pruned again, and the signed record of that pruning must prove consistency with the first pruning', () => {
     expect(rest.append(decision(21), NOW, false)).toBe(logOf(20).chain.append(decision(21), NOW, false));
     const second = cut(rest, 12);
     expect(validateReceipts(hash, [first, second])).toBeUndefined();

@@ -13,7 +13,7 @@ const committeeOf = (keys: readonly Uint8Array[]): Committee => {
 };
 const committee = committeeOf(seeds.map((seed) => ed25519.getPublicKey(seed)));
 
-it('members generate a ballot key with their Ed25519 keys and decrypt a tally with it', () => {
+it('members use their Ed25519 keys to generate a threshold key that then decrypts the vote counts of a secret poll', () => {
   // Use only 8 proof rounds, for speed. That would make cheating easier, but no member cheats in this test.
   const instance = { ...good(createKeyInstance(good(ballotKeyOptions(SWARM, committee)))), rounds: 8 };
   const generation = new KeyGeneration(instance);
@@ -33,7 +33,7 @@ it('members generate a ballot key with their Ed25519 keys and decrypt a tally wi
   });
 });
 
-it('readBallotKey decodes an encoded ballot key and rejects a malformed one', () => {
+it("the decoder for a secret poll's public key accepts a valid encoding and rejects malformed ones", () => {
   const claimed = writeBallotKey(sharedKey().key);
   expect(writeBallotKey(good(readBallotKey(committee, claimed)))).toEqual(claimed);
   const { publicKey } = claimed;
@@ -48,7 +48,7 @@ it('readBallotKey decodes an encoded ballot key and rejects a malformed one', ()
     expect(readBallotKey(committee, { ...claimed, publicKey: other })).toMatchObject({ code: 'bad_key' });
 });
 
-it('ballot key generation rejects a member whose public key has small order', () => {
+it("key generation for secret polls cannot start if a member's public key is a curve point of small order", () => {
   const keys = committee.table.members.map(({ publicKey }) => publicKey);
   const small = new Uint8Array(32);
   expect(ballotKeyOptions(SWARM, committeeOf(keys.with(1, small)))).toMatchObject({ refused: true, index: 2 });

@@ -2,13 +2,13 @@ import { utf8Bytes } from '@concordat/protocol';
 import { decodeOpenVote, encodeOpenVote, REASON_BYTES_MAX } from './open-vote';
 
 it.each(['', 'because', 'weil ⚖️', 'r'.repeat(REASON_BYTES_MAX)])(
-  'a non-secret ballot vote and its reason text are unchanged by encoding and decoding (sample %#)',
+  'a vote in a non-secret poll keeps its choice and its reason text through encoding and decoding (sample %#)',
   (reason) => {
     expect(decodeOpenVote(encodeOpenVote({ choice: 1, reason }), 2)).toEqual({ choice: 1, reason });
   },
 );
 
-it('encoding a non-secret ballot vote rejects a reason that is too long or not valid Unicode', () => {
+it('a vote in a non-secret poll cannot be encoded if its reason text is too long or invalid Unicode', () => {
   expect(() => encodeOpenVote({ choice: 0, reason: 'r'.repeat(REASON_BYTES_MAX + 1) })).toThrow('the maximum is 1000');
   expect(() => encodeOpenVote({ choice: 0, reason: '\ud800' })).toThrow(RangeError);
 });
@@ -19,6 +19,6 @@ it.each([
   ['a reason that is too long', new Uint8Array(2 + REASON_BYTES_MAX), 'malformed'],
   ['a reason that is not UTF-8', Uint8Array.of(0, 0xff), 'malformed'],
   ['a truncated UTF-8 character', new Uint8Array([0, ...utf8Bytes('é').subarray(0, 1)]), 'malformed'],
-])('decoding a non-secret ballot vote rejects %s', (_, bytes, code) => {
+])('the decoder for votes in non-secret polls rejects %s', (_, bytes, code) => {
   expect(decodeOpenVote(bytes, 2)).toMatchObject({ refused: true, code });
 });

@@ -22,7 +22,7 @@ const votesOf = (choices: readonly string[], votes: string): VoterChoice[] =>
     return choice < 0 ? [] : [{ voter, choice }];
   });
 
-describe('an approve-or-reject ballot', () => {
+describe('a yes-or-no poll', () => {
   const weighted = (thresholdPercent: number) => ({ rule: 'weighted', thresholdPercent }) as const;
   it.each<[string, Partial<BallotQuestion>, string, string]>([
     ['is approved with more votes for than against', {}, 'aar--', 'approved'],
@@ -50,7 +50,7 @@ describe('an approve-or-reject ballot', () => {
   });
 });
 
-describe('a ballot with several choices', () => {
+describe('a poll with several choices', () => {
   it.each<[string, Partial<BallotQuestion>, string, string | undefined]>([
     ['selects the choice with the most votes', {}, '00112333', '3'],
     ['is undecided on a tie', {}, '0011....', undefined],
@@ -70,7 +70,7 @@ describe('a ballot with several choices', () => {
   });
 });
 
-it('the outcome of a secret ballot is computed from the vote counts alone', () => {
+it('the outcome of a secret poll is computed from the totals per choice, without the individual votes', () => {
   const question = questionOf(
     [0, 1, 2].map((at) => voterOf(at)),
     { rule: 'majority' },
@@ -88,7 +88,7 @@ describe('caps on the voting weight of a group of voters', () => {
     expect(counted([of('a'), of('b'), of('c', { weight: 2 })], provider(50))).toEqual([1000, 1000, 2000]);
   });
 
-  it("reduce a group's weight to the allowed percentage of the total weight after the reduction", () => {
+  it('scale down a group that exceeds its cap until its share of the new total weight equals the cap', () => {
     const seven = [of('a'), of('a'), ...[2, 3, 4, 5, 6].map((at) => voterOf(at))];
     // The two voters that share a provider are capped at 20 %. Together they count 1.25 of a total of 6.25.
     expect(counted(seven, provider(20))).toEqual([625, 625, 1000, 1000, 1000, 1000, 1000]);
@@ -106,7 +106,7 @@ describe('caps on the voting weight of a group of voters', () => {
     expect(counted(voters, provider(25))).toEqual([1000, 1000, 1000, 1000]);
   });
 
-  it('give a voter the lower weight when two caps apply', () => {
+  it('give a voter who is in two capped groups the lower of the two reduced weights', () => {
     const both = { tags: { provider: 'a', host: 'h' } };
     const voters = [voterOf(0, both), of('a'), voterOf(2), voterOf(3)];
     expect(counted(voters, provider(20), { tag: 'host', percent: 10 })).toEqual([250, 250, 1000, 1000]);
@@ -114,7 +114,7 @@ describe('caps on the voting weight of a group of voters', () => {
   });
 });
 
-describe('ballot weights and outcomes', () => {
+describe('the computed voting weights and outcomes of polls', () => {
   const tags = fc.record(
     { provider: fc.constantFrom('a', 'b', 'c'), host: fc.constantFrom('x', 'y') },
     { requiredKeys: [] },

@@ -18,7 +18,7 @@ const fields = {
   closes_at: 5000,
 };
 
-it('a ballot question is unchanged by encoding and parsing', () => {
+it('a poll definition is unchanged by encoding and parsing', () => {
   expect(parseQuestion(encodeQuestion(question))).toEqual(question);
   expect(utf8Text(encodeQuestion(question))).toBe(canonicalJson(fields));
 });
@@ -42,7 +42,7 @@ const open: BallotQuestion = {
 };
 const openFields = JSON.parse(utf8Text(encodeQuestion(open))) as Readonly<Record<string, unknown>>;
 
-it('a non-secret ballot question with weights, tags and caps is unchanged by encoding and parsing', () => {
+it('a poll definition with voter weights, voter tags and weight caps is unchanged by encoding and parsing', () => {
   expect(parseQuestion(encodeQuestion(open))).toEqual(open);
   expect(openFields).toMatchObject({
     voters: [
@@ -54,7 +54,7 @@ it('a non-secret ballot question with weights, tags and caps is unchanged by enc
   });
 });
 
-it('a ballot (poll) on whether to accept a proposed value must be non-secret, require unanimity and offer only approve and reject', () => {
+it('a poll on whether to accept a proposed value must be a non-secret yes-or-no poll that requires unanimity', () => {
   const proposal = { category: 'general', value: utf8Bytes('{"a":1}') } as const;
   const asked = { ...question, choices: ['approve', 'reject'], secrecy: 'open', rule: 'unanimous', proposal } as const;
   expect(parseQuestion(encodeQuestion(asked))).toEqual(asked);
@@ -98,13 +98,13 @@ it.each([
     { ...named({ tags: { host: 'h' } }), caps: [{ tag: 'host', percent: 99 }] },
     /^caps: 1 values of host at 99 percent each leave the rest to nobody/,
   ],
-])('parseQuestion rejects a ballot with %s', (_, change, reason) => {
+])('the parser of poll definitions rejects a poll with %s', (_, change, reason) => {
   const fields: object = JSON.parse(JSON.stringify({ ...openFields, ...change })) as object;
   const read = parseQuestion(utf8Bytes(canonicalJson(fields)));
   expect(read).toMatchObject({ code: 'bad_question', reason: expect.stringMatching(reason) as string });
 });
 
-it('a ballot question of the maximum size is unchanged by encoding and parsing', () => {
+it('a poll definition of the maximum size is unchanged by encoding and parsing', () => {
   const largest = {
     question: 'q'.repeat(1024),
     choices: Array.from({ length: 16 }, (_, at) => String(at).padStart(64, '-')),
@@ -130,13 +130,13 @@ it.each([
   ['a non-numeric closing time', { closes_at: '5000' }, /^closes_at/],
   ['an unknown request kind', { kind: 'opened' }, /^request/],
   ['an unknown field', { more: 1 }, /^request/],
-])('parseQuestion rejects a question with %s', (_, change, reason) => {
+])('the parser of poll definitions rejects a question with %s', (_, change, reason) => {
   const read = parseQuestion(utf8Bytes(canonicalJson({ ...fields, ...change })));
   expect(read).toMatchObject({ code: 'bad_question', reason: expect.stringMatching(reason) as string });
 });
 
 it.each(['null', '[]', '3', '{', ` ${canonicalJson(fields)}`, JSON.stringify(fields)])(
-  'parseQuestion rejects the malformed or non-canonical input %s',
+  'the parser of poll definitions rejects input that is not a JSON object in canonical form (input: %s)',
   (text) => {
     expect(parseQuestion(utf8Bytes(text))).toMatchObject({ code: 'bad_question' });
   },

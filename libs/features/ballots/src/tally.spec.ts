@@ -18,13 +18,13 @@ it.each([
   { name: 'a yes-or-no ballot', choices: 2, votes: [0, 1, 1], counts: [1, 2] },
   { name: 'a ballot with five choices', choices: 5, votes: [4, 4, 0, 2], counts: [1, 0, 1, 0, 2] },
   { name: 'a ballot without votes', choices: 2, votes: [], counts: [0, 0] },
-])('different sets of members decrypt the correct counts of $name', ({ choices, votes, counts }) => {
+])('different subsets of members decrypt the same, correct vote counts for $name', ({ choices, votes, counts }) => {
   const tally = tallyOf(choices, votes);
   const parts = partsOfAll(key, shares, tally);
   for (const from of [0, 2]) expect(tallyResult(key, tally, parts.slice(from))).toMatchObject({ counts });
 });
 
-it('the tally reports invalid votes and does not count them', () => {
+it('the tally of a secret poll lists invalid votes and leaves them out of the counts', () => {
   const terms = termsOf(key);
   const [first, second, third] = [0, 1, 1].map((choice, voter) => castBy(terms, voter, choice));
   const tally = tallyVotes(terms, RECORD, [first!, { ...second!, vote: first!.vote }, third!]);
@@ -32,7 +32,7 @@ it('the tally reports invalid votes and does not count them', () => {
   expect(tallyResult(key, tally, partsOfAll(key, shares, tally))).toMatchObject({ counts: [1, 1] });
 });
 
-describe('partial decryptions of a ballot tally', () => {
+describe('partial decryptions of the vote counts of a secret poll', () => {
   const tally = tallyOf(2, [1, 0, 1]);
   const parts = partsOfAll(key, shares, tally);
 
@@ -56,7 +56,7 @@ describe('partial decryptions of a ballot tally', () => {
     for (const each of parts) expect(checkTallyParts(key, alone, each)).toMatchObject({ code: 'bad_part' });
   });
 
-  it('are rejected for a tally with another ballot digest, even if the votes are the same', () => {
+  it('are rejected when replayed for another poll, even if that poll has identical votes', () => {
     const other = tallyOf(2, [1, 0, 1], digest('ce'.repeat(32)));
     expect(checkTallyParts(key, other, parts[0]!)).toMatchObject({ code: 'bad_part' });
   });

@@ -29,7 +29,7 @@ describe("members' signatures on a response", () => {
     expect(isAttested(basis, bytes, attestations)).toBe(holds);
   });
 
-  it('cover the swarm id, the request and the result', () => {
+  it('cover the cluster id, the request and the result', () => {
     const all = [
       bytes,
       attestedBytes(hash, digest('1'.repeat(64)), { envelope: 'a' }, [{ revision: 1 }]),

@@ -17,19 +17,22 @@ describe('the change history of the key-value store', () => {
     [{ after: 3, through: 99 }, 6, []],
     [{ of: 'locks' }, 6, ['5 acquired a', '6 released a']],
     [{ after: Number.MAX_SAFE_INTEGER }, Number.MAX_SAFE_INTEGER, []],
-  ])('returns the changes that match the query %j', (question, revision, changes) => {
-    const bench = new Bench();
-    bench.batch('ann', [put('a'), { op: 'txn', then: [put('b'), put('ab')] }]);
-    bench.ask('ann', { op: 'delete', key: 'a' });
-    const lease = bench.grant('ann');
-    bench.batch('ann', [
-      { op: 'acquire', name: 'a', lease },
-      { op: 'revoke', lease },
-    ]);
-    expect(told(bench, question)).toEqual([revision, changes]);
-  });
+  ])(
+    "returns only the changes that match a query's type, key prefix and revision range (query: %j)",
+    (question, revision, changes) => {
+      const bench = new Bench();
+      bench.batch('ann', [put('a'), { op: 'txn', then: [put('b'), put('ab')] }]);
+      bench.ask('ann', { op: 'delete', key: 'a' });
+      const lease = bench.grant('ann');
+      bench.batch('ann', [
+        { op: 'acquire', name: 'a', lease },
+        { op: 'revoke', lease },
+      ]);
+      expect(told(bench, question)).toEqual([revision, changes]);
+    },
+  );
 
-  it('splits a large response only between revisions', () => {
+  it('keeps all changes of one revision on the same page when it paginates a large response', () => {
     const bench = new Bench();
     const both = { op: 'txn', then: [put('a', 60_000), put('b', 60_000)] } as const;
     bench.batch('ann', [both, both, both]);
@@ -58,7 +61,7 @@ describe('the change history of the key-value store', () => {
     expect([told(bench, { after: 1 }), told(bench, { after: 2 })]).toEqual([undefined, [3, ['3 put c']]]);
   });
 
-  it('shrinks when its limit is lowered', () => {
+  it('discards old changes when an operator lowers its size limit', () => {
     const bench = new Bench();
     bench.ask('ann', put('a'));
     bench.ask('operator', { op: 'set_limits', history_bytes: 0 });

@@ -43,7 +43,7 @@ describe('a key-value request', () => {
       { ...put('c'), lease: 2 },
       { error: 'LEASE_ENDED', message: 'lease 2 has ended, or never was' },
     ],
-  ])('leaves the state unchanged: %s', (_, request, outcome) => {
+  ])('leaves the store unchanged if it fails or has nothing to write (case: %s)', (_, request, outcome) => {
     const bench = filled();
     const before = bench.written;
     expect(bench.ask('ann', request)).toEqual({ revision: 5, ...outcome });
@@ -57,13 +57,13 @@ describe('a key-value request', () => {
     ['put without the lease', put('b/1', ''), {}, [A, { ...B, revision: 6, version: 2, lease: null }, C]],
     ['delete', { op: 'delete', key: 'a', if_revision: 3 }, { deleted: 1 }, [B, C]],
     ['delete of a prefix', { op: 'delete_prefix', prefix: 'b' }, { deleted: 2, more: false }, [A]],
-  ])('increases the revision by one: %s', (_, request, outcome, entries) => {
+  ])("that modifies keys increases the store's revision by exactly one (case: %s)", (_, request, outcome, entries) => {
     const bench = filled();
     expect(bench.ask('bob', request)).toEqual({ revision: 6, ...outcome });
     expect(bench.state.list({ prefix: '' }).entries).toEqual(entries);
   });
 
-  it('deletes at most 1,000 keys of a prefix, and reports that more remain', () => {
+  it('to delete by prefix removes at most 1,000 keys, and reports that more remain', () => {
     const bench = new Bench();
     bench.batch(
       'ann',
@@ -73,7 +73,7 @@ describe('a key-value request', () => {
     expect(bench.state.usage.keys).toBe(1);
   });
 
-  it('returns a partial list when the values are large', () => {
+  it('to list keys returns only a first page if the values are too large for one response', () => {
     const bench = new Bench();
     bench.batch(
       'ann',
@@ -83,7 +83,7 @@ describe('a key-value request', () => {
     expect([entries.length, more]).toEqual([2, true]);
   });
 
-  it('stores the largest key and value in Merkle tree nodes that fit a state transfer chunk', () => {
+  it('that writes a maximum-size key and value creates no Merkle tree node too large for state transfer', () => {
     const bench = filled();
     const [key, value] = ['é'.repeat(BOUNDS.keyBytes / 2), '𝄞'.repeat(BOUNDS.valueBytes / 4)];
     expect(bench.ask('ann', { ...put(key, value), lease: 1 })).toEqual({ revision: 6 });
@@ -98,7 +98,7 @@ function conflict(message: string, entry: object | null): object {
   return { error: 'CONFLICT', message, entry };
 }
 
-describe('a key-value transaction on a store with sample keys', () => {
+describe('an if/then/else transaction on the key-value store', () => {
   it.each<[Comparison, boolean]>([
     [{ key: 'a', value: 'two' }, true],
     [{ key: 'a', is: '!=', value: 'two' }, false],
@@ -116,14 +116,14 @@ describe('a key-value transaction on a store with sample keys', () => {
     [{ key: 'b/1', lease: 1 }, true],
     [{ key: 'a', lease: 0 }, true],
     [{ lock: 'a', fence: 3 }, false],
-  ])('evaluates the condition %j as %s', (comparison, succeeded) => {
+  ])('runs its then-branch only if all conditions hold (condition %j holds: %s)', (comparison, succeeded) => {
     const txn = { op: 'txn', if: [{ key: 'a', version: 2 }, comparison], then: [put('t')], else: [put('e')] } as const;
     const bench = filled();
     expect(bench.ask('ann', txn)).toEqual({ revision: 6, succeeded, results: [{}] });
     expect([bench.state.get('t') !== null, bench.state.get('e') !== null]).toEqual([succeeded, !succeeded]);
   });
 
-  it('writes at one revision, and a get sees the writes before it', () => {
+  it('applies all of its writes at one revision, and lets its reads see its own earlier writes', () => {
     const get = { op: 'get', key: 'a' } as const;
     const then: Step[] = [get, put('a'), get, { op: 'delete', key: 'b/1' }, { op: 'delete', key: 'c' }];
     const after = { ...A, value: 'v', revision: 6, version: 3 };
@@ -138,7 +138,7 @@ describe('a key-value transaction on a store with sample keys', () => {
     ['NOT_PERMITTED', [put('~other/x')]],
     ['LEASE_ENDED', [{ ...put('x'), lease: 9 }]],
     ['ANSWER_TOO_LARGE', [put('x', 'x'.repeat(60_000)), ...Array<Step>(5).fill({ op: 'get', key: 'x' })]],
-  ])('writes nothing when a later step fails with %s', (error, steps) => {
+  ])('applies none of its writes if one of its steps fails (error: %s)', (error, steps) => {
     const bench = filled();
     const before = bench.written;
     expect(bench.ask('ann', { op: 'txn', then: [put('a'), ...steps] })).toMatchObject({ error });
@@ -146,7 +146,7 @@ describe('a key-value transaction on a store with sample keys', () => {
   });
 });
 
-describe('storage limits of a partly filled key-value store', () => {
+describe('the storage limits of the key-value store', () => {
   const { bytes } = filled().state.usage;
 
   it.each<[keyof Limits, number, StateRequest]>([
@@ -160,19 +160,22 @@ describe('storage limits of a partly filled key-value store', () => {
     ['bytes', bytes + 75, { op: 'grant', ttl_ms: 500 }],
     ['leases', 2, { op: 'grant', ttl_ms: 500 }],
     ['owner_leases', 2, { op: 'grant', ttl_ms: 500 }],
-  ])('must have "%s" set to at least %i, or the store rejects the request %j', (limit, enough, request) => {
-    const bench = filled();
-    const max = enough - 1;
-    bench.ask('operator', { op: 'set_limits', [limit]: max });
-    const before = bench.written;
-    const message = `the limit ${limit} is ${max}`;
-    expect(bench.ask('ann', request)).toEqual({ revision: 6, error: 'STATE_FULL', message, limit, max });
-    expect(bench.written).toBe(before);
-    const limits = { ...DEFAULT_LIMITS, [limit]: enough };
-    expect(bench.ask('operator', { op: 'set_limits', [limit]: enough })).toEqual({ revision: 7, limits });
-    expect(bench.ask('ann', request)).toMatchObject({ revision: 8 });
-    if (limit === 'bytes') expect(bench.state.usage.bytes).toBe(enough);
-  });
+  ])(
+    'allow a request that exactly reaches a limit, and reject one that exceeds it (%s, %i needed by %j)',
+    (limit, enough, request) => {
+      const bench = filled();
+      const max = enough - 1;
+      bench.ask('operator', { op: 'set_limits', [limit]: max });
+      const before = bench.written;
+      const message = `the limit ${limit} is ${max}`;
+      expect(bench.ask('ann', request)).toEqual({ revision: 6, error: 'STATE_FULL', message, limit, max });
+      expect(bench.written).toBe(before);
+      const limits = { ...DEFAULT_LIMITS, [limit]: enough };
+      expect(bench.ask('operator', { op: 'set_limits', [limit]: enough })).toEqual({ revision: 7, limits });
+      expect(bench.ask('ann', request)).toMatchObject({ revision: 8 });
+      if (limit === 'bytes') expect(bench.state.usage.bytes).toBe(enough);
+    },
+  );
 
   it('allow requests that free space while the store is over a limit', () => {
     const bench = filled();

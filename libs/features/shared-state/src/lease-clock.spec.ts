@@ -65,13 +65,16 @@ describe("a member's lease expiry timer", () => {
   it.each([
     [0, BOUNDS.leasesAtOnce + 5, [BOUNDS.leasesAtOnce, 5]],
     [BOUNDS.attached, 20, [16, 4]],
-  ])('splits the expiry votes for many leases with %i keys each into several requests', (attached, length, counts) => {
-    const clock = new LeaseClock('n1');
-    const leases = tableOf(Array.from({ length }, (_, n) => ({ ...LEASE, id: n + 1, attached })));
-    expect([0, 5000, 5100].map((nowMs) => clock.look(leases, 0, nowMs).length)).toEqual([0, ...counts]);
-  });
+  ])(
+    'spreads its votes to expire leases over several requests when many leases run out at once (%i keys per lease)',
+    (attached, length, counts) => {
+      const clock = new LeaseClock('n1');
+      const leases = tableOf(Array.from({ length }, (_, n) => ({ ...LEASE, id: n + 1, attached })));
+      expect([0, 5000, 5100].map((nowMs) => clock.look(leases, 0, nowMs).length)).toEqual([0, ...counts]);
+    },
+  );
 
-  it('adds up the elapsed time across restarts', () => {
+  it("keeps counting a lease's elapsed time across restarts of the member, instead of starting from zero", () => {
     let clock = new LeaseClock('n1');
     for (const startMs of [900, 0]) {
       clock.look(tableOf([LEASE]), 0, startMs);
@@ -81,7 +84,7 @@ describe("a member's lease expiry timer", () => {
     expect([0, 999, 1000].map((nowMs) => clock.look(tableOf([LEASE]), 0, nowMs))).toEqual([[], [], [[1, 0]]]);
   });
 
-  it("resumes from the elapsed time saved before a restart only if the lease's renewal count is the same", () => {
+  it('resumes from the saved elapsed time after a restart, unless that time was saved for a different renewal of the lease', () => {
     const clock = new LeaseClock('n1', [[1, 1, 4000]]);
     const leftMs = [0, 1, 2].map((renewals) => {
       clock.look(tableOf([{ ...LEASE, renewals }]), 0, 0);
@@ -90,7 +93,7 @@ describe("a member's lease expiry timer", () => {
     expect(leftMs).toEqual([5000, 1000, 5000]);
   });
 
-  it('uses and saves measured elapsed time, so a ticket expires on time even if the wall clock was set back', () => {
+  it('fires on time even if the wall clock was set back', () => {
     const tickets = new Map([[1, { ...LEASE, endsAt: 3_600_000 }]]);
     const clock = new LeaseClock('n1', [[1, 0, 4000]]);
     expect([0, 1000].map((nowMs) => clock.look(tickets, 0, nowMs, 0))).toEqual([[], [[1, 0]]]);
@@ -99,7 +102,7 @@ describe("a member's lease expiry timer", () => {
     expect(ahead.elapsed(500)).toEqual([[1, 0, 500]]);
   });
 
-  it('returns the remaining time', () => {
+  it('reports the time left until a lease expires, and 0 for an overdue lease', () => {
     const clock = new LeaseClock('n1');
     clock.look(tableOf([LEASE]), 0, 0);
     const renewed = { ...LEASE, renewals: 1 };

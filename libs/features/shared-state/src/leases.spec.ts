@@ -14,7 +14,7 @@ function leased(count: number): Bench {
   return bench;
 }
 
-describe("a lease, which expires by members' votes", () => {
+describe('a lease', () => {
   type Event = readonly [name: string, request: StateRequest] | 'restart' | 'next epoch';
 
   it.each<[string, Event[], boolean]>([
@@ -96,20 +96,20 @@ describe("a lease, which expires by members' votes", () => {
     expect([bench.state.leases.has(1), bench.state.revision]).toEqual([stays, stays ? 1 : 2]);
   });
 
-  it('is reported as ended if it is unknown, or if a non-owner tries to renew it', () => {
+  it('is reported as ended in the response to a renewal if it does not exist or belongs to another client', () => {
     const bench = leased(1);
     expect(bench.ask('ann', { op: 'renew', leases: [1, 7] })).toEqual({ revision: 1, ended: [7] });
     expect(bench.ask('n0', RENEW)).toEqual({ revision: 1, ended: [1] });
     expect(bench.ask('ann', { op: 'revoke', lease: 7 })).toMatchObject({ error: 'LEASE_ENDED' });
   });
 
-  it('counts several renewals in one batch as one', () => {
+  it('increases its renewal counter only once if it is renewed several times in one consensus batch', () => {
     const bench = leased(1);
     bench.batch('ann', [RENEW, { op: 'renew', leases: [1, 1, 1] }]);
     expect(bench.state.leases.get(1)?.renewals).toBe(1);
   });
 
-  it('deletes its keys and releases its locks in one revision on expiry, visible to watchers', () => {
+  it('that expires has its keys deleted and its locks released in a single revision, which watchers see', () => {
     const bench = leased(2);
     const put = (key: string, lease: number) => ({ op: 'put', key, value: '', lease }) as const;
     bench.batch('ann', [put('a', 1), put('moved', 1), put('moved', 2), acquire(1), acquire(2, { value: 'next' })]);
@@ -125,7 +125,7 @@ describe("a lease, which expires by members' votes", () => {
     expect(bench.state.usage).toMatchObject({ bytes: 0, keys: 0, leases: 0 });
   });
 
-  it('has a limit on the number of attached keys and locks', () => {
+  it('accepts no more keys or locks once the maximum number are attached to it', () => {
     const bench = leased(1);
     const put = (n: number) => ({ op: 'put', key: `k${n}`, value: '', lease: 1 }) as const;
     bench.batch(
@@ -224,7 +224,7 @@ describe('a lock', () => {
     expect(results).toMatchObject(steps.map(([, outcome]) => outcome));
   });
 
-  it('lists its holders and waiters, without those of locks with the same name prefix', () => {
+  it("lists only its own holders and waiters, even if another lock's name starts with its name", () => {
     const bench = leased(2);
     bench.batch('ann', [
       acquire(1, { value: 'me' }),
@@ -249,7 +249,7 @@ describe('a lock', () => {
     ]);
   });
 
-  it('rejects a request when its queue is full', () => {
+  it('rejects an acquire request when its queue of waiters is full', () => {
     const bounds = jest.replaceProperty<{ queue: number }, 'queue'>(BOUNDS, 'queue', 2);
     const results = leased(3).batch('ann', [acquire(1), acquire(2), acquire(3)]);
     bounds.restore();

@@ -25,7 +25,7 @@ describe('a lock request', () => {
     expect(bench.state.lock('l').holders[1]).toEqual({ lease: 5, owner: idOf('ann'), value: 'é', fence: 7 });
   });
 
-  it('renews and returns the same lease when it is repeated', () => {
+  it('that is retried renews and returns the lease that the first attempt created', () => {
     bench.batch('ann', [lock(1), lock(2), { op: 'revoke', lease: 1 }]);
     bench.restart();
     expect(bench.ask('ann', lock(2))).toEqual({ revision: 5, lease: 3, fence: 5, ahead: null });
@@ -76,7 +76,7 @@ describe('a lock request', () => {
     expect(bench.ask('ann', cancel(2))).toMatchObject({ released: true });
   });
 
-  it('leaves no lease, whether its cancellation is ordered before or after it', () => {
+  it('that is cancelled leaves no lease behind, even if the cancellation is executed before the request', () => {
     expect(bench.batch('ann', [lock(1), cancel(1), cancel(2)])).toMatchObject([
       {},
       { released: true },
@@ -87,12 +87,12 @@ describe('a lock request', () => {
     expect(bench.state.usage).toMatchObject({ leases: 0, bytes: 0 });
   });
 
-  it('stays cancelled until newer cancellations evict the record of its cancellation', () => {
+  it('that was cancelled is rejected on retry for as long as it is in the bounded list of recent cancellations', () => {
     for (let number = 0; number <= BOUNDS.cancelledCalls; number++) bench.ask('ann', cancel(number));
     expect(bench.batch('ann', [lock(0), lock(1)])).toMatchObject([{ ahead: null }, { error: 'LEASE_ENDED' }]);
   });
 
-  it('is an unknown operation in protocol version 2', () => {
+  it('that creates its own lease is rejected as an unknown operation in the older protocol version 2', () => {
     const unknown = validateRequest({ op: 'unknown' }, false);
     expect([lock(1), cancel(1)].map((request) => validateRequest(request, false))).toEqual([unknown, unknown]);
   });

@@ -22,7 +22,7 @@ function guarded(): Bench {
 const OWN = `~${idOf('ann')}/x`;
 const ANN = delegation('ann', 'session');
 
-describe('access control for key namespaces (prefixes with a list of writers)', () => {
+describe('access control in the key-value store', () => {
   it.each<[string, string, StateRequest]>([
     ['any caller to write outside namespaces', 'n0', put('team')],
     ['a listed writer to write in its namespace', 'ann', put('team/x')],
@@ -74,7 +74,7 @@ describe('access control for key namespaces (prefixes with a list of writers)', 
     expect(bench.written).toBe(before);
   });
 
-  it('lets any client write a prefix after its namespace is removed', () => {
+  it("lets any client write under a key prefix once an operator has removed the prefix's list of allowed writers", () => {
     const bench = guarded();
     bench.ask('operator', namespace('team/', null));
     expect(bench.ask('bob', put('team/x'))).not.toHaveProperty('error');
@@ -84,7 +84,7 @@ describe('access control for key namespaces (prefixes with a list of writers)', 
     ]);
   });
 
-  it('rejects a new namespace at the maximum number, but lets an existing one be updated to the longest allowed list of writers', () => {
+  it("refuses to protect more than the maximum number of key prefixes, but still lets a protected prefix's writers be changed", () => {
     const bench = new Bench();
     bench.batch(
       'operator',

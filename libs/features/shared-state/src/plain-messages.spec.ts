@@ -113,12 +113,15 @@ describe('the patterns that rewrite server error messages into plain language', 
   );
   const plainOf = (code: Failure['error']) => failures.filter(({ error }) => error === code).map(plainMessage);
 
-  it.each(Object.entries(PLAIN_MESSAGES))('each match a real error message with the code %s', (code, table) => {
-    const used = failures
-      .filter(({ error }) => error === code)
-      .map(({ message }) => table.find(([signed]) => new RegExp(`^${signed}$`, 's').test(message)));
-    expect(table.filter((entry) => !used.includes(entry))).toEqual([]);
-  });
+  it.each(Object.entries(PLAIN_MESSAGES))(
+    'each match at least one error message that the server really produces (error code: %s)',
+    (code, table) => {
+      const used = failures
+        .filter(({ error }) => error === code)
+        .map(({ message }) => table.find(([signed]) => new RegExp(`^${signed}$`, 's').test(message)));
+      expect(table.filter((entry) => !used.includes(entry))).toEqual([]);
+    },
+  );
 
   it("produce the same messages as the examples in the Python client's tests", () => {
     const examples: unknown = JSON.parse(readFileSync(join(__dirname, 'testing/plain-messages.json'), 'utf8'));
@@ -126,18 +129,18 @@ describe('the patterns that rewrite server error messages into plain language', 
     expect(shown).toEqual(examples);
   });
 
-  it("keep a user's names and reasons unchanged", () => {
+  it('preserve user-supplied text, such as a lock name, even if it contains special characters', () => {
     expect(plainOf('HALTED')[1]?.slice(-REASON.length)).toBe(REASON);
     expect(plainOf('CONFLICT')[0]).toContain(`the lock '${AWKWARD}' set`);
   });
 
-  it('leave the original unchanged if it matches a pattern only partly or under another code', () => {
+  it('are not applied to a message that matches only partly or has a different error code', () => {
     for (const message of ['ticket 3 has the resource\n', 'a ticket 3 has the resource'])
       expect(plainMessage({ error: 'RESOURCE_BUSY', message })).toBe(message);
     expect(plainMessage({ error: 'HALTED', message: 'ticket 3 has the resource' })).toBe('ticket 3 has the resource');
   });
 
-  it('keep the numbers and field names that earlier releases parse from a message', () => {
+  it('preserve the numbers and field names that older clients extract from a message', () => {
     const parsed = (error: Failure['error'], pattern: RegExp) => {
       for (const failure of failures.filter((each) => each.error === error))
         expect(plainMessage(failure).match(pattern)?.join()).toBe(failure.message.match(pattern)?.join());

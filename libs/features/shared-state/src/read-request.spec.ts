@@ -37,7 +37,7 @@ describe('a request to the store of keys, locks and tickets', () => {
     [{ op: 'set_namespace', prefix: '~a', writers: null }, 'prefix: must be outside of ~'],
     [{ op: 'set_namespace', prefix: 'a', writers: ['ann'] }, 'writers[0]: must be a client id'],
     [{ op: 'expire', leases: [[1]] }, 'leases[0]: must be a pair'],
-  ])('is rejected with an error that names the invalid field (case %#)', (json, message) => {
+  ])('that has an invalid field is rejected with an error that names the field (case %#)', (json, message) => {
     expect(validateRequest(json)?.message.slice(0, message.length)).toBe(message);
   });
 

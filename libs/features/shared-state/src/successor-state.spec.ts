@@ -6,8 +6,8 @@ function resumed(bench: TicketBench): void {
   bench.run('operator', { op: 'resume', scope: 'all' });
 }
 
-describe('the state of a new swarm (cluster) restored from a snapshot', () => {
-  it('keeps keys, namespaces and limits, but drops leases with their keys and locks', () => {
+describe("a new cluster restored from an old cluster's snapshot", () => {
+  it('keeps permanent keys, access rules and limits, but drops all leases and the keys and locks attached to them', () => {
     const bench = new Bench();
     bench.ask('operator', { op: 'set_namespace', prefix: 'prod/', writers: [idOf('ann')] });
     bench.ask('operator', { op: 'set_limits', keys: 7 });
@@ -29,7 +29,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     expect(bench.ask('bob', { op: 'put', key: 'prod/model', value: '' })).toMatchObject({ error: 'NOT_PERMITTED' });
   });
 
-  it('uses higher revisions than an earlier restore of the same snapshot', () => {
+  it('issues higher store revisions than a cluster that was restored from the same snapshot earlier', () => {
     const lost = new Bench();
     const next = new Bench();
     lost.succeed(1000);
@@ -38,13 +38,13 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     expect(next.grant('ann')).toBeGreaterThan(lost.state.revision);
   });
 
-  it('has no change history for watchers of the old swarm', () => {
+  it('cannot resume a watch from a revision of the old cluster', () => {
     const bench = new Bench();
     bench.succeed(1000);
     expect(bench.state.changes({ of: 'keys', prefix: '', after: 5 })).toBeUndefined();
   });
 
-  it('blocks all ticket requests with a warning that actions may repeat, and keeps earlier emergency halts when that block is lifted', () => {
+  it('rejects ticket requests at first, with a warning that actions requested after the snapshot could run twice', () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'halt', scope: 'kind', name: 'pay', reason: 'audit' });
     bench.succeed();
@@ -53,14 +53,14 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     expect(bench.ask().message).toContain('audit');
   });
 
-  it("keeps the reason of an operator's halt through several restores", () => {
+  it('keeps the reason that an operator gave for suspending tickets, even after several restores', () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'halt', scope: 'all', reason: 'audit' });
     for (; bench.time < 1_000_002; bench.time++) bench.succeed();
     expect(bench.state.tickets.halts.all[0]?.reason).toMatch(/^[^;]*can repeat; \S+ had halted it: audit$/);
   });
 
-  it('returns the existing ticket when the request for a ticket that finished before the snapshot is repeated', () => {
+  it('answers a retried ticket request with the original ticket if that ticket finished before the snapshot', () => {
     const bench = new TicketBench();
     const ticket = bench.get(bench.ticketIn('done', { key: 'invoice-17' }));
     resumed(bench);
@@ -69,7 +69,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
   });
 
   it.each(['asked', 'granted', 'started', 'unsure'] as const)(
-    'lets only operators record the outcome of a ticket that had the state "%s" in the snapshot',
+    'leaves it to an operator to record the outcome of a ticket that was unfinished in the snapshot (ticket state: %s)',
     (state) => {
       const bench = new TicketBench();
       const id = bench.ticketIn(state);
@@ -86,7 +86,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     },
   );
 
-  it('reserves the cost of unfinished tickets in their spending budget even beyond its limit, without integer overflow', () => {
+  it('reserves budget for unfinished tickets without integer overflow, even if their total cost far exceeds the budget', () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'set_budget', name: 'money', limit: 1e15 });
     const ids = Array.from({ length: 11 }, () => bench.ticketIn('asked', { cost_max: 1e15 - 1 }));
@@ -97,7 +97,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     expect([bench.budget?.reserved, outcomeOf(bench.ask())]).toEqual([0, 'asked']);
   });
 
-  it('keeps a resource blocked if a ticket with an unknown outcome needs exclusive use of that resource', () => {
+  it('keeps a resource locked if an unfinished ticket in the snapshot needed exclusive access to it', () => {
     const bench = new TicketBench({ budget: null });
     bench.policy({ name: 'deploys', kinds: ['deploy'], exclusive: true });
     for (const kind of ['pay', 'deploy', 'pay']) bench.ticketIn('granted', { kind });
@@ -105,7 +105,7 @@ describe('the state of a new swarm (cluster) restored from a snapshot', () => {
     expect(bench.start(bench.ticketIn('granted')).error).toBe('RESOURCE_BUSY');
   });
 
-  it('has a fixed digest, which must not change between releases', () => {
+  it('starts with a state whose hash equals a recorded test vector', () => {
     const bench = new TicketBench();
     for (const state of ['asked', 'granted', 'started', 'done'] as const) bench.ticketIn(state, { cost_max: 10 });
     bench.succeed();

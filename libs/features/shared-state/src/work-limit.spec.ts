@@ -17,20 +17,20 @@ function withLargeValue(): Bench {
   return bench;
 }
 
-describe('the processing quota for an envelope (signed group of requests)', () => {
-  it('rejects further reads after large read responses, but still allows writes', () => {
+describe('the processing quota for a group of requests sent in one message', () => {
+  it('rejects further reads once earlier reads have returned too much data, but still allows writes', () => {
     const results = withLargeValue().batch('ann', [GET, GET, GET, PUT]);
     expect(results.map(isPutOff)).toEqual([false, false, true, false]);
   });
 
-  it('rejects further writes after large write responses, without changing the state', () => {
+  it('rejects further writes once the responses to earlier writes have returned too much data', () => {
     const bench = withLargeValue();
     const before = bench.written;
     expect(bench.batch('ann', [CONFLICTING, CONFLICTING, PUT]).map(isPutOff)).toEqual([false, false, true]);
     expect(bench.written).toBe(before);
   });
 
-  it('never rejects lease renewals or expiry votes', () => {
+  it("does not block lease renewals or members' votes to expire leases, even when it is used up", () => {
     const bench = withLargeValue();
     const flood = [GET, GET, CONFLICTING, CONFLICTING];
     const expire = { op: 'expire', leases: [[1, 1]] } as const;
@@ -39,7 +39,7 @@ describe('the processing quota for an envelope (signed group of requests)', () =
     expect(bench.state.leases.size).toBe(0);
   });
 
-  it('stops long scans at the same request whether or not the member has restarted', () => {
+  it('runs out at the same request on a restarted member as on one that kept running', () => {
     const walks = Array<StateRequest>(30).fill({ op: 'delete_prefix', prefix: '~' });
     const executed = [false, true].map((restarts) => {
       const bench = new Bench();
@@ -54,7 +54,7 @@ describe('the processing quota for an envelope (signed group of requests)', () =
     expect(executed).toEqual([12, 12]);
   });
 
-  it('allows 1,000 writes with leases', () => {
+  it('is large enough for 1,000 writes of keys that are attached to leases', () => {
     const bench = new Bench();
     const leases = Array.from({ length: 4 }, () => bench.grant('ann'));
     const puts = Array.from({ length: 1000 }, (_, n) => ({ ...PUT, key: `k${n}`, lease: leases[n % 4]! }));

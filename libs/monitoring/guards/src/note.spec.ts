@@ -41,13 +41,13 @@ const outcome = (kind: NoteKind, note: unknown, of = reader()): string => {
 };
 const onTheWire = (note: SignedNote): SignedNote => JSON.parse(JSON.stringify(note)) as SignedNote;
 
-describe('verification of notes (signed control messages) from operators and guards (monitoring services)', () => {
-  it('accepts a note from an authorized guard and reports that guard as the sender', () => {
+describe('verification of signed control messages from operators and monitoring services', () => {
+  it('accepts a message from an authorized monitoring service and reports that service as the sender', () => {
     const note = onTheWire(writer('security-monitor').write('threat', threat));
     expect(reader().read('threat', note)).toEqual({ at: NOW, content: threat, sender: 'g', isOperator: false });
   });
 
-  it('accepts commands and threat reports from an operator, which needs no authorization as a guard', () => {
+  it("accepts commands and threat reports signed with an operator's key, without any further authorization", () => {
     const writes = new NoteWriter(swarmId, operator, () => NOW);
     const heard = [
       reader().read('command', writes.write('command', leave)),
@@ -56,7 +56,7 @@ describe('verification of notes (signed control messages) from operators and gua
     expect(heard).toMatchObject([{ isOperator: true }, { isOperator: true }]);
   });
 
-  it('rejects a repeated note, and one older than the last accepted note, as replays', () => {
+  it("rejects a message as a replay if it is not newer than the sender's last accepted message", () => {
     const [writes, reads] = [writer('orchestrator'), reader()];
     const [first, second] = [writes.write('command', leave), writes.write('command', leave)];
     expect(outcome('command', second, reads)).toBe('heard g');
@@ -66,11 +66,11 @@ describe('verification of notes (signed control messages) from operators and gua
   it.each([
     ['too old', -NOTE_AGE_MAX_MS - 1],
     ['from the future', NOTE_AGE_MAX_MS + 1],
-  ])('rejects a note that is %s', (_, ms) => {
+  ])('rejects a message whose timestamp is %s', (_, ms) => {
     expect(outcome('command', writer('orchestrator', NOW + ms).write('command', leave))).toMatch(/a clock is wrong/);
   });
 
-  it("accepts notes as soon as the sender's clock, which was an hour ahead, is corrected", () => {
+  it("rejects messages while the sender's clock is an hour ahead, and accepts new ones once the clock is corrected", () => {
     let now = NOW + 3_600_000;
     const writes = new NoteWriter(swarmId, guard, () => now, appointed('orchestrator', NOW + 7_200_000));
     expect(outcome('command', writes.write('command', leave))).toMatch(/a clock is wrong/);
@@ -78,7 +78,7 @@ describe('verification of notes (signed control messages) from operators and gua
     expect(outcome('command', writes.write('command', leave))).toBe('heard g');
   });
 
-  it('accepts notes from a restarted sender after the clocks of sender and receiver are set back', () => {
+  it('accepts messages from a restarted sender even after the clocks of both sender and receiver were set back an hour', () => {
     let now = NOW + 3_600_000;
     const writes = () => new NoteWriter(swarmId, guard, () => now, appointed('orchestrator', NOW + 7_200_000));
     const reads = new NoteReader({
@@ -97,24 +97,24 @@ describe('verification of notes (signed control messages) from operators and gua
   it.each<[string, unknown, RegExp]>([
     ['of another swarm', good, /appointment's signature is invalid/],
     ['that was changed', { ...good, value: { ...good.value, content: { ...leave, view: 4 } } }, /note's signature/],
-    ['from a guard without an authorization', { ...good, appointment: undefined }, /not signed by an operator/],
+    ['from a service without an authorization', { ...good, appointment: undefined }, /not signed by an operator/],
     [
-      'from a guard authorized by a non-operator',
+      'from a service authorized by a non-operator',
       { ...good, appointment: appointed('orchestrator', NOW, stranger) },
       /not signed by an operator/,
     ],
     [
-      'from a guard whose authorization has expired',
+      'from a service whose authorization has expired',
       { ...good, appointment: appointed('orchestrator', NOW - 1) },
       /has expired/,
     ],
     [
-      "with another guard's authorization",
+      "with another service's authorization",
       { ...good, appointment: appointed('orchestrator', NOW, operator, stranger.publicKey) },
       /a different key/,
     ],
     [
-      'from a guard whose role may not send it',
+      'from a service whose role may not send it',
       writer('security-monitor').write('command', leave),
       /may not send this kind of note/,
     ],
@@ -124,18 +124,18 @@ describe('verification of notes (signed control messages) from operators and gua
       /value.kind must be command/,
     ],
     ['that is not an object', 'x', /it must be an object/],
-  ])('rejects a note %s', (name, note, why) => {
+  ])('rejects a message %s', (name, note, why) => {
     const of = name === 'of another swarm' ? reader(digest('b'.repeat(64))) : reader();
     expect(outcome('command', note, of)).toMatch(why);
   });
 
-  it('rejects a note that contains invalid Unicode, even from an authorized guard', () => {
+  it('rejects a message that contains invalid Unicode, even from an authorized service', () => {
     const note = writer('security-monitor').write('threat', threat);
     const content = { ...threat, reasons: ['\ud83d'] };
     expect(outcome('threat', { ...note, value: { ...note.value, content } })).toMatch(/note's signature/);
   });
 
-  it('names the invalid field when it rejects a malformed note', () => {
+  it('names the invalid field when it rejects a malformed message', () => {
     const named = (content: object): string =>
       outcome('threat', { ...good, value: { kind: 'threat', at: NOW, content } });
     expect(named({ ...threat, score: 2 })).toBe('value.content.score must be a number from 0 to 1');
@@ -146,7 +146,7 @@ describe('verification of notes (signed control messages) from operators and gua
   });
 });
 
-describe('verification of notes (signed control messages) when administrative changes require two operators', () => {
+describe("verification of control messages in a cluster that requires two operators' approval", () => {
   const listed = { nodeId: 'listed', role: 'orchestrator', publicKey: guard.publicKey, until: NOW } as const;
   const readerOf = (guards: NonNullable<GuardAuthority['guards']>): NoteReader => {
     const table = { operators: [operator.publicKey, signer('second').publicKey], operatorThreshold: 2, guards };
@@ -154,16 +154,16 @@ describe('verification of notes (signed control messages) when administrative ch
   };
   const bare = (key: KeySigner): SignedNote => new NoteWriter(swarmId, key, () => NOW).write('command', leave);
 
-  it('rejects a note signed by a single operator', () => {
+  it('rejects a command signed by a single operator', () => {
     expect(outcome('command', bare(operator), readerOf([]))).toMatch('the operator threshold is 2');
   });
 
-  it('rejects a note from a monitoring service that only one operator authorized', () => {
+  it('rejects a command from a monitoring service that only one operator authorized', () => {
     const note = writer('orchestrator').write('command', leave);
     expect(outcome('command', note, readerOf([]))).toMatch('the operator threshold is 2');
   });
 
-  it("accepts a note from a monitoring service in the cluster configuration, with or without an operator's certificate, but gives it no operator rights", () => {
+  it('accepts a command from a monitoring service listed in the cluster configuration, without treating that service as an operator', () => {
     for (const note of [bare(guard), writer('orchestrator').write('command', leave)])
       expect(readerOf([listed]).read('command', note)).toMatchObject({ sender: 'listed', isOperator: false });
   });

@@ -21,8 +21,8 @@ function decideWithoutMember3(script: Script): string[] {
   return script.threats();
 }
 
-describe('threat detection in an idle swarm with slow heartbeats', () => {
-  it('accuses a member that floods between two heartbeats', () => {
+describe('attack detection in a cluster that sends heartbeats less often while idle', () => {
+  it('reports a member that sends a flood of messages between two heartbeats', () => {
     const script = quietSwarm();
     for (let index = 0; index < 400; index++) script.send('commit', 3, { sequence: 1_000 + index });
     expect(script.threats()).toEqual(['message-flooding n3']);
@@ -32,7 +32,7 @@ describe('threat detection in an idle swarm with slow heartbeats', () => {
     expect(decideWithoutMember3(quietSwarm())).toEqual(['selective-participation (n3)']);
   });
 
-  it('does not suspect a member that was paused when the idle period ended', () => {
+  it('does not report a member for withholding votes if it was briefly unresponsive just as client requests resumed', () => {
     const script = quietSwarm();
     script.states.set(3, { quietIntervalMs: 1_000 });
     script.status(3);

@@ -17,7 +17,7 @@ const told = (threats: readonly Threat[]): string[] =>
   threats.map(({ kind, level, over }) => `${kind} ${level}${over ? ' over' : ''}`);
 
 describe('tracking of threats (suspected or proven attacks on the cluster)', () => {
-  it('reports a threat when it starts, gets worse, persists for 5 s, and ends', () => {
+  it('sends a report when a threat starts, worsens or ends, and a reminder after 5 s without change', () => {
     const tracker = new ThreatTracker();
     const at = (atMs: number, ...signs: readonly Sign[]): string[] => told(tracker.update(signs, atMs));
     expect(at(0, FLOOD)).toEqual(['message-flooding low']);
@@ -31,7 +31,7 @@ describe('tracking of threats (suspected or proven attacks on the cluster)', () 
     expect(tracker.current).toEqual([]);
   });
 
-  it('keeps the id of an ongoing threat, and assigns a new id when the threat returns', () => {
+  it('keeps the id of an ongoing threat, and assigns a new id if the threat ends and later recurs', () => {
     const tracker = new ThreatTracker();
     const looks = [[FLOOD], [FLOOD], [FLOOD], [], [FLOOD]];
     const ids = looks.flatMap((signs, index) => tracker.update(signs, index * 5_000)).map(({ id }) => id);
@@ -39,7 +39,7 @@ describe('tracking of threats (suspected or proven attacks on the cluster)', () 
     expect(ids.at(-1)).not.toBe(ids[0]);
   });
 
-  it('rates a threat as critical only if it is proven or stops the swarm', () => {
+  it('rates a threat as critical only if it is proven or prevents the cluster from making progress', () => {
     const apart: Sign = { ...FLOOD, kind: 'network-partition', members: [], stopsTheSwarm: true };
     const threats = new ThreatTracker().update([PROOF, { ...FLOOD, ratio: 1_000 }, apart], 0);
     expect(threats.map(({ certainty, level }) => `${certainty} ${level}`)).toEqual([
@@ -54,8 +54,8 @@ describe('tracking of threats (suspected or proven attacks on the cluster)', () 
   });
 });
 
-describe("a member's threat score", () => {
-  it('rises with each finding, halves in 30 s, and lists its reasons', () => {
+describe('the score that rates how suspicious a member is', () => {
+  it('rises with each sign of misbehaviour, decays with a half-life of 30 s, and is reported with its reasons', () => {
     const scores = new MemberScores();
     scores.update([{ ...FLOOD, ratio: 2 }], ['n0', 'n1'], 0);
     const scoreAt = (atMs: number): number[] => scores.of(['n0', 'n1'], atMs).map(({ score }) => score);

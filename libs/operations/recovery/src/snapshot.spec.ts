@@ -36,13 +36,13 @@ describe("a snapshot (verifiable backup of the cluster's state)", () => {
     ['with many Merkle tree nodes', () => new RecordedSwarm().put(10, 'x'.repeat(3000)), 8, 10],
     ['in protocol 2', () => new RecordedSwarm({ protocol: 2 }).put(6), 4, 6],
     ['across epochs', () => new RecordedSwarm().put(5).endEpoch().beginEpoch().put(2), 4, 7],
-  ])("restores the members' state %s", (_, create, base, keys) => {
+  ])('restores the same key-value state that the members had (snapshot taken %s)', (_, create, base, keys) => {
     const swarm = create();
     const { state, pages } = read(swarm.snapshot(base), { swarmId: swarm.id });
     expect([state.usage.keys, pages?.digest]).toEqual([keys, swarm.ledger.pages()?.digest]);
   });
 
-  it('is restored by replaying its log with the same eviction of old client records at checkpoints as on running members', () => {
+  it('is replayed on restore under the same limit on tracked clients that the running members enforced', () => {
     const swarm = new RecordedSwarm({ clientsMax: 8 }).put(11);
     swarm.time += 3_600_000;
     const { state } = read(swarm.put(2).snapshot());
@@ -101,7 +101,7 @@ describe("a snapshot (verifiable backup of the cluster's state)", () => {
     }
   });
 
-  it('stays intact if writing a new snapshot to the same file is not completed', () => {
+  it('stays intact if an attempt to overwrite its file with a new snapshot is aborted', () => {
     const before = readFileSync(writeSnapshot(file, valid));
     const writer = new SnapshotWriter(file);
     writer.begin(header);
@@ -110,13 +110,13 @@ describe("a snapshot (verifiable backup of the cluster's state)", () => {
   });
 });
 
-describe("a new swarm (cluster) recovered from another cluster's snapshot", () => {
+describe("a new cluster recovered from an old cluster's snapshot", () => {
   const first = new RecordedSwarm().put(6);
   const saved = read(first.snapshot(4));
   const second = new RecordedSwarm({}, saved).put(1);
   const predecessor = second.genesis.predecessor!;
 
-  it('gets the same state from every snapshot of one sequence', () => {
+  it('gets the same initial state from any snapshot that ends at the same log position', () => {
     expect(predecessorOf(read(first.snapshot()), second.time)).toEqual(predecessor);
   });
 
@@ -128,21 +128,21 @@ describe("a new swarm (cluster) recovered from another cluster's snapshot", () =
     expect(state.revision).toBeGreaterThan(read(second.snapshot()).state.revision);
   });
 
-  it('rejects a snapshot whose initial state does not match the genesis', () => {
+  it('has its own snapshots rejected if the initial state in them does not match its genesis configuration', () => {
     expect(() => read(flipped(second.snapshot(), 0, 39))).toThrow('does not match the genesis');
   });
 
-  it('starts only from the state that its genesis names', () => {
+  it("refuses to start if the snapshot's log position or state hash differs from the one in its genesis configuration", () => {
     expect(() => initialStateFor({ ...predecessor, sequence: 5 }, saved)).toThrow('names sequence 5');
     expect(() => initialStateFor({ ...predecessor, initialState: ZERO_DIGEST }, saved)).toThrow('does not follow');
   });
 
-  it('cannot start at a time before the snapshot', () => {
+  it("cannot be created with a recovery timestamp that is earlier than the snapshot's timestamp", () => {
     expect(() => predecessorOf(saved, first.time - 10_001)).toThrow('the snapshot is newer');
     expect(() => predecessorOf(read(second.snapshot()), second.time)).toThrow('the snapshot is newer');
   });
 
-  it('has an id that depends on every genesis field that describes the old cluster', () => {
+  it('gets a different cluster id if any detail about the old cluster in its genesis configuration changes', () => {
     expect(genesisFromJson(genesisToJson(second.genesis))).toEqual(second.genesis);
     for (const [field, value] of Object.entries(predecessor)) {
       const changed = { ...predecessor, [field]: typeof value === 'number' ? 1 : ZERO_DIGEST };
@@ -153,7 +153,10 @@ describe("a new swarm (cluster) recovered from another cluster's snapshot", () =
   it.each([
     ['requires protocol 3', { table: new RecordedSwarm({ protocol: 2 }).genesis.table }],
     ['must be an integer from 0 to 8000000000000', { predecessor: { ...predecessor, stoppedAt: 8e12 + 1 } }],
-  ])('rejects an invalid genesis with the error: %s', (reason, change) => {
-    expect(() => genesisFromJson(genesisToJson({ ...second.genesis, ...change }))).toThrow(reason);
-  });
+  ])(
+    'rejects a genesis configuration whose protocol version is too old or whose timestamp is out of range (error: %s)',
+    (reason, change) => {
+      expect(() => genesisFromJson(genesisToJson({ ...second.genesis, ...change }))).toThrow(reason);
+    },
+  );
 });

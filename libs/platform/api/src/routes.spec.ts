@@ -8,9 +8,12 @@ it.each([
   ['cast_vote', { ballot: 'n:0:1', voter: 2 }, { path: '/api/v1/ballots/n%3A0%3A1/votes', body: { voter: 2 } }],
   ['ballots', {}, { path: '/api/v1/ballots' }],
   ['ballots', { ballot: 'b' }, { path: '/api/v1/ballots/b' }],
-])('maps the API operation %s with the arguments %j to the HTTP request %j', (name, request, call) => {
-  expect(httpCall(routeOf(name, request), request)).toEqual(call);
-});
+])(
+  'an API call is mapped to an HTTP request with its arguments in the path, query or body (%s with %j gives %j)',
+  (name, request, call) => {
+    expect(httpCall(routeOf(name, request), request)).toEqual(call);
+  },
+);
 
 it.each([
   ['constructor', {}, 'unknown operation constructor'],
@@ -19,7 +22,7 @@ it.each([
   ['get_ballot_record', { ballot: '..' }, "ballot cannot be '..'"],
   ['get_partial_signature', {}, 'cluster.sign is available only over NATS'],
 ])(
-  'refuses to map the API operation %s with the arguments %j to an HTTP request, with the error "%s"',
+  'mapping an API call to HTTP throws if the operation has no HTTP route or a path argument is invalid (%s with %j: %s)',
   (name, request, message) => {
     expect(() => httpCall(routeOf(name), request)).toThrow(new TypeError(message));
   },
@@ -31,6 +34,9 @@ it.each([
   ['propose', { timeout_ms: 60_000 }, 65_000],
   ['propose', { timeout_ms: 'soon' }, 35_000],
   ['follow_decisions', { wait_ms: 2_000 }, 7_000],
-])('the response timeout of the API operation %s with the arguments %j is %d ms', (name, request, ms) => {
-  expect(responseTimeoutMs(routeOf(name), request)).toBe(ms);
-});
+])(
+  "an API call's response timeout is 5 s longer than the time that the server may wait (%s with %j: %d ms)",
+  (name, request, ms) => {
+    expect(responseTimeoutMs(routeOf(name), request)).toBe(ms);
+  },
+);

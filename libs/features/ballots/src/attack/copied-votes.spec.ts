@@ -15,7 +15,7 @@ const digestOf = ({ transcript, id, question, ...domain }: typeof about): Digest
 const terms = termsOf(key, 3, digestOf(about));
 const vote = castBy(terms, 4, 1);
 
-it('an encrypted vote is valid for its own voter and ballot', () => {
+it('an encrypted vote passes verification for the voter and the poll that it was created for', () => {
   expect(validateVotes(terms, [vote])).toMatchObject([[{}, {}, {}]]);
 });
 
@@ -38,7 +38,7 @@ it.each([
   expect(validateVotes(others, [vote])).toMatchObject([{ code: 'bad_choice' }]);
 });
 
-it('an encrypted vote is rejected under another ballot key or another number of choices', () => {
+it('an encrypted vote is rejected by a poll that has a different encryption key or number of choices', () => {
   expect(validateVotes(termsOf(sharedKey(5n).key, 3, terms.ballot), [vote])).toMatchObject([{ code: 'bad_choice' }]);
   expect(validateVotes(termsOf(key, 2, terms.ballot), [vote])).toMatchObject([{ code: 'wrong_choices' }]);
 });

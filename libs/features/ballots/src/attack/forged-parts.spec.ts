@@ -6,7 +6,7 @@ import { castBy, good, partsOfAll, sharedKey, termsOf } from '../testing/ballot'
 const RECORD = digest('cd'.repeat(32));
 const { key, shares } = sharedKey();
 
-describe("a member's partial decryptions of a ballot tally", () => {
+describe("a member's partial decryptions of the vote counts of a secret poll", () => {
   const terms = termsOf(key);
   const casts = [1, 1, 0].map((choice, voter) => castBy(terms, voter, choice));
   const tally = tallyVotes(terms, RECORD, casts);
@@ -34,12 +34,12 @@ describe("a member's partial decryptions of a ballot tally", () => {
     expect(tallyResult(key, tally, [bad, parts[3]!])).toMatchObject({ code: 'too_few' });
   });
 
-  it('cannot be created with a share of another key', () => {
+  it("cannot be created with a key share that does not belong to the poll's key", () => {
     expect(checkTallyParts(key, tally, mine)).toBeUndefined();
     expect(decryptTally(key, sharedKey(5n).shares[0]!, tally)).toMatchObject({ code: 'bad_share' });
   });
 
-  it('give no result if the public shares do not match the public key', () => {
+  it("cannot be combined into a result if the members' public key shares do not match the poll's public key", () => {
     const rogue = { ...key, publicKey: group.base };
     const others = termsOf(rogue);
     const votes = tallyVotes(others, RECORD, [castBy(others, 0, 1)]);

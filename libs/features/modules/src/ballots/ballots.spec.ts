@@ -27,8 +27,8 @@ function closedBench(table = tableOf(4)): { bench: BallotBench; id: string } {
   return { bench, id };
 }
 
-describe('a secret ballot', () => {
-  it('goes from key generation to a tally that a quorum signed, with restarts between the steps', () => {
+describe('a secret poll', () => {
+  it("ends with a tally signed by a quorum, even if the state machine restarts between the poll's stages", () => {
     const bench = new BallotBench();
     expect(bench.claim(0)).toBe('no ballot is waiting for a key');
     const id = bench.open();
@@ -63,7 +63,7 @@ describe('a secret ballot', () => {
     ]);
   });
 
-  it('reuses the key that was generated for an earlier ballot of the same epoch', () => {
+  it('reuses the encryption key of an earlier poll in the same epoch', () => {
     const { bench } = openBench();
     const second = bench.open();
     expect([bench.stage(second), bench.claim(1)]).toEqual(['open', 'no ballot is waiting for a key']);
@@ -74,7 +74,7 @@ describe('a secret ballot', () => {
     expect(bench.execute(bench.question(), CLIENT)).toMatch(/^only gateways may open ballots/);
   });
 
-  it('cannot be opened if there are too many members for key generation', () => {
+  it('cannot be opened in a cluster that has too many members for distributed key generation', () => {
     const bench = new BallotBench();
     const { table } = new Committee(tableOf(129), portableHash);
     const many = new BallotBench(table);
@@ -85,8 +85,8 @@ describe('a secret ballot', () => {
   });
 });
 
-describe('a non-secret ballot', () => {
-  it('accepts votes without key generation, and is tallied without partial decryptions', () => {
+describe('a non-secret poll', () => {
+  it('accepts and counts votes without any key generation or decryption', () => {
     const bench = new BallotBench();
     const id = bench.open({ secrecy: 'open' });
     expect([bench.stage(id), bench.claim(0), bench.cast(id, 2)]).toEqual([
@@ -107,7 +107,7 @@ describe('a non-secret ballot', () => {
     expect(bench.ballot(id).casts.map(({ vote }) => vote)).toEqual([0, 1, 2].map(() => Uint8Array.of(0, 115, 111)));
   });
 
-  it('that approves a proposed value must list as voters exactly the members that are not excluded for misbehaviour', () => {
+  it('on accepting a proposed value is rejected unless its voters are exactly the members that have voting rights', () => {
     const table = tableOf(4);
     const members = table.members.map((member, at) => ({ ...member, isolated: at === 2 }));
     const bench = new BallotBench({ ...table, members });
@@ -133,7 +133,7 @@ describe('a non-secret ballot', () => {
     ).toEqual([refused, refused, refused, 'counts']);
   });
 
-  it('can be created even in a cluster of 129 members', () => {
+  it('can be opened in a cluster of 129 members, which is too large for secret polls', () => {
     const bench = new BallotBench(new Committee(tableOf(129), portableHash).table);
     expect(bench.execute(bench.question({ secrecy: 'open' }))).toBe('counts');
   });
@@ -153,7 +153,7 @@ describe('a non-secret ballot', () => {
   });
 });
 
-describe('a vote in a secret ballot', () => {
+describe('a vote in a secret poll', () => {
   const rows: [what: string, cast: (bench: BallotBench, id: string) => string, expected: string][] = [
     ['is accepted from a listed voter', (bench, id) => bench.cast(id, 0), 'counts'],
     [
@@ -198,7 +198,7 @@ describe('a vote in a secret ballot', () => {
   });
 });
 
-describe("a member's signed contribution to a ballot tally", () => {
+describe("a member's signed partial decryption of a secret poll's tally", () => {
   const rows: [what: string, tally: (bench: BallotBench, id: string) => string, expected: string][] = [
     ['is accepted if it matches the votes that were cast', (bench, id) => bench.tally(id, 0), 'counts'],
     [
@@ -232,12 +232,12 @@ describe("a member's signed contribution to a ballot tally", () => {
     expect(tally(bench, id)).toBe(expected);
   });
 
-  it('is rejected while the ballot still accepts votes', () => {
+  it('is rejected while the poll still accepts votes', () => {
     const { bench, id } = openBench();
     expect(bench.tally(id, 0)).toBe('ballot: its stage is open, not closed');
   });
 
-  it('completes the tally only when the contributors have the weight of a quorum', () => {
+  it('completes the tally only once the members that sent one have a quorum of the voting weight', () => {
     const members = tableOf(5).members.map((member, index) => ({ ...member, weight: index === 0 ? 3 : 2 }));
     // The total weight is 11, and faulty members may have a weight of up to 3. A quorum needs more than (11 + 3) / 2,
     // so it needs weight 8.
@@ -247,10 +247,10 @@ describe("a member's signed contribution to a ballot tally", () => {
   });
 });
 
-describe('an epoch change (reconfiguration) during a secret ballot', () => {
+describe('a cluster reconfiguration during a secret poll', () => {
   const { members } = tableOf(6);
 
-  it('restarts an unfinished key generation', () => {
+  it("restarts the generation of the poll's encryption key if that key was not yet complete", () => {
     const bench = new BallotBench();
     const id = bench.open();
     expect([...bench.deal(0), bench.claim(0), bench.claim(1)]).toEqual(['counts', 'counts', 'counts']);
@@ -261,7 +261,7 @@ describe('an epoch change (reconfiguration) during a secret ballot', () => {
     expect([bench.claim(0), bench.stage(id)]).toEqual(['counts', 'open']);
   });
 
-  it('keeps the key and the votes, so the ballot can finish in a later epoch', () => {
+  it("preserves the poll's encryption key and votes, so the poll can still finish", () => {
     const { bench, id } = openBench();
     const { digest: bound } = bench.ballot(id);
     bench.cast(id, 0);
@@ -295,7 +295,7 @@ describe('an epoch change (reconfiguration) during a secret ballot', () => {
     ]);
   });
 
-  it('lets new members sign the tally, but only members with a key share decrypt', () => {
+  it('lets newly added members sign the tally, but not help to decrypt it', () => {
     const { bench, id } = closedBench();
     // n3 has rotated its key, and n4 and n5 are new.
     bench.nextEpoch(members.map((member, index) => (index === 3 ? { ...member, publicKey: keyOf('new') } : member)));
@@ -315,7 +315,7 @@ describe('an epoch change (reconfiguration) during a secret ballot', () => {
     ]);
   });
 
-  it('that leaves fewer than 2f + 1 holders of key shares makes the tally wait for a partial decryption from every remaining holder', () => {
+  it('makes the tally wait for all remaining holders of key shares if fewer than 2f + 1 remain', () => {
     const { bench, id } = closedBench();
     bench.nextEpoch(members.slice(2));
     const stages = [2, 3, 0, 1].map(
@@ -325,7 +325,7 @@ describe('an epoch change (reconfiguration) during a secret ballot', () => {
   });
 });
 
-describe('the limits on ballots (polls) that members create through their API gateways', () => {
+describe('the resource limits for polls', () => {
   const tomorrow = { lastsMs: DAY_MS };
 
   it.each([
@@ -341,7 +341,7 @@ describe('the limits on ballots (polls) that members create through their API ga
     expect(bench.execute(bench.question(options))).toMatch(expected);
   });
 
-  it('let each gateway use only half of the capacity for unfinished ballots that the other gateways have left', () => {
+  it('let each member fill only half of the slots for open polls that other members are not using', () => {
     const bench = new BallotBench();
     const opened = [0, 1, 2, 3, 4, 5].map((at) => {
       let count = 0;
@@ -356,7 +356,7 @@ describe('the limits on ballots (polls) that members create through their API ga
     expect(bench.ballots.all).toHaveLength(BALLOT_BOUNDS.unfinishedMax);
   });
 
-  it('apply separately to ordinary ballots and to ballots that approve a proposed value', () => {
+  it('count polls on accepting a proposed value separately from all other polls', () => {
     const bench = new BallotBench();
     const approval = (lastsMs: number): BallotRequest => ({
       kind: 'open',
@@ -387,7 +387,7 @@ describe('the limits on ballots (polls) that members create through their API ga
     );
   });
 
-  it('stop counting an unfinished ballot after its tally timeout', () => {
+  it('stop counting a poll as open once the deadline for tallying its votes has passed', () => {
     const bench = new BallotBench();
     const first = bench.open();
     for (let left = BALLOT_BOUNDS.unfinishedMax / 2 - 1; left > 0; left--) bench.open({ lastsMs: 30 * DAY_MS });
@@ -403,7 +403,7 @@ describe('the limits on ballots (polls) that members create through their API ga
     expect(bench.stage(first)).toBe('key_being_made');
   });
 
-  it('evict the oldest finished ballot and its unused key when space runs out', () => {
+  it('cause the oldest finished poll and its encryption key to be deleted when a new poll needs the space', () => {
     const large = { lastsMs: DAY_MS, voters: 1000, choices: 5 };
     const { bench, id } = openBench(large);
     bench.time = (T0 + DAY_MS) as typeof T0;
@@ -426,7 +426,7 @@ describe('the limits on ballots (polls) that members create through their API ga
     expect(bench.stage(id)).toBe('tallied');
   };
 
-  it('evict the oldest finished ballot when the maximum number is exceeded', () => {
+  it('cause the oldest finished poll to be deleted when too many polls are stored', () => {
     const { bench, id } = openBench({ voters: 1 });
     const ids = [id];
     while (ids.length <= BALLOT_BOUNDS.ballotsMax) {
@@ -439,23 +439,20 @@ describe('the limits on ballots (polls) that members create through their API ga
   it.each([
     ['number of ballots', 1, BALLOT_BOUNDS.ballotsMax + 5],
     ['storage space', 1000, 8],
-  ])(
-    'evict the finished ballots of the gateway that exceeds the allowed %s, not those of another gateway',
-    (_, voters, count) => {
-      const { bench, id } = openBench({ voters: 1 });
-      finish(bench, id);
-      const greedy = Array.from({ length: count }, () => {
-        const next = bench.open({ voters, lastsMs: 1, at: 3 });
-        bench.time = (bench.time + 1) as typeof T0;
-        for (const member of [0, 1, 2]) bench.tally(next, member);
-        return next;
-      });
-      expect([id, ...greedy].map((each) => bench.stage(each)).slice(0, 3)).toEqual(['tallied', 'gone', 'gone']);
-    },
-  );
+  ])("evict only a member's own finished polls when that member exceeds the allowed %s", (_, voters, count) => {
+    const { bench, id } = openBench({ voters: 1 });
+    finish(bench, id);
+    const greedy = Array.from({ length: count }, () => {
+      const next = bench.open({ voters, lastsMs: 1, at: 3 });
+      bench.time = (bench.time + 1) as typeof T0;
+      for (const member of [0, 1, 2]) bench.tally(next, member);
+      return next;
+    });
+    expect([id, ...greedy].map((each) => bench.stage(each)).slice(0, 3)).toEqual(['tallied', 'gone', 'gone']);
+  });
 });
 
-describe('a request to the ballot (poll) module', () => {
+describe('a request to open, vote in, close or tally a poll', () => {
   const value = (fields: object): Uint8Array => utf8Bytes(canonicalJson(fields));
   const cast = { kind: 'cast', ballot: 'n0:0:1', voter: 0, vote: 'AAAA', signature: 'AAAA' };
   const tally = { kind: 'tally', ballot: 'n0:0:1', record: 'ab'.repeat(32), signature: 'AAAA', parts: [] };
@@ -518,7 +515,7 @@ describe('a request to the ballot (poll) module', () => {
   });
 });
 
-describe('a corrupt ballot state', () => {
+describe('the serialized state of polls', () => {
   it.each([
     ['an unknown layout version', 0, 1, 'unknown layout version 1 of the ballot state'],
     ['an unknown epoch', 26, 9, 'a ballot refers to unknown epoch 9'],

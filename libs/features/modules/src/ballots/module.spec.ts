@@ -18,7 +18,7 @@ function outcomes(ledger: Ledger, envelopes: ReturnType<typeof envelopeOf>[], la
   return [...ledger.execute((ledger.executed + 1) as Sequence, batch).outcomes];
 }
 
-it('the state machine stores a ballot under the id of the request that created it, and marks malformed ballot requests invalid', () => {
+it('the state machine stores each poll under the id of the request that opened it, and rejects malformed poll requests', () => {
   const ledger = testLedger(testCommittee(), STANDARD_MODULES);
   const before = ledger.encode().length;
   expect(outcomes(ledger, [opening])).toEqual([0, 0]);
@@ -36,7 +36,7 @@ it('the state machine stores a ballot under the id of the request that created i
   expect(outcomes(ledger, others)).toEqual([4, 4]);
 });
 
-it('a request that is replayed two days later cannot open the same ballot again', () => {
+it('a request to open a poll does not open a second poll when it is replayed two days later', () => {
   const day = 24 * 3_600_000;
   const verdicts = [undefined, gateway('node-0')].map((signer) => {
     const ledger = testLedger(testCommittee(), STANDARD_MODULES);
@@ -57,7 +57,7 @@ it('a request that is replayed two days later cannot open the same ballot again'
   ]);
 });
 
-it('ballot requests are invalid if members sign with RSA', () => {
+it('a cluster whose members use RSA keys rejects a request to open a secret poll', () => {
   const members = testCommittee().table.members.map((member, index) => ({
     ...member,
     publicKey: new Uint8Array(294).fill(index + 1),
@@ -69,7 +69,7 @@ it('ballot requests are invalid if members sign with RSA', () => {
 });
 
 it.each(['swarm_key', 'ballot_key', 'log_head'] as const)(
-  "a client's request of the members-only category %s is rejected",
+  "a member rejects a client's request if only members may send that category of request (category: %s)",
   (category) => {
     const member = new Driver(1);
     const envelope = envelopeOf('A', { category });

@@ -99,19 +99,19 @@ function witnessed(): Bench {
   return bench;
 }
 
-describe('the replicated record of audit log heads (size and Merkle root)', () => {
-  it('stores the latest head of a growing log with its sequence number', () => {
+describe("the replicated registry of audit logs' Merkle roots", () => {
+  it("stores only a log's latest root, with the consensus sequence number at which it was recorded", () => {
     const bench = witnessed();
     expect(bench.ask(growthOf(9, { from: 4 }))).toBe('counts');
     expect(bench.heads).toEqual([{ log: 'logger', size: 9, root: toHex(logOf(9).tree.root()), sequence: 2 }]);
   });
 
-  it('accepts a head submitted through a member, but not directly by a client', () => {
+  it('accepts a root submitted through a member, but not one submitted directly by a client', () => {
     const client = { kind: 'client', publicKey: hash(asciiBytes('client')) } as const;
     expect([new Bench().ask(growthOf(4), client), new Bench().ask(growthOf(4))]).toEqual(['invalid', 'counts']);
   });
 
-  it('validates a head before submission without changing the state', () => {
+  it('can check whether it would accept a root, without changing its state', () => {
     const { ledger } = witnessed();
     const before = ledger.encode();
     const turn = { signer: gateway('node-0'), time: 1000 as Millis, sequence: 2 as Sequence };
@@ -122,7 +122,7 @@ describe('the replicated record of audit log heads (size and Merkle root)', () =
     expect(ledger.encode()).toEqual(before);
   });
 
-  it('rejects a new log at the maximum number of logs, but lets existing logs grow', () => {
+  it('rejects an additional log when it is full, but still accepts new roots for registered logs', () => {
     const bench = new Bench();
     for (let at = 0; at < LOGS_MAX; at++) expect(bench.ask(growthOf(1, { log: `log-${String(at)}` }))).toBe('counts');
     expect(bench.ask(growthOf(1, { log: 'one-more' }))).toBe('invalid');
@@ -149,7 +149,7 @@ describe("recording an audit log's head (size and Merkle root) through consensus
   });
 });
 
-it('audit log heads (size and Merkle root) are stored in a deterministic order and survive a state restore', () => {
+it('the recorded Merkle roots of audit logs are listed in a deterministic order and survive a restore of the state machine', () => {
   const [one, other] = [new Bench(), new Bench()];
   for (const log of ['a', 'b']) one.ask(growthOf(1, { log }));
   for (const log of ['b', 'a']) other.ask(growthOf(1, { log }));
@@ -159,7 +159,7 @@ it('audit log heads (size and Merkle root) are stored in a deterministic order a
   expect([again.moduleView(logHeadsModule).all, again.encode()]).toEqual([one.heads, one.ledger.encode()]);
 });
 
-it('audit log heads (size and Merkle root) carry over into the next epoch', () => {
+it('the recorded Merkle roots of audit logs survive a cluster reconfiguration', () => {
   const bench = witnessed();
   const { heads } = bench;
   bench.ledger = nextEpochOf(bench.ledger);
@@ -174,7 +174,7 @@ function benchWith(fields: Partial<EpochTable>, protocol = 3): Bench {
   return bench;
 }
 
-it("if several operators must approve changes, only an audit logger listed in the cluster configuration can record its log's Merkle root", () => {
+it("in a cluster that requires two operators' approval, only audit loggers listed in the configuration can record Merkle roots", () => {
   const operators = ['operator', 'second'].map((name) => signerOf(name).publicKey);
   const guard = {
     nodeId: 'logger',
@@ -190,7 +190,7 @@ it("if several operators must approve changes, only an audit logger listed in th
   expect(bench.ask(growthOf(1, { log: 'other', hasAppointment: false }))).toBe('invalid');
 });
 
-describe('a restored audit log that continues under a new name', () => {
+describe('an audit log that is restored from a backup under a new, numbered name', () => {
   const restore = (count: number): Uint8Array => growthOf(2, { name: `logger_restored_${String(count)}` });
   function begun(protocol = 3): Bench {
     const bench = benchWith({}, protocol);
@@ -204,18 +204,18 @@ describe('a restored audit log that continues under a new name', () => {
     expect(bench.heads).toMatchObject([{ log: 'logger', size: 4 }, { size: 2 }]);
   });
 
-  it('is rejected if its restore counter skips a number or exceeds the maximum', () => {
+  it('is rejected if the number in its name is out of sequence or above the maximum', () => {
     const bench = begun();
     expect(bench.ask(restore(2))).toBe('invalid');
     for (let count = 1; count <= RESTORES_MAX; count++) expect(bench.ask(restore(count))).toBe('counts');
     expect(bench.ask(restore(RESTORES_MAX + 1))).toBe('invalid');
   });
 
-  it('cannot be started by another logger', () => {
+  it('cannot be registered by a logging service other than the one that wrote the original log', () => {
     expect(begun().ask(growthOf(2, { log: 'other', name: 'logger_restored_1' }))).toBe('invalid');
   });
 
-  it('is treated as an unrelated log in protocol version 2', () => {
+  it('is treated as unrelated to the original log in the older protocol version 2', () => {
     const bench = begun(2);
     const requests = [restore(1), growthOf(2, { log: 'logger_restored_1' }), growthOf(9, { from: 4 })];
     expect(requests.map((request) => bench.ask(request))).toEqual(['invalid', 'counts', 'counts']);

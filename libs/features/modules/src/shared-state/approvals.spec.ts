@@ -23,7 +23,7 @@ const pending = () => swarm.state.operatorChanges.list(swarm.time).changes;
 beforeEach(() => (swarm = new OperatedLedger()));
 
 describe("an administrative change that needs several operators' approval", () => {
-  it('is applied only once enough operators approve, and until then lists the operators that have not approved', () => {
+  it('stays pending, with a list of the missing approvers, until enough operators have approved it', () => {
     expect(swarm.approve(ON, 'ben')).toEqual(['pending']);
     expect(value()).toBeUndefined();
     expect(pending()).toMatchObject([
@@ -44,12 +44,12 @@ describe("an administrative change that needs several operators' approval", () =
     expect(watched('tickets')).toEqual([]);
   });
 
-  it('can be applied again with new approvals', () => {
+  it('can be applied a second time if the operators sign new approvals', () => {
     for (const change of [ON, OFF, ON]) expect(swarm.approve(change, 'ann', 'ben')).toEqual(['pending', 'applied']);
     expect(value()).toBe('on');
   });
 
-  it('can be larger than one state entry, and is listed with pagination', () => {
+  it('can be listed and applied even if it writes a value of the maximum size', () => {
     const large = ['a', 'b', 'c'].map((key) => put('"'.repeat(BOUNDS.valueBytes), key));
     for (const change of large) swarm.approve(change, 'ann');
     const first = swarm.state.operatorChanges.list(swarm.time);
@@ -58,7 +58,7 @@ describe("an administrative change that needs several operators' approval", () =
     expect(large.flatMap((change) => swarm.approve(change, 'ben'))).toEqual(['applied', 'applied', 'applied']);
   });
 
-  it('can raise the storage limit when the state is full', () => {
+  it('can raise the storage limit even when the store is full', () => {
     const limit = (bytes: number): OperatorChange => ({ kind: 'state', request: { op: 'set_limits', bytes } });
     swarm.approve(limit(0), 'ann', 'ben');
     expect(swarm.approve(ON, 'ann', 'ben')).toEqual(['pending', 'STATE_FULL']);
@@ -77,12 +77,12 @@ describe("an administrative change that needs several operators' approval", () =
     ['change.command', { kind: 'override', command: { a: [[[[]]]] } }],
     ['change.changes', { kind: 'together', changes: [null, null] }],
     ['change.changes[0].kind', { kind: 'together', changes: [ON, OFF] }],
-  ])('is rejected with the name of the invalid field %s', (field, change) => {
+  ])('is rejected if a field is invalid, with an error that names the field (%s)', (field, change) => {
     const result = swarm.request('ann', { op: 'approve_change', ...swarm.sign('ann', change as OperatorChange) });
     expect(result).toMatchObject({ error: 'INVALID_FIELD', message: expect.stringContaining(`${field}: `) as string });
   });
 
-  it('is an unknown operation in protocol 2, with the error text of release 0.2.0', () => {
+  it('is rejected as an unknown operation by a cluster that still runs protocol version 2', () => {
     swarm = new OperatedLedger({ protocol: 2, operatorThreshold: 1, operatorNames: [] });
     expect(swarm.request('ann', { op: 'approve_change', ...swarm.sign('ann', ON) })).toMatchObject({
       message: expect.stringMatching(/^op: must be one of get, .*, list_budgets, list_halts$/) as string,
@@ -91,7 +91,7 @@ describe("an administrative change that needs several operators' approval", () =
 });
 
 describe("an operator's approval of an administrative change", () => {
-  it('counts once for each operator', () => {
+  it('counts only once, even if the operator submits or signs it again', () => {
     const first = swarm.sign('ann', ON);
     swarm.submit(first);
     expect([swarm.submit(first), swarm.state.revision]).toEqual(['pending', 1]);
@@ -99,7 +99,7 @@ describe("an operator's approval of an administrative change", () => {
     expect(swarm.approve(ON, 'ann')).toEqual(['pending']);
   });
 
-  it('needs the signature of an operator', () => {
+  it("is rejected unless it is signed with that operator's key", () => {
     expect(swarm.approve(ON, 'stranger')).toEqual(['NOT_PERMITTED']);
     expect(swarm.submit({ ...swarm.sign('ann', ON), key: publicOf('ben') })).toBe('NOT_PERMITTED');
   });
@@ -132,7 +132,7 @@ describe("an operator's approval of an administrative change", () => {
     expect([swarm.submit(last), swarm.submit(last)]).toEqual(['applied', 'ALREADY_APPLIED']);
   });
 
-  it('cannot be replayed after the record of its change was dropped', () => {
+  it('cannot be replayed even after the change has been evicted from the history of applied changes', () => {
     swarm = new OperatedLedger({ operatorThreshold: 1 });
     swarm.checksRestart = false;
     const old = swarm.sign('ann', ON);
@@ -143,7 +143,7 @@ describe("an operator's approval of an administrative change", () => {
     expect([swarm.submit(old), ...swarm.approve(ON, 'ann')]).toEqual(['STALE_APPROVAL', 'applied']);
   });
 
-  it('cannot be replayed after its change failed', () => {
+  it('cannot be replayed after the fully approved change failed to execute', () => {
     const change: OperatorChange = { kind: 'state', request: { op: 'revoke', lease: 3 } };
     const approvals = ['ann', 'ben'].map((name) => swarm.sign(name, change));
     expect(approvals.map((each) => swarm.submit(each))).toEqual(['pending', 'LEASE_ENDED']);
@@ -172,7 +172,7 @@ describe("an operator's approval of an administrative change", () => {
     expect([...swarm.approve(ON, 'ben'), swarm.submit(approval)]).toEqual(['pending', 'STALE_APPROVAL']);
   });
 
-  it("is rejected at the operator's limit of pending approvals, unless it completes a change", () => {
+  it('is rejected if the operator has too many pending approvals, unless it is the last approval that the change needs', () => {
     swarm.checksRestart = false;
     for (let index = 0; index < CHANGE_BOUNDS.pendingOfOne; index++) swarm.approve(put('', `key-${index}`), 'ann');
     expect(swarm.approve(ON, 'ann', 'ben', 'ann')).toEqual(['STATE_FULL', 'pending', 'applied']);
@@ -182,7 +182,7 @@ describe("an operator's approval of an administrative change", () => {
 });
 
 describe("the withdrawal of an operator's approval of an administrative change", () => {
-  it('cancels the approval permanently, but lets the operator approve again', () => {
+  it('makes that signed approval unusable, but lets the operator sign a new one', () => {
     const approval = swarm.sign('ann', ON);
     swarm.submit(approval);
     expect(swarm.request('courier', swarm.withdrawal('ann', ON))).toMatchObject({ withdrawn: true });
@@ -199,7 +199,7 @@ describe("the withdrawal of an operator's approval of an administrative change",
     expect([swarm.submit(approval), ...swarm.approve(ON, 'ann')]).toEqual(['STALE_APPROVAL', 'pending']);
   });
 
-  it("cannot be replayed, used in another swarm or applied to another operator's approval", () => {
+  it("cannot be replayed, used in another cluster or used to cancel another operator's approval", () => {
     const used = swarm.withdrawal('ann', ON);
     swarm.request('ann', used);
     swarm.approve(ON, 'ann');

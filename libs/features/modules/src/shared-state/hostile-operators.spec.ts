@@ -31,7 +31,7 @@ function inOneBatch(requests: readonly StateRequest[]): string[] {
 }
 
 describe('changing the number of required operator approvals', () => {
-  it('to a lower number does not let a request that was rejected for too few approvals succeed on replay', () => {
+  it('does not let a request that was rejected for too few approvals be replayed under a lower requirement', () => {
     const operation = { ...SCORE, nonce: 1 };
     const ann = keyOf('ann');
     const approvals = [approve(ZERO_DIGEST, operation, ann.publicKey, (bytes) => ann.sign(bytes))];
@@ -41,7 +41,7 @@ describe('changing the number of required operator approvals', () => {
     expect(send()?.refusal).toBe('nonce-used');
   });
 
-  it('cancels earlier approvals, submitted or not, if the number is lowered', () => {
+  it('invalidates all previously signed approvals if the number is lowered', () => {
     const submitted = swarm.sign('ann', put('one'));
     const heldBack = swarm.sign('ann', SCORE);
     swarm.submit(submitted);
@@ -59,7 +59,7 @@ describe('changing the number of required operator approvals', () => {
 });
 
 describe("an operator's old, unused approval of an administrative change", () => {
-  it('no longer counts toward adding an operator who has since been added with another key and then removed', () => {
+  it('to add a new operator stops counting once someone of the same name has been added and removed', () => {
     swarm.approve(add('dan', 'first key'), 'ann');
     swarm.approve(add('dan', 'second key'), 'ann', 'ben');
     swarm.approve({ kind: 'operators', remove: [publicOf('second key')] }, 'ann', 'ben');
@@ -67,7 +67,7 @@ describe("an operator's old, unused approval of an administrative change", () =>
   });
 
   it.each(['then', 'else'])(
-    'no longer counts if the change is an if/then/else transaction whose "%s" branch would overwrite a newer value',
+    'stops counting if the change is a transaction that could overwrite a newer value (write in the %s-branch)',
     (branch) => {
       const old: OperatorChange = { kind: 'state', request: { op: 'txn', [branch]: [write('old')] } };
       swarm.approve(old, 'ann');
@@ -76,7 +76,7 @@ describe("an operator's old, unused approval of an administrative change", () =>
     },
   );
 
-  it('stays invalid after it was rejected for expiring too far in the future', () => {
+  it('does not become valid later if it was once rejected for an expiry time too far in the future', () => {
     const distant = swarm.sign('ann', SCORE, { expires_at: 2 * CHANGE_BOUNDS.lifeMsMax });
     expect(swarm.submit(distant)).toBe('INVALID_FIELD');
     swarm.time += CHANGE_BOUNDS.lifeMsMax;
@@ -84,11 +84,11 @@ describe("an operator's old, unused approval of an administrative change", () =>
   });
 });
 
-describe("the per-batch processing quota for operators' approvals of administrative changes", () => {
+describe("an operator's quota of approvals per consensus batch", () => {
   const { batchStepsOfOne } = CHANGE_BOUNDS;
   const times = <T>(length: number, item: (index: number) => T): T[] => Array.from({ length }, (_, at) => item(at));
 
-  it('is separate for each operator key, and is charged for each step of a multi-step change', () => {
+  it('is charged for each step of a multi-step change, and does not affect other operators when it runs out', () => {
     const flood = times(batchStepsOfOne / 2 + 1, (index) =>
       submission(swarm.sign('cat', { kind: 'together', changes: [SCORE, { ...SCORE, reason: `${index}` }] })),
     );
@@ -97,7 +97,7 @@ describe("the per-batch processing quota for operators' approvals of administrat
     expect(inOneBatch(flood.slice(-1))).toEqual(['pending']);
   });
 
-  it('cannot be used up by replaying the signatures of another key', () => {
+  it("cannot be used up by someone else replaying that operator's signed messages", () => {
     const known = [submission(swarm.sign('ann', put('one'))), swarm.withdrawal('ann', put('two'))];
     const statuses = inOneBatch([...times(batchStepsOfOne, () => known).flat(), submission(swarm.sign('ann', SCORE))]);
     expect(statuses.at(-1)).toBe('pending');

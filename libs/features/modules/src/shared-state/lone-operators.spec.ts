@@ -55,18 +55,18 @@ describe('a single operator, when administrative changes require two operators',
     expect(swarm.approve(asChange(request), 'ann', 'ben')).toEqual(['pending', 'applied']);
   });
 
-  it('has the rights of an ordinary client', () => {
+  it("can still create leases and write their own keys, but cannot take a lock under another client's private prefix", () => {
     expect(alone({ op: 'grant', ttl_ms: 500 })).toBe('ok');
     expect(alone({ op: 'put', key: `~${clientOf('ann')}/key`, value: '' })).toBe('ok');
     expect(alone({ op: 'acquire', name: KEY, lease: 1 })).toBe('NOT_PERMITTED');
   });
 
-  it('can impose an emergency halt on tickets, but cannot lift the halt', () => {
+  it('can suspend all tickets alone, but cannot lift the suspension alone', () => {
     expect([alone(RESUME), alone(HALT), alone(RESUME)]).toEqual(['ok', 'ok', 'THRESHOLD_REQUIRED']);
     expect(swarm.state.tickets.halts.all).toHaveLength(1);
   });
 
-  it('cannot impose another emergency halt on tickets for a day after their last halt was lifted, while other operators can', () => {
+  it('cannot suspend tickets again until a day after their own previous suspension was lifted', () => {
     alone(HALT);
     swarm.approve(asChange(RESUME), 'ben', 'cat');
     swarm.time += CHANGE_BOUNDS.haltCooldownMs - 1;
@@ -80,14 +80,14 @@ describe('a single operator, when administrative changes require two operators',
     expect(alone(HALT)).toBe('ok');
   });
 
-  it('can impose only a limited number of emergency halts on individual ticket kinds, but can still impose one on all tickets', () => {
+  it('can suspend only a limited number of ticket kinds one by one, but can still suspend all tickets at once', () => {
     const ofKind = (index: number) => ({ op: 'halt', scope: 'kind', name: `kind-${index}` }) as const;
     for (let index = 1; index <= CHANGE_BOUNDS.loneHalts; index++) expect(alone(ofKind(index))).toBe('ok');
     expect([alone(ofKind(0)), alone(HALT)]).toEqual(['THRESHOLD_REQUIRED', 'ok']);
     expect(swarm.approve(asChange(ofKind(0)), 'ann', 'ben')).toEqual(['pending', 'applied']);
   });
 
-  it('cannot lift a halt with an approval that was signed before the halt', () => {
+  it("cannot lift a suspension of tickets by using a second operator's approval that predates the suspension", () => {
     const early = swarm.sign('ben', asChange(RESUME));
     expect(swarm.approve(asChange(RESUME), 'cat')).toEqual(['CHANGE_REFUSED']);
     alone(HALT, 'cat');

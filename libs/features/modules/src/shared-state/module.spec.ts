@@ -22,7 +22,7 @@ const execute = (ledger: Ledger, ...envelopes: Envelope[]) =>
   ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
 
 describe('the replicated state machine with the key-value store', () => {
-  it("is serialized in format version 5 until a key is first written, then in version 6, which adds the store's Merkle root", () => {
+  it("switches to the serialization format that includes the store's Merkle root only when the first key is written", () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', { op: 'get', key: 'a' }), asking('B', { ...PUT, if_revision: 1 }));
     expect([ledger.encode()[0], ledger.pages(), ledger.checkpoint().tree.shape.shared]).toEqual([
@@ -50,7 +50,7 @@ describe('the replicated state machine with the key-value store', () => {
     expect(execute(ledger, first)).not.toHaveProperty('results');
   });
 
-  it('reaches the same checkpoint as the original after a restore', () => {
+  it('produces the same checkpoint after being restored from saved state as an instance that kept running', () => {
     const [ledger, restored] = [testLedger(committee, STANDARD_MODULES), testLedger(committee, STANDARD_MODULES)];
     execute(ledger, asking('A', { op: 'grant', ttl_ms: 500 }), asking('A', { ...PUT, lease: 1 }, { nonce: 2n }));
     restored.restore(ledger.encode(), ledger.pages());
@@ -70,7 +70,7 @@ describe('the replicated state machine with the key-value store', () => {
     expect(errors).toEqual(reads.map(() => ['none', 'none', 'ENVELOPE_FULL']));
   });
 
-  it('counts only the lease expiry votes of the current epoch', () => {
+  it("ignores members' votes to expire a lease if they were cast before the last reconfiguration", () => {
     const vote = (member: string, nonce = 1n): Envelope =>
       asking(member, { op: 'expire', leases: [[1, 0]] }, { signer: gateway(member), nonce });
     const ledger = testLedger(committee, STANDARD_MODULES);
@@ -82,7 +82,7 @@ describe('the replicated state machine with the key-value store', () => {
     expect(next.moduleView(sharedStateModule).leases.size).toBe(0);
   });
 
-  it('cannot be restored if the Merkle tree nodes are missing or belong to another state', () => {
+  it("cannot be restored from saved state if the store's Merkle tree is missing or outdated", () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', PUT));
     const earlier = ledger.pages();

@@ -25,7 +25,7 @@ describe('cluster reconfiguration that requires several approvals', () => {
     expect(swarm.system(SCORE, 'node-0', 'node-1', 'node-2')).toBe('accepted');
   });
 
-  it("adds a member even if the first approval and the member's proof of key possession are from an earlier epoch", () => {
+  it('can add a member even if the approvals were given in different epochs', () => {
     swarm.approve(joinOf('node-4'), 'ann');
     swarm.approve(SCORE, 'ann', 'ben');
     swarm.startNextEpoch();
@@ -33,7 +33,7 @@ describe('cluster reconfiguration that requires several approvals', () => {
     expect(members()).toContain('node-4');
   });
 
-  it('rejects an approval to remove a member that would implicitly lower the fault tolerance f, and rejects its replay after the cluster grows', () => {
+  it('permanently rejects an approval to remove a member if the removal would lower the fault tolerance without saying so', () => {
     const leave = { kind: 'leave', node_id: 'node-3' } as const;
     const rejected = swarm.sign('ann', leave);
     expect(swarm.submit(rejected)).toBe('CHANGE_REFUSED');
@@ -42,7 +42,7 @@ describe('cluster reconfiguration that requires several approvals', () => {
     expect(swarm.submit(rejected)).toBe('STALE_APPROVAL');
   });
 
-  it('rejects, at the last approval, the exclusion of a member if the evidence of misbehaviour is invalid', () => {
+  it('does not exclude a member on invalid evidence of misbehaviour, even if enough operators approve', () => {
     expect(swarm.approve({ kind: 'isolate', node_id: 'node-3', proof: 'AA' }, 'ann', 'ben')).toEqual([
       'pending',
       'CHANGE_REFUSED',
@@ -70,7 +70,7 @@ describe('cluster reconfiguration that requires several approvals', () => {
     ]);
   });
 
-  it('keeps a guard (monitoring service) authorized until it is dismissed, even if an operator that approved it is removed', () => {
+  it("does not revoke a monitoring service's authorization when it removes an operator who approved that service", () => {
     swarm.approve(GUARD, 'ann', 'cat');
     swarm.approve(remove('cat'), 'ann', 'ben');
     swarm.startNextEpoch();
@@ -97,19 +97,19 @@ describe('operators (administrators) under an m-of-n approval threshold', () => 
     expect(swarm.approve(change, 'ann')).toEqual(['CHANGE_REFUSED']);
   });
 
-  it('need the current number of approvals to lower the approval threshold', () => {
+  it('need m approvals to lower the threshold m itself', () => {
     expect(swarm.approve({ ...remove('ben', 'cat'), threshold: 1 }, 'ann', 'ben')).toEqual(['pending', 'applied']);
     expect([operators(), operatorThresholdOf(swarm.table)]).toEqual([['ann'], 1]);
   });
 
-  it('lose their pending approvals as soon as they are removed', () => {
+  it('have their pending approvals discarded as soon as they are removed as operators', () => {
     swarm.approve(LIMITS, 'cat');
     swarm.approve(remove('cat'), 'ann', 'ben');
     expect(swarm.approve(LIMITS, 'ann', 'cat')).toEqual(['pending', 'NOT_PERMITTED']);
     expect(statusOf(swarm.request('cat', { op: 'halt', scope: 'all' }))).toBe('NOT_PERMITTED');
   });
 
-  it('cannot add a removed key again, as an operator or as a member', () => {
+  it("cannot reuse a removed operator's public key for a new operator or member", () => {
     swarm.approve({ ...remove('cat'), ...add('cat', 'new key') }, 'ann', 'ben');
     swarm.startNextEpoch();
     expect([...swarm.approve(add('dan', 'cat'), 'ann'), ...swarm.approve(joinOf('node-4', 'cat'), 'ann')]).toEqual([
@@ -119,7 +119,7 @@ describe('operators (administrators) under an m-of-n approval threshold', () => 
     expect(swarm.approve(LIMITS, 'new key', 'ann')).toEqual(['pending', 'applied']);
   });
 
-  it('are bound by a removal or a higher threshold at once, before the next epoch starts', () => {
+  it('lose the right to act alone as soon as they are removed or m is raised above 1', () => {
     swarm = new OperatedLedger({ operatorThreshold: 1 });
     swarm.approve(remove('cat'), 'ann');
     expect([swarm.system(SCORE, 'cat'), swarm.system(SCORE, 'ben')]).toEqual(['unauthorised', 'accepted']);
@@ -132,7 +132,7 @@ describe('operators (administrators) under an m-of-n approval threshold', () => 
     [2, 'not executed'],
     [3, 'ok'],
   ])(
-    'whose request arrives when the cluster already tracks its maximum number of clients get, in protocol version %i, the status "%s"',
+    'are exempt from the limit on the number of clients only from protocol version 3 (version %i: %s)',
     (protocol, status) => {
       swarm = new OperatedLedger({ protocol, operatorThreshold: 1, operatorNames: [], clientsMax: 1 });
       const statuses = ['first', 'second', 'ann', 'node-0'].map((name) =>
@@ -144,7 +144,7 @@ describe('operators (administrators) under an m-of-n approval threshold', () => 
 });
 
 describe('consensus members that approve an administrative change in place of operators', () => {
-  it('need a quorum of members, to which operator approvals do not count', () => {
+  it('must reach a quorum among themselves, without counting approvals from operators', () => {
     expect(swarm.approve(SCORE, 'node-0', 'ann', 'node-1', 'node-2')).toEqual([
       'pending',
       'pending',
@@ -165,11 +165,11 @@ describe('consensus members that approve an administrative change in place of op
     { kind: 'override', command: {} },
     GUARD,
     LIMITS,
-  ])('may not approve a change of the operator-only kind "$kind"', (change) => {
+  ])('are refused if that kind of change is reserved for operators (kind: $kind)', (change) => {
     expect(swarm.approve(change, 'node-0')).toEqual(['NOT_PERMITTED']);
   });
 
-  it('lose their pending approvals as soon as they are removed', () => {
+  it('have their pending approvals discarded as soon as they are removed from the cluster', () => {
     swarm.approve(SCORE, 'node-3');
     swarm.approve({ kind: 'leave', node_id: 'node-3', f: 0 }, 'ann', 'ben');
     expect(swarm.approve(SCORE, 'node-0', 'node-1', 'node-3')).toEqual(['pending', 'pending', 'NOT_PERMITTED']);

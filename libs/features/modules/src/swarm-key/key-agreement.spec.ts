@@ -56,7 +56,7 @@ describe("distributed key generation from dealings (each member's encrypted secr
   });
 });
 
-describe("dealings (members' contributions, sent in parts) in distributed key generation", () => {
+describe("members' multi-part contributions to distributed key generation", () => {
   it('are ordered by the arrival of their last part, also across a restart', () => {
     const bench = new AgreementBench(sharingCommittee(4, { batchBytesMax: 16 * 1024 }));
     const long = bytesOf(20_000, 1);
@@ -103,7 +103,7 @@ describe("dealings (members' contributions, sent in parts) in distributed key ge
     expect(values.map((value) => bench.execute(gateway('n1'), value))).toEqual(verdicts);
   });
 
-  it('are no longer accepted after 2f + 1 members have dealt', () => {
+  it('are no longer accepted once 2f + 1 members have contributed', () => {
     const bench = new AgreementBench();
     expect([3, 2, 1, 0].flatMap((member) => bench.deal(member, bytesOf(member + 1)))).toEqual([
       'counts',
@@ -113,7 +113,7 @@ describe("dealings (members' contributions, sent in parts) in distributed key ge
     ]);
   });
 
-  it.each([4, 10, 128])('for %i members stay within the size limit, and each part fits in a request', (n) => {
+  it.each([4, 10, 128])('are split so that each part fits in one request, in a cluster of %i members', (n) => {
     const f = Math.floor((n - 1) / 3);
     const instance = { group: blsGroup, threshold: n - f, encryptionKeys: new Array(n), rounds: 128 };
     const longest = dealingBytesMax(instance as unknown as KeyInstance<unknown>);
@@ -127,7 +127,7 @@ describe("dealings (members' contributions, sent in parts) in distributed key ge
   });
 });
 
-describe("members' signed statements of which public key a distributed key generation produced", () => {
+describe("members' signed votes on the public key that distributed key generation produced", () => {
   const [key, other] = [keyNamed('a'), keyNamed('b')];
 
   it('complete the key generation with a certificate when a quorum agrees', () => {
@@ -149,7 +149,7 @@ describe("members' signed statements of which public key a distributed key gener
     expect(bench.deal(1, bytesOf(4))).toEqual(['the key is already generated']);
   });
 
-  it('do not form a quorum if they differ, and a member cannot replace its first statement', () => {
+  it('do not add up to a quorum if they disagree, and cannot be changed once cast', () => {
     const bench = new AgreementBench();
     const changed = { publicKey: key.publicKey, transcript: other.transcript };
     expect([bench.claims(0, key), bench.claims(1, other), bench.claims(2, changed)]).toEqual([
@@ -195,8 +195,8 @@ describe("members' signed statements of which public key a distributed key gener
   });
 });
 
-describe("the stored state of distributed key generation from dealings (members' contributions)", () => {
-  it('survives a restart, and drops incomplete dealings and votes for other public keys once the key is agreed', () => {
+describe('the stored state of distributed key generation', () => {
+  it('survives a restart, and no longer contains incomplete contributions or dissenting votes once the key is agreed', () => {
     const bench = new AgreementBench();
     bench.deal(0, bytesOf(3));
     bench.deal(1, bytesOf(4));

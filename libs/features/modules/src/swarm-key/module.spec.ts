@@ -56,7 +56,7 @@ function ledgerOf(committee: Committee): Ledger {
   });
 }
 
-it("the state machine stores a member's contribution to key generation if the threshold key is enabled", () => {
+it("the state machine stores a member's contribution to distributed key generation if the cluster is configured to have a threshold key", () => {
   const ledger = ledgerOf(sharingCommittee());
   const before = ledger.encode();
   expect([...ledger.execute(1 as Sequence, batchOf('n1')).outcomes]).toEqual([0]);
@@ -69,7 +69,7 @@ it("the state machine stores a member's contribution to key generation if the th
   expect(ledger.encode().length).toBeGreaterThan(before.length);
 });
 
-it('the state machine rejects a contribution to key generation if the threshold key is disabled', () => {
+it('the state machine rejects a contribution to distributed key generation if the cluster is configured without a threshold key', () => {
   const { table } = sharingCommittee();
   const members = table.members.map(({ bls: _, ...member }) => member);
   const ledger = ledgerOf(new Committee({ ...table, members, thresholdKey: false }, portableHash));

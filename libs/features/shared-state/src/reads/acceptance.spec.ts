@@ -12,8 +12,8 @@ const TWO = [by('n0', 5), by('n1', 5)];
 const THIRD = by('n2', 5);
 const OTHER = digest('1'.repeat(64));
 
-describe('verification of a quorum read response (results with a signed statement from each member)', () => {
-  it('returns each result with the verified revision', () => {
+describe("verification of the members' signed answers to a quorum read", () => {
+  it('returns each result with its store revision if a quorum signed that result at that revision', () => {
     expect(verify(5, [...TWO, THIRD])).toEqual([{ revision: 5, entry: null }]);
   });
 
@@ -22,7 +22,7 @@ describe('verification of a quorum read response (results with a signed statemen
     ['one member that lags', [...TWO, by('n2', 3)], [5]],
     ['four different revisions', [by('n0', 3), by('n1', 5), by('n2', 7), by('n3', 9)], [7]],
     ['a member that signs again at a later revision', [...TWO, by('n2', 7), by('n0', 9)], [7]],
-  ])('verifies the result for exactly one store revision, given statements from %s', (_, statements, revisions) => {
+  ])('accepts the result for exactly one store revision (case: %s)', (_, statements, revisions) => {
     expect(accepted(statements)).toEqual(revisions);
   });
 
@@ -30,7 +30,7 @@ describe('verification of a quorum read response (results with a signed statemen
     expect(accepted([...TWO, by('n2', 9)])).toHaveLength(0);
   });
 
-  it('does not accept a key as absent at a revision between its creation and deletion', () => {
+  it("rejects a Byzantine member's claim that a key was absent at a revision at which the key existed", () => {
     // The key is created at revision 6 and deleted at revision 9. n2 lies.
     expect(accepted([...TWO, by('n2', 7), by('n3', 10, { since: 9 })])).toHaveLength(0);
   });
@@ -49,7 +49,7 @@ describe('verification of a quorum read response (results with a signed statemen
     ['a fractional revision', by('n2', 4.5)],
     ['a malformed digest', { ...THIRD, answers: [{ digest: '\ud800', since: 0 }] }],
     ['the value null', null],
-  ])('ignores a signed statement with %s', (_, third) => {
+  ])('does not count an invalid or mismatched answer toward the quorum (an answer with %s)', (_, third) => {
     expect(accepted([...TWO, third])).toHaveLength(0);
   });
 

@@ -44,9 +44,9 @@ const WRITES: StateRequest[] = [
   { op: 'resume', scope: 'all' },
 ];
 
-describe('local evaluation of reads that bypass consensus', () => {
+describe('a member that answers reads locally, without consensus', () => {
   it.each([false, true])(
-    'matches a read through consensus at every revision for which the result is reported as valid (restarts: %s)',
+    'reports a result as valid only for revisions at which a read through consensus gives that result (with restarts: %s)',
     (restarts) => {
       const bench = new Bench();
       const history = [bench.batch('ann', READS)];
@@ -64,7 +64,7 @@ describe('local evaluation of reads that bypass consensus', () => {
     },
   );
 
-  it('reports a result as valid since an earlier revision if only other keys were written after that revision', () => {
+  it('reports a result as unchanged since the last write to the requested data, ignoring later writes to other keys', () => {
     const bench = new Bench();
     bench.batch('operator', [...WRITES.slice(0, 5), put('b'), put('c')]);
     expect(evaluate(bench, ...READS, { op: 'get', key: 'absent' }).since).toBe(5);
@@ -79,7 +79,7 @@ describe('local evaluation of reads that bypass consensus', () => {
     expect(bench.written).toBe(before);
   });
 
-  it('rejects reads beyond its processing quota, without using up the quota of the next consensus batch', () => {
+  it('rejects local reads that exceed their processing quota, but still serves reads that go through consensus', () => {
     const bench = new Bench();
     bench.ask('ann', put('a', { value: 'x'.repeat(60_000) }));
     const read = { op: 'get', key: 'a' } as const;

@@ -44,7 +44,7 @@ describe('the arguments of the action that a ticket approves', () => {
     expect(validateRequest({ ...ASK, arguments: text })?.message ?? '').toMatch(/^arguments: must be/);
   });
 
-  it('are canonical exactly if parsing and writing them gives the same text', () => {
+  it('count as canonical JSON if and only if parsing and re-encoding them gives the same text', () => {
     const isUnchanged = (text: string): boolean => {
       try {
         return canonicalArguments(JSON.parse(text)) === text;
@@ -70,7 +70,7 @@ describe('the arguments of the action that a ticket approves', () => {
   it('are accepted with 32 levels of nesting', () =>
     expect(validateRequest({ ...ASK, arguments: nested(32) })).toBeUndefined());
 
-  it('have a digest that changes with the kind, resource, salt and arguments', () => {
+  it("are hashed together with the action's kind, resource and salt, so changing any of the four changes the hash", () => {
     const action: ActionFields = { kind: 'pay', resource: 'a', salt: 'b', arguments: '1' };
     const others = [
       {},

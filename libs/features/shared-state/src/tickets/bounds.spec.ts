@@ -11,7 +11,7 @@ const times = <T>(length: number, each: (at: number) => T): T[] => Array.from({ 
 const [quotes, controls] = [(length: number) => '"'.repeat(length), '\u0001'.repeat(TICKET_BOUNDS.reasonBytes)];
 
 describe('ticket storage', () => {
-  it('fits the largest ticket with all its votes in one state entry', () => {
+  it('keeps the largest possible ticket, with all its votes, within the size limit of one stored record', () => {
     const [name, { cost, approvers: count }] = ['n'.repeat(64), TICKET_BOUNDS];
     const approvers = times(count, (at) => ({ id: idOf(`v${at}`), name: quotes(64) }));
     const [key, reason, digest] = [quotes(BOUNDS.keyBytes), 'r'.repeat(TICKET_BOUNDS.reasonBytes), '0'.repeat(64)];
@@ -54,14 +54,14 @@ describe('ticket storage', () => {
     [64, '\u{1f600}'.repeat(33), `${'\u{1f600}'.repeat(31)}…`],
     [64, controls, `${controls.slice(0, 20)}…`],
   ])(
-    "limits the reason text of a vote to one approver's share of the space when there are %d approvers (case %#)",
+    "truncates a vote's comment if it exceeds an equal share of the ticket's space for comments (%d approvers, case %#)",
     (count, reason, kept) => {
       const bench = new TicketBench({ approvers: times(count, (at) => ({ id: idOf(`v${at}`) })) });
       expect(bench.vote(bench.ticketIn('asked'), 'v0', { reason }).ticket?.votes).toMatchObject([{ reason: kept }]);
     },
   );
 
-  it('rejects a policy above 64 KiB', () => {
+  it('rejects an approval policy that is larger than 64 KiB', () => {
     const tags = Object.fromEntries(VOTER_TAGS.map((tag) => [tag, quotes(64)]));
     const approvers = times(TICKET_BOUNDS.approvers, (at) => ({ id: idOf(`v${at}`), name: quotes(64), tags }));
     const parties = times(TICKET_BOUNDS.parties, (at) => idOf(`p${at}`));

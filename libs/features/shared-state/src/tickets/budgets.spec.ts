@@ -21,17 +21,20 @@ describe('a spending budget for tickets', () => {
     ['done', 100, 0],
     ['failed', 100, 0],
     ['no_effect', 0, 0],
-  ])('counts a ticket of cost 100 in the state "%s" as %d spent and %d reserved', (state, spent, reserved) => {
-    bench.ticketIn(state);
-    expect(taken()).toEqual([spent, reserved]);
-  });
+  ])(
+    "counts a ticket's cost as spent, reserved or neither, depending on the ticket's state (%s: %d spent, %d reserved)",
+    (state, spent, reserved) => {
+      bench.ticketIn(state);
+      expect(taken()).toEqual([spent, reserved]);
+    },
+  );
 
   it.each<[string, TicketState, (id: number) => unknown, number]>([
     ['a revocation', 'granted', (id) => bench.revoke(id), 0],
     ['an expiry', 'granted', (id) => bench.expire(id), 0],
     ['an outcome report', 'started', (id) => bench.finish(id, 'done', { cost: 30 }), 30],
     ['the resolution of an unknown outcome', 'unsure', (id) => bench.finish(id, 'failed', { cost: 30 }), 30],
-  ])('releases a reservation only once when %s is repeated', (_, state, end, spent) => {
+  ])('releases the amount reserved for a ticket only once, even if %s is submitted twice', (_, state, end, spent) => {
     bench.ticketIn('granted');
     const id = bench.ticketIn(state);
     end(id);
@@ -45,7 +48,7 @@ describe('a spending budget for tickets', () => {
     expect([51, 50].map((cost) => outcomeOf(bench.ask({ cost_max: cost })))).toEqual(['OVER_BUDGET', 'asked']);
   });
 
-  it('causes a ticket to be refused at its final approval if other tickets have meanwhile reserved too much of the budget', () => {
+  it("is checked again at a ticket's final approval, and the ticket is refused if too little is left", () => {
     const id = bench.ticketIn('asked');
     bench.ticketIn('granted', { cost_max: 151 });
     bench.vote(id, 'ann');
@@ -67,7 +70,7 @@ describe('a spending budget for tickets', () => {
     expect(bench.budget).toMatchObject({ limit: 200, spent: 100, reserved: 100 });
   });
 
-  it("is charged for a ticket even if the approval policy switched to another budget while the ticket's action was running", () => {
+  it("is still charged for a running ticket after the ticket's policy has switched to a different budget", () => {
     const id = bench.ticketIn('started');
     set(1, { name: 'other' });
     bench.policy({ budget: 'other' });
@@ -86,19 +89,19 @@ describe('a spending budget for tickets', () => {
     expect(taken()).toEqual([0, 0]);
   });
 
-  it('can be updated but not created at the maximum number of budgets', () => {
+  it('cannot be created once the maximum number of budgets exists, but an existing one can still be updated', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'budgets', 1 as never);
     expect([set(1, { name: 'other' }).error, set(1).error]).toEqual(['STATE_FULL', undefined]);
   });
 });
 
-describe('the accounting period of a spending budget for tickets', () => {
+describe('a periodic spending budget for tickets', () => {
   beforeEach(() => {
     set(250, { window_ms: 1000 });
     bench.ticketIn('done');
   });
 
-  it('resets the spent amount when it ends, but keeps reservations', () => {
+  it('resets the spent amount at the end of each period, but keeps the amounts reserved for unfinished tickets', () => {
     const id = bench.ticketIn('started');
     bench.time += 999;
     expect(taken()).toEqual([100, 100]);
@@ -108,7 +111,7 @@ describe('the accounting period of a spending budget for tickets', () => {
     expect(taken()).toEqual([100, 0]);
   });
 
-  it('starts a whole number of periods after the first one, even after idle time or a change of the spending limit', () => {
+  it('keeps its period boundaries on the original schedule, even after idle time or a change of the spending limit', () => {
     const start = bench.time;
     bench.time += 3500;
     bench.ticketIn('done');
@@ -117,14 +120,14 @@ describe('the accounting period of a spending budget for tickets', () => {
     expect(bench.budget).toMatchObject({ window_ms: 1000, window_start: start + 3000, spent: 100 });
   });
 
-  it('does not reset the spent amount when it is shortened', () => {
+  it('does not reset the spent amount when an operator shortens the period', () => {
     bench.time += 900;
     set(250, { window_ms: 500 });
     bench.time += 499;
     expect(taken()).toEqual([100, 0]);
   });
 
-  it('never resets the spent amount if its length is 0', () => {
+  it('stops resetting the spent amount if the period length is set to 0', () => {
     set(250, { window_ms: 0 });
     bench.time += TICKET_BOUNDS.longMsMax;
     expect(taken()).toEqual([100, 0]);

@@ -23,7 +23,7 @@ describe('an emergency halt of tickets', () => {
     ['another kind', { scope: 'kind', name: 'pay2' }, 'asked', 'started'],
     ['another agent', agent('spare'), 'asked', 'started'],
   ])(
-    'for %s blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
+    "blocks requesting or starting a ticket only if the halt's scope covers that operation (scope: %s)",
     (_, name, ask, start) => {
       const id = bench.ticketIn('granted');
       halt(name);
@@ -44,7 +44,7 @@ describe('an emergency halt of tickets', () => {
     expect([bench.finish(started, 'done'), bench.revoke(granted)].map(outcomeOf)).toEqual(['done', 'revoked']);
   });
 
-  it("for one approver blocks only that approver's votes", () => {
+  it("that targets one approver blocks that approver's votes, but not the votes of other approvers", () => {
     const id = bench.ticketIn('asked');
     halt(agent('ann'));
     expect([bench.vote(id, 'ann'), bench.vote(id, 'bob')].map(outcomeOf)).toEqual(['HALTED', 'asked']);
@@ -64,23 +64,23 @@ describe('an emergency halt of tickets', () => {
   });
 
   it.each<HaltName>([{ scope: 'all', name: 'pay' }, { scope: 'kind' }, { scope: 'agent', name: 'ann' }])(
-    'is rejected if its combination of scope and target name is invalid: %j',
+    'is rejected if its target name is missing or does not fit its scope (%j)',
     (name) => expect([halt(name).error, resume(name).error]).toEqual(['INVALID_FIELD', 'INVALID_FIELD']),
   );
 
-  it('is listed in sorted order, not in creation order', () => {
+  it('appears in the list of active halts sorted by scope, not by creation time', () => {
     for (const name of [PAY, ALL, agent('ann')]) halt(name);
     expect(bench.run('agent', { op: 'list_halts' })).toMatchObject({ halts: [agent('ann'), ALL, PAY] });
   });
 
-  it('can be set for all tickets even at the storage limit and the maximum number of halts', () => {
+  it('that covers all tickets is accepted even if storage is full and the maximum number of halts is active', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'halts', 1 as never);
     bench.run('operator', { op: 'set_limits', bytes: 0 });
     const errors = [PAY, PAY, agent('ann'), ALL].map((name) => halt(name).error);
     expect(errors).toEqual([undefined, undefined, 'STATE_FULL', undefined]);
   });
 
-  it('can be set by an operator even if automatic halts have reached the maximum number', () => {
+  it('can be set by an operator even if halts triggered by failed tickets have reached the limit on active halts', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'halts', 1 as never);
     bench.policy({ halt_after: 1 });
     bench.ticketIn('failed');
@@ -89,7 +89,7 @@ describe('an emergency halt of tickets', () => {
   });
 });
 
-describe('the automatic halt after repeated ticket failures', () => {
+describe('the circuit breaker that suspends tickets after repeated failures', () => {
   const isHaltedAfter = (states: readonly TicketState[]): boolean => {
     for (const state of states) bench.ticketIn(state, { cost_max: 0 });
     return bench.state.tickets.halts.all.length > 0;
@@ -103,29 +103,30 @@ describe('the automatic halt after repeated ticket failures', () => {
     ['failed done failed', false],
     ['failed no_effect failed', true],
     ['failed no_effect refused revoked lapsed', false],
-  ])('with a limit of 2 failures and the ticket outcomes "%s" is triggered: %s', (states, isHalted) =>
-    expect(isHaltedAfter(states.split(' ') as TicketState[])).toBe(isHalted),
+  ])(
+    'with a limit of 2 trips only after two failed or unknown outcomes without a success between them (outcomes "%s", trips: %s)',
+    (states, isHalted) => expect(isHaltedAfter(states.split(' ') as TicketState[])).toBe(isHalted),
   );
 
-  it('counts one failure for a ticket whose unknown outcome is later recorded as failed', () => {
+  it('counts a ticket only once if its outcome is first reported as unknown and later as failed', () => {
     bench.finish(bench.ticketIn('unsure'), 'failed');
     expect(isHaltedAfter([])).toBe(false);
   });
 
-  it('counts a ticket that expires while its action runs as a failure, and blocks only tickets for that kind of action', () => {
+  it('counts it as a failure when a ticket expires while its action is running', () => {
     bench.ticketIn('failed');
     bench.expire(bench.ticketIn('started'));
     expect(bench.state.tickets.halts.all).toMatchObject([{ ...PAY, by: '', revision: bench.state.revision }]);
     expect(outcomeOf(bench.ask({ cost_max: 0 }))).toBe('HALTED');
   });
 
-  it('restarts its failure count after the halt is lifted', () => {
+  it('counts failures from zero again after an operator lifts the suspension', () => {
     isHaltedAfter(['failed', 'failed']);
     resume(PAY);
     expect([isHaltedAfter(['failed']), isHaltedAfter(['failed'])]).toEqual([false, true]);
   });
 
-  it('is disabled if halt_after is 0', () => {
+  it('never trips if its failure limit is set to 0', () => {
     bench.policy({ halt_after: 0 });
     expect(isHaltedAfter(['failed', 'unsure', 'failed'])).toBe(false);
   });

@@ -50,7 +50,7 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
     expect(bench.state.usage.bytes).toBeLessThan(TEXT.length + 4 * KIB);
   });
 
-  it('is returned again when its request is retried, without needing or storing a second upload', () => {
+  it('is returned to a client that retries the ticket request, without a second upload', () => {
     const id = created();
     const { written } = bench;
     expect(bench.run('other', split().ask)).toMatchObject({ repeated: true, ticket: { id } });
@@ -76,10 +76,13 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
     ['parts in another order', { parts: [...split().ask.parts!].reverse() }, 'ARGUMENTS_DIFFER'],
     ['no parts', { parts: [] }, 'INVALID_FIELD'],
     ['the parts of another idempotency key', { key: 'b' }, 'PARTS_MISSING'],
-  ])('is refused with %s, and the parts remain usable', (_, fields, error) => {
-    expect(outcomeOf(request({ ...split(), ask: { ...split().ask, ...fields } }))).toBe(error);
-    expect(outcomeOf(bench.run('agent', split().ask))).toBe('asked');
-  });
+  ])(
+    'is refused if its request does not match the upload, which stays usable (request with %s)',
+    (_, fields, error) => {
+      expect(outcomeOf(request({ ...split(), ask: { ...split().ask, ...fields } }))).toBe(error);
+      expect(outcomeOf(bench.run('agent', split().ask))).toBe('asked');
+    },
+  );
 
   it('is refused if the request has both uploaded parts and inline arguments', () => {
     expect(outcomeOf(bench.ask({ parts: split().ask.parts! }))).toBe('INVALID_FIELD');
@@ -95,7 +98,7 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
     expect(outcomeOf(request(split('a', text, MIB)))).toBe('INVALID_FIELD');
   });
 
-  it('is refused for bytes that are not UTF-8', () => {
+  it('is refused if the uploaded bytes are not valid UTF-8', () => {
     const bytes = new Uint8Array(20 * KIB).fill(0x80);
     bench.run('agent', { op: 'upload_arguments', kind: 'pay', key: 'a', data: toBase64Url(bytes) });
     expect(bench.run('agent', { ...split().ask, parts: [partHash(portableHash, bytes)] }).error).toBe(
@@ -103,7 +106,7 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
     );
   });
 
-  it('keeps its arguments after a restore from a snapshot, which discards unused uploads', () => {
+  it('keeps its arguments after a restore from a snapshot, while uploads that belong to no ticket are discarded', () => {
     const ids = [created('a'), created('b')];
     bench.revoke(ids[1]!);
     upload(split('c'));
@@ -116,14 +119,14 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
     expect(bench.state.usage.bytes).toBeLessThan(2 * TEXT.length);
   });
 
-  it('is unsupported in protocol version 2, and tickets with inline arguments do not get its arguments_bytes field', () => {
+  it('cannot be requested in the older protocol version 2', () => {
     expect(validateRequest(split().ask, false)?.message).toBe('parts: is not known');
     expect(validateRequest(split().uploads[0], false)?.message).toMatch(/^op: must be one of .*list_halts$/);
     const ticket = bench.ask().ticket!;
     expect(['arguments_bytes' in ticket, read(ticket.id)]).toEqual([false, ticket.arguments]);
   });
 
-  it('may have exactly 1 MiB of arguments, but one batch accepts only two such tickets', () => {
+  it('may have 1 MiB of arguments, but at most two tickets of that size are created per consensus batch', () => {
     const plain = new Bench();
     plain.ask('operator', { op: 'set_policy', ...TERMS, budget: null });
     const text = JSON.stringify('"'.repeat(MIB / 2 - 1));
@@ -136,7 +139,7 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
 });
 
 describe('an upload of ticket arguments', () => {
-  it('requires a permitted requester that is not halted', () => {
+  it('is rejected if the policy does not list the requester, or an operator has suspended the requester', () => {
     bench.policy({ requesters: [idOf('agent')] });
     bench.run('operator', { op: 'halt', scope: 'agent', name: idOf('agent') });
     const errors = ['ann', 'n0', 'agent'].map((name) => upload(split(), name)?.error);
@@ -157,14 +160,14 @@ describe('an upload of ticket arguments', () => {
     expect([upload(split()), bench.written]).toEqual([undefined, written]);
   });
 
-  it('cannot be used by another requester or overwritten by another anonymous caller', () => {
+  it('by an anonymous client cannot be used by an authenticated client or overwritten by another anonymous client', () => {
     upload(split(), 'n0');
     upload(split('a', JSON.stringify('x'.repeat(24 * KIB))), 'n1');
     expect(bench.run('agent', split().ask).error).toBe('PARTS_MISSING');
     expect(read(bench.run('n2', split().ask).ticket!.id)).toBe(TEXT);
   });
 
-  it('expires when it is abandoned', () => {
+  it('is deleted after a timeout if no ticket request uses it', () => {
     limitState();
     for (const key of ['a', 'b']) upload(split(key));
     bench.time += TICKET_BOUNDS.uploadMs - 1;
@@ -190,22 +193,22 @@ describe('storage for large ticket arguments', () => {
     expect(outcomeOf(request(split('c')))).toBe('asked');
   });
 
-  it('counts each of several identical uploaded parts against the limit', () => {
+  it("charges a ticket's full argument size to the requester's quota, even if the uploaded parts are identical", () => {
     const whole = split('a', JSON.stringify('x'.repeat(100 * KIB)));
     expect([upload(whole), bench.run('agent', whole.ask).limit]).toEqual([undefined, 'requester_arguments']);
   });
 
-  it('counts a tiny part as 8 KiB', () => {
+  it("charges at least 8 KiB of the requester's quota for each uploaded part, however small", () => {
     const errors = Array.from('abcdefg', (key) => bench.run('agent', { ...split(key).uploads[0]!, data: 'AA' }).error);
     expect(errors.indexOf('STATE_FULL')).toBe(6);
   });
 
-  it('rejects an upload when the shared state is full', () => {
+  it("rejects an upload when key-value data has used up the cluster's storage limit", () => {
     for (let key = 0; key < 12; key++) bench.run('ann', { op: 'put', key: `${key}`, value: 'x'.repeat(63 * KIB) });
     expect(upload(split())?.limit).toBe('bytes');
   });
 
-  it('keeps the arguments of open tickets and of the most recently ended tickets only', () => {
+  it('discards the arguments of older finished tickets, but keeps those of unfinished and recently finished tickets', () => {
     const unsure = created('unsure');
     for (const name of ['ann', 'bob']) bench.vote(unsure, name);
     bench.start(unsure);

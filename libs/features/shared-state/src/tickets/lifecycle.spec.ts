@@ -41,7 +41,7 @@ describe('an approval ticket', () => {
     ['done', '     -   -       =      -       -      -      -      -'],
     ['failed', '   -   -       =      -       -      -      -      -'],
     ['no_effect', '-   -       =      -       -      -      -      new'],
-  ])('in the state "%s" allows only the transitions defined for that state', (state, row) => {
+  ])('allows only the state transitions that are defined for its current state (state: %s)', (state, row) => {
     const found = Object.values(STEPS).map((step) => {
       bench = new TicketBench();
       const id = bench.ticketIn(state);
@@ -53,7 +53,7 @@ describe('an approval ticket', () => {
     expect(found).toEqual(row.trim().split(/ +/));
   });
 
-  it('has the store revision at its creation as id, and the revision at the start of its action as fencing token', () => {
+  it('takes its id from the store revision when it is created, and its fencing token from the revision when it starts', () => {
     const id = bench.ticketIn('granted');
     bench.time += 10;
     const { revision, ticket } = bench.start(id);
@@ -64,7 +64,7 @@ describe('an approval ticket', () => {
     });
   });
 
-  it('is unchanged when a request, vote, start or finish is repeated', () => {
+  it('is unchanged by a duplicate request to create, approve, start or finish it', () => {
     const steps = [
       () => bench.ask(),
       () => bench.vote(3, 'ann'),
@@ -80,7 +80,7 @@ describe('an approval ticket', () => {
     }
   });
 
-  it('that does not exist gives the error UNKNOWN_TICKET', () => {
+  it('that does not exist cannot be revoked or finished, and the error is UNKNOWN_TICKET', () => {
     expect([bench.revoke(1).error, bench.finish(99, 'done').error]).toEqual(['UNKNOWN_TICKET', 'UNKNOWN_TICKET']);
   });
 });
@@ -104,7 +104,7 @@ describe('a request for an approval ticket', () => {
     expect(bench.run('agent', { ...bare, digest: OTHER, resource: 'cash' }).error).toBe('KEY_REUSED');
   });
 
-  it('returns the existing ticket for a used idempotency key, to any requester, even after the ticket ended', () => {
+  it('that repeats an idempotency key returns the existing ticket, even if that ticket is finished and another client requested it', () => {
     const id = bench.ticketIn('done', { key: ASK.key });
     expect(bench.ask({ purpose: 'other' }, 'stranger')).toMatchObject({
       repeated: true,
@@ -112,7 +112,7 @@ describe('a request for an approval ticket', () => {
     });
   });
 
-  it('creates a separate ticket for the same idempotency key with another action kind', () => {
+  it('creates a new ticket if its idempotency key was used before only for a different kind of action', () => {
     bench.policy({ kinds: ['pay', 'refund'] });
     const [pay, refund] = [bench.ask().ticket, bench.ask({ kind: 'refund' }).ticket];
     expect([pay?.id, refund?.id, pay?.digest === refund?.digest]).toEqual([4, 5, false]);
@@ -126,13 +126,13 @@ describe('a request for an approval ticket', () => {
     expect(bench.ask({ again, cost_max: 5 })).toMatchObject({ repeated: true, ticket: { id, state: 'revoked' } });
   });
 
-  it("is accepted only from the policy's requesters", () => {
+  it('is accepted only from clients that the approval policy lists as requesters', () => {
     bench.policy({ requesters: [idOf('agent')] });
     const outcomes = ['stranger', 'n0', 'operator', 'agent'].map((name) => outcomeOf(bench.ask({}, name)));
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'NOT_PERMITTED', 'asked']);
   });
 
-  it("gets a lifetime of at most the policy's life_ms", () => {
+  it('has its requested ticket lifetime capped at the maximum that the approval policy allows', () => {
     const lives = [500, 10_001].map(
       (ms) => bench.get(bench.ticketIn('asked', { life_ms: ms })).expires_at - bench.time,
     );
@@ -180,7 +180,7 @@ describe('starting the action of an approved ticket', () => {
     expect([bench.start(id, fields, name), bench.start(id, { cost: 100 })].map(outcomeOf)).toEqual([error, 'started']);
   });
 
-  it('can be retried only by the client that started it, and only while the ticket is in the state "started"', () => {
+  it('can be retried only by the same client, and only until an outcome is reported', () => {
     const id = bench.ticketIn('started');
     expect(bench.start(id, {}, 'spare').error).toBe('WRONG_STATE');
     bench.finish(id, 'unsure');
@@ -200,7 +200,7 @@ describe("reporting the outcome of a ticket's action", () => {
     expect(ids.map((id) => bench.finish(id, outcome, fields, name).error)).toEqual([error, error]);
   });
 
-  it("is allowed for an operator only after the executing client's signed permission to act has expired", () => {
+  it("is allowed for an operator only after the client's time limit for running the action has passed", () => {
     const id = bench.ticketIn('unsure');
     const outcomes = [999, 1].map((ms) => {
       bench.time += ms;
@@ -210,7 +210,7 @@ describe("reporting the outcome of a ticket's action", () => {
   });
 });
 
-describe('a resource on which tickets of the kind "deploy" need exclusive access', () => {
+describe('a resource that tickets can lock exclusively', () => {
   const granted = (kind: string, resource = 'web') => bench.ticketIn('granted', { kind, resource, cost_max: 0 });
   beforeEach(() => void bench.policy({ name: 'deploys', kinds: ['deploy'], exclusive: true }));
 
@@ -221,14 +221,14 @@ describe('a resource on which tickets of the kind "deploy" need exclusive access
     ['pay', 'pay', 'web', 'started'],
     ['deploy', 'deploy', 'db', 'started'],
   ])(
-    'is locked per resource name: while a "%s" ticket runs on "web", starting a "%s" ticket on "%s" returns %s',
+    'blocks a second ticket only if both use it and either needs exclusive access (%s on web, then %s on %s: %s)',
     (first, second, resource, outcome) => {
       bench.start(granted(first));
       expect(outcomeOf(bench.start(granted(second, resource)))).toBe(outcome);
     },
   );
 
-  it("stays busy while a ticket's outcome is unknown, then gives the next ticket a higher fencing token", () => {
+  it("stays locked until the outcome of an expired ticket's action is reported, then gives the next ticket a higher fencing token", () => {
     const [older, id] = [granted('deploy'), granted('deploy')];
     const { revision: fence } = bench.start(id);
     bench.expire(id);
@@ -237,39 +237,42 @@ describe('a resource on which tickets of the kind "deploy" need exclusive access
     expect(bench.start(older).ticket?.fence).toBeGreaterThan(fence);
   });
 
-  it('must have a non-empty name', () => {
+  it('must be named in the request for an exclusive ticket, or the request is rejected', () => {
     expect(bench.ask({ kind: 'deploy', resource: '' })).toMatchObject({
       error: 'INVALID_FIELD',
       message: expect.stringMatching(/^resource/) as string,
     });
   });
 
-  it('names the oldest blocking ticket in the error when it is busy', () => {
+  it('refuses an exclusive ticket while other tickets use it, with an error that names the oldest of them', () => {
     const ids = [granted('pay'), granted('pay'), granted('pay')];
     for (const at of [1, 0, 2]) bench.start(ids[at] ?? 0);
     expect(bench.start(granted('deploy')).message).toBe(`ticket ${ids[0]} has the resource`);
   });
 });
 
-describe('ticket expiry, which needs the votes of f + 1 members', () => {
+describe('ticket expiry', () => {
   it.each<[string, TicketState, number, (id: number) => Answer]>([
     ['a vote', 'asked', 10_000, (id) => bench.vote(id, 'cat')],
     ['a start', 'granted', 10_000, (id) => bench.start(id)],
     ['a repeated start', 'started', 1000, (id) => bench.start(id)],
-  ])('rejects %s at the deadline, even before members vote for expiry', (_, state, ms, step) => {
-    const [first, second] = [bench.ticketIn(state), bench.ticketIn(state)];
-    bench.time += ms - 1;
-    expect(step(first).error).toBeUndefined();
-    bench.time++;
-    expect(step(second).error).toBe('WRONG_STATE');
-  });
+  ])(
+    'blocks use of a ticket from its deadline on, even before members have voted to expire it (attempt: %s)',
+    (_, state, ms, step) => {
+      const [first, second] = [bench.ticketIn(state), bench.ticketIn(state)];
+      bench.time += ms - 1;
+      expect(step(first).error).toBeUndefined();
+      bench.time++;
+      expect(step(second).error).toBe('WRONG_STATE');
+    },
+  );
 
   it.each([
     ['one member', ['n0']],
     ['one member twice', ['n0', 'n0']],
     ['a member and a non-member gateway', ['n0', 'n7']],
     ['a member and clients', ['n0', 'operator', 'agent']],
-  ])('is not triggered by expiry votes from only %s', (_, names) => {
+  ])('does not happen until f + 1 different members vote for it (insufficient votes from: %s)', (_, names) => {
     const id = bench.ticketIn('asked');
     bench.expire(id, names);
     expect(bench.get(id).state).toBe('asked');
@@ -277,7 +280,7 @@ describe('ticket expiry, which needs the votes of f + 1 members', () => {
     expect(bench.get(id)).toMatchObject({ state: 'lapsed', waiting_for: [] });
   });
 
-  it("still counts a member's expiry vote after the ticket changes from pending to approved", () => {
+  it("counts a member's vote to expire a ticket even if the ticket was approved after that vote", () => {
     const id = bench.ticketIn('asked');
     bench.expire(id, ['n0']);
     for (const name of ['ann', 'bob']) bench.vote(id, name);
@@ -285,7 +288,7 @@ describe('ticket expiry, which needs the votes of f + 1 members', () => {
     expect(bench.get(id).state).toBe('lapsed');
   });
 
-  it("ignores votes that the deadline for starting the ticket's action has passed, once that action has started", () => {
+  it("ignores members' votes to expire a ticket as unused once the ticket's action has started", () => {
     const id = bench.ticketIn('granted');
     bench.expire(id, ['n0']);
     bench.start(id);
@@ -294,7 +297,7 @@ describe('ticket expiry, which needs the votes of f + 1 members', () => {
     expect(bench.get(id).state).toBe('started');
   });
 
-  it('ignores expiry votes from an earlier epoch', () => {
+  it("ignores members' votes to expire a ticket if they were cast before the last reconfiguration", () => {
     const id = bench.ticketIn('asked');
     bench.expire(id, ['n0']);
     bench.nextEpoch();

@@ -44,7 +44,7 @@ describe('an approval policy', () => {
     });
   });
 
-  it('cannot apply to a kind of action while another policy applies to that kind', () => {
+  it('is rejected if it covers a kind of action that another policy already covers', () => {
     expect(bench.policy({ name: 'lax', rule: 0 }).error).toBe('CONFLICT');
     bench.policy({ kinds: [] });
     expect(bench.ask().error).toBe('NO_POLICY');
@@ -58,7 +58,7 @@ describe('an approval policy', () => {
     expect(found).toMatchObject([...[2, 3, 1].map((rule) => ({ policy: { rule } })), { error: 'NO_POLICY' }]);
   });
 
-  it('cannot be created at the maximum number of policies or when storage is full, but can be updated even when storage is full', () => {
+  it('cannot be created beyond the policy count or storage limit, but an existing one can be updated when storage is full', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'policies', 1 as never);
     expect(bench.policy({ name: 'p', kinds: [] }).limit).toBe('policies');
     jest.restoreAllMocks();
@@ -69,7 +69,7 @@ describe('an approval policy', () => {
     ]);
   });
 
-  it('is listed in name order, with pagination', () => {
+  it('appears in the paginated list of policies, which is sorted by name', () => {
     const parties = Array.from({ length: TICKET_BOUNDS.parties }, (_, at) => String(at).padStart(43, 'p'));
     for (const name of 'gfedcba') bench.policy({ name, kinds: [], requesters: parties, executors: parties });
     const pages = [{}, { after: 'f' }].map((fields) => {
@@ -83,8 +83,8 @@ describe('an approval policy', () => {
   });
 });
 
-describe('a ticket whose policy changes', () => {
-  it('needs the number of votes that the policy required when the ticket was requested', () => {
+describe('a ticket whose approval policy changes after the ticket was requested', () => {
+  it('still needs the number of approvals that the old policy required', () => {
     const id = bench.ticketIn('asked');
     bench.policy({ rule: 1 });
     expect([bench.vote(id, 'ann'), bench.vote(id, 'bob')].map(outcomeOf)).toEqual(['asked', 'granted']);
@@ -97,14 +97,14 @@ describe('a ticket whose policy changes', () => {
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'asked']);
   });
 
-  it('can be started only by executors that are in both policy versions', () => {
+  it('can be started only by clients that both the old and the new policy allow to run the action', () => {
     const id = bench.ticketIn('granted');
     bench.policy({ executors: [idOf('spare'), idOf('new')] });
     const outcomes = ['payer', 'new', 'spare'].map((name) => outcomeOf(bench.start(id, {}, name)));
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'started']);
   });
 
-  it("can finish but cannot start once the policy no longer covers the ticket's action kind", () => {
+  it('cannot start if the new policy omits its kind of action, but can finish if it has already started', () => {
     const [granted, started] = [bench.ticketIn('granted'), bench.ticketIn('started')];
     bench.policy({ kinds: [] });
     expect([bench.start(granted), bench.finish(started, 'done')].map(outcomeOf)).toEqual(['NOT_PERMITTED', 'done']);

@@ -106,12 +106,12 @@ describe("approvers' votes on a ticket", () => {
     expect([outcomeOf(bench.ask()), bench.budget?.reserved]).toEqual(['granted', 100]);
   });
 
-  it("exclude the requester's own vote, so a ticket request that would need that vote is rejected", () => {
+  it("cannot come from the requester, so a ticket that would need its requester's approval is rejected at once", () => {
     const bench = new TicketBench({ rule: 'unanimous' });
     expect(outcomeOf(bench.ask({}, 'ann'))).toBe('NOT_PERMITTED');
   });
 
-  it('must carry some weight, so a policy whose caps on voting weight reduce every approver to 0 is rejected', () => {
+  it('cannot all have weight 0: a policy whose weight caps would cause this is rejected', () => {
     const approvers: Approver[] = [
       ...weighing(...Array<number>(20).fill(1000)).map((each) => ({ ...each, tags: { model: 'x', host: 'h' } })),
       { id: idOf('one'), tags: { model: 'x' } },

@@ -45,13 +45,13 @@ describe('listing tickets', () => {
     ]);
   });
 
-  it('ends a page at the scan limit, even if the page is empty', () => {
+  it('returns an empty page with a cursor if it scans the maximum number of tickets without a match', () => {
     for (const key of 'abc') bench.ask({ key });
     jest.replaceProperty(TICKET_BOUNDS, 'scanSteps', 1 as never);
     expect(list({ state: 'done' })).toEqual(['', 5]);
   });
 
-  it('returns equally long pages and uses up the processing quota at the same request, whether or not the member has restarted', () => {
+  it('hits its page size and work limits at the same points on a restarted member as on one that kept running', () => {
     const large = { ...ASK, arguments: JSON.stringify('x'.repeat(16_000)) };
     const walks = Array<StateRequest>(60).fill({ op: 'list_tickets', state: 'done' });
     const found = [false, true].map((restarts) => {
@@ -87,7 +87,7 @@ describe('a ticket that has ended', () => {
     ]);
   });
 
-  it('is deleted after its retention time, at a rate of two ended tickets for each new ticket', () => {
+  it('is deleted lazily after its retention time: each new ticket request deletes at most two such tickets', () => {
     const ids = (['unsure', 'revoked', 'refused', 'lapsed'] as const).map((state) => bench.ticketIn(state));
     bench.time += 60_000;
     bench.ticketIn('asked');
@@ -114,7 +114,7 @@ describe('a ticket that has ended', () => {
 });
 
 describe('ticket limits', () => {
-  it('bound the open tickets per requester and in total, until a ticket ends', () => {
+  it('reject a new ticket while the requester or the whole cluster has too many unfinished tickets', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'openOfOne', 2 as never);
     jest.replaceProperty(TICKET_BOUNDS, 'open', 3 as never);
     const ask = (name: string, at: number) => bench.ask({ key: `${name}${at}` }, name).limit;
@@ -139,7 +139,7 @@ describe('ticket limits', () => {
     expect(steps.map(outcomeOf)).toEqual(['asked', 'asked', 'granted', 'started', 'done']);
   });
 
-  it('allow new tickets in full storage once old tickets pass their retention time', () => {
+  it('admit new tickets to a full store again once old tickets have passed their retention time and been deleted', () => {
     const empty = bench.state.usage.bytes;
     for (let made = 0; made < 4; made++) bench.ticketIn('revoked');
     bench.run('operator', { op: 'set_limits', bytes: empty + 1500 });
@@ -148,7 +148,7 @@ describe('ticket limits', () => {
     expect([bench.ask(), bench.ask()].map(outcomeOf)).toEqual(['STATE_FULL', 'asked']);
   });
 
-  it('exempt emergency halts and expiry votes from the processing quota of a signed group of requests', () => {
+  it('do not block a request to suspend or expire tickets, even if earlier requests have used up the processing quota', () => {
     const plain = new Bench();
     plain.ask('operator', { op: 'set_policy', ...TERMS, budget: null });
     const large = { ...ASK, arguments: JSON.stringify('x'.repeat(16_000)) };
@@ -163,7 +163,7 @@ describe('ticket limits', () => {
 });
 
 describe('watchers of tickets', () => {
-  it('receive each ticket change at its own revision, and no key-value changes', () => {
+  it('receive each ticket change with a separate revision number, and receive no changes of key-value entries', () => {
     bench.policy({ halt_after: 1 });
     bench.run('agent', { op: 'put', key: 'pay/5', value: '' });
     const id = bench.ticketIn('failed');

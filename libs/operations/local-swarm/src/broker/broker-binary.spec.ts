@@ -34,7 +34,7 @@ describe('automatic download of nats-server', () => {
     script(join(env.PATH, 'dpkg-deb'), 'mkdir -p "$3/usr/sbin" && cp "$2" "$3/usr/sbin/nats-server"');
   });
 
-  it('supports concurrent downloads, and then uses the cached binary', async () => {
+  it('leaves one cached binary when it runs several times concurrently, and later calls reuse that binary', async () => {
     expect(new Set(await Promise.all([binary(), binary(), binary()]))).toEqual(new Set([cachedBinary(inHome())]));
     expect(readdirSync(inHome())).toHaveLength(1);
     apt('exit 1');
@@ -67,7 +67,7 @@ describe('automatic download of nats-server', () => {
     expect(existsSync(trace)).toBe(false);
   });
 
-  it('fails with a one-line error that suggests a command and contains no password', async () => {
+  it("reports a failed download in one line that suggests an install command and omits the package mirror's password", async () => {
     apt('echo "W: first\nE: Failed to fetch http://me:secret@mirror/x" >&2; exit 100');
     await expect(binary()).rejects.toThrow(
       /^.*\(apt-get: E: Failed to fetch http:\/\/mirror\/x\): run `.*apt-get install nats-server`.*$/,

@@ -9,7 +9,7 @@ import { controlPath, isUp } from './control-socket';
 
 const WAY = 'nats://127.0.0.1:7';
 
-describe('the control socket of a local cluster, whose clients can reroute a member to another message broker', () => {
+describe("the control socket of a local cluster's supervisor", () => {
   const folder = temporaryFolder();
   const detours = new Map<string, string | undefined>();
   let server: ControlServer;
@@ -34,7 +34,7 @@ describe('the control socket of a local cluster, whose clients can reroute a mem
       page: { parse: () => undefined, handle: () => Promise.reject(new Error('there is no page')) },
     });
 
-  it("restores a rerouted member's broker address when the client disconnects", async () => {
+  it('switches a member back to its original message broker when the client that rerouted it disconnects', async () => {
     open();
     const client = await ControlClient.connect(folder.path);
     expect(await client.detour({})).toBe('nats://127.0.0.1:4222');
@@ -44,7 +44,7 @@ describe('the control socket of a local cluster, whose clients can reroute a mem
     await until('the member is back', () => detours.get('node-1') === undefined);
   });
 
-  it("restores a member's broker address on request, and not again on disconnect", async () => {
+  it("undoes a member's rerouting to another broker when the client asks, and not a second time when the client disconnects", async () => {
     open();
     const client = await ControlClient.connect(folder.path);
     await client.detour({ 'node-1': WAY });
@@ -58,7 +58,7 @@ describe('the control socket of a local cluster, whose clients can reroute a mem
     next.close();
   });
 
-  it('lets only one client at a time reroute a member', async () => {
+  it('refuses to reroute a member to another message broker while a different client has that member rerouted', async () => {
     open();
     const [one, other] = [await ControlClient.connect(folder.path), await ControlClient.connect(folder.path)];
     await one.detour({ 'node-1': WAY });
@@ -79,17 +79,17 @@ describe('the control socket of a local cluster, whose clients can reroute a mem
     client.close();
   });
 
-  it('rejects commands while the swarm is starting', async () => {
+  it('rejects commands while the cluster is starting', async () => {
     const client = await ControlClient.connect(folder.path);
     await expect(client.detour({})).rejects.toThrow('the swarm is not up yet');
     client.close();
   });
 
-  it('prevents a second server in the same directory', async () => {
+  it('prevents a second supervisor from starting in the same data directory', async () => {
     await expect(ControlServer.listen(folder.path)).rejects.toMatchObject({ code: 'ALREADY_UP', exitCode: EXIT.no });
   });
 
-  it('reports NOT_UP for the stale socket of a killed server, and replaces that socket', async () => {
+  it('gives clients a "not running" error after the supervisor was killed, and can be replaced by a new supervisor\'s socket', async () => {
     const left = join(folder.path, 'left');
     mkdirSync(left);
     const script = `require('node:net').createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))`;
@@ -127,7 +127,7 @@ describe('the control socket of a local cluster, whose clients can reroute a mem
     ]);
   });
 
-  it('rejects commands during shutdown, and makes the next server wait for the shutdown', async () => {
+  it('rejects commands during shutdown, and makes a new supervisor wait until the shutdown is complete', async () => {
     open();
     server.beginStop();
     const next = ControlServer.listen(folder.path);

@@ -74,11 +74,12 @@ describe('the handler for fault injection commands from the web dashboard', () =
   });
 
   it.each([{}, { kill: 7 }, { attack: 'bribe' }, { kill: 'node-0', start: 'node-0' }])(
-    'rejects the invalid command %j',
+    'rejects a command that does not specify exactly one valid action (%j)',
     (order) => expect(orders.parse(order)).toBeUndefined(),
   );
 
-  it.each([{ look: true }, { kill: 'node-0' }, { attack: 'flood' }])('accepts the command %j', (order) =>
-    expect(orders.parse(order)).toEqual(order),
+  it.each([{ look: true }, { kill: 'node-0' }, { attack: 'flood' }])(
+    'accepts a well-formed command to show status, kill a member or simulate an attack (%j)',
+    (order) => expect(orders.parse(order)).toEqual(order),
   );
 });

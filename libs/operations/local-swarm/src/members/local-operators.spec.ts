@@ -5,7 +5,7 @@ import { openSwarmState } from '../folder/state-folder';
 import { isNewGuard } from './guard-listing';
 import { LocalOperators } from './local-operators';
 
-describe('the operators (administrators) of a local cluster', () => {
+describe('the administration tool of a local cluster', () => {
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
 
@@ -16,14 +16,14 @@ describe('the operators (administrators) of a local cluster', () => {
     return { access, table: state.genesis.table, file: (base: string) => join(folder, base) };
   }
 
-  it('sign requests with a key that is still authorized after other operator keys were removed', () => {
+  it('signs requests with an operator key that is still authorized after the other operators were removed', () => {
     const { access, table, file } = scene('removed');
     renameSync(file('operator-3.json'), file('operator-west.json'));
     const later = { ...table, operators: table.operators.slice(2), operatorThreshold: 1 };
     expect(new LocalOperators(access, later).requester.settings.operatorKey).toBe(file('operator-west.json'));
   });
 
-  it('cannot start an administrative change with too few distinct operator keys', () => {
+  it('refuses to start a change if it has fewer distinct operator keys than the required number of approvals', () => {
     const { access, table, file } = scene('few');
     writeFileSync(file('operator-3.json'), '{');
     expect(new LocalOperators(access, table).threshold).toBe(2);
@@ -32,7 +32,7 @@ describe('the operators (administrators) of a local cluster', () => {
     expect(() => new LocalOperators(access, table)).toThrow('the keys of 1 of the current operators');
   });
 
-  it('do not authorize a monitoring service again after it was dismissed', () => {
+  it('does not automatically authorize a monitoring service whose authorization was revoked earlier', () => {
     const [dismissed, other] = scene('guards').table.guards!;
     const tables = [{}, { guards: [dismissed!] }, {}];
     expect([isNewGuard(dismissed!, tables), isNewGuard(other!, tables)]).toEqual([false, true]);

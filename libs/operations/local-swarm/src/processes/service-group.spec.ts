@@ -34,7 +34,7 @@ function run(...names: readonly ServiceName[]): Promise<number> {
 }
 
 describe('the supervisor of a group of service processes', () => {
-  it("ends with the service's exit code, without a restart, if the group has only one service", async () => {
+  it("exits with a crashed service's exit code instead of restarting it, if that service is the only one in the group", async () => {
     const ended = run('member');
     children[0]?.end(2, null);
     expect([await ended, children.length]).toEqual([2, 1]);
@@ -53,7 +53,7 @@ describe('the supervisor of a group of service processes', () => {
     ['member', 7, 2],
     ['validator', 8, 0],
   ] as const)(
-    'responds to repeated crashes of a %s process by starting it %i times in total (up to seven crashes)',
+    'gives up on a consensus member after seven crashes, but keeps restarting a monitoring service (%s: %i starts)',
     async (name, starts, exitCode) => {
       const ended = run('broker', name);
       jest.useFakeTimers();

@@ -56,19 +56,20 @@ describe('adding and removing parties (organisations that each run one member)',
     [[{ removed: 'x', added: 'e' }], 'x is not an operator'],
     [[{ added: 'x' }], 'x is not a trusted party'],
     [[{ added: 'other' }], 'not created to join this swarm'],
-  ])('rejects the invalid membership change %j in a cluster of the parties a, b, c and d', (changes, message) =>
-    expect(() => after(...changes)).toThrow(message),
+  ])(
+    'fails with an explanation if the change names an ineligible party or omits a required setting (%j)',
+    (changes, message) => expect(() => after(...changes)).toThrow(message),
   );
 
   it.each<PartyChange>([
     { removed: 'd', added: 'e' },
     { removed: 'd', f: 0 },
-  ])("applies the membership change %j even if the leaving party's operator key was already removed", (change) => {
+  ])("can remove a party even if that party's operator key was already removed (change: %j)", (change) => {
     const table = tableAfter(four, { kind: 'operators', remove: [namedOperators(four)[3]!.key] });
     expect(tableAfter(table, partyChange(folder, table, change))).toEqual(after(change));
   });
 
-  it('requires a quorum of healthy members without counting the new party', () => {
+  it('is refused unless the healthy existing members alone would form a quorum after the change', () => {
     const healthy = ['a', 'b', 'c'];
     checkQuorum(after({ removed: 'd', added: 'e' }), healthy);
     expect(() => checkQuorum(after({ added: 'e' }), healthy)).toThrow('needs 4 votes');

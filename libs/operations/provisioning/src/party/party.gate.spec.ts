@@ -49,7 +49,7 @@ const signedByDelta = (change: Partial<Party>): PublicFile =>
   received(signParty({ ...delta.own(), ...change }, read(delta, 'authority/ca-key.pem')));
 
 describe('creating a cluster from the signed identity files of its parties (organisations)', () => {
-  it('gives the same genesis for any order of the files', () => {
+  it('produces the same genesis configuration for any order of the files', () => {
     const { table } = found();
     foundParty(delta, [...honest, fileOf(delta)].reverse(), { swarm: 'prod' });
     expect(read(delta, 'genesis.json')).toBe(read(alpha, 'genesis.json'));
@@ -57,7 +57,7 @@ describe('creating a cluster from the signed identity files of its parties (orga
     expect(table.guards?.map(({ nodeId }) => nodeId)).toContain('delta-orchestrator');
   });
 
-  it('gives another genesis if only an address differs', () => {
+  it("produces a different genesis configuration even if only one party's network address changes", () => {
     expect(found(signedByDelta({ route_port: 1 })).random).not.toBe(found().random);
   });
 
@@ -83,10 +83,13 @@ describe('creating a cluster from the signed identity files of its parties (orga
     expect(() => received({ ...fileOf(delta), party: { ...delta.own(), route_port: 1 } })).toThrow('was changed');
   });
 
-  it.each(['beta', 'beta-validator'])('rejects a party whose name %s is already in use', async (name) => {
-    const other = fileOf(await newParty(join(root.path, 'other'), name));
-    expect(() => found(other)).toThrow(`both use the name ${name}`);
-  });
+  it.each(['beta', 'beta-validator'])(
+    'rejects a party whose name is already used by another party or one of its services (name: %s)',
+    async (name) => {
+      const other = fileOf(await newParty(join(root.path, 'other'), name));
+      expect(() => found(other)).toThrow(`both use the name ${name}`);
+    },
+  );
 
   it("fails if the local party's identity file was replaced by another with the same party name", async () => {
     honest[0] = fileOf(await newParty(join(root.path, 'other'), 'alpha'));
@@ -98,7 +101,7 @@ describe('creating a cluster from the signed identity files of its parties (orga
     expect(found).toThrow('has expired');
   });
 
-  it('can be repeated only until the local member has run for the first time', async () => {
+  it("can be redone before this party's member has first started, but not afterwards", async () => {
     found();
     found(fileOf(await newParty(root.path, 'omega')));
     expect(alpha.peers().map(({ name }) => name)).toEqual(['beta', 'gamma', 'omega']);
@@ -115,17 +118,17 @@ describe('creating a cluster from the signed identity files of its parties (orga
   }, 120_000);
 });
 
-describe('a party (organisation that runs one member) of an existing cluster', () => {
+describe('an organisation that runs one member of a shared cluster', () => {
   beforeEach(() => void found());
 
-  it("trusts other parties' CAs only for routes between NATS servers", () => {
+  it("trusts the other organisations' CAs for connections between NATS servers, but not for client connections", () => {
     const { ca, natsCa } = readContextFile(alpha.path('context.json'));
     const ofMember = alpha.path('member', partyServices(alpha, ['member'])[0]!.settings()['NATS_TLS_CA_FILE']!);
     for (const file of [ca!, natsCa!, ofMember]) expect(readFileSync(file, 'utf8')).toBe(alpha.own().ca);
     expect(read(alpha, 'broker/parties-ca.pem')).toContain(delta.own().ca);
   });
 
-  it('accepts a different CA for a peer only after the old CA is distrusted', async () => {
+  it("accepts a different CA for another organisation only after removing that organisation's old CA from its trust list", async () => {
     const other = fileOf(await newParty(join(root.path, 'other'), 'delta'));
     expect(() => trustParties(alpha, [other])).toThrow('another certificate authority');
     distrustParty(alpha, 'delta');
@@ -134,7 +137,7 @@ describe('a party (organisation that runs one member) of an existing cluster', (
     expect(read(alpha, 'broker/parties-ca.pem')).toContain(other.party.ca);
   });
 
-  it('needs its own CA to renew TLS certificates', async () => {
+  it('cannot renew its expiring TLS certificates while the files of its own CA are missing', async () => {
     const before = read(alpha, 'broker/tls.pem');
     renameSync(alpha.path('authority'), alpha.path('offline'));
     expect(await renewParty(alpha, {})).toBe(false);
@@ -167,7 +170,7 @@ describe('a party (organisation that runs one member) of an existing cluster', (
     grantAccess(alpha, 'second', alpha.path('second'));
   });
 
-  it('lets local.env override the generated settings', () => {
+  it("can override its member's generated settings in the file local.env", () => {
     writeFileSync(alpha.path('member/local.env'), 'JOIN=true\n');
     expect(partyServices(alpha, ['member'])[0]?.settings()).toMatchObject({ NODE_ID: 'alpha', JOIN: 'true' });
   });

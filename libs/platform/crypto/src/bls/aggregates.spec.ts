@@ -57,7 +57,7 @@ const aggregate = (signers: readonly number[], signature = sumOf(signers)): Aggr
   signature,
 });
 
-describe('verification of a certificate with an independently built BLS aggregate', () => {
+describe('verification of a quorum certificate created by an independent BLS implementation', () => {
   const rows: readonly [string, AggregateSignature, string][] = [
     ['signed by a quorum', aggregate([0, 1, 3]), 'accepted'],
     [
@@ -96,17 +96,20 @@ describe('verification of a certificate with an independently built BLS aggregat
       'quorum certificate: the aggregate signature is invalid',
     ],
   ];
-  it.each(rows)('accepts only a valid signature of a quorum, given an aggregate %s', (_, signatures, verdict) => {
-    const justify: QuorumCertificate = { ...block, signatures };
-    const sync = swarm.signMessage(2, {
-      kind: 'syncInfo',
-      view: view(6),
-      sequence: swarm.statement('vote', 0, {}).sequence,
-      justify,
-      timeouts: undefined,
-    });
-    expect(verifyReason(swarm.messageVerifier(), sync as Signed)).toBe(verdict);
-  });
+  it.each(rows)(
+    'succeeds only if the aggregate signature is valid and from a quorum (case: an aggregate %s)',
+    (_, signatures, verdict) => {
+      const justify: QuorumCertificate = { ...block, signatures };
+      const sync = swarm.signMessage(2, {
+        kind: 'syncInfo',
+        view: view(6),
+        sequence: swarm.statement('vote', 0, {}).sequence,
+        justify,
+        timeouts: undefined,
+      });
+      expect(verifyReason(swarm.messageVerifier(), sync as Signed)).toBe(verdict);
+    },
+  );
 });
 
 describe('BLS signature shares', () => {
@@ -120,7 +123,7 @@ describe('BLS signature shares', () => {
     for (const signer of [0, 1, 2, 3]) expect(shareOf(signer).signature).toEqual(encodeG2(forged(signer)));
   });
 
-  it('add up to the aggregate of their signers', () =>
+  it('combine into the same aggregate signature that an independent BLS implementation computes', () =>
     expect(add(said, [0, 1, 3].map(shareOf))).toEqual(aggregate([0, 1, 3])));
 
   const wrong: readonly [string, Uint8Array][] = [
@@ -135,7 +138,7 @@ describe('BLS signature shares', () => {
   );
 });
 
-it('verifies BLS signatures in golden files from another implementation', () => {
+it('BLS verification accepts the signatures in test vectors that another implementation produced', () => {
   const golden = (file: string): Record<string, unknown> =>
     JSON.parse(readFileSync(join(__dirname, '../../../../core/protocol/golden', file), 'utf8')) as Record<
       string,
@@ -152,10 +155,10 @@ it('verifies BLS signatures in golden files from another implementation', () => 
   );
 });
 
-describe('BLS keys of a member table', () => {
+describe("the members' BLS public keys", () => {
   const keys = swarm.committee.table.members.flatMap(({ bls }) => bls ?? []);
 
-  it("verify an aggregate only with the signers' keys and valid proofs of possession", () => {
+  it("verify an aggregate signature only if they are exactly the signers' keys and each has a valid proof of possession", () => {
     const signature = sumOf([0, 2]);
     expect(verifyAggregateByKeys([keys[0]!, keys[2]!], bytesOf(said), signature)).toBe(true);
     expect(verifyAggregateByKeys([keys[0]!, keys[1]!], bytesOf(said), signature)).toBe(false);
@@ -164,7 +167,7 @@ describe('BLS keys of a member table', () => {
     expect(verifyAggregateByKeys([keys[0]!, unproven], bytesOf(said), signature)).toBe(false);
   });
 
-  it('are rejected with the index of the member whose key is invalid', () => {
+  it('fail to load if one of them is invalid, with an error that identifies the member', () => {
     const members = [{ bls: keys[0]! }, { bls: { ...keys[1]!, possession: keys[0]!.possession } }];
     expect(readBlsKeys(members)).toMatchObject({ code: 'bad_possession', member: 1 });
     expect(readBlsKeys([{}])).toMatchObject({ code: 'malformed', member: 0 });
