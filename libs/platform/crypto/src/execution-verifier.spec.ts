@@ -59,11 +59,11 @@ function furtherEpochs(): Epochs {
   return epochs;
 }
 
-describe('verification of evidence of Byzantine behaviour when an ordered request is executed', () => {
+describe('verification of evidence that a member is Byzantine', () => {
   it.each([
     ["accepts evidence within the current epoch's size limits", [1, 2, 3], true],
     ["rejects evidence that fits only the next epoch's size limits", [1, 2, 3, 4, 5], false],
-  ])('%s, whether or not later epochs are known', (_, senders, holds) => {
+  ])('%s, whether or not the verifying member already knows later epochs', (_, senders, holds) => {
     const proof = contradiction(senders);
     for (const epochs of [new Epochs(nativeHash, table), furtherEpochs()])
       expect(judge.proves(epochs, epoch(0), proof, LIAR)).toBe(holds);
@@ -81,7 +81,7 @@ describe('verification of evidence of Byzantine behaviour when an ordered reques
       );
   });
 
-  it('accepts evidence only in the epoch of the fault and in the next epoch', () => {
+  it('accepts evidence only during the membership epoch in which the member misbehaved, or during the next epoch', () => {
     const epochs = furtherEpochs();
     const proof = contradiction([1, 2, 3]);
     expect([0, 1, 2].map((current) => judge.proves(epochs, epoch(current), proof, LIAR))).toEqual([true, true, false]);
@@ -113,14 +113,17 @@ describe('equivocation evidence in HotStuff', () => {
   const [a, b] = [someDigest('a'), someDigest('b')];
   const once = ['proposal', 'vote', 'timeout'] as const;
 
-  it.each(once)('is valid for two conflicting %s messages in one view, at any height', (kind) => {
-    expect(
-      proves(proofOf([kind, kind], { view: 5, sequence: 9, digest: a }, { view: 5, sequence: 9, digest: b })),
-    ).toBe(true);
-    expect(
-      proves(proofOf([kind, kind], { view: 5, sequence: 9, digest: a }, { view: 5, sequence: 10, digest: b })),
-    ).toBe(true);
-  });
+  it.each(once)(
+    'is valid if one member signed two conflicting %s messages in one view, even for different block heights',
+    (kind) => {
+      expect(
+        proves(proofOf([kind, kind], { view: 5, sequence: 9, digest: a }, { view: 5, sequence: 9, digest: b })),
+      ).toBe(true);
+      expect(
+        proves(proofOf([kind, kind], { view: 5, sequence: 9, digest: a }, { view: 5, sequence: 10, digest: b })),
+      ).toBe(true);
+    },
+  );
 
   it.each(once)('is invalid for %s messages in different views or with the same digest', (kind) => {
     const first = { view: 5, sequence: 9, digest: a };
@@ -139,13 +142,13 @@ describe('equivocation evidence in HotStuff', () => {
           ).toBe(false);
   });
 
-  it.each(once)('is invalid for %s messages signed by another member', (kind) =>
+  it.each(once)('is invalid if the %s messages were signed by a member other than the accused', (kind) =>
     expect(
       proves(proofOf([kind, kind], { view: 5, sequence: 9, digest: a }, { view: 5, sequence: 9, digest: b }, 2)),
     ).toBe(false),
   );
 
-  it('is invalid for non-binding messages such as STATUS', () => {
+  it('is invalid if the two messages are merely informational, such as STATUS messages', () => {
     for (const kind of ['status', 'syncInfo', 'stable', 'decided'] as const)
       expect(proves(proofOf([kind, kind], { view: 5, digest: a }, { view: 5, digest: b }))).toBe(false);
   });

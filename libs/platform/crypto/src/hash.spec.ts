@@ -2,7 +2,7 @@ import { portableHash } from '@concordat/protocol';
 import * as fc from 'fast-check';
 import { nativeHash } from './hash';
 
-it('nativeHash equals portableHash, and returns a Uint8Array with its own buffer', () => {
+it('the native hash function returns the same digest as the JavaScript one, in a Uint8Array that shares no memory', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       const hash = nativeHash(bytes);

@@ -11,7 +11,7 @@ describe('a JSON file', () => {
     ['UTF-16LE without a BOM', utf16(TEXT)],
     ['UTF-16BE with a BOM', utf16(`\uFEFF${TEXT}`).swap16()],
     ['UTF-16BE without a BOM', utf16(TEXT).swap16()],
-  ])('is read in %s', (_, bytes) => {
+  ])('is parsed correctly if it is encoded as %s', (_, bytes) => {
     expect(fileText(bytes)).toBe(TEXT);
     expect(fileJson(bytes)).toEqual({ city: 'Zürich 🏔', n: 1 });
   });
@@ -22,7 +22,7 @@ describe('a JSON file', () => {
     ['Latin 1', Buffer.from('{"city": "Zürich"}', 'latin1'), 'is not UTF-8 or UTF-16 text'],
     ['misaligned UTF-16', utf16(`\uFEFF${TEXT}`).swap16().subarray(1), 'is not JSON: .* at line 1, column 1'],
     ['truncated UTF-16', utf16(TEXT).swap16().subarray(0, 7), 'is not UTF-8 or UTF-16 text'],
-  ])('is rejected if it contains %s, without quoting its content', (_, bytes, says) => {
+  ])("is rejected if it contains %s, with an error that does not quote the file's content", (_, bytes, says) => {
     expect(() => fileJson(bytes)).toThrow(new RegExp(`^${says}$`));
   });
 });

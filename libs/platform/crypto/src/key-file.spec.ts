@@ -63,7 +63,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('a key file for %s', (scheme
 });
 
 it.each([0o000, 0o022, 0o077, 0o277])(
-  'creates a key file with mode 600 and no temporary file (umask case %#)',
+  'a new key file gets mode 600 regardless of the umask, and no temporary file is left behind (case %#)',
   (mask) => {
     const before = process.umask(mask);
     try {
@@ -84,7 +84,7 @@ it('never overwrites an existing key file', () => {
 });
 
 it.each([0o640, 0o604, 0o620, 0o610, 0o666])(
-  'rejects a key file that other users can access (file mode %o in decimal)',
+  'refuses to read a private key file whose permissions give other users access (decimal file mode: %o)',
   (mode) => {
     createKeyFile(path, 'ed25519');
     chmodSync(path, mode);
@@ -105,7 +105,7 @@ it('checks the permissions of the key file that a symbolic link points to', () =
   expect(failureOf(() => readKeyFile(link)).code).toBe('exposed');
 });
 
-describe('key file errors', () => {
+describe('the error for an unusable private key file', () => {
   const secret = toBase64Url(new Uint8Array(32).fill(0x5a));
   const publicKey = toBase64Url(signatureSuite('ed25519').publicKeyOf(new Uint8Array(32).fill(0x5a)));
   const fields = { format: 'concordat.key.v1', scheme: 'ed25519', public_key: publicKey, private_key: secret };
@@ -132,7 +132,7 @@ describe('key file errors', () => {
     { name: 'an empty file', text: '', code: 'malformed' },
     { name: 'a large file', text: JSON.stringify({ ...fields, comment: 'x'.repeat(20_000) }), code: 'malformed' },
   ];
-  it.each(rows)('reports $name as $code, without revealing the key', ({ text, code }) => {
+  it.each(rows)('names the file without revealing the key (case: $name, error code: $code)', ({ text, code }) => {
     writeFileSync(path, text, { mode: 0o600 });
     const error = failureOf(() => readKeyFile(path));
     expect(error).toMatchObject({ code, path });

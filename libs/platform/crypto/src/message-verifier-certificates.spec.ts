@@ -106,7 +106,7 @@ describe('the cache of verified votes', () => {
     expect(checks()).toBe(2 + 1 + 1);
   });
 
-  it('does not match a vote with another digest, sequence, signature or sender', () => {
+  it('does not let a forged vote pass that differs from a cached vote in digest, sequence number, signature or sender', () => {
     const { opener: messageVerifier } = watched();
     expect(verifyCode(messageVerifier, later(1))).toBe('accepted');
     const [certificate] = [swarm.preparedCertificate([1, 2], at)];
@@ -217,7 +217,7 @@ describe('verification of certificates in HotStuff messages (Q = quorum size)', 
     expect(verifyCode(linear.messageVerifier(), message)).toBe(code),
   );
 
-  it('does not verify votes and timeouts again that already arrived individually', () => {
+  it('skips the signature check for votes and timeouts that were already verified as individual messages', () => {
     const { suite, checks } = counting();
     const messageVerifier = linear.messageVerifier({ suite });
     for (const sender of [0, 1, 3])
@@ -240,7 +240,7 @@ describe('verification of certificates in HotStuff messages (Q = quorum size)', 
     expect(checks()).toBe(3 + 3 + 3 + 1);
   });
 
-  it('needs no further signature checks for a repeated TIMEOUT', () => {
+  it('accepts a repeat of an already verified TIMEOUT message without checking any signature again', () => {
     const { suite, checks } = counting();
     const messageVerifier = linear.messageVerifier({ suite });
     const flood = (): string =>
@@ -272,7 +272,7 @@ describe('verification of certificates in HotStuff messages (Q = quorum size)', 
     expect(messageVerifier.verifyStatement(said, timeout!.signature)).toBe(false);
   });
 
-  it('limits the signature cache to the same size as for PBFT', () => {
+  it("checks a certificate's signatures again after newer votes have evicted them from the bounded cache", () => {
     const { suite, checks } = counting();
     const messageVerifier = linear.messageVerifier({ suite });
     const message = sync(justify, timeouts);

@@ -95,7 +95,7 @@ describe('message verification', () => {
     },
   );
 
-  it('never throws on random input, and accepts only canonical encodings', () => {
+  it('never throws on random bytes, and accepts them only if they are the canonical encoding of a message', () => {
     const valid = said.map(({ message }) => encodeMessage(message));
     const junk = fc.uint8Array({ maxLength: 400 });
     const spliced = fc
@@ -201,7 +201,9 @@ describe('message verification', () => {
       code: 'bad_digest',
     },
   ];
-  it.each(rows)('rejects $name: $code', ({ message, code }) => expect(openCode(message)).toBe(code));
+  it.each(rows)('rejects an invalid message ($name) with the error code $code', ({ message, code }) =>
+    expect(openCode(message)).toBe(code),
+  );
 });
 
 describe("verification of a member's signed statement, such as a vote (verifyStatement)", () => {
@@ -221,8 +223,8 @@ describe("verification of a member's signed statement, such as a vote (verifySta
   });
 });
 
-describe('order of checks in message verification', () => {
-  it('runs the admission filter after the membership check and before any signature check', () => {
+describe('the verifier of consensus messages', () => {
+  it("checks that the sender is a member, then applies the caller's message filter, before it checks any signature", () => {
     const { suite, checks } = counting();
     const asked: MessageKind[] = [];
     const closed = swarm.messageVerifier({
@@ -239,7 +241,7 @@ describe('order of checks in message verification', () => {
     expect(checks()).toBe(0);
   });
 
-  it("stops after one signature check if the sender's signature is invalid", () => {
+  it("does not check the signatures embedded in a message if the sender's own signature is invalid", () => {
     const { suite, checks } = counting();
     const forged = { ...messages.viewChange, signature: messages.commit.signature };
     expect(openCode(forged, swarm.messageVerifier({ suite }))).toBe('bad_signature');
@@ -255,7 +257,7 @@ describe('order of checks in message verification', () => {
     expect(checks()).toBe(0);
   });
 
-  it("throws at construction if the signature scheme differs from the member table's", () => {
+  it('cannot be created with a signature scheme that the cluster does not use', () => {
     expect(() => swarm.messageVerifier({ suite: signatureSuite('rsa-pss-2048') })).toThrow(InvariantError);
   });
 });
@@ -303,7 +305,7 @@ describe('verification of envelopes (signed groups of requests)', () => {
     { name: 'an oversized envelope', bytes: oversized, code: 'oversized' },
     { name: 'empty input', bytes: new Uint8Array(0), code: 'malformed' },
   ];
-  it.each(rows)('rejects $name: $code', ({ bytes, code }) =>
+  it.each(rows)('rejects an invalid envelope ($name) with the error code $code', ({ bytes, code }) =>
     expect(codeOf(messageVerifier.verifyEnvelopeBytes(bytes))).toBe(code),
   );
 
@@ -327,7 +329,7 @@ describe('verification of envelopes (signed groups of requests)', () => {
     expect(checks()).toBe(4);
   });
 
-  it('does not cache failures, and evicts entries beyond the cache limit', () => {
+  it("checks a repeated envelope's signature again if the earlier check failed or its cached result was evicted", () => {
     const { suite, checks } = counting();
     const small = swarm.messageVerifier({ suite, envelopeCacheMax: 2 });
     for (let i = 0; i < 3; i++) expect(small.verifyEnvelope(inauthentic)).toBe(false);
@@ -349,7 +351,7 @@ describe('verification of envelopes (signed groups of requests)', () => {
   });
 });
 
-describe('memory use of message verification', () => {
+describe('the message verifier', () => {
   const inChunk = (bytes: Uint8Array): Buffer => {
     const chunk = Buffer.alloc(64 * 1024);
     chunk.set(bytes, 1000);
@@ -374,7 +376,7 @@ describe('memory use of message verification', () => {
     }
   });
 
-  it('does not copy a message that fills its whole buffer', () => {
+  it('does not copy a received message if the network buffer contains nothing but that message', () => {
     const bytes = encodeMessage(messages.prePrepare);
     const opened = messageVerifier.verify(bytes) as typeof messages.prePrepare;
     expect(opened.batch!.envelopes[0]!.bytes.buffer).toBe(bytes.buffer);

@@ -79,13 +79,13 @@ describe('message compression', () => {
     expect(by.messageVerifier().verify(travels)).toEqual(original);
   });
 
-  it('is skipped if the result would not be shorter', () => {
+  it('leaves a message uncompressed if compressing it would save no bytes', () => {
     const vote = encodeMessage(swarm.messages().commit);
     expect(packMessage(vote, limits, deflate)).toBe(vote);
     expect(packMessage(plain, limits, (bytes) => bytes)).toBe(plain);
   });
 
-  it('is neither applied to nor accepted for unauthenticated messages', () => {
+  it('is forbidden for unauthenticated messages: senders do not compress them, and receivers reject compressed ones', () => {
     for (const bytes of [
       encodeMessage(swarm.messages().epochChange),
       encodeMessage(
@@ -102,7 +102,7 @@ describe('message compression', () => {
     }
   });
 
-  it('is rejected by the canonical decoder used for storage and evidence', () => {
+  it('is only for network transport: the decoder for stored messages rejects a compressed message', () => {
     expect(decodeFrame(packed, limits)).toMatchObject({ code: 'unsupported_version' });
   });
 });
@@ -130,7 +130,7 @@ describe('message decompression', () => {
     expect(reasonOf(bytes)).toMatch(new RegExp(`^${code}: `));
   });
 
-  it('runs only after the membership, admission and signature checks', () => {
+  it('is not attempted if the sender is not a member, the signature is invalid, or the receiver filters the message out', () => {
     const bytes = forged(4096, bomb.subarray(0, 2048));
     expect(codeOf(messageVerifier.verify(bytes.with(SIGNATURE_END - 1, (bytes[SIGNATURE_END - 1] ?? 0) ^ 1)))).toBe(
       'bad_signature',
@@ -140,7 +140,7 @@ describe('message decompression', () => {
     expect(codeOf(swarm.messageVerifier({ admit }).verify(bytes))).toBe('redundant');
   });
 
-  it('never exceeds the declared length, and never throws', () => {
+  it('never outputs more bytes than the message declares, and does not throw on random input', () => {
     expect(inflate(bomb, 1000)).toBeUndefined();
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 1, max: 4096 }), (bytes, length) => {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { RecentCache } from './recent-cache';
 
-describe('RecentCache', () => {
+describe('the cache of recently used entries', () => {
   it('never exceeds its capacity under random reads and writes', () => {
     fc.assert(
       fc.property(fc.integer({ min: 2, max: 9 }), fc.array(fc.tuple(fc.boolean(), fc.nat(20))), (max, steps) => {
@@ -24,7 +24,7 @@ describe('RecentCache', () => {
     }
   });
 
-  it('always keeps the newest entries, up to half of its capacity', () => {
+  it('always contains at least the 4 newest entries if its capacity is 8', () => {
     const cache = new RecentCache<number>(8);
     for (let i = 0; i < 100; i++) {
       cache.set(String(i), i);

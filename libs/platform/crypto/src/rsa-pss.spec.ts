@@ -58,7 +58,7 @@ function verify(key: Uint8Array, signed: Uint8Array, signature: Uint8Array): boo
   return verdict;
 }
 
-describe('rsa-pss-2048', () => {
+describe('the RSA-PSS signature scheme with 2048-bit keys', () => {
   it('verifies its own signatures, which differ on every call', () => {
     expect(publicKey).toHaveLength(294);
     expect(good).toHaveLength(256);
@@ -89,7 +89,7 @@ describe('rsa-pss-2048', () => {
     expect(verify(publicKey, row.message, row.signature)).toBe(false);
   });
 
-  it('rejects a valid signature with the modulus added', () => {
+  it('rejects a signature that was made by adding the RSA modulus to a valid signature', () => {
     const { key, honest, signature } = shifted();
     expect(verify(key, message, honest)).toBe(true);
     expect(verify(key, message, signature)).toBe(false);
@@ -131,7 +131,7 @@ describe('rsa-pss-2048', () => {
     expect(verify(key, message, good)).toBe(false);
   });
 
-  it('returns false for a key with an even modulus, without throwing', () => {
+  it('reports a signature as invalid, without throwing, if the public key has an even modulus', () => {
     expect(verify(evenModulus, message, good)).toBe(false);
   });
 

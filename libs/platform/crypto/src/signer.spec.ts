@@ -9,7 +9,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('a signer for %s', (scheme) 
   const suite = signatureSuite(scheme);
   const domain = { swarmId: swarm.id, tableHash: swarm.committee.hash };
 
-  it('signs a consensus vote with the domain separation prefix', () => {
+  it('includes a domain separation prefix in the bytes that it signs for a consensus vote', () => {
     const statement = swarm.statement('commit', 1, { sequence: 3 });
     const signer = swarm.member(1);
     expect(signer.publicKey).toEqual(swarm.keys[1]!.publicKey);
@@ -18,7 +18,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('a signer for %s', (scheme) 
     );
   });
 
-  it("signs a group of requests in its own member's name, but refuses to sign in a client's name", () => {
+  it("with a member's key signs requests that name the member as sender, but refuses requests that name a client", () => {
     const envelope = swarm.member(1).signEnvelope(gatewayBody('n1', 1n, 'x'));
     const signed = envelopeSigningBytes(swarm.id, envelope.bodyHash);
     expect(suite.verify(swarm.member(1).publicKey, signed, envelope.signature)).toBe(true);

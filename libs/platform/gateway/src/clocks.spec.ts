@@ -35,7 +35,7 @@ describe('detection of members with a wrong clock', () => {
     expect(apart(clocks)).toEqual(expected);
   });
 
-  it('uses voting weight, not the number of members', () => {
+  it("weighs each member's clock by the member's voting weight when deciding which clocks are wrong", () => {
     expect(apart([HOUR_MS, HOUR_MS, HOUR_MS, HOUR_MS], [3, 3, 2, 2, 2])).toEqual({ 0: -1 });
     expect(apart([0, HOUR_MS, HOUR_MS, HOUR_MS], [3, 3, 2, 2, 2])).toEqual({ 0: -1, 1: -1, 2: 1, 3: 1, 4: 1 });
   });

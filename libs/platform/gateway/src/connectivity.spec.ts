@@ -83,7 +83,7 @@ describe('analysis of the network connectivity between members', () => {
     expect(told(picture(four, heard))).toEqual({ ...well, ...expected });
   });
 
-  it('tolerates another failure only if a connected quorum remains after any member fails', () => {
+  it('reports that one more failure is tolerable only if a quorum would stay connected whichever member fails', () => {
     const seven = [1, 1, 1, 1, 1, 1, 1];
     const all = { 1: [], 2: [], 3: [], 4: [], 5: [], 6: [] };
     expect(picture(seven, all).canLoseOneMore).toBe(true);
@@ -95,7 +95,7 @@ describe('analysis of the network connectivity between members', () => {
     expect(picture([1, 1, 1, 1, 3, 3], { 2: [1], 3: [1], 4: [1], 5: [1] }).canLoseOneMore).toBe(false);
   });
 
-  it('uses voting weights to determine whether the unreachable members may have a quorum', () => {
+  it('reports that the unreachable members may form their own quorum if their combined voting weight is large enough', () => {
     // The total weight is 10 and the faulty weight is at most 3, so a quorum needs weight 7.
     const seen = told(picture([1, 1, 1, 1, 3, 3], { 1: [2, 3, 4, 5] }));
     expect(seen).toMatchObject({ inReach: '0,1', groups: '0,1=2', others: true, able: '' });
@@ -107,7 +107,7 @@ describe('analysis of the network connectivity between members', () => {
     expect(told(picture(four, { 1: [], 2: [] }, [2])).able).toBe('');
   });
 
-  it('lists the members that a non-voting observer reaches, but puts the observer in no group of connected members', () => {
+  it('run on a non-voting node lists the members that the node reaches, without counting the node among the connected members', () => {
     const seen = viewConnectivity({
       committee: committeeOf(four),
       self: memberIndex(0xffff),

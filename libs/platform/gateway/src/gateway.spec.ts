@@ -91,8 +91,8 @@ class Bench {
 const idsOf = (results: readonly (AcceptedProposal | Rejection)[]): string[] =>
   results.map((result) => (isRejection(result) ? result.code : result.proposalId));
 
-describe("proposals that a member's API gateway signs in groups (envelopes) for callers without a signing key", () => {
-  it('share one envelope if they arrive in the same event loop turn', async () => {
+describe('proposals that a member signs on behalf of clients without a signing key', () => {
+  it('are signed together as one group if they arrive in the same event loop turn', async () => {
     const bench = new Bench();
     const answers = [bench.propose('a'), bench.propose('b', { proposer: 'planner' })];
     expect(bench.signed).toHaveLength(0);
@@ -109,7 +109,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     });
   });
 
-  it('get separate envelopes in different event loop turns', async () => {
+  it('are signed separately if they arrive in different event loop turns', async () => {
     const bench = new Bench();
     const first = bench.propose('a');
     bench.endTurn();
@@ -131,7 +131,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     bench.proposals.onCommitted(blockOf(1, [envelope]), []);
   };
 
-  it('are rejected while a lost proposal blocks the sliding window of nonces, and accepted again once that proposal expires', async () => {
+  it('are rejected if their nonce is too far ahead of the oldest undecided proposal, until that proposal expires', async () => {
     const bench = new Bench();
     await proposeOne(bench);
     for (let i = 0; i < 7; i++) {
@@ -144,7 +144,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     expect(bench.gateway.outstanding).toBe(1);
   });
 
-  it('stop waiting and release their nonces when their envelope is dropped', async () => {
+  it('end without a result, and no longer count as in flight, when the member drops them before execution', async () => {
     const bench = new Bench();
     const answer = bench.propose('a');
     bench.endTurn();
@@ -155,7 +155,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     expect([bench.gateway.outstanding, bench.proposals.size]).toEqual([0, 0]);
   });
 
-  it("are signed again with the same nonces if the member's signing key has changed with the epoch", async () => {
+  it("are signed again, keeping their nonces, if they were rejected for using the member's key from the previous epoch", async () => {
     const bench = new Bench();
     const verdicts = [reject('wrong_epoch', 'a key of the epoch before'), undefined];
     bench.verdict = () => Promise.resolve(verdicts.shift());
@@ -167,7 +167,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     expect(bench.gateway.outstanding).toBe(1);
   });
 
-  it('fail with the signing error if their envelope cannot be signed again after an epoch change', async () => {
+  it('fail with the signing error if an epoch change requires a new signature and signing fails', async () => {
     const bench = new Bench();
     bench.verdict = () => {
       // The envelope has been signed once by now. Make the second signing fail.
@@ -182,7 +182,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     expect(bench.gateway.outstanding).toBe(0);
   });
 
-  it('still count towards the limit on in-flight nonces after they are signed again for a new epoch', async () => {
+  it('still count as in flight after an epoch change made the member sign them again', async () => {
     const bench = new Bench();
     let refuse: (rejection: Rejection) => void = () => undefined;
     bench.verdict = () => new Promise((resolve) => (refuse = resolve));
@@ -209,7 +209,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     ['a large proposal between small ones', [10, 900, 10], [1, 1, 1]],
     ['a single large proposal', [900], [1]],
   ];
-  it.each(rows)('are packed into envelopes in order: %s', async (_, sizes, groups) => {
+  it.each(rows)('are grouped for signing in their order of arrival: %s', async (_, sizes, groups) => {
     const bench = new Bench();
     const answers = sizes.map((size) => bench.propose('x'.repeat(size)));
     bench.endTurn();
@@ -218,7 +218,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     expect(ids).toEqual(sizes.map((_, index) => `n1:7:${String(index + 1)}`));
   });
 
-  it('are rejected if they are too large for an envelope', async () => {
+  it('are rejected if they exceed the size limit for a signed group of requests', async () => {
     const bench = new Bench();
     expect(await bench.propose('x'.repeat(1000))).toMatchObject({ code: 'oversized' });
     expect(bench.nextNonce).toBe(1n);
@@ -232,7 +232,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     expect(bench.gateway.waiting).toBe(2);
   });
 
-  it('all get the rejection code when the pool of pending requests rejects their envelope', async () => {
+  it('all fail with the same error code if they were signed together and the pool of pending requests is full', async () => {
     const bench = new Bench();
     bench.verdict = () => Promise.resolve(reject('pool_full', 'full'));
     const answers = [bench.propose(1), bench.propose(2)];
@@ -241,7 +241,7 @@ describe("proposals that a member's API gateway signs in groups (envelopes) for 
     expect([bench.gateway.outstanding, bench.proposals.size]).toEqual([0, 0]);
   });
 
-  it('fail if the host has stopped or the nonce counter fails', async () => {
+  it('fail with the underlying error if the member has stopped or cannot allocate nonces', async () => {
     const stopped = new Bench();
     stopped.verdict = () => Promise.reject(new Error('stopped'));
     const first = stopped.propose(1);
@@ -275,14 +275,14 @@ describe("the API gateway's sliding window of in-flight request nonces", () => {
     expect(await fill(bench, 3)).toEqual(['n1:7:8', 'n1:7:9', 'n1:7:10']);
   });
 
-  it('counts skipped nonces as used, and rejects a proposal whose nonce is beyond the window', async () => {
+  it('rejects a proposal whose nonce lies beyond the window, even if the nonces in between were never used', async () => {
     const bench = new Bench();
     expect(await fill(bench, 1)).toEqual(['n1:7:1']);
     bench.nextNonce = 9n;
     expect(await fill(bench, 1)).toEqual(['pool_full']);
   });
 
-  it('rejects excess proposals before they are signed', async () => {
+  it('makes the gateway reject a new proposal without signing it when the window is full', async () => {
     const bench = new Bench({ requestsMax: 20 });
     expect(new Set(await fill(bench, 9))).toEqual(
       new Set(['n1:7:1', ...Array.from({ length: 8 }, (_, i) => `n1:7:${String(i + 2)}`)]),
@@ -292,11 +292,11 @@ describe("the API gateway's sliding window of in-flight request nonces", () => {
   });
 });
 
-describe("client-signed groups of requests (envelopes) sent to a member's API gateway", () => {
+describe("client-signed requests sent to a member's API gateway", () => {
   const own = clientEnvelope(5, 40, 'a', 'b');
   const open: Partial<GatewayPorts> = { openEnvelope: () => own };
 
-  it('are submitted unchanged, with proposal ids based on the client id', async () => {
+  it("are passed to consensus unchanged, and get ids made of the client's id and their nonce", async () => {
     const bench = new Bench({}, open);
     const client = own.signerKey.slice(2);
     const accepted = await bench.gateway.submit(own.bytes);
@@ -329,7 +329,7 @@ describe("client-signed groups of requests (envelopes) sent to a member's API ga
     expect((await Promise.all(executions)).map((execution) => execution?.block.sequence)).toEqual([4, 4]);
   });
 
-  it('return the earlier result on a retry, but are rejected if other content used the nonce', async () => {
+  it('get their original result when resent after execution, but are rejected if a different request has used their nonce', async () => {
     const executed = { block: blockOf(6, [own]), envelopeIndex: 0, outcomes: Uint8Array.of(0, 0), durationMs: 1 };
     const again = new Bench({}, { ...open, executionOf: () => Promise.resolve(executed) });
     const other = new Bench({}, open);
@@ -338,7 +338,7 @@ describe("client-signed groups of requests (envelopes) sent to a member's API ga
     expect(await other.gateway.submit(own.bytes)).toMatchObject({ code: 'nonce_used' });
   });
 
-  it('return the earlier result on a retry, also if their requests were refused at execution', async () => {
+  it('get their original result when resent after execution, even if that result was a refusal', async () => {
     const executed = { block: blockOf(6, [own]), envelopeIndex: 0, outcomes: Uint8Array.of(3, 3), durationMs: 1 };
     const bench = new Bench({}, { ...open, executionOf: () => Promise.resolve(executed) });
     bench.verdict = () => Promise.resolve(reject('redundant', 'it was ordered'));
@@ -346,7 +346,7 @@ describe("client-signed groups of requests (envelopes) sent to a member's API ga
     expect(bench.proposals.submitted).toBe(0);
   });
 
-  it('are no longer tracked after the pool rejects them', async () => {
+  it("are removed from the gateway's memory if the member rejects them because too many requests are pending", async () => {
     const bench = new Bench({}, open);
     bench.verdict = () => Promise.resolve(reject('pool_full', 'full'));
     expect(await bench.gateway.submit(own.bytes)).toMatchObject({ code: 'pool_full' });
@@ -354,9 +354,9 @@ describe("client-signed groups of requests (envelopes) sent to a member's API ga
   });
 });
 
-describe('the size limits for an envelope, a signed group of requests (packLimits)', () => {
+describe('the limits for a group of requests that share one signature', () => {
   const table = { batchRequestsMax: 1000 } as Parameters<typeof packLimits>[0];
-  it('cap the number of requests and bytes, and are lower if the maximum consensus batch is small', () => {
+  it('allow fewer requests and fewer bytes if the maximum size of a consensus batch is small', () => {
     expect(packLimits(table, 500_000, 500)).toEqual({
       requestsMax: 100,
       sharedBytesMax: 32_768,

@@ -28,8 +28,8 @@ const look = (
 const states = ({ members }: SwarmView): string[] => members.map((member) => member.state);
 const all = [peer(1), peer(2), peer(3)];
 
-describe('swarm health as seen by one member', () => {
-  it("starts the timeout for marking an idle peer unreachable only when that peer's next heartbeat is due", () => {
+describe('cluster health as seen by one member', () => {
+  it("counts an idle peer's silence towards the failure timeout only from the time its next heartbeat is due", () => {
     const quiet = state(all.map((each) => ({ ...each, silentFrom: millis(2_000) })));
     expect([3_000, 3_001].map((now) => look(quiet, now).health)).toEqual(['healthy', 'partitioned']);
   });
@@ -146,7 +146,7 @@ describe('swarm health as seen by one member', () => {
   });
 
   const three = new Map([[memberIndex(3), 10_800_000]]);
-  it('does not count a member with a wrong clock as a voter, and reports its offset', () => {
+  it('treats a member with a wrong clock as unable to vote, and reports how far off that clock is', () => {
     const seen = look(state(all), 1_100, undefined, three);
     expect(seen).toMatchObject({ health: 'degraded', healthy: 3, consensusPossible: true, faultMargin: 0 });
     expect(seen.members[3]).toMatchObject({ state: 'wrong-clock', clockAheadMs: 10_800_000, inReach: true });
@@ -154,7 +154,7 @@ describe('swarm health as seen by one member', () => {
     expect(withoutOne).toMatchObject({ reachesQuorum: true, consensusPossible: false, faultMargin: -1 });
   });
 
-  it('counts a lagging member as a voter in PBFT, but not in HotStuff', () => {
+  it('treats a lagging member as available for a quorum in PBFT, but as unavailable in HotStuff', () => {
     const late = state([peer(1), peer(2), peer(3, { executed: sequence(1) })]);
     const options = { self: memberIndex(0), silenceMaxMs: 1_000, lagMax: 20 };
     const marginOf = (engine: 'pbft' | 'hotstuff'): number =>
@@ -162,7 +162,7 @@ describe('swarm health as seen by one member', () => {
     expect([marginOf('pbft'), marginOf('hotstuff')]).toEqual([1, 0]);
   });
 
-  it('does not count a member as healthy once it is excluded from voting (isolated), even without local evidence against it', () => {
+  it('does not count a peer as healthy if the cluster has revoked its voting rights, even though the peer responds', () => {
     const committee = committeeOf([1, 1, 1, 1, 1, 1, 1]);
     const members = committee.table.members.map((member, index) => ({ ...member, isolated: index === 6 }));
     const options = { self: memberIndex(0), silenceMaxMs: 1_000, lagMax: 20 };
@@ -194,7 +194,7 @@ describe('swarm health as seen by one member', () => {
     expect(look(state([peer(2), peer(3)]), 1_100, weights).reachesQuorum).toBe(false);
   });
 
-  it('is healthy without peers in a single-member swarm', () => {
+  it('is reported as healthy if that member is the only one in the cluster', () => {
     expect(look(state([]), 1_100, [1])).toMatchObject({
       health: 'healthy',
       reachesQuorum: true,

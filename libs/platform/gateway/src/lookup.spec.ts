@@ -59,7 +59,7 @@ describe('proposal lookup', () => {
     [`${clientName}:41`, { status: 'rejected' }],
     [`${clientName}:42`, { status: 'rejected' }],
     ['n1:2:9', { status: 'active', progress: someProgress, proposer: 'me', requestIndex: 0 }],
-  ])('returns whether the proposal with the id %s is pending, decided, expired or rejected', async (id, expected) => {
+  ])('reports whether a proposal is pending, decided, expired or rejected (proposal id: %s)', async (id, expected) => {
     expect(await lookup.find(id)).toMatchObject({ proposalId: id, ...expected });
   });
 
@@ -94,7 +94,7 @@ describe('proposal lookup', () => {
     expect(oldest.oldestWaiting()).toBeUndefined();
   });
 
-  it('returns an execution result only for an identical signed group of requests, not for another with the same nonce', async () => {
+  it('returns the stored result for requests that were executed, but not for different requests that reuse their nonce', async () => {
     expect(await lookup.executionOf(client)).toMatchObject({ envelopeIndex: 1, outcomes: Uint8Array.of(0, 3, 1) });
     expect(await lookup.executionOf(clientEnvelope(1, 40, 'other', 'c1', 'c2'))).toBeUndefined();
     expect(await lookup.executionOf(clientEnvelope(2, 40, 'c0'))).toBeUndefined();
@@ -132,7 +132,7 @@ describe('decision history', () => {
     for (const page of pages) expect(page.length).toBeLessThanOrEqual(requestsMax);
   });
 
-  it('returns the same decisions when the byte or block limit ends a page', async () => {
+  it('neither skips nor repeats a decision when pages are limited by bytes or by number of blocks', async () => {
     const [whole = []] = await walk(many, {});
     const rest = (await walk(many, { requestsMax: 1_000 })).flat();
     expect(rest.slice(0, whole.length)).toEqual(whole);
@@ -140,7 +140,7 @@ describe('decision history', () => {
     expect((await walk(many, { blocksMax: 2 })).flat()).toEqual(rest);
   });
 
-  it('does not count filtered-out requests towards the page limits', async () => {
+  it("does not count requests that the caller's category filter excludes towards the size limit of a result page", async () => {
     const headOf = (nonce: number): Authentic =>
       unsignedEnvelope({
         signer: { kind: 'gateway', nodeId: nodeId('n3'), acceptedView: view(2) },
@@ -176,7 +176,7 @@ describe('decision lookup after log pruning or state transfer', () => {
     expect(found).toEqual({ status: 'pruned', proposalId: 'n1:2:7', sequence: 7 });
   });
 
-  it('continues the decision count from the transferred state', () => {
+  it('counts new decided requests on top of the total that it received in a state transfer', () => {
     const totals = new DecidedTotals(10, 100, 3);
     totals.onInstalled(64, 500);
     totals.onCommitted(blockOf(65, [client]));
@@ -184,8 +184,8 @@ describe('decision lookup after log pruning or state transfer', () => {
   });
 });
 
-describe('the total number of requests decided up to a sequence number', () => {
-  it('is available for recent sequence numbers but not for old ones, and equals the current total for future ones', () => {
+describe('a query for the number of requests decided up to a sequence number', () => {
+  it('returns the count for a recent sequence number, nothing for an old one, and the current total for a future one', () => {
     const totals = new DecidedTotals(10, 100, 3);
     totals.onCommitted(blockOf(11, [gateway], ['decided', 'expired']));
     totals.onCommitted(blockOf(12, [client]));

@@ -24,14 +24,14 @@ describe('pending proposals that a member tracks', () => {
     ['n2:2:5', []],
     [`${theirs.signerKey.slice(2)}:5`, [theirs.id]],
     [`${theirs.signerKey.slice(2)}:6`, []],
-  ])('are found only by an exact match of the proposal id (lookup of %s)', (id, found) => {
+  ])('are found only by their exact proposal id (id looked up: %s)', (id, found) => {
     const proposals = fresh();
     for (const envelope of [mine, theirs, mine]) proposals.track(envelope);
     expect(idsOf(proposals.find(key(id)))).toEqual(found);
     expect(proposals.size).toBe(2);
   });
 
-  it('are both returned if two different signed requests use the same nonce', () => {
+  it('can share a signer and nonce, in which case a lookup by id returns all of them', () => {
     const proposals = fresh();
     const other = clientEnvelope(1, 5, 'other');
     proposals.track(theirs);
@@ -46,7 +46,7 @@ describe('pending proposals that a member tracks', () => {
     expect([proposals.size, proposals.find(key('n1:2:5'))]).toEqual([0, []]);
   });
 
-  it('are evicted oldest first at the limit', () => {
+  it('are evicted, oldest first, when their number exceeds the configured maximum', () => {
     const proposals = fresh({ seenMax: 3 });
     for (let nonce = 0; nonce < 10; nonce++) proposals.track(gatewayEnvelope('n1', nonce, 'x'));
     expect(proposals.size).toBe(3);
@@ -55,7 +55,7 @@ describe('pending proposals that a member tracks', () => {
   });
 });
 
-describe('callers that wait for the execution of an envelope (a signed group of requests)', () => {
+describe('callers that wait for a submitted request to be executed', () => {
   const envelope = gatewayEnvelope('n1', 1, 'a', 'b');
   const filler = gatewayEnvelope('n2', 1, 'x', 'y', 'z');
 
@@ -71,7 +71,7 @@ describe('callers that wait for the execution of an envelope (a signed group of 
     expect(proposals.waiters).toBe(0);
   });
 
-  it('receive the result immediately if the envelope is already executed', async () => {
+  it('receive the result immediately if the request has already been executed', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     proposals.onCommitted(blockOf(7, [envelope]), [DURATION_UNKNOWN]);
@@ -92,7 +92,7 @@ describe('callers that wait for the execution of an envelope (a signed group of 
     expect(await late).toBeDefined();
   });
 
-  it('keep an expired envelope in memory, but only until their wait times out', async () => {
+  it('prevent the request from being removed from memory after it expires, until their own timeout passes', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     proposals.sweep(millis(1_000_000), millis(1_000_000));
@@ -116,7 +116,7 @@ describe('callers that wait for the execution of an envelope (a signed group of 
     expect(proposals.waiters).toBe(0);
   });
 
-  it('return without a result if the limit of waiters is reached', async () => {
+  it('return immediately without a result if the maximum number of callers is already waiting', async () => {
     const proposals = fresh({ waitersMax: 1 });
     const submission = proposals.open(envelope);
     void proposals.executionOf(submission, millis(10));
@@ -126,7 +126,7 @@ describe('callers that wait for the execution of an envelope (a signed group of 
 });
 
 describe('the estimated decision latency', () => {
-  it('is a moving average that ignores unknown durations', () => {
+  it('is a moving average of measured latencies that skips decisions whose latency was not measured', () => {
     const proposals = fresh();
     const envelopes = [1, 2, 3].map((nonce) => gatewayEnvelope('n1', nonce, 'x'));
     proposals.onCommitted(blockOf(1, envelopes), [DURATION_UNKNOWN, DURATION_UNKNOWN, DURATION_UNKNOWN]);

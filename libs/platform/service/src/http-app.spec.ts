@@ -99,7 +99,7 @@ describe('an HTTP application', () => {
   it.each([
     [1_000, 'NOT_FOUND'],
     [1_001, 'PAYLOAD_TOO_LARGE'],
-  ])('answers a body of %i bytes for an unknown route with %s', async (bytes, code) => {
+  ])('enforces the request body size limit even on an unknown route (%i bytes: %s)', async (bytes, code) => {
     const app = await open();
     const headers = { 'content-type': 'application/json' };
     const response = await app.inject({ method: 'POST', url: '/nowhere', headers, payload: '{}'.padEnd(bytes) });
@@ -147,10 +147,13 @@ describe('an HTTP application', () => {
       ['evil.example:8002', 403],
       ['localhost.evil.example', 403],
       ['127.0.0.1.evil.example', 403],
-    ])('on loopback, responds to Host %s with status %i', async (host, status) => {
-      const response = await (await open(accessPolicy)).inject({ url: '/read', headers: { host } });
-      expect(response.statusCode).toBe(status);
-    });
+    ])(
+      'accept only local or configured Host headers when the server listens on loopback (Host %s: status %i)',
+      async (host, status) => {
+        const response = await (await open(accessPolicy)).inject({ url: '/read', headers: { host } });
+        expect(response.statusCode).toBe(status);
+      },
+    );
 
     it.each([
       ['node-0:8002', 200],
@@ -160,11 +163,14 @@ describe('an HTTP application', () => {
       ['[fd00::7]:8002', 200],
       ['evil.example:8002', 403],
       ['192.168.1.7.evil.example', 403],
-    ])('on all interfaces with configured host names, responds to Host %s with status %i', async (host, status) => {
-      const app = await open({ originCheck: new OriginCheck('0.0.0.0', [], ['node-0']) });
-      const response = await app.inject({ url: '/read', headers: { host, origin: `http://${host}` } });
-      expect(response.statusCode).toBe(status);
-    });
+    ])(
+      'accept only IP addresses, localhost or configured names as Host when the server listens on all interfaces (%s: status %i)',
+      async (host, status) => {
+        const app = await open({ originCheck: new OriginCheck('0.0.0.0', [], ['node-0']) });
+        const response = await app.inject({ url: '/read', headers: { host, origin: `http://${host}` } });
+        expect(response.statusCode).toBe(status);
+      },
+    );
 
     it.each([
       ['http://localhost:8002', 200],
@@ -172,12 +178,15 @@ describe('an HTTP application', () => {
       ['https://evil.example', 403],
       ['http://localhost:3000', 403],
       ['null', 403],
-    ])('allows a POST only from a trusted origin: %s (%i)', async (origin, status) => {
-      const app = await open(accessPolicy);
-      const headers = { host: 'localhost:8002', origin };
-      const response = await app.inject({ method: 'POST', url: '/do', headers, payload: {} });
-      expect(response.statusCode).toBe(status === 200 ? 201 : status);
-    });
+    ])(
+      "reject a POST whose origin is neither the server's own nor a configured one (origin %s: %i)",
+      async (origin, status) => {
+        const app = await open(accessPolicy);
+        const headers = { host: 'localhost:8002', origin };
+        const response = await app.inject({ method: 'POST', url: '/do', headers, payload: {} });
+        expect(response.statusCode).toBe(status === 200 ? 201 : status);
+      },
+    );
 
     it('sends CORS headers only to configured origins', async () => {
       const app = await open(accessPolicy);

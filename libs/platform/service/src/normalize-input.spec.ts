@@ -38,7 +38,7 @@ describe('normalisation of setting values', () => {
     expect(normalizeSetting('DATA_DIR', given).error).toContain(says);
   });
 
-  it('keeps a path with quotes, a trailing space, ~ or # unchanged if that name exists on disk', () => {
+  it('leaves quotes, a trailing space, ~ and # in a path untouched if a directory with that literal name exists', () => {
     for (const name of ['a ', '"b"', '~', 'c # d']) mkdirSync(name);
     for (const given of ['a ', '"b"', '~/new', 'c # d/new'])
       expect(normalizeSetting('KEY_FILE', given)).toEqual({ text: given });

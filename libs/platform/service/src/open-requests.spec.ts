@@ -103,7 +103,7 @@ describe('graceful HTTP shutdown', () => {
     await stopped;
   });
 
-  it('stops waiting for a silent connection after five seconds', async () => {
+  it('waits at most five seconds for an open connection on which the client has stopped sending', async () => {
     const advance = stopClock();
     await openConnection(true);
     const ended = requests.end(NEVER_MS);
@@ -124,7 +124,7 @@ describe('graceful HTTP shutdown', () => {
     await stopped;
   });
 
-  it("also closes an upgraded connection, which is missing from the HTTP server's connection list", async () => {
+  it('closes a connection that was upgraded from HTTP to another protocol', async () => {
     // Like a connection in its TLS handshake, an upgraded connection is missing from the HTTP server's list.
     const socket = await openConnection(false);
     socket.write('GET / HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: upgrade\r\nupgrade: other\r\n\r\n');
@@ -134,7 +134,7 @@ describe('graceful HTTP shutdown', () => {
     expect(await text(socket)).toBe('');
   });
 
-  it('serves a follow-up request from a client that just got a slow response', async () => {
+  it('still answers a request that a client sends right after receiving a slow response during the shutdown', async () => {
     const [response] = await ask();
     // The clock stands still, so that the client is back within the quiet period however busy the machine is.
     const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + 200);

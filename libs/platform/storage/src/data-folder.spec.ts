@@ -64,7 +64,7 @@ describe("a member's data directory", () => {
     },
   );
 
-  it('opens without its decision files, and reports the loss', async () => {
+  it('still opens if the files of its decision log were deleted, and reports the lost decisions', async () => {
     await (await used()).close();
     lose(/^decisions-/);
     const opened = await open(folder);

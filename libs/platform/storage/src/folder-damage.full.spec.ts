@@ -108,7 +108,7 @@ async function damage(file: string, change: (path: string) => void): Promise<'wh
 }
 
 describe('a damaged data directory', () => {
-  it('returns only correct data, or names the corrupt vote log, after a bit flip in any file', async () => {
+  it('either opens and returns no wrong data, or fails with an error naming the corrupt write-ahead log, whichever file has a flipped bit', async () => {
     const outcomes = new Set<string>();
     let seed = 1;
     const draw = (below: number): number => (seed = (seed * 48_271) % 2_147_483_647) % below;
@@ -132,8 +132,11 @@ describe('a damaged data directory', () => {
     ['cut in half', (path: string) => truncateSync(path, readFileSync(path).length >> 1)],
     ['emptied', (path: string) => truncateSync(path, 0)],
     ['deleted', (path: string) => rmSync(path)],
-  ])('returns only correct data, or names the corrupt vote log, if any file is %s', async (_, change) => {
-    for (const file of files()) await damage(file, change);
-    expect(existsSync(folder)).toBe(true);
-  });
+  ])(
+    'either opens and returns no wrong data, or fails with an error naming the corrupt write-ahead log, if any file is %s',
+    async (_, change) => {
+      for (const file of files()) await damage(file, change);
+      expect(existsSync(folder)).toBe(true);
+    },
+  );
 });

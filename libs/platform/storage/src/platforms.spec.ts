@@ -39,12 +39,12 @@ describe('an fsync of a directory', () => {
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).not.toThrow();
   });
 
-  it.each(['EIO', 'ENOSPC', 'EACCES'])('fails after %s', (code) => {
+  it.each(['EIO', 'ENOSPC', 'EACCES'])('throws if the operating system returns the error %s', (code) => {
     failSyncs(code);
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).toThrow(code);
   });
 
-  it("must succeed, or the creation of the audit log's key file fails", () => {
+  it("that fails with an I/O error makes the creation of the audit log's key file fail too", () => {
     failSyncs('EIO');
     expect(() => readLogKey(join(temporaryFolder(), 'key'))).toThrow('EIO');
   });

@@ -111,14 +111,14 @@ describe('pruning the decisions of a stopped member', () => {
     }
   });
 
-  it('keeps the newest file with decisions even if a full disk left a newer, empty file', async () => {
+  it('keeps the newest non-empty log file, even if an empty file left by a full disk is newer', async () => {
     const { folder, fileSystem } = await stopped([state(12), stable(12)]);
     fileSystem.put(join(folder, 'decisions-11.log'), new Uint8Array(0));
     await pruneDecisions(folder, { keep: 1, fileSystem });
     expect(await restart(folder, fileSystem)).toEqual({ oldestSequence: 10, stored: [10], repairs: [] });
   });
 
-  it('leaves a store that opens although its index lagged or is lost', async () => {
+  it('leaves the remaining decisions readable after a restart, even if their index is out of date or deleted', async () => {
     const { folder, fileSystem } = await stopped([state(12), stable(12)]);
     const data = await open(folder, fileSystem);
     for (const at of [11, 12, 13]) data.decisions.append(sketchDecision(at));
@@ -132,7 +132,7 @@ describe('pruning the decisions of a stopped member', () => {
     expect(await restart(folder, disk)).toEqual(expected);
   });
 
-  it('does not prevent the next start from reporting that a file which was not pruned has been lost', async () => {
+  it('does not hide data loss: if a remaining log file disappears, the member reports it at the next start', async () => {
     const { folder, fileSystem } = await stopped();
     await pruneDecisions(folder, { keep: 3, fileSystem });
     fileSystem.remove(join(folder, 'decisions-7.log'));

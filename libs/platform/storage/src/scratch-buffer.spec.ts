@@ -1,6 +1,6 @@
 import { SCRATCH_BYTES_MAX, ScratchBuffer } from './scratch-buffer';
 
-it('ScratchBuffer reuses its memory up to the limit, and does not keep a larger buffer', () => {
+it('a scratch buffer reuses its memory for allocations within its size limit, and uses temporary memory for larger ones', () => {
   const { take } = new ScratchBuffer();
   expect(take(10)).toHaveLength(10);
   const { buffer } = take(SCRATCH_BYTES_MAX);

@@ -32,23 +32,29 @@ it.each([
   [-0.5, 0],
   [0, 0],
   [250, 0.25],
-])('reports a timer that is %d ms late as %d s of event loop lag, for one scrape', async (lateMs, lagSeconds) => {
-  const registry = new Registry();
-  const scrape = async () => (await registry.getSingleMetric(LAG_P99)?.get())?.values[0]?.value;
-  meterEventLoop(registry, 1_000);
-  sample(lateMs);
-  expect(await scrape()).toBeCloseTo(lagSeconds, 3);
-  expect(await scrape()).toBe(0);
-});
+])(
+  "the event loop lag metric reports a timer's delay in the next scrape only (%d ms late: %d s)",
+  async (lateMs, lagSeconds) => {
+    const registry = new Registry();
+    const scrape = async () => (await registry.getSingleMetric(LAG_P99)?.get())?.values[0]?.value;
+    meterEventLoop(registry, 1_000);
+    sample(lateMs);
+    expect(await scrape()).toBeCloseTo(lagSeconds, 3);
+    expect(await scrape()).toBe(0);
+  },
+);
 
 it.each([
   [100, 1_000],
   [5_000, 5_000],
-])('with an interval of %i ms, samples event loop lag every %i ms while the process is idle', (sampleMs, idleMs) => {
-  meterEventLoop(new Registry(), sampleMs);
-  const delays = [1, 0.01, 0.01, 0.2].map((share) => {
-    utilization = share;
-    return sample();
-  });
-  expect(delays).toEqual([sampleMs, idleMs, idleMs, sampleMs]);
-});
+])(
+  'an idle process samples event loop lag at most once a second (configured interval: %i ms, idle interval: %i ms)',
+  (sampleMs, idleMs) => {
+    meterEventLoop(new Registry(), sampleMs);
+    const delays = [1, 0.01, 0.01, 0.2].map((share) => {
+      utilization = share;
+      return sample();
+    });
+    expect(delays).toEqual([sampleMs, idleMs, idleMs, sampleMs]);
+  },
+);

@@ -110,9 +110,12 @@ describe('createLogger', () => {
     { env: { LOG_LEVEL: '' }, level: 'info' },
     { env: { LOG_LEVEL: 'debug' }, level: 'debug' },
     { env: { LOG_LEVEL: 'SILENT' }, level: 'silent' },
-  ])('uses the level in LOG_LEVEL, or info by default, with the environment $env', ({ env, level }) => {
-    expect(logger({ env }).log.level).toBe(level);
-  });
+  ])(
+    'takes the log level from LOG_LEVEL, and uses info if it is unset or empty (environment: $env)',
+    ({ env, level }) => {
+      expect(logger({ env }).log.level).toBe(level);
+    },
+  );
 
   it('throws for an unknown log level', () => {
     expect(() => logger({ env: { LOG_LEVEL: 'loud' } })).toThrow(
@@ -126,7 +129,7 @@ describe('createLogger', () => {
     expect(lines[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{3} INFO {2}test entered view=3 token="\[censored\]"\n$/);
   });
 
-  it('pretty-prints a line without time, level, name or message', () => {
+  it('can pretty-print a log record that lacks the time, level, name and message fields', () => {
     expect(prettyLine('{"a":1}')).toBe('      a=1\n');
   });
 });

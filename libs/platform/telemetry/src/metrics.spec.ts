@@ -14,7 +14,7 @@ const series = (body: string, name: string): string[] =>
 const node = () => createMetrics(new Registry(), { processMetrics: false });
 const zeros = (label: string, values: readonly string[]): string[] => values.map((value) => `{${label}="${value}"} 0`);
 
-describe('createMetrics', () => {
+describe("a member's Prometheus metrics registry", () => {
   it.each([
     { name: 'byzantine_consensus_rounds', expected: ['0'] },
     { name: 'byzantine_detections', expected: zeros('kind', ['equivocation', 'contradictory-new-view']) },
@@ -87,7 +87,7 @@ describe('createMetrics', () => {
     for (const { help } of described) expect(help).toMatch(/^[A-Z].*\.$/);
   });
 
-  it('increments each counter under the given label', async () => {
+  it('adds a counter increment only to the series with the label that the caller passed', async () => {
     const metrics = node();
     metrics.consensusRounds.inc(3);
     metrics.rejections.inc('bad_signature');
@@ -118,7 +118,7 @@ describe('createMetrics', () => {
     ]);
   });
 
-  it('reads the bus statistics before each scrape', async () => {
+  it('exports up-to-date message bus statistics, such as dropped messages, on every scrape', async () => {
     const metrics = node();
     let drops = 5;
     const stats = () => ({ droppedDisconnected: drops, droppedOverflow: 0, reconnects: 2 });

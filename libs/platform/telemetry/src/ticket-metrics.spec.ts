@@ -81,7 +81,7 @@ describe('ticket metrics', () => {
     expect((await scrape(state, 60_000)).join()).not.toContain('ticket_budget_spent');
   });
 
-  it('count each ended ticket once, also across a state transfer', async () => {
+  it("count each finished ticket exactly once, even if a state transfer replaces the member's state between scrapes", async () => {
     const [first, second, scrape] = [stateOf(), stateOf(), scraper()];
     first.end('a', 0, 'done');
     await scrape(first.state);

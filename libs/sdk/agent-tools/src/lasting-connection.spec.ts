@@ -26,7 +26,7 @@ describe('a long-lived client connection to the members (LastingConnection)', ()
     connection = new LastingConnection({ locate, connect, version: () => version });
   });
 
-  it('connects on a later call after swarm discovery or the connection has failed', async () => {
+  it('tries to connect again on the next call if an earlier call could not find or reach the cluster', async () => {
     locate.mockRejectedValueOnce(new Error('it does not run'));
     connect.mockRejectedValueOnce(new UnreachableError('no quorum'));
     await expect(reached()).rejects.toMatchObject({ code: 'UNREACHABLE' });
@@ -35,7 +35,7 @@ describe('a long-lived client connection to the members (LastingConnection)', ()
     expect(connect).toHaveBeenCalledTimes(2);
   });
 
-  it('reconnects when the swarm changes addresses, and closes the old client after its calls end', async () => {
+  it("opens a new connection when the cluster's addresses change, and closes the old one after its in-flight calls finish", async () => {
     await connection.use(async () => {
       servers = ['b'];
       version = '2';
@@ -47,7 +47,7 @@ describe('a long-lived client connection to the members (LastingConnection)', ()
     expect(closed).toEqual(['a', 'b']);
   });
 
-  it('repeats discovery only after a network failure, and keeps the client if no address changed', async () => {
+  it("looks up the cluster's addresses again after a network error but not an application error, and stays connected if they are unchanged", async () => {
     await fail(new StateError('NO_POLICY', 'an answer'));
     await reached();
     expect(locate).toHaveBeenCalledTimes(1);

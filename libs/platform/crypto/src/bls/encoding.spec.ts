@@ -64,7 +64,7 @@ describe('BLS public key validation', () => {
     { name: '47 bytes', bytes: HONEST.publicKey.subarray(1), code: 'malformed' },
     { name: 'empty input', bytes: new Uint8Array(), code: 'malformed' },
     { name: 'a flipped sign bit', bytes: flipped(HONEST.publicKey, 5), code: 'bad_possession' },
-  ])('rejects $name: $code', ({ bytes, code }) => {
+  ])('rejects an invalid key ($name) with the error code $code', ({ bytes, code }) => {
     expect(keyCode(bytes)).toBe(code);
     expect(loadBlsCommittee([member(3), { ...HONEST, publicKey: bytes }])).toMatchObject({
       refused: true,
@@ -73,7 +73,7 @@ describe('BLS public key validation', () => {
     });
   });
 
-  it('accepts the canonical encoding x of a key that also has a non-canonical encoding x + p', () => {
+  it('accepts a canonically encoded key, even if a non-canonical encoding of the same key exists', () => {
     expect(isBlsRefusal(readPublicKey(roomyBytes))).toBe(false);
   });
 
@@ -120,18 +120,21 @@ describe('BLS signature validation', () => {
     },
   ];
 
-  it.each(rows)('rejects $name: $code', ({ bytes, code }) => {
+  it.each(rows)('rejects an invalid signature ($name) with the error code $code', ({ bytes, code }) => {
     expect(signatureCode(bytes)).toBe(code);
     expect(aggregateCode(bytes)).toBe(code);
     expect(one.findBad(MESSAGE, [vote(0, bytes)])).toMatchObject([{ code, member: 0, part: 'signature' }]);
   });
 
-  it.each(rows)('rejects $name as a proof of possession', ({ bytes, code }) => {
-    expect(checkBlsPossession(HONEST.publicKey, bytes)).toMatchObject({
-      part: 'proof of possession',
-      code: code === 'bad_signature' ? 'bad_possession' : code,
-    });
-  });
+  it.each(rows)(
+    "rejects an invalid signature that is presented as a key's proof of possession: $name",
+    ({ bytes, code }) => {
+      expect(checkBlsPossession(HONEST.publicKey, bytes)).toMatchObject({
+        part: 'proof of possession',
+        code: code === 'bad_signature' ? 'bad_possession' : code,
+      });
+    },
+  );
 
   it('rejects a signature or message with any bit flipped', () => {
     for (let bit = 0; bit < 768; bit++) expect(signatureCode(flipped(SIGNATURE, bit))).not.toBe('accepted');

@@ -66,7 +66,7 @@ describe('native and JavaScript BLS aggregate verification', () => {
     expect(verifyPortableAggregate(keys, MESSAGE, signature)).toBe(accepted);
   });
 
-  it('rejects a message that is reserved for proofs of possession', () => {
+  it('rejects a correctly signed message if the message has the format reserved for proofs of key possession', () => {
     const message = possessionMessage(KEY);
     const signature = encodeG2(signWith(scalarOf(0), message));
     expect(verifyAggregateByKeys([owner(0)], message, signature)).toBe(false);

@@ -25,7 +25,7 @@ describe("a BLS rogue key derived from other members' keys", () => {
   const forged = encodeG2(signWith(attacker, MESSAGE));
   const honest = others.map(member);
 
-  it('can forge an aggregate if proofs of possession are not checked', () => {
+  it('lets an attacker forge an aggregate signature if the verifier does not check proofs of possession', () => {
     const keys = [...honest.map(({ publicKey }) => publicKey), rogueKey];
     expect(bareVerdict(keys, forged)).toBe(true);
   });
@@ -72,7 +72,7 @@ describe("a BLS rogue key derived from other members' keys", () => {
     expect(bareVerdict([rogueKey], encodeG2(proof), constant)).toBe(true);
   });
 
-  it("gains nothing from an honest member's signature on its proof-of-possession message: that signature is rejected as a vote", () => {
+  it("cannot get its proof of possession from members' votes, because signatures on the proof's message are invalid as votes", () => {
     const loaded = loadBlsCommittee(honest);
     if (isBlsRefusal(loaded)) throw new Error(loaded.reason);
     const message = possessionMessage(rogueKey);
@@ -85,7 +85,7 @@ describe("a BLS rogue key derived from other members' keys", () => {
   });
 });
 
-it("rejects a member's BLS key plus a torsion point, although its proof passes the pairing check", () => {
+it('rejects a BLS public key outside the prime-order subgroup, even if its proof of possession passes the pairing check', () => {
   const publicKey = encodeG1(keyPoint(0).add(torsionG1()));
   const possession = encodeG2(signWith(scalarOf(0), possessionMessage(publicKey)));
   expect(bareVerdict([publicKey], possession, possessionMessage(publicKey))).toBe(true);
@@ -99,7 +99,7 @@ it('rejects a duplicate BLS key with a copied proof of possession', () => {
   expect(loadBlsCommittee([member(0), member(1), member(0)])).toMatchObject({ code: 'duplicate_key', member: 2 });
 });
 
-describe('two BLS keys of one owner that cancel out', () => {
+describe('two BLS public keys that sum to the identity point', () => {
   const negated = encodeG1(bls12_381.G1.Point.BASE.multiply(R - scalarOf(0)));
   const possession = encodeG2(signWith(R - scalarOf(0), possessionMessage(negated)));
   const loaded = loadBlsCommittee([member(0), { publicKey: negated, possession }, member(1)]);
@@ -109,14 +109,14 @@ describe('two BLS keys of one owner that cancel out', () => {
     vote(1, encodeG2(signWith(R - scalarOf(0), MESSAGE))),
   ];
 
-  it('do not form a valid aggregate on their own', () => {
+  it('cannot produce a valid aggregate signature without a third signer', () => {
     const aggregate = loaded.aggregate(partials);
     if (isBlsRefusal(aggregate)) throw new Error(aggregate.reason);
     expect(loaded.verifyAggregate(MESSAGE, aggregate)).toMatchObject({ code: 'identity_point' });
     expect(loaded.findBad(MESSAGE, partials)).toEqual([]);
   });
 
-  it('form an aggregate with a third signer that is valid only for the signed message', () => {
+  it('produce, together with a third signer, an aggregate signature that verifies for the signed message but not for another', () => {
     const all = loaded.aggregate([...partials, vote(2, encodeG2(signWith(scalarOf(1), MESSAGE)))]);
     if (isBlsRefusal(all)) throw new Error(all.reason);
     expect(loaded.verifyAggregate(MESSAGE, all)).toEqual([0, 1, 2]);

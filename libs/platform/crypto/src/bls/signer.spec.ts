@@ -34,7 +34,7 @@ it('generates a new BLS key that a signer can load', () => {
   expect(generateBlsKey().privateKey).not.toEqual(privateKey);
 });
 
-it('a BLS signer creates a correct proof of possession after the caller overwrites the public key buffer', () => {
+it('a BLS signer still creates a correct proof of possession after a caller overwrites the public key bytes that it exposes', () => {
   const signer = createBlsSigner(privateKeyOf(0));
   signer.publicKey.fill(0);
   expect(signer.provePossession()).toEqual(member(0).possession);

@@ -29,12 +29,15 @@ describe.each(backends)('Ed25519 backend $name', (backend) => {
     expect(backend.verify(hex(publicKey), hex(message), hex(signature))).toBe(true);
   });
 
-  it.each(SIGNATURE_ROWS)('verify returns $accepted for $name', ({ publicKey, message, signature, accepted }) => {
-    expect(backend.verify(publicKey, message, signature)).toBe(accepted);
-    // Verify a second time to test the cached path. The first successful verification stored the parsed public key in a
-    // cache.
-    if (accepted) expect(backend.verify(publicKey, message, signature)).toBe(accepted);
-  });
+  it.each(SIGNATURE_ROWS)(
+    'accepts a signature only if it passes strict verification (case: $name, accepted: $accepted)',
+    ({ publicKey, message, signature, accepted }) => {
+      expect(backend.verify(publicKey, message, signature)).toBe(accepted);
+      // Verify a second time to test the cached path. The first successful verification stored the parsed public key in a
+      // cache.
+      if (accepted) expect(backend.verify(publicKey, message, signature)).toBe(accepted);
+    },
+  );
 
   it.each([0, 31, 33, 64])('refuses a private key of %i bytes', (length) => {
     const seed = new Uint8Array(length);
@@ -67,21 +70,21 @@ describe.each(backends)('Ed25519 backend $name', (backend) => {
     );
   });
 
-  it('returns plain Uint8Arrays, not Buffers', () => {
+  it('returns public keys and signatures as plain Uint8Arrays, not Node.js Buffers', () => {
     const seed = new Uint8Array(32).fill(9);
     for (const bytes of [backend.publicKeyOf(seed), backend.sign(seed, seed)])
       expect(Buffer.isBuffer(bytes)).toBe(false);
   });
 });
 
-it('the Ed25519 test vectors correctly record which signatures a lax verifier accepts', () => {
+it('each Ed25519 test vector correctly states whether a verifier without strict checks accepts its signature', () => {
   for (const { name, publicKey, message, signature, lax } of SIGNATURE_ROWS) {
     if (publicKey.length !== 32 || signature.length !== 64) continue;
     expect([name, laxVerify(publicKey, message, signature)]).toEqual([name, lax]);
   }
 });
 
-it("rejects invalid encodings of Ed25519's R and S without calling a backend", () => {
+it('the Ed25519 signature format check rejects an invalid R or S component without calling a crypto library', () => {
   const refused = SIGNATURE_ROWS.filter(({ signature }) => !isAcceptableSignature(signature)).map(({ name }) => name);
   const R_AND_S = /^(S |R of small order|R with y|a signature of zeros|6[35] bytes|an empty signature)/;
   expect(refused).toEqual(SIGNATURE_ROWS.map(({ name }) => name).filter((name) => R_AND_S.test(name)));
@@ -116,7 +119,7 @@ it('Ed25519 backend selection picks sodium-native if it loads, and returns the s
   expect(fastestEd25519()).toBe(fastestEd25519());
 });
 
-it('the node:crypto backend encodes a public key as OpenSSL does', () => {
+it('an Ed25519 public key derived with node:crypto has the same bytes after OpenSSL imports and exports it', () => {
   const publicKey = nodeBackend().publicKeyOf(new Uint8Array(32));
   const key = createPublicKey({
     key: { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(publicKey).toString('base64url') },

@@ -319,11 +319,14 @@ describe("the explanation of a proposal's outcome after consensus has ordered it
   it.each([
     [1, 1_000_000 + 3_600_000, "the signer's clock is behind: the deadline was 60 minutes before the swarm's time"],
     [3, 1_000, "the signer's clock is ahead: the deadline was 17 minutes after the swarm's time"],
-  ])("names the signer's wrong clock as the reason why request %i failed", (requestIndex, logTime, words) => {
-    const executed = executedIn({ ...record, logTime: millis(logTime) }, 0);
-    const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);
-    expect(settled && whySettled(settled, committee).reasons[0]).toContain(words);
-  });
+  ])(
+    "blames the signer's clock if a failed proposal's deadline was far from the cluster's time (request index: %i)",
+    (requestIndex, logTime, words) => {
+      const executed = executedIn({ ...record, logTime: millis(logTime) }, 0);
+      const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);
+      expect(settled && whySettled(settled, committee).reasons[0]).toContain(words);
+    },
+  );
 
   const rejected =
     'The proposal was ordered but rejected (another request used its nonce, or it was invalid), at sequence 4.';
@@ -338,7 +341,7 @@ describe("the explanation of a proposal's outcome after consensus has ordered it
     [2, 'rejected', rejected, ['Propose it again as a new request.']],
     [3, 'rejected', rejected, ['Propose it again as a new request.']],
   ] as const)(
-    'says whether request %i of a batch was decided, expired or rejected, with the reason and any advice',
+    'states whether the proposal was decided, expired or rejected, and why (request index: %i)',
     (requestIndex, status, reason, help) => {
       const executed = executedIn(record, 0);
       const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);

@@ -55,7 +55,7 @@ describe('a JetStream stream after a broker restart', () => {
     await append(stream, 'only acknowledged');
   });
 
-  it('still has its messages and a replica count of 1 if it was opened a second time on a single-server broker', async () => {
+  it('keeps its messages and its single replica on a single-server broker, even if it was opened twice before the restart', async () => {
     await open();
     await restart('whole');
     const { config, state } = await (await bus.connection.jetstreamManager()).streams.info('kept');
@@ -65,20 +65,23 @@ describe('a JetStream stream after a broker restart', () => {
   describe.each([
     ['older', true],
     ['whole', false],
-  ])("with the %s copy of the broker's disk restored, the check for lost messages returns %s", (disk, hasLost) => {
-    it('for a writer that has since appended after another writer', async () => {
-      await restart(disk);
-      await append(await open(), 'of another writer');
-      await append(stream, 'next');
-      expect(await stream.hasLost()).toBe(hasLost);
-    });
+  ])(
+    "reports lost messages only if the broker's disk was rolled back (disk copy: %s, loss reported: %s)",
+    (disk, hasLost) => {
+      it('when checked by a writer after both it and another writer have appended new messages', async () => {
+        await restart(disk);
+        await append(await open(), 'of another writer');
+        await append(stream, 'next');
+        expect(await stream.hasLost()).toBe(hasLost);
+      });
 
-    it('for a writer that opened the stream but appended nothing', async () => {
-      const idle = await open();
-      await restart(disk);
-      expect(await idle.hasLost()).toBe(hasLost);
-    });
-  });
+      it('when checked by a writer that opened the stream before the restart but never appended', async () => {
+        const idle = await open();
+        await restart(disk);
+        expect(await idle.hasLost()).toBe(hasLost);
+      });
+    },
+  );
 });
 
 describe('a JetStream stream in a NATS cluster', () => {

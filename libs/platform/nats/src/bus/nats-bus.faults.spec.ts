@@ -172,7 +172,7 @@ describe('NatsBus with a broker that checks credentials and permissions', () => 
     await until('the reconnect', () => bus.status() === 'connected');
   });
 
-  it('reports denied subjects, and subscribes again once the broker permits it', async () => {
+  it('reports each subject that the broker denies, and restores a denied subscription once the broker grants permission', async () => {
     const first = await broker({ config: users('{ publish: "t.ok", subscribe: "t.ok" }') });
     const faults: BusStatus[] = [];
     const onStatus = (status: BusStatus): void => {

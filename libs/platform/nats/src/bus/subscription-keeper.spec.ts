@@ -55,10 +55,10 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe('an exceeded subscription limit on the broker', () => {
+describe("exceeding the NATS broker's limit on subscriptions", () => {
   const subjects = ['a', 'b', 'c', 'd', 'e'];
 
-  it('is reported until the broker raises the limit', async () => {
+  it('makes the client report a problem until the limit is raised', async () => {
     await start({ limit: 3 });
     listen(subjects);
     await bus.flush();
@@ -89,7 +89,7 @@ describe('an exceeded subscription limit on the broker', () => {
 });
 
 describe('a subscription that the NATS broker denies', () => {
-  it('is reported for a queue group until a broker reload restores the permission', async () => {
+  it('is reported as a problem until the permission is restored, even if the subscription belongs to a queue group', async () => {
     await start({});
     listen(['a', 'b'], { queue: 'q' });
     await bus.flush();

@@ -21,7 +21,7 @@ describe('exponential backoff between connection attempts', () => {
     expect(delays(() => 0, 5_000).at(-1)).toBe(1_000);
   });
 
-  it('keeps the same delay until the next attempt, and returns to the minimum on reset', () => {
+  it('draws its random delay once per attempt rather than on every read, and returns to the minimum delay when reset', () => {
     const backoff = new Backoff({ delayMinMs: 100, delayMaxMs: 2_000 });
     for (let attempt = 0; attempt < 5; attempt += 1) backoff.onAttempt();
     expect(backoff.delayMs).toBe(backoff.delayMs);

@@ -15,7 +15,7 @@ it.each([
   ['an advertised address, with no configured names', 'fd00::2', ['fd00::1'], ['fd00::2']],
   ['an advertised name', 'nats-2', ['nats-0'], ['nats-2']],
 ])(
-  'TLS verification of a broker determines which host names and addresses to accept in the certificate when connecting to %s',
+  "the hosts accepted in a broker's TLS certificate are derived from the dialled host and the configured hosts (dialled: %s)",
   (_, host, named, accepted) => {
     expect(acceptedHosts(host, named)).toEqual(accepted);
   },
@@ -27,7 +27,7 @@ it.each([
   ['::1', ['localhost', '127.0.0.1'], false],
   ['a.example.org', ['*.example.org'], true],
 ])(
-  "TLS verification accepts the broker host %s only if it matches one of the certificate's hosts %j",
+  "a broker's TLS certificate is accepted only if it covers the broker's host (host: %s, certificate lists: %j)",
   async (host, listed, isValid) => {
     const { cert } = await issueCertificate(folder, listed);
     expect(checkBrokerIdentity([host], new X509Certificate(cert).toLegacyObject()) === undefined).toBe(isValid);

@@ -27,7 +27,7 @@ it('connects and reconnects to a broker at localhost without querying a DNS serv
   await second.stop();
 });
 
-it('the NATS connection completes a request without allocating an Error, and leaves no pending request behind', async () => {
+it('the NATS client creates no Error object for a successful request, and stops tracking requests once they succeed or fail', async () => {
   const broker = await startBroker();
   const connection = await connectClient({ servers: `nats://127.0.0.1:${broker.port}`, noAsyncTraces: true });
   try {
@@ -107,7 +107,7 @@ describe('a TLS connection to a broker', () => {
     );
 
   describe.each([undefined, 'first'] as const)(
-    'with the handshake mode %s (first: TLS starts before the NATS greeting; undefined: after it)',
+    'whether TLS starts before or after the NATS greeting (handshake mode: %s)',
     (greeting) => {
       it.each([
         ['a name, with a certificate for it', 'localhost', ['localhost'], /^connected$/],
@@ -146,7 +146,7 @@ describe('a TLS connection to a broker', () => {
     expect(bus.server).toBe(`127.0.0.1:${advertised.port}`);
   });
 
-  it('reconnects to a server with handshake_first, also behind a TLS-terminating proxy', async () => {
+  it('is re-established if the broker expects TLS first but its greeting says TLS is not required, as behind a TLS proxy', async () => {
     const certificate = await issueCertificate(folder, ['127.0.0.1']);
     const server = await serve(certificate, { greeting: 'first', info: { tls_required: false } });
     const bus = await connected(`tls://127.0.0.1:${server.port}`, { tls: { caFile: certificate.certFile } });

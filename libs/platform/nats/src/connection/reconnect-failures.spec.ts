@@ -67,7 +67,7 @@ describe('a message bus client that connects to a NATS server over TLS', () => {
       () => tls(valid, `, verify: true, ca_file: "${expired.certFile}"`),
       'NATS_TLS_CERT_FILE',
     ],
-  ])('reports, until it has reconnected, that the server %s', async (_, config, reason) => {
+  ])('reports why its reconnect attempts fail when the server %s', async (_, config, reason) => {
     await restart(config());
     await expectReason(reason);
   });

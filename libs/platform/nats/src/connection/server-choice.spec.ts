@@ -80,7 +80,7 @@ it('does not probe other NATS servers while the preferred server works', () => {
   expect(run([{ ms: HOUR_MS, scores: EQUAL }]).surveys).toBe(0);
 });
 
-it('returns to the preferred NATS server after an ordinary reconnect', () => {
+it('a member switches back to its preferred NATS server if a reconnect left it on another, equally healthy server', () => {
   expect(run([{ ms: 10_000, scores: EQUAL }], 0.5, 'b').route).toBe('a');
 });
 
@@ -99,17 +99,17 @@ it('a member that cannot reach its peers switches to a better-connected NATS ser
 describe('a consensus stall while all NATS servers appear equally healthy', () => {
   const stall: Phase = { ms: 10_000, trouble: everywhere('stalled'), scores: EQUAL, isUnexplained: true };
 
-  it('causes a limited number of server switches, even if the stall is intermittent', () => {
+  it('makes a member switch NATS servers only a limited number of times, even if the stall keeps stopping and resuming', () => {
     const phases = Array.from({ length: 500 }, () => [stall, { ms: 1_000, scores: {} }]).flat();
     expect(run(phases).switches).toHaveLength(GUESSES_MAX);
   });
 
-  it('causes server switches again once a period without problems has reset the limit on switches', () => {
+  it('makes a member that had reached its limit of server switches switch again, if a long healthy period preceded the stall', () => {
     const long = { ...stall, ms: HOUR_MS };
     expect(run([long, { ms: CALM_MS + 1_000, scores: {} }, long]).switches).toHaveLength(2 * GUESSES_MAX);
   });
 
-  it('makes the member wait twice as long before each further attempt to return to its preferred server', () => {
+  it("doubles a member's wait before it retries its preferred server, each time the stall recurs on that server", () => {
     const { switches } = run([{ ...stall, ms: 900_000, trouble: { a: 'stalled' } }], 0);
     const away = switches.flatMap(({ atMs, to }, index) =>
       to === 'a' ? [atMs - (switches[index - 1]?.atMs ?? 0)] : [],

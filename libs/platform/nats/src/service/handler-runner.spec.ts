@@ -22,7 +22,7 @@ describe('error handling for NATS message handlers (HandlerRunner)', () => {
     expect(errors).toEqual([new Error('text')]);
   });
 
-  it('rethrows an unhandled InvariantError on the next tick, and stops delivering messages', () => {
+  it('stops delivering messages and rethrows asynchronously if a handler throws an InvariantError and no fatal-error callback is set', () => {
     const guard = new HandlerRunner({});
     const bug = new InvariantError('two digests');
     const delivered: string[] = [];

@@ -112,7 +112,7 @@ describe('request handling in a NATS service', () => {
     expect(await swarm.ask('bft.s1.api.propose', payload)).toEqual({ body, code: undefined, message: undefined });
   });
 
-  it('also responds on the member-specific subject, and passes subject and headers to the handler', async () => {
+  it('passes the subject and headers to the handler, whether a request addresses one specific member or any member', async () => {
     const extra = headers();
     extra.set('X-Trace', 't1');
     const answer = await swarm.ask('bft.s1.api.propose.n1', '{"kind":"context"}', { timeout: 5_000, headers: extra });
@@ -129,7 +129,7 @@ describe('request handling in a NATS service', () => {
   });
 });
 
-describe('NATS service errors', () => {
+describe('error handling in a NATS service', () => {
   it.each([
     {
       name: 'an ApiError',
@@ -165,7 +165,7 @@ describe('NATS service errors', () => {
     expect(logged).toEqual([log]);
   });
 
-  it('reports an InvariantError to onFatal', async () => {
+  it('calls the fatal-error callback and responds with status 500 if a handler throws an InvariantError', async () => {
     const fatal: string[] = [];
     await swarm.member(Api, { onFatal: (error) => fatal.push(error.message) });
     expect(await swarm.ask('bft.s1.api.propose', '{"kind":"bug"}')).toEqual(refusal(500, 'INTERNAL', 'internal error'));
@@ -273,7 +273,7 @@ describe("a member's NATS service with a readiness state", () => {
     expect([...new Set(await answers())].sort()).toEqual(['a', 'b']);
   });
 
-  it('serves only the member-specific subject until setReady(true)', async () => {
+  it('answers only requests addressed to this specific member until it is marked ready', async () => {
     const { strategy } = await swarm.member(named('a'), { ready: false });
     await expect(ask('bft.s1.api.health')).rejects.toMatchObject({ code: '503' });
     expect(await ask('bft.s1.api.health.n1')).toBe('a');
@@ -336,7 +336,7 @@ describe('a NATS service during broker failures', () => {
     await strategy.close();
   });
 
-  it('reports a denied subject, and responds on the other subjects', async () => {
+  it('reports a subject that the broker forbids it to subscribe to, and still answers requests on its other subjects', async () => {
     const user = (permissions: string): string => `{ user: m, password: secret, permissions: ${permissions} }`;
     const denying = await ServiceSwarm.start({
       config: `authorization { users: [${user('{ subscribe: { deny: "bft.s1.api.health" } }')}, { user: any }] }
@@ -367,7 +367,7 @@ describe('a NATS service with an unsupported handler pattern', () => {
 });
 
 describe('a NATS service attached to an HTTP application', () => {
-  it("returns a handler's error code and details unchanged, and does not initialise the NestJS modules a second time", async () => {
+  it("returns a handler's error code and details to the caller, and shares the application's NestJS modules without initialising them again", async () => {
     const bus = await connectBus({ url: swarm.broker.url, name: 'hybrid' });
     const logger = { error: () => undefined };
     const strategy = new NatsServiceStrategy({ bus, swarm: 's1', node: 'n1', version: '0.0.1', logger });

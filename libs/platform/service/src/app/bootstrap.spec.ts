@@ -111,7 +111,7 @@ describe('the process of a guard (monitoring service)', () => {
     fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
 
   it.each([undefined, 'drain', 'leave NATS', 'stop guard', 'close bus'])(
-    'runs all startup and shutdown steps in order (shutdown step that throws, if any: %s)',
+    'runs all startup and shutdown steps in order, even if a shutdown step throws (failing step: %s)',
     async (name) => {
       const running = await start();
       expect(steps.splice(0)).toEqual([...OPENING, 'serve NATS', 'listen']);
@@ -134,7 +134,7 @@ describe('the process of a guard (monitoring service)', () => {
     expect(steps).toEqual(expected);
   });
 
-  it('closes all its resources without waiting for in-flight requests if its HTTP port is taken', async () => {
+  it('fails to start if its HTTP port is in use, and immediately closes everything that it had opened', async () => {
     const other = createServer().listen(0, '127.0.0.1');
     await once(other, 'listening');
     const starting = start((other.address() as AddressInfo).port).finally(() => other.close());

@@ -41,7 +41,7 @@ describe("the web dashboard's ticket list", () => {
       : { tickets: [], next: null };
   };
 
-  it('shows the approvers who have not voted on a ticket, and marks those that a later version of the approval policy removed', async () => {
+  it('lists the approvers who have not yet voted on a ticket, and marks those since removed from the approval policy', async () => {
     const { asked } = await pageTickets(membersThat(answer).members, {});
     const awaited = (isNamed: boolean) => [
       { id: 'a', name: 'Ada', may_vote: true },
@@ -53,7 +53,7 @@ describe("the web dashboard's ticket list", () => {
     });
   });
 
-  it('is paginated, includes the most used spending budgets, and fetches each version of an approval policy only once', async () => {
+  it('loads one page of tickets and the most used spending budgets, without fetching any approval policy version twice', async () => {
     const { asked, members } = membersThat(answer);
     const told = await pageTickets(members, { party: 'a', asked_before: 9, unsure_before: 3 });
     expect(told).toMatchObject({ budgets: budgets.slice(6), budgets_in_all: 30 });

@@ -18,7 +18,7 @@ const OTHER = 'http://127.0.0.1:8003';
 const genesis = { swarm: 'test', local: true, table: { members: [{ nodeId: 'n0' }, { nodeId: 'n1' }] } };
 const status = { executed_sequence: 3, node_statuses: [{ node_id: 'n0' }, { node_id: 'n1' }] };
 
-describe('the web dashboard (live page)', () => {
+describe('the web dashboard', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-page-'));
   const apps: NestFastifyApplication[] = [];
   let control: Server;
@@ -110,7 +110,7 @@ describe('the web dashboard (live page)', () => {
     ]);
   });
 
-  it('queries each member if none is ready, and uses the status with the highest sequence', async () => {
+  it('shows the cluster status from the most up-to-date member if no member is marked ready to serve requests', async () => {
     const app = await serve((verb, _question, options) => {
       if (verb !== 'cluster.status' || options?.node === undefined) return nobody(verb);
       return Promise.resolve({ ...status, executed_sequence: options.node === 'n0' ? 3 : 9 });
@@ -141,7 +141,7 @@ describe('the web dashboard (live page)', () => {
     expect((await alone.inject('/api/v1/page/decisions/n0:0:9')).statusCode).toBe(503);
   });
 
-  it('reads a page of the shared state without consensus, and truncates values and lock queues', async () => {
+  it('lists keys and locks without a consensus round, and shortens long values and long lists of lock waiters', async () => {
     const claims = Array.from({ length: 100 }, (_, lease) => ({ lease }));
     const told: Readonly<Record<string, object>> = {
       'state.usage': { revision: 9, usage: { keys: 1 }, limits: { keys: 2 }, namespaces: [] },
@@ -175,7 +175,7 @@ describe('the web dashboard (live page)', () => {
     expect((await alone.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'NO_MEMBER' } });
   });
 
-  describe('commands that control a local swarm', () => {
+  describe('commands that control member processes, such as killing one', () => {
     const press = async (
       headers: Readonly<Record<string, string>>,
       payload: object,
@@ -216,7 +216,7 @@ describe('the web dashboard (live page)', () => {
       expect(orders).toEqual([]);
     });
 
-    it('are unavailable if the swarm is not local', async () => {
+    it('are unavailable unless the cluster is configured as a local, single-machine cluster', async () => {
       expect((await press(own, { kill: 'n1' }, false)).json()).toMatchObject({ error: { code: 'NOT_LOCAL' } });
       genesis.local = false;
       try {

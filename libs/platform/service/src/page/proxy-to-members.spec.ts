@@ -67,7 +67,7 @@ describe('the WebSocket proxy from a guard (monitoring service) to members', () 
     expect(await watch([await listen(refusing)], 'who are you')).toMatch(/^HTTP\/1\.1 401 .*who are you/s);
   });
 
-  it('returns 503 if there is no member', async () => {
+  it('returns 503 if its list of members to connect to is empty', async () => {
     expect(await watch([], 'never')).toMatch(/^HTTP\/1\.1 503 /);
   });
 
@@ -82,7 +82,7 @@ describe('the WebSocket proxy from a guard (monitoring service) to members', () 
     expect(await watch([await listen(member())], 'early words;', asked)).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
   });
 
-  it('returns 401 for an invalid token, but forwards a valid upgrade request even if it has Trailer and Content-Length headers', async () => {
+  it('rejects an upgrade request for an invalid token (401), but not for carrying Trailer and Content-Length headers', async () => {
     const members = [await listen(member())];
     expect(await watch(members, 'never', [...REQUEST, 'Authorization: Bearer no'])).toMatch(/^HTTP\/1\.1 401 /);
     expect(await watch(members, 'early words;', [...REQUEST, 'Trailer: x', 'Content-Length: 0'])).toMatch(

@@ -33,7 +33,7 @@ function fileWith(...certificates: readonly X509Certificate[]): string {
 }
 
 it.each(['HTTP_TLS_CERT_FILE', 'NATS_TLS_CERT_FILE', 'NATS_TLS_CA_FILE'])(
-  'warns about the TLS certificate in %s from two weeks before its expiry',
+  'the TLS expiry check starts warning two weeks before a configured certificate expires (setting: %s)',
   async (setting) => {
     const problemsAt = async (days: number) => certificateProblems({ [setting]: fileWith(await issue(days)) }, []);
     const message = expect.stringContaining(setting) as string;
@@ -47,7 +47,7 @@ it('warns about an intermediate TLS certificate that expires soon, although the 
   expect(certificateProblems({}, [await issue(99), await issue(1, 'CN=authority', 'CN=root')])).toHaveLength(1);
 });
 
-it("checks the expiry of only the newest certificate of the broker's CA in a CA bundle", async () => {
+it("the TLS expiry check stops warning about the broker's expiring CA certificate once the CA bundle also contains its renewal", async () => {
   const old = await issue(1, 'CN=authority');
   const broker = [await issue(99), old];
   const others = [await issue(-1, 'CN=a', 'CN=a'), await issue(99, 'CN=b', 'CN=b')];
@@ -57,7 +57,7 @@ it("checks the expiry of only the newest certificate of the broker's CA in a CA 
   expect(problemsWith(old, await issue(99, 'CN=authority'))).toEqual([]);
 });
 
-it("the TLS expiry check clears its warnings after a renewal, and fetches the broker's certificate again only while it is close to expiry", async () => {
+it("once expiring TLS certificates are renewed, the expiry check clears its warnings and stops polling the broker's certificate", async () => {
   const renewed = await issue(99);
   let broker = [await issue(1)];
   const refreshBrokerCertificates = jest.fn(() => {

@@ -155,7 +155,7 @@ describe('audit log damage detection', () => {
   it.each([
     ['is tolerated if no entries were pruned', false],
     ['prevents opening the log if it contained the signed records of earlier pruning', true],
-  ])('a damaged archive of pruned entries %s', async (_, isPruned) => {
+  ])('damage to the archive database, which pruning writes to, %s', async (_, isPruned) => {
     bench = await begun(20);
     const before = await bench.texts();
     if (isPruned)
@@ -190,7 +190,7 @@ describe('audit log pruning', () => {
   const retention: Retention = { before: 12, criticalBefore: 0, bytesMax: 1 << 20, witnessed: 20 };
   const signer = { swarmId: digest('a'.repeat(64)), log: 'logger', signer: key, now: 99 };
 
-  it('issues a signed record of the pruning, archives critical entries with inclusion proofs, and keeps the Merkle root', async () => {
+  it('leaves the Merkle root unchanged, and archives the removed entries that are marked critical, with proofs of their inclusion', async () => {
     bench = await begun(20);
     const root = toHex(bench.log.chain.tree.root());
     const receipt = await bench.log.prune(retention, signer);
@@ -207,7 +207,7 @@ describe('audit log pruning', () => {
     expect((await bench.texts()).map((text) => (readEntry(text) as LogEntry).index)[0]).toBe(size);
   });
 
-  it('removes archived entries by age or size limit, together with pruning records that are no longer needed', async () => {
+  it('deletes entries from the long-term archive when they are too old or the archive exceeds its size limit', async () => {
     bench = await begun(40);
     for (const before of [12, 24]) await bench.log.prune({ ...retention, before, witnessed: 40 }, signer);
     const indexes = async (): Promise<number[]> => (await bench.log.archive.kept(0, 100)).map(({ index }) => index);
@@ -223,7 +223,7 @@ describe('audit log pruning', () => {
     await bench.open();
   });
 
-  it('keeps entries that members have not confirmed, and removes entries within the retention period only if the log exceeds its size limit', async () => {
+  it('removes only entries that the cluster has confirmed, and only if they are old or the log is too large', async () => {
     bench = await begun(20);
     expect(await bench.log.prune({ ...retention, witnessed: 2 }, signer)).toBeUndefined();
     expect(await bench.log.prune({ ...retention, before: 0 }, signer)).toBeUndefined();

@@ -32,7 +32,7 @@ describe('the durable counter for request nonces (GatewayCounter)', () => {
     await counter.settle();
   });
 
-  it('uses the configured first number only at the first start', async () => {
+  it('starts at the configured initial value when new, and ignores that setting after a restart', async () => {
     const counter = await GatewayCounter.open(level, { blockSize: 10, first: 5_000n });
     expect(await counter.next(3)).toBe(5_000n);
     await counter.settle();
@@ -56,7 +56,7 @@ describe('the durable counter for request nonces (GatewayCounter)', () => {
     expect(given.length).toBe(5 * (5 * 28 + 15));
   });
 
-  it('issues a number only after its reservation is durable', async () => {
+  it('issues a nonce only after it has synced to disk a reserved range that includes the nonce', async () => {
     const counter = await GatewayCounter.open(level, { blockSize: 2 });
     let reserved = 5n;
     const put = level.put.bind(level) as (key: Uint8Array, value: Uint8Array, options: object) => Promise<void>;

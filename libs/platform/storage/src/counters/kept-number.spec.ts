@@ -49,7 +49,7 @@ describe('a monotonic number stored in two databases', () => {
     expect(await number.read()).toBeUndefined();
   });
 
-  it("is readable in the old format that has no checksum, in which case the result is at least the caller's optional lower bound", async () => {
+  it("is raised to the caller's minimum when read, if it was stored in the legacy format without a checksum", async () => {
     await first.put(KEY, new Writer(8).bigU64(7n).bytes());
     expect([await number.read(), await number.read(1_000n)]).toEqual([7n, 1_000n]);
   });

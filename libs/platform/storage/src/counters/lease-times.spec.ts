@@ -8,7 +8,7 @@ const TIMES: LeaseTime[] = [
   [2 ** 40, 3, 1],
 ];
 
-describe('the file of elapsed lease times', () => {
+describe("the file that records how much of each lease's lifetime has elapsed", () => {
   let folder: string;
   let file: LeaseTimesFile;
   beforeEach(() => {
@@ -17,7 +17,7 @@ describe('the file of elapsed lease times', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('reads as empty if missing, and returns the last complete write after a crash', async () => {
+  it('reads as empty before the first write, and keeps its previous content if a crash interrupts a write', async () => {
     expect(await file.read()).toEqual([]);
     await file.write(TIMES);
     writeFileSync(join(folder, 'lease-times.next'), 'half');
@@ -37,7 +37,7 @@ describe('the file of elapsed lease times', () => {
       }
   });
 
-  it('is rejected if it was copied from another swarm', async () => {
+  it('is rejected if it was copied from another cluster', async () => {
     await new LeaseTimesFile(folder, 'other').write(TIMES);
     await expect(file.read()).rejects.toThrow('belongs to another swarm');
   });

@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => level.close());
 
-it('a restarted member numbers its messages higher than in all earlier runs, even if a lower first number is requested', async () => {
+it("a member's message serial numbers keep increasing across restarts, even if it restarts with a lower initial value", async () => {
   const first = await MessageNumbers.open(level, 7_000n);
   const second = await MessageNumbers.open(level, 1n);
   const third = await MessageNumbers.open(level, 9_000n);

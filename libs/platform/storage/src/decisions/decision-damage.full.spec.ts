@@ -89,7 +89,7 @@ describe('a damaged decision store', () => {
     return [missing, store.repairs];
   }
 
-  it('reports the loss of a truncated last decision that the index shows was durable', async () => {
+  it('reports its last decision as lost if that record is truncated although the index shows it had been flushed', async () => {
     const disk = await eightDecisions(true);
     const newest = files(disk).at(-1)!;
     disk.put(path(newest), disk.contents(path(newest)).subarray(0, -1));
@@ -139,7 +139,7 @@ describe('a damaged decision store', () => {
     expect(Buffer.from(disk.contents(`${second}.damaged`)).equals(first)).toBe(true);
   });
 
-  it('starts empty and reports the loss if all files are missing', async () => {
+  it('opens empty and reports data loss if all files of a previously used store are missing', async () => {
     await eightDecisions(true);
     forgetIndex();
     const store = await open(new MemoryFileSystem(), true);

@@ -77,7 +77,7 @@ async function again(
 
 describe('a gap of skipped sequence numbers in the on-disk log of decisions', () => {
   it.each(WAYS)(
-    'reads as missing decisions, without an error (state of the store before the check: %s)',
+    'makes reads of those sequence numbers return nothing instead of failing (store state: %s)',
     async (way) => {
       let store = await open();
       append(store, 1, 3);
@@ -105,7 +105,7 @@ describe('a gap of skipped sequence numbers in the on-disk log of decisions', ()
   );
 
   it.each(WAYS)(
-    'can be filled with decisions if it is at the end of the log (state of the store before the check: %s)',
+    'can be filled in with the missing decisions if nothing is stored after the gap (store state: %s)',
     async (way) => {
       let store = await open();
       append(store, 1, 3);
@@ -123,7 +123,7 @@ describe('a gap of skipped sequence numbers in the on-disk log of decisions', ()
   );
 
   it.each(WAYS)(
-    'can be extended at the end of the log, and be followed by another gap (state of the store before the check: %s)',
+    'can be enlarged while nothing is stored after it, and does not prevent a second gap later (store state: %s)',
     async (way) => {
       let store = await open();
       store.appendGap({ from: 1, through: 8 });
@@ -143,7 +143,7 @@ describe('a gap of skipped sequence numbers in the on-disk log of decisions', ()
     },
   );
 
-  it('must start directly after the last stored sequence', async () => {
+  it('is rejected unless it starts directly after the last stored sequence number', async () => {
     const store = await open();
     append(store, 1, 3);
     expect(() => store.appendGap({ from: 3, through: 9 })).toThrow(
@@ -175,7 +175,7 @@ describe('a gap of skipped sequence numbers in the on-disk log of decisions', ()
   });
 });
 
-describe('rewinding the log of decisions to a gap of skipped sequence numbers after an incomplete state transfer', () => {
+describe('truncating the decision log back to a gap in its sequence numbers', () => {
   const options = { segmentBytesMax: 200 };
 
   /**
@@ -204,7 +204,7 @@ describe('rewinding the log of decisions to a gap of skipped sequence numbers af
   }
 
   it.each(WAYS.filter((way) => way !== 'without its index'))(
-    'discards later records so that the gap can be filled (state of the store before the check: %s)',
+    'discards the records after the gap, so that the missing decisions can be appended (store state: %s)',
     async (way) => {
       let store = await again(await withMuchBehind(), way, options);
       await store.reopenGap(6);
@@ -222,7 +222,7 @@ describe('rewinding the log of decisions to a gap of skipped sequence numbers af
   );
 
   it.each(WAYS)(
-    'allows two adjacent gaps at the end of the log to be replaced by one larger gap (state of the store before the check: %s)',
+    'lets one larger gap replace two adjacent gaps at the end of the log (store state: %s)',
     async (way) => {
       let store = await open();
       store.appendGap({ from: 1, through: 8 });
@@ -250,7 +250,7 @@ describe('rewinding the log of decisions to a gap of skipped sequence numbers af
     expect(await newest(store)).toEqual([8, 7, 3, 2, 1]);
   });
 
-  it('changes nothing if the target sequence number is in no gap, or its gap is already at the end of the log', async () => {
+  it('does nothing if the given sequence number is not in a gap, or if nothing is stored after that gap', async () => {
     const store = await open();
     append(store, 1, 2);
     store.appendGap({ from: 3, through: 8 });
@@ -345,7 +345,7 @@ describe('decision store retention', () => {
     ).toEqual(['decisions-4.log', 'decisions-5.log']);
   });
 
-  it('reports a missing retained file as lost, and records a gap', async () => {
+  it('reports data loss at restart if a file that should have been kept is missing, and still serves the later decisions', async () => {
     const store = await open({ segmentBytesMax: 200 });
     append(store, 1, 5);
     await store.dropBelow(3);

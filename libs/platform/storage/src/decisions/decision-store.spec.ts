@@ -146,7 +146,7 @@ describe('the on-disk log of decisions (DecisionStore)', () => {
     expect(again.statistics.requests.decided).toBe(6);
   });
 
-  it('makes decisions durable before it indexes them at the next start', async () => {
+  it('syncs to disk, at restart, the decisions that a crashed process had written but not flushed', async () => {
     const store = await open(folder, disk);
     for (let n = 1; n <= 9; n++) store.append(sketchDecision(n, [decided(n)]));
     await die(store, disk);
@@ -171,7 +171,7 @@ describe('the on-disk log of decisions (DecisionStore)', () => {
     await indexed({ pendingEntriesMax: 12 });
   });
 
-  it('throws BufferFull at the limit of pending index entries', async () => {
+  it('rejects an append with BufferFull while too many index entries are waiting to be written to disk', async () => {
     const store = await open(folder, disk, { pendingEntriesMax: 4 });
     store.append(sketchDecision(1, [decided(1), decided(2), decided(3)]));
     expect(() => store.append(sketchDecision(2))).toThrow(BufferFull);
@@ -270,7 +270,7 @@ describe('the on-disk log of decisions (DecisionStore)', () => {
         expect(await store.find('g:gateway', 8n)).toEqual(found(1, 1, 3));
       });
 
-      it('distinguishes overlapping signed groups of requests that start at the same nonce', async () => {
+      it('finds the right request when two groups of requests from one signer have overlapping nonce ranges', async () => {
         const store = await storeOf(
           [decided(5, 2)],
           [{ firstNonce: 5, outcomes: ['duplicate', 'duplicate', 'decided', 'expired'] }],
@@ -280,7 +280,7 @@ describe('the on-disk log of decisions (DecisionStore)', () => {
         expect(await store.find('g:gateway', 8n)).toEqual(found(2, 0, 3, 'expired'));
       });
 
-      it('finds a decision however often a leader orders the same request again', async () => {
+      it('returns the original decision even after a leader has put the same request into 100 later batches', async () => {
         const again = Array.from({ length: 100 }, () => [
           duplicate(5),
           { firstNonce: 6, outcomes: ['expired'] as const },
@@ -290,7 +290,7 @@ describe('the on-disk log of decisions (DecisionStore)', () => {
         expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 1));
       });
 
-      it('returns "expired" rather than "refused" or "duplicate" for a request that was ordered twice with different outcomes', async () => {
+      it('reports "expired" for a request logged twice, once as expired and once as refused or duplicate', async () => {
         const store = await storeOf([
           { firstNonce: 4, outcomes: ['refused', 'expired', 'duplicate'] },
           { firstNonce: 3, outcomes: ['duplicate', 'expired', 'duplicate'] },

@@ -69,7 +69,7 @@ describe("the on-disk store of the state's Merkle tree nodes (pages)", () => {
     expect(bytesOn(tidy)).toBeLessThan(bytesOn(ample) / 2);
   });
 
-  it('keeps all required versions after a power loss at any step of a flush or compaction', async () => {
+  it('can load every flushed tree version that is still in use, after a power loss during a flush or compaction', async () => {
     const disk = new MemoryFileSystem();
     const named: number[] = [];
     const losses: { left: MemoryFileSystem; named: number[] }[] = [];
@@ -110,7 +110,7 @@ describe("the on-disk store of the state's Merkle tree nodes (pages)", () => {
     },
   );
 
-  it('continues after a short write, and fails if no bytes are written', async () => {
+  it('writes the remaining bytes after a partial disk write, but fails if a write makes no progress', async () => {
     const disk = new MemoryFileSystem();
     const store = open(disk);
     disk.fault = () => ({ bytesMax: 1000 });
@@ -139,7 +139,7 @@ describe("the on-disk store of the state's Merkle tree nodes (pages)", () => {
     expect(digestsOf(await open(disk).load([{ sequence: 1, pages: version.digest }]))).toEqual([version.digest]);
   });
 
-  it('keeps the newest version of the tree even if it is older than the stable checkpoint', async () => {
+  it('keeps the newest tree version even when told to delete all versions before a later checkpoint', async () => {
     const disk = new MemoryFileSystem();
     const store = open(disk, 1000);
     store.keep(0, VERSIONS[0]!);
@@ -159,7 +159,7 @@ describe("the on-disk store of the state's Merkle tree nodes (pages)", () => {
   });
 
   it.each([0, 10, 36, 100, -1])(
-    'fails to load a page if the byte at offset %i of its file is corrupted, unless an intact copy exists',
+    'reports corruption when loading a damaged page, unless another file has an intact copy (damaged byte offset: %i)',
     async (at) => {
       const disk = new MemoryFileSystem();
       await work(open(disk, 1 << 20), [], 0);

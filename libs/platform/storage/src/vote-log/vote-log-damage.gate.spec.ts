@@ -37,40 +37,46 @@ async function threeFiles(): Promise<MemoryFileSystem> {
 }
 
 describe("a damaged vote log (a member's write-ahead log)", () => {
-  it.each([1, 2, 3])('is rejected, or loses at most its last write, if any bit of file %i flips', async (number) => {
-    const whole = await threeFiles();
-    const bytes = whole.contents(path(number));
-    const last = number === 3 ? bytes.length - 57 - 19 : Number.POSITIVE_INFINITY;
-    for (let bit = 0; bit < bytes.length * 8; bit++) {
-      const disk = whole.copy();
-      disk.contents(path(number))[bit >> 3]! ^= 1 << (bit & 7);
-      const opened = await open(disk).catch((error: unknown) => error);
-      if (bit >> 3 >= last) {
-        expect(opened).toMatchObject({ tornTail: true });
-        expect(sequences(opened as VoteLog)).toEqual([1, 2, 2, 3, 3, 4]);
-      } else if (opened instanceof VoteLog) {
-        // If a file other than the newest is damaged, the log opens only if the damage is in that file's final marker.
-        // The marker just records that a later file exists.
-        expect(number).toBeLessThan(3);
-        expect(bit >> 3).toBeGreaterThanOrEqual(bytes.length - 57);
-        expect(sequences(opened)).toEqual([1, 2, 2, 3, 3, 4, 5]);
-      } else {
-        expect(opened).toBeInstanceOf(StorageCorruption);
-        expect(opened).toMatchObject({ path: path(number) });
-        expect((opened as StorageCorruption).offset).toBeLessThanOrEqual(bit >> 3);
+  it.each([1, 2, 3])(
+    'either fails to open or loses at most its last write, whichever bit is flipped (damaged file: %i of 3)',
+    async (number) => {
+      const whole = await threeFiles();
+      const bytes = whole.contents(path(number));
+      const last = number === 3 ? bytes.length - 57 - 19 : Number.POSITIVE_INFINITY;
+      for (let bit = 0; bit < bytes.length * 8; bit++) {
+        const disk = whole.copy();
+        disk.contents(path(number))[bit >> 3]! ^= 1 << (bit & 7);
+        const opened = await open(disk).catch((error: unknown) => error);
+        if (bit >> 3 >= last) {
+          expect(opened).toMatchObject({ tornTail: true });
+          expect(sequences(opened as VoteLog)).toEqual([1, 2, 2, 3, 3, 4]);
+        } else if (opened instanceof VoteLog) {
+          // If a file other than the newest is damaged, the log opens only if the damage is in that file's final marker.
+          // The marker just records that a later file exists.
+          expect(number).toBeLessThan(3);
+          expect(bit >> 3).toBeGreaterThanOrEqual(bytes.length - 57);
+          expect(sequences(opened)).toEqual([1, 2, 2, 3, 3, 4, 5]);
+        } else {
+          expect(opened).toBeInstanceOf(StorageCorruption);
+          expect(opened).toMatchObject({ path: path(number) });
+          expect((opened as StorageCorruption).offset).toBeLessThanOrEqual(bit >> 3);
+        }
       }
-    }
-  });
+    },
+  );
 
-  it.each([1, 2])('is rejected if durable records are truncated from the older file %i', async (number) => {
-    const whole = await threeFiles();
-    const bytes = whole.contents(path(number)).slice();
-    for (let length = 0; length < bytes.length - 57; length++) {
-      const disk = whole.copy();
-      disk.put(path(number), bytes.subarray(0, length));
-      await expect(open(disk)).rejects.toMatchObject({ name: 'StorageCorruption', path: path(number) });
-    }
-  });
+  it.each([1, 2])(
+    'fails to open if synced records were cut off a file other than the newest (file %i of 3)',
+    async (number) => {
+      const whole = await threeFiles();
+      const bytes = whole.contents(path(number)).slice();
+      for (let length = 0; length < bytes.length - 57; length++) {
+        const disk = whole.copy();
+        disk.put(path(number), bytes.subarray(0, length));
+        await expect(open(disk)).rejects.toMatchObject({ name: 'StorageCorruption', path: path(number) });
+      }
+    },
+  );
 
   it.each([1, 2, 3])("is rejected with the file's path if file %i is missing", async (number) => {
     const disk = (await threeFiles()).copy((name) => name !== path(number));
@@ -81,7 +87,7 @@ describe("a damaged vote log (a member's write-ahead log)", () => {
     });
   });
 
-  it('is rejected, and not recreated, if it must exist but all its files are missing', async () => {
+  it('fails to open, instead of starting empty, if the member has run before but all log files are missing', async () => {
     const disk = new MemoryFileSystem();
     await expect(open(disk, true)).rejects.toMatchObject({ name: 'StorageCorruption', path: path(1) });
     expect(disk.list(FOLDER)).toEqual([]);
@@ -103,7 +109,7 @@ describe("a damaged vote log (a member's write-ahead log)", () => {
   });
 });
 
-it('a write-ahead vote log fails to open if the initial records of its newest file are corrupted, even with no later records', async () => {
+it('a write-ahead log of votes fails to open if records copied into its newest file at rotation are corrupt, even if nothing follows them', async () => {
   const disk = new MemoryFileSystem();
   const log = await open(disk);
   log.rotate([record(1)]);

@@ -52,7 +52,7 @@ describe("a member's write-ahead log of votes (VoteLog)", () => {
     expect(sequences(await open(disk))).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('does not include a record in a sync that started before the append', async () => {
+  it('does not make a record durable through an fsync that was already running when the record was appended', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     disk.holdsSyncs = true;
@@ -117,7 +117,7 @@ describe("a member's write-ahead log of votes (VoteLog)", () => {
   });
 
   describe('rotation', () => {
-    it('starts a new file with the given records, which are durable on return', async () => {
+    it("writes the caller's initial records to a new file, and syncs them to disk before it returns", async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk, { segmentBytesMax: 200 });
       expect(log.isSegmentFull).toBe(false);
@@ -145,7 +145,7 @@ describe("a member's write-ahead log of votes (VoteLog)", () => {
       expect(sequences(await open(disk.crash()))).toEqual([1, 1, 2]);
     });
 
-    it('lets old files be deleted, oldest first, if they have no record above a given sequence number, but never the newest file', async () => {
+    it('lets the oldest files be deleted up to a given sequence number, but always keeps the newest file', async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk);
       await appendAndSync(log, 5);
@@ -231,7 +231,7 @@ describe("a member's write-ahead log of votes (VoteLog)", () => {
     expect(sequences(await open(disk.crash()))).toEqual([1, 3]);
   });
 
-  it('persists, at restart, the records whose fsync failed in the previous process', async () => {
+  it('syncs records to disk at restart if their fsync failed before the restart', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     await appendAndSync(log, 1);

@@ -67,7 +67,7 @@ describe('approval hook for Claude Code tool calls', () => {
   });
   afterEach(() => endpoint.close());
 
-  it("records in the ticket that an approved call is being executed, and lets Claude Code's own permission check still apply", async () => {
+  it("marks an approved call's ticket as started, without overriding Claude Code's own permission check", async () => {
     const answer = await send('PreToolUse');
     expect(await states()).toEqual(['started']);
     expect(answer.hookSpecificOutput).toBeUndefined();
@@ -86,7 +86,7 @@ describe('approval hook for Claude Code tool calls', () => {
     expect(await denialOf({ tool_input: { command: 'deploy', run_in_background: false } })).toBeUndefined();
   });
 
-  it('keeps the resource locked when a command times out and continues in the background', async () => {
+  it('keeps blocking other calls that need the same resource if a timed-out command continues in the background', async () => {
     await send('PreToolUse');
     const response = { ...EXITED, backgroundTaskId: 'b1', timedOutAfterMs: 120_000 };
     const answer = await send('PostToolUse', { tool_response: response });
@@ -119,7 +119,7 @@ describe('approval hook for Claude Code tool calls', () => {
     ['mcp__a__b', 'an error result', { error: 'No such account' }, 'failed'],
     ['mcp__a__b', 'a timeout', { error: 'MCP error -32001: Request timed out' }, 'unsure'],
   ])(
-    'records done or failed only if the call has certainly ended, and otherwise an unknown outcome: the tool %s reports %s',
+    "records a call's outcome as unknown unless the tool's report proves that the call ended (tool: %s, report: %s)",
     async (tool, _, report, state) => {
       await send('PreToolUse', { tool_name: tool });
       await send('error' in report ? 'PostToolUseFailure' : 'PostToolUse', { tool_name: tool, ...report });
@@ -132,7 +132,7 @@ describe('approval hook for Claude Code tool calls', () => {
     ['a rule for another ticket kind', 'migrate', true],
     ['no ticket rule', 'echo secret', false],
   ])(
-    "records the ticket's outcome as unknown if the executed input differs from the approved input and matches %s",
+    'records the outcome as unknown if the tool ran with input other than the approved input (the executed input matches %s)',
     async (_, command, isRestarted) => {
       await send('PreToolUse');
       if (isRestarted) await restart();
@@ -158,14 +158,14 @@ describe('approval hook for Claude Code tool calls', () => {
     expect(await denialOf({ tool_use_id: 'once more' })).toBeUndefined();
   });
 
-  it("unlocks the exclusive resource of a call that Claude Code's auto mode denied", async () => {
+  it('releases the resource lock of an approved call if Claude Code itself then denies the call', async () => {
     await send('PreToolUse');
     expect(await send('PermissionDenied', { reason: 'Blocked by classifier' })).toEqual({});
     expect(await states()).toEqual(['no_effect']);
     expect(await denialOf(secondDeploy)).toBeUndefined();
   });
 
-  it('requires approval for "git push" through the Monitor and PowerShell tools too, if configured with the example rules from the docs', async () => {
+  it('requires a ticket for "git push" through the Monitor and PowerShell tools, when configured with the documented example rules', async () => {
     const page = readFileSync(join(__dirname, '../../../../../docs/mcp.md'), 'utf8');
     await restart(JSON.parse(/^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(page)![1]!));
     const push = { tool_input: { command: 'git push' } };

@@ -68,7 +68,7 @@ describe("HTTP endpoint of the approval hook for an AI agent's tool calls", () =
     ],
     ['pass', { status: 200 }],
   ])(
-    'translates the approval check\'s verdict "%s" into a response for the agent, without logging the tool input',
+    "responds to the agent according to the approval verdict, without logging the tool's input (verdict: %s)",
     async (decision, answer) => {
       before.mockResolvedValue({ decision, reason: 'why', ticket: 7 });
       expect(await send()).toEqual(answer);
@@ -103,7 +103,7 @@ describe("HTTP endpoint of the approval hook for an AI agent's tool calls", () =
     expect(before).not.toHaveBeenCalled();
   });
 
-  it("forwards a tool's outcome, and warns the user if it cannot be reported to the swarm", async () => {
+  it('passes on the outcome of a finished tool call, and warns the user if the cluster cannot record it', async () => {
     expect(await send(callWith({ hook_event_name: 'PostToolUse' }))).toEqual({ status: 200 });
     after.mockRejectedValue(new Error('no member answers'));
     expect(await send(callWith({ hook_event_name: 'PostToolUseFailure' }))).toEqual({

@@ -60,7 +60,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     ['Bash', { command: 'git \\\n push' }, 'wait'],
     ['Bash', { command: ['git', 'push'] }, 'wait'],
   ])(
-    'lets the first matching rule decide whether a call of the tool %s with the input %j runs, waits or is denied',
+    'allows, delays or denies a call according to the first configured rule that matches (tool: %s, input: %j)',
     async (tool, input, decision) => {
       expect(await before(callOf(tool, input))).toMatchObject({ decision });
     },
@@ -156,7 +156,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect(await before(callOf('Write'))).toMatchObject({ decision: 'allow' });
   });
 
-  it('records the outcome of a ticket only for the tool call that consumed the ticket', async () => {
+  it("refuses to record a ticket's outcome from a tool call other than the one that used the ticket", async () => {
     await setPolicy({ rule: 0 });
     await before(callOf('Pay'));
     await expect(gateOf().after(callOf('Pay'), 'PostToolUse')).rejects.toThrow('no ticket was started');
@@ -176,7 +176,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect(await newest()).toMatchObject({ state: 'granted' });
   });
 
-  it("denies a call if the members' signed permission to execute it has expired by the time it arrives", async () => {
+  it("denies an approved call if the cluster's time-limited permission to run it expires before reaching the hook", async () => {
     await setPolicy({ rule: 0, receipt_ms: 500 });
     const [start, now] = [hook.tickets.start.bind(hook.tickets), performance.now.bind(performance)];
     jest
@@ -188,12 +188,12 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect([verdict.decision, (await newest()).state]).toEqual(['deny', 'no_effect']);
   });
 
-  it('fails within its timeout when the swarm is down', async () => {
+  it('fails with an error instead of hanging when the cluster is down', async () => {
     member.isDown = true;
     await expect(before(callOf('Pay'), { timeoutMs: 100 })).rejects.toThrow(/down|did not respond/);
   });
 
-  it('finishes the right ticket after a call has changed the working directory', async () => {
+  it("marks a finished call's own ticket as done, even if the call changed the working directory", async () => {
     await setPolicy({ rule: 0 });
     const [other, call] = [callOf('Pay'), callOf('Bash', { command: 'cd app && git push' })];
     for (const each of [call, other]) await before(each);
@@ -201,7 +201,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect((await tickets()).map(({ state }) => state)).toEqual(['started', 'done']);
   });
 
-  it("records a call as not executed (no_effect), and allows a retry, if the members' permission to execute it is lost in transit", async () => {
+  it("records a call as not executed, and allows a retry, if the cluster's response that permits the call is lost", async () => {
     await setPolicy({ rule: 0 });
     const start = hook.tickets.start.bind(hook.tickets);
     jest.spyOn(hook.tickets, 'start').mockImplementationOnce(async (...given) => {
@@ -226,13 +226,13 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     await expect(before(callOf('Write', { content: 'x'.repeat(1024 * 1024) }))).rejects.toThrow('1 MiB');
   });
 
-  it("in protocol version 2, rejects a large input with too many fields for the approvers' preview", async () => {
+  it('rejects a tool input whose preview for approvers would exceed 16 KiB, if the cluster runs protocol version 2', async () => {
     await found(2);
     const fields = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`a${at}`, 'x'.repeat(1100)]));
     await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
   });
 
-  it('in protocol version 2, previews the start and end of a large input, but binds the approval to all of it', async () => {
+  it('shows approvers a shortened large input under protocol version 2, but needs a new approval if the omitted part changes', async () => {
     await found(2);
     const write = (middle: string) => ({
       content: `A${'😀'.repeat(9000)}${middle}${'\0'.repeat(9000)}Z`,
@@ -272,7 +272,7 @@ describe('validation of the rules file that says which tool calls of an AI agent
     ['Bash|PowerShell|Monitor', '.*', []],
     ['Bash', 'Bash|Read', []],
   ])(
-    'given a rule that requires approval for %s and a later rule that allows %s, reports the shell tools %j as able to bypass approval',
+    'reports any shell tools through which an agent could bypass approval (restricted: %s, allowed: %s, reported: %j)',
     (guarded, passed, tools) => {
       const rules = [
         { tool: guarded, input: { command: 'push' }, ticket: { kind: 'push' } },
@@ -282,7 +282,7 @@ describe('validation of the rules file that says which tool calls of an AI agent
     },
   );
 
-  it('reports the tools PowerShell and Monitor as able to bypass approval even if every Bash command needs a ticket', () => {
+  it('reports that the PowerShell and Monitor tools can bypass approval if the rules restrict only the Bash tool', () => {
     const rules = [
       { tool: 'Bash', ticket: { kind: 'run' } },
       { tool: '.*', pass: true },
