@@ -457,7 +457,7 @@ describe('golden files of certificates and proofs', () => {
     expect(verifyDecision(fieldsOf(file), trusted, primitives)).toMatchObject({ holds: true, committed_by: committed });
   });
 
-  it('the fast-path certificate is valid, but not with a vote missing or with PREPAREs given as COMMITs', () => {
+  it('a certificate of unanimous PREPARE votes is valid, but not if a vote is missing or the votes are relabelled as COMMITs', () => {
     const { prepares, ...place } = fieldsOf('decision-fast.json') as { prepares: unknown[] };
     const verdictOn = (signed: object) =>
       verifyDecision({ ...place, ...signed }, genesis, primitives, { chain: fieldsOf('epochs-fast.json') });
@@ -471,7 +471,7 @@ describe('golden files of certificates and proofs', () => {
     expect(verdictOn({ prepares, commits: prepares })).toMatchObject({ holds: false });
   });
 
-  it('the certificate of protocol version 3 is valid, but not if the required number of operator signatures is altered in the membership history', () => {
+  it('a protocol version 3 certificate stops verifying if the membership history is altered to require more operator signatures', () => {
     const text = JSON.stringify(fieldsOf('epochs-operators.json'));
     const verdictWith = (chainText: string) =>
       verifyDecision(fieldsOf('decision-operators.json'), genesis, primitives, { chain: JSON.parse(chainText) });
@@ -495,7 +495,7 @@ describe('golden files of certificates and proofs', () => {
     });
   });
 
-  it('the epoch 1 certificate is valid only with the epoch chain and a quorum of non-isolated signers', () => {
+  it('a certificate issued after a membership change is valid only with proof of that change and a quorum of eligible signers', () => {
     const certificate = fieldsOf('decision-epoch-1.json');
     const chain = fieldsOf('epochs.json');
     expect(verifyDecision(certificate, genesis, primitives, { chain })).toMatchObject({
@@ -525,21 +525,21 @@ describe('golden files of certificates and proofs', () => {
     expect(verifyEvidenceBytes(fromHex(bytes), genesis, primitives, across)).toEqual(verdict);
   });
 
-  it('the record of an open ballot is valid', () => {
+  it('the result record of a poll with public votes passes verification', () => {
     expect(verifyBallot(fieldsOf('ballot-open.json'), genesis, primitives)).toMatchObject({
       outcome: { status: 'approved' },
       votes: [{ name: 'ada' }, {}, { choice: 'reject' }, {}, {}],
     });
   });
 
-  it('the record of a secret ballot is valid', () => {
+  it('the result record of a secret poll passes verification', () => {
     expect(verifyBallot(fieldsOf('ballot.json'), genesis, primitives)).toMatchObject({
       result: [{ votes: 0 }, { votes: 2 }, { votes: 1 }],
       invalid: [{ voter: 3, code: 'bad_choice' }],
     });
   });
 
-  it('the compact certificate is valid with the swarm key and the epoch chain', () => {
+  it("a threshold-signed certificate passes verification, given the cluster's public key and membership history", () => {
     const [certificate, key, chain] = ['decision-compact.json', 'swarm-key.json', 'epochs.json'].map(fieldsOf);
     const verifySwarmSignature = isBlsSignature;
     expect(

@@ -45,7 +45,7 @@ describe('the HTTP client of the command-line tools', () => {
   });
 
   it.each(['Not Found', '{"error":null}', '{"error":{"code":"GONE"}}', '{"error":{"code":7,"message":"gone"}}'])(
-    'reports the status of the error response %s, which is not from a member',
+    "reports only the HTTP status if an error response is not in the API's error format (body: %s)",
     async (body) => {
       const api = await apiOf((_, response) => response.writeHead(404).end(body));
       await expect(api.call('get_health')).rejects.toMatchObject({

@@ -38,7 +38,7 @@ describe('streaming unfinished tickets and their updates', () => {
     expect(source.watch.mock.calls).toMatchObject([[{ after: 10 }]]);
   });
 
-  it('lists the tickets again after COMPACTED, and fails on other errors', async () => {
+  it("lists the tickets again if the watch's history was compacted, but fails on any other watch error", async () => {
     const source = sourceOf(
       [
         [10, 9, null],
@@ -51,7 +51,7 @@ describe('streaming unfinished tickets and their updates', () => {
   });
 });
 
-it('the stream of tickets that wait for a given client yields each ticket only once, when the ticket first needs that client to act', async () => {
+it("a stream of the tickets that need a client's attention yields each such ticket once, even if the ticket is updated", async () => {
   const all = streamOf([
     ticketOf({ id: 1, waiting_for: [a, b] }),
     ticketOf({ id: 1, waiting_for: [a] }),

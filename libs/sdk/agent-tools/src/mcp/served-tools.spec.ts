@@ -61,12 +61,15 @@ describe('MCP server tools', () => {
     await member.operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], rule: 1, ...parties });
   });
 
-  it.each([19.99, '19.99'])('reject the fractional cost %j, and suggest counting in cents', async (cost) => {
-    const answer = await call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {}, cost_max: cost });
-    expect(answer['message']).toMatch(/^cost_max: .* in cents/);
-  });
+  it.each([19.99, '19.99'])(
+    'reject a ticket request with a fractional cost, and suggest counting in cents (cost: %j)',
+    async (cost) => {
+      const answer = await call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {}, cost_max: cost });
+      expect(answer['message']).toMatch(/^cost_max: .* in cents/);
+    },
+  );
 
-  it('return a link with each ticket', async () => {
+  it('include a link to the ticket in each ticket that they return', async () => {
     const { id } = await ask('k', {});
     expect(await call('ticket_wait', { ticket: id, wait_ms: 0 })).toMatchObject({ ticket: { link: linkOf(id) } });
     expect(await call('ticket_list', {})).toMatchObject({ tickets: [{ link: linkOf(id) }] });
@@ -137,7 +140,7 @@ describe('MCP server tools', () => {
     [{ value: '42', value_is_json: 'true' }, 42],
     [{ value: { a: 1 }, value_is_json: true }, { a: 1 }],
   ])(
-    'convert the arguments %j of the "decide" tool to the value %j that is proposed for consensus',
+    'parse a proposed string as JSON only if value_is_json is set (arguments: %j, proposed value: %j)',
     async (given, decided) => {
       const decide = jest.spyOn(agent, 'decide').mockResolvedValue({ proposalId: 'p', sequence: 1 } as Decision);
       await call('decide', { ...given, idempotency_key: 'k' });
@@ -168,7 +171,7 @@ describe('MCP server tools', () => {
     );
   });
 
-  it('allow approval of an oversized ticket only after all its parts were read', async () => {
+  it('let an agent approve a ticket that spans several responses only after the agent has read every part', async () => {
     const given = { text: `${LIGATURE.repeat(1500)}😀"\n`, to: 'mallory' };
     const ticket = await ask('large', given);
     const wait = { ticket: ticket.id, wait_ms: 0 };
@@ -181,7 +184,7 @@ describe('MCP server tools', () => {
       expect(await server('ticket_vote', voteOn(ticket, true))).toMatchObject({ ticket: { state: 'granted' } });
   });
 
-  it('allow approval of a ticket with uploaded arguments only after they were read in full', async () => {
+  it('let an agent approve a ticket with large, separately uploaded arguments only after the agent has read them in full', async () => {
     const given = { text: '😀"\n'.repeat(10_000), to: 'mallory' };
     const ticket = await ask('uploaded', given);
     const wait = { ticket: ticket.id, wait_ms: 0 };
@@ -193,7 +196,7 @@ describe('MCP server tools', () => {
     });
   });
 
-  it('allow a vote against an oversized ticket without reading it', async () => {
+  it('let an agent vote against a very large ticket without reading the ticket first', async () => {
     const ticket = await ask('large', LIGATURE.repeat(5000));
     expect(await call('ticket_vote', voteOn(ticket, false))).toMatchObject({ ticket: { id: ticket.id } });
   });

@@ -51,14 +51,14 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     call = serverOf(agent);
   });
 
-  it('a repeated put does not undo the write of another agent', async () => {
+  it('a retried put does not overwrite a value that another agent wrote after the first attempt', async () => {
     const first = await call('state_put', put);
     await member.client().state.put('plan', 'b');
     expect(await serverOf(agent)('state_put', put)).toEqual({ ...first, repeated: true });
     expect(await call('state_get', { key: 'plan' })).toMatchObject({ value: 'b' });
   });
 
-  it('a rejected lock claim leaves no lease behind', async () => {
+  it('a lock request that is rejected for reusing an idempotency key leaves no new lease behind', async () => {
     await call('claim', claim);
     const leases = member.state.leases.size;
     expect(JSON.stringify(await call('claim', { ...claim, name: 'other' }))).toContain('KEY_REUSED');
@@ -83,7 +83,7 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     });
   });
 
-  it('the records that detect repeated calls share a few leases, and are deleted when those leases expire', async () => {
+  it('stored idempotency keys share leases instead of using one each, and are deleted when those leases expire', async () => {
     const puts = Array.from({ length: BOUNDS.attached + 4 }, (_, at) => ({ ...put, idempotency_key: `k${at}` }));
     const answers = await Promise.all(puts.map((each) => call('state_put', each)));
     expect(answers.filter((answer) => answer['repeated'] !== false)).toEqual([]);
@@ -94,7 +94,7 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     expect(await call('state_put', put)).toMatchObject({ repeated: false });
   });
 
-  it("an agent's lock requests with the same idempotency key all return the same lock, while another key or agent fails with HELD", async () => {
+  it('a request for a held lock succeeds only if it comes from the holder with the original idempotency key', async () => {
     const [first, second] = await Promise.all([call('claim', claim), serverOf(agent)('claim', claim)]);
     const { holders } = await agent.state.holders('issue');
     expect([first, second]).toEqual(Array(2).fill({ name: 'issue', fence: holders[0]?.fence }));
@@ -109,14 +109,14 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     expect(answers.map((answer) => answer['error']).sort()).toEqual(['HELD', undefined]);
   });
 
-  it('a claim that is retried after its release does not acquire the lock again', async () => {
+  it('a lock request that is retried after the lock was released does not acquire the lock again', async () => {
     await call('claim', claim);
     await call('release', claim);
     expect(await serverOf(agent)('claim', claim)).toMatchObject({ error: 'CLAIM_ENDED' });
     expect((await agent.state.holders('issue')).held).toBe(0);
   });
 
-  it('a repeated release does not release the lock of a later claim', async () => {
+  it('a retried release does not free a lock that the agent has since acquired again', async () => {
     await call('claim', claim);
     expect(await call('release', claim)).toEqual({ released: true });
     await call('claim', { ...claim, idempotency_key: 'next' });
@@ -132,7 +132,7 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     expect(proposed).toHaveBeenCalledTimes(1);
   });
 
-  it('the "decide" tool does not resend a value that a crashed MCP server may have proposed', async () => {
+  it('a retried proposal fails with UNKNOWN_OUTCOME, and is not sent again, if a crashed MCP server may have sent it', async () => {
     jest.useFakeTimers();
     const proposed = jest.spyOn(agent, 'decide').mockResolvedValue(decision);
     proposed.mockImplementationOnce(() => new Promise(() => undefined));

@@ -2,7 +2,7 @@ import { LoneMember } from '@concordat/tooling/testing';
 import { ticketTools } from './ticket-tools';
 import { errorResultOf } from './tool';
 
-it('ticket_vote can reject, but cannot approve, a ticket whose arguments are hidden', async () => {
+it('the MCP voting tool lets an approver reject, but not approve, a ticket whose arguments the approver cannot see', async () => {
   const member = new LoneMember();
   const { tickets: agent } = member.client();
   const swarm = member.client();

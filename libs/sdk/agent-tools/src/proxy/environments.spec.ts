@@ -10,8 +10,8 @@ const lampIn = (environment: string): Partial<ProxyOptions> => ({
   waitMs: 0,
 });
 
-describe('two MCP servers behind approval proxies that differ only in their environment variables', () => {
-  it('do not share an approval', async () => {
+describe('two MCP servers that differ only in environment variables, each behind a proxy that requires approval of tool calls', () => {
+  it('each need their own approval for the same tool call', async () => {
     const hall = await scene.proxy(lampIn('hall'), { rule: 1 });
     const cellar = await scene.proxy(lampIn('cellar'), { rule: 1 });
     await hall.call();
@@ -23,14 +23,14 @@ describe('two MCP servers behind approval proxies that differ only in their envi
     expect(await cellar.call()).toMatchObject({ status, ticket });
   });
 
-  it("both execute the same tool call, which does not count as a retry once the client has received the first server's result", async () => {
+  it("each execute an identical tool call if the client calls the second after it has received the first one's result", async () => {
     const hall = await scene.proxy(lampIn('hall'));
     await hall.call();
     await hall.stop();
     expect((await (await scene.proxy(lampIn('cellar'))).call()).result).toEqual(DONE);
   });
 
-  it('are treated as the same server when a call is retried after a lost result: the second proxy returns the stored result with a warning', async () => {
+  it("share stored results, so retrying a call on the second returns the first one's undelivered result with a warning", async () => {
     await (await scene.proxy(lampIn('before'))).lose();
     const after = await scene.proxy(lampIn('after'));
     expect((await after.call()).text).toMatch(/stored result.*other environment variables.*"isError":true/);
@@ -38,7 +38,7 @@ describe('two MCP servers behind approval proxies that differ only in their envi
     expect((await after.call()).result).toEqual(DONE);
   });
 
-  it('both block the retry of a tool call with an unknown outcome until the outcome is recorded manually', async () => {
+  it("do not repeat each other's interrupted tool call until its outcome is recorded manually", async () => {
     const before = await scene.proxy(lampIn('before'));
     before.result = undefined;
     before.start();

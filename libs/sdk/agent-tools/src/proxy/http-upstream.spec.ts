@@ -168,27 +168,35 @@ describe('MCP proxy between the official MCP client and an HTTP server', () => {
     ['a redirect', 'no_effect', () => new Response(null, { status: 307, headers: { location: '/other' } })],
     ['a gateway timeout', 'unsure', () => new Response(null, { status: 504 })],
     ['an empty stream', 'unsure', () => events('')],
-  ])('after %s from the server, records the outcome of the approved tool call as "%s"', async (_, state, response) => {
-    const { proxy } = await connected();
-    const responses = jest.fn(response);
-    override = (__, body) => (body.includes('tools/call') ? responses() : undefined);
-    await proxy.call();
-    expect(await scene.states()).toEqual([state]);
-    expect(responses).toHaveBeenCalledTimes(1);
-    expect((await proxy.call('', { name: 'hang' })).text).toContain('"error"');
-    expect([...proxy.log, ...proxy.host.lines].join()).not.toContain('hunter2');
-  });
+  ])(
+    'sends an approved tool call only once if the server responds with %s (resulting ticket state: "%s")',
+    async (_, state, response) => {
+      const { proxy } = await connected();
+      const responses = jest.fn(response);
+      override = (__, body) => (body.includes('tools/call') ? responses() : undefined);
+      await proxy.call();
+      expect(await scene.states()).toEqual([state]);
+      expect(responses).toHaveBeenCalledTimes(1);
+      expect((await proxy.call('', { name: 'hang' })).text).toContain('"error"');
+      expect([...proxy.log, ...proxy.host.lines].join()).not.toContain('hunter2');
+    },
+  );
 
-  it.each(['application/json', 'text/event-stream'])('continues after an oversized response in %s', async (type) => {
-    const { proxy } = await connected();
-    const response = new Response(Buffer.alloc(MESSAGE_BYTES_MAX + 16, 'data:'), { headers: { 'content-type': type } });
-    override = (_, body) => (body.includes('"huge"') ? response : undefined);
-    expect((await proxy.call('huge')).text).toMatch(/is unsure.*more than 67108864 bytes/);
-    await proxy.call();
-    expect(await scene.states()).toEqual(['unsure', 'done']);
-  });
+  it.each(['application/json', 'text/event-stream'])(
+    'still serves later tool calls after a server response exceeds the size limit (content type: %s)',
+    async (type) => {
+      const { proxy } = await connected();
+      const response = new Response(Buffer.alloc(MESSAGE_BYTES_MAX + 16, 'data:'), {
+        headers: { 'content-type': type },
+      });
+      override = (_, body) => (body.includes('"huge"') ? response : undefined);
+      expect((await proxy.call('huge')).text).toMatch(/is unsure.*more than 67108864 bytes/);
+      await proxy.call();
+      expect(await scene.states()).toEqual(['unsure', 'done']);
+    },
+  );
 
-  it('resumes an interrupted response', async () => {
+  it("resumes the server's interrupted event stream from the last event id, and returns the tool's result", async () => {
     const { proxy } = await connected();
     let id: unknown;
     override = ({ headers }, body) => {

@@ -14,7 +14,7 @@ function nextTimer(ms: number): Promise<() => void> {
   return until(`a timer of ${ms} ms`, () => mock.calls.find(([, delayMs]) => delayMs === ms)?.[0]);
 }
 
-describe('time and size limits of the MCP proxy', () => {
+describe('the MCP proxy that requires approval of tool calls', () => {
   it('stops waiting for user input after 10 minutes, and does not forward late input to the tool', async () => {
     const proxy = await scene.proxy();
     proxy.result = { resultType: 'input_required', inputRequests: { sure: {} } };
@@ -42,7 +42,7 @@ describe('time and size limits of the MCP proxy', () => {
     expect((await (await scene.proxy()).call()).status).toBe('unsure');
   });
 
-  it('delivers a result above 16 MiB once, and returns only the outcome to a retry', async () => {
+  it('delivers a tool result above 16 MiB only once, and answers a retry with a status instead of the result', async () => {
     const proxy = await scene.proxy();
     const text = 'x'.repeat(16 * 1024 * 1024);
     proxy.result = { content: [{ type: 'text', text }] };

@@ -36,7 +36,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(steps.at(-1)).toMatchObject({ message: 'tool' });
   });
 
-  it('reuses its ticket on a retry, but not for a different MCP server', async () => {
+  it('reuses its ticket when retried, but needs a separate approval when sent to a different MCP server', async () => {
     const proxy = await scene.proxy({ waitMs: 0 }, VOTED);
     const other = await scene.proxy({ waitMs: 0, server: { shown: { name: 'lamp' }, identity: 'other' } }, VOTED);
     const { ticket } = await proxy.call();
@@ -56,7 +56,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(readdirSync(join(scene.folder, 'calls'))).toEqual([]);
   });
 
-  it('returns the stored result on a retry if a cancellation arrived just after the response', async () => {
+  it('returns its stored result when retried, if the client cancelled the first attempt just after the response was sent', async () => {
     const proxy = await scene.proxy();
     proxy.result = '{"content":[],"structuredContent":{"id":9007199254740993}}';
     const id = proxy.start();
@@ -69,7 +69,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(result['isError']).toBeUndefined();
   });
 
-  it('returns its stored result on a retry, with a warning that calls made in between may have undone its effect', async () => {
+  it('returns its stored result with a warning that it may be outdated, if another call ran before the retry', async () => {
     const proxy = await scene.proxy();
     await proxy.lose('on');
     await proxy.call('off');
@@ -128,7 +128,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(proxy.server.all(CANCELLED)).toEqual([]);
   });
 
-  it('returns the status "running" if the tool outlasts the wait limit, and has its outcome recorded later even if the first attempt to record it fails', async () => {
+  it('returns the status "running" if the tool exceeds the wait limit, and still has its outcome recorded when the tool finishes', async () => {
     const proxy = await scene.proxy({ waitMs: 70_000, timeoutMs: 60_000 });
     proxy.result = undefined;
     const timers = jest.spyOn(globalThis, 'setTimeout');
@@ -144,7 +144,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(proxy.calls).toHaveLength(1);
   });
 
-  it('returns the reason for a rejection, and requests a new ticket on the next attempt', async () => {
+  it("returns the approver's reason if it is rejected, and requests a new ticket on the next attempt", async () => {
     const proxy = await scene.proxy({ waitMs: 0 }, VOTED);
     await proxy.call();
     await scene.approver.vote(await scene.ticket('asked'), false, { reason: 'too bright' });
@@ -154,7 +154,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect(await scene.states()).toEqual(['refused', 'asked']);
   });
 
-  it("records a tool's error as failed, and keeps its text private", async () => {
+  it('marks its ticket as failed if the tool returns an error, without copying the error text into the ticket', async () => {
     const proxy = await scene.proxy();
     proxy.result = { content: [{ type: 'text', text: 'no bulb' }], isError: true };
     await proxy.lose();
@@ -163,7 +163,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
   });
 
   it.each(['done', 'failed', 'no_effect'] as const)(
-    'has an unknown outcome after a server crash until the outcome is manually recorded as %s',
+    'reports an unknown outcome after the MCP server crashes, until an outcome is recorded manually (recorded outcome: %s)',
     async (outcome) => {
       const proxy = await scene.proxy();
       proxy.result = undefined;
@@ -180,7 +180,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     },
   );
 
-  it('waits while its exclusive resource is in use', async () => {
+  it('waits while another tool call uses a resource that both need exclusively', async () => {
     const rules = parseRules({ rules: [{ tool: 'set', ticket: { kind: 'mcp.set', resource: 'hall' } }] }, 'a test');
     const proxy = await scene.proxy({ rules }, { exclusive: true });
     proxy.result = undefined;
@@ -198,7 +198,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect((await proxy.call()).text).toContain(`ticket policy set mcp.set --requester ${scene.client.tickets.id!}`);
   });
 
-  it('resumes after asking for user input only if the client returns the continuation token (requestState) that the proxy issued', async () => {
+  it("resumes after a prompt for user input only if the client sends back the proxy's continuation token", async () => {
     const proxy = await scene.proxy();
     proxy.result = { resultType: 'input_required', inputRequests: { sure: {} }, requestState: 'of the server' };
     const { result } = await proxy.call('on', MODERN);
@@ -245,8 +245,8 @@ describe('a tool call that needs approval in the MCP proxy', () => {
   });
 });
 
-describe("the MCP proxy's records of calls with undelivered results", () => {
-  it('keep the record of a repeated call even if the record of the earlier identical call is then deleted or restored', async () => {
+describe("the MCP proxy's on-disk records of tool calls with undelivered results", () => {
+  it('stay intact for a new call when the record of an earlier identical call is deleted or restored', async () => {
     const records = new CallRecords(scene.folder, '');
     const earlier = await records.open('a');
     earlier.release();
@@ -257,7 +257,7 @@ describe("the MCP proxy's records of calls with undelivered results", () => {
     expect(key).not.toBe(earlier.key);
   });
 
-  it('are limited in age and number', async () => {
+  it('are deleted when they are too old, and cannot be added beyond a maximum count', async () => {
     await (await scene.proxy()).lose();
     const files = (): string[] => readdirSync(scene.folder, { recursive: true, encoding: 'utf8' }).sort();
     for (const file of files()) utimesSync(join(scene.folder, file), 0, 0);

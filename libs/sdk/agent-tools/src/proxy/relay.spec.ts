@@ -13,7 +13,7 @@ const SET = callWith('{"name":"set"}');
 const GET = { name: 'get' };
 
 describe('message relay of the MCP proxy that requires approval for protected tools', () => {
-  it('forwards messages that need no approval unchanged in both directions, even without a swarm', async () => {
+  it('forwards messages that need no approval unchanged in both directions, even if the consensus cluster is unavailable', async () => {
     const proxy = await scene.proxy({ swarm: { use: () => Promise.reject(new Error('no swarm')) } });
     expect(await proxy.call()).toMatchObject({ status: 'error', result: { isError: true } });
     expect(proxy.calls).toHaveLength(0);
@@ -73,7 +73,7 @@ describe('message relay of the MCP proxy that requires approval for protected to
     },
   );
 
-  it("learns the MCP client's root directories from a response or from a tool call's inputResponses field", async () => {
+  it("learns the MCP client's root directories, whether the client sends them in a response or inside a tool call", async () => {
     const onRoot = jest.fn();
     const proxy = await scene.proxy({ onRoot });
     proxy.host.send({ id: 1, result: { roots: [{ uri: 'file:///my%20work' }, { uri: 'other:a' }, null] } });
@@ -81,14 +81,14 @@ describe('message relay of the MCP proxy that requires approval for protected to
     expect(onRoot.mock.calls).toEqual([['/my work'], ['/srv']]);
   });
 
-  it('does not let a carriage return split a message', async () => {
+  it('does not let a client smuggle a tool call between carriage returns inside another message', async () => {
     const proxy = await scene.proxy();
     proxy.host.send(`{"method":"note","params":\r${SET}\r}`);
     await proxy.sync();
     expect(proxy.calls).toHaveLength(0);
   });
 
-  it('fails a waiting call when another request reuses its id', async () => {
+  it('fails a tool call that awaits approval if the client sends another request with the same JSON-RPC id', async () => {
     const proxy = await scene.proxy({}, { rule: 1 });
     const id = proxy.start();
     await scene.ticket('asked');
@@ -97,7 +97,7 @@ describe('message relay of the MCP proxy that requires approval for protected to
     expect(proxy.server.all('ping')).toEqual([]);
   });
 
-  it('rejects calls if the configuration protects a tool that the server does not have', async () => {
+  it('rejects even a call to an existing tool if the list of protected tools names one that the server lacks', async () => {
     const proxy = await scene.proxy({ rules: rulesForTools(['sett']), requiredTools: ['sett'] });
     expect((await proxy.call()).text).toMatch(/names sett, but.*get, set/);
     expect(proxy.log.join()).toContain('names sett');
@@ -122,7 +122,7 @@ describe('message relay of the MCP proxy that requires approval for protected to
     expect(proxy.log.join()).toContain('rule 2 matches none');
   });
 
-  it('logs the tools that need no approval but may write', async () => {
+  it('logs the names of unprotected tools that the server does not declare as read-only', async () => {
     const proxy = await scene.proxy();
     await proxy.call('', GET);
     expect(proxy.log).toEqual([expect.stringMatching(/need no approval.*: get$/)]);

@@ -27,7 +27,7 @@ it.each([
   },
 );
 
-describe('a call that waits for approval from a local swarm', () => {
+describe('a call that waits for approval from a cluster (swarm) on the local machine', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 

@@ -42,7 +42,7 @@ function addSwarm(name: string): string {
   return swarm;
 }
 
-it('defaultSwarmFolder selects the only swarm in the working directory, and fails for none or several', () => {
+it('the search for a default local cluster succeeds only if the working directory contains exactly one cluster', () => {
   expect(defaultSwarmFolder).toThrow('run `concordat up`');
   const swarm = addSwarm('a');
   expect(defaultSwarmFolder()).toBe(swarm);
@@ -53,7 +53,7 @@ it('defaultSwarmFolder selects the only swarm in the working directory, and fail
   expect(defaultSwarmFolder).toThrow('(a, b)');
 });
 
-it('defaultSwarmFolder fails if CONCORDAT_CONTEXT selects another swarm', () => {
+it('the search for a default local cluster fails if the environment variable CONCORDAT_CONTEXT selects another cluster', () => {
   addSwarm('local');
   jest.replaceProperty(process, 'env', { CONCORDAT_CONTEXT: 'prod' });
   expect(defaultSwarmFolder).toThrow('CONCORDAT_CONTEXT is set');

@@ -29,7 +29,7 @@ const base = () => ({ kind: 'pay', swarm: scene.payer, store: folder, onWaiting:
 const pay = (options: RequireApprovalOptions<[Payment]> = {}) => requireApproval(effect, { ...base(), ...options });
 
 describe('a function wrapped by requireApproval', () => {
-  it('runs once for concurrent and later identical calls, and prints that it returns a stored result', async () => {
+  it('runs only once for identical calls, whether concurrent or sequential, and prints a notice when its stored result is reused', async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     expect(await Promise.all([pay()(PAYMENT), pay()(PAYMENT)])).toEqual(['paid', 'paid']);
     expect(await pay().run({ amount: 90, invoice: 17 })).toMatchObject({ result: 'paid', repeated: true });
@@ -82,7 +82,7 @@ describe('a function wrapped by requireApproval', () => {
     expect(await second.pay.with({ resource: 'second' }).call(second, 'EUR')).toBe('second EUR');
   });
 
-  it('warns when a repeated call returns an inexact stored copy of the first result (a BigInt), even with an explicit idempotency key', async () => {
+  it('warns a repeated call that the stored result is inexact if the function originally returned a BigInt', async () => {
     const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
     effect.mockReturnValue(1n);
     await pay({ key: 'invoice-17' })(PAYMENT);
@@ -116,7 +116,7 @@ describe('a function wrapped by requireApproval', () => {
     expect(await pay()(PAYMENT)).toBe('paid');
   });
 
-  it('runs once under a new ticket if an earlier process consumed the old ticket but crashed before it ran the function', async () => {
+  it('runs once under a new ticket if a crashed process used up the previous ticket without running the function', async () => {
     const started = await start(await pay().request(PAYMENT));
     scene.link.expireTicket(started.id);
     expect((await pay().run(PAYMENT)).ticket.id).toBeGreaterThan(started.id);
@@ -132,7 +132,7 @@ describe('a function wrapped by requireApproval', () => {
     });
   }
 
-  it('replaces a ticket that expires between its approval and its start', async () => {
+  it('runs under a new ticket if the approved ticket expires before execution starts', async () => {
     beforeStart((id) => scene.link.expireTicket(id));
     expect(await pay()(PAYMENT)).toBe('paid');
   });
@@ -148,7 +148,7 @@ describe('a function wrapped by requireApproval', () => {
     expect(effect).not.toHaveBeenCalled();
   });
 
-  it('waits for a busy resource within waitMs', async () => {
+  it('waits, up to its wait limit, for an exclusive resource that another ticket is using', async () => {
     scene.policy({ exclusive: true });
     const exclusive = pay({ resource: 'account' });
     const other = await start(await exclusive.with({ key: 'other' }).request(PAYMENT));
@@ -165,7 +165,7 @@ describe('a function wrapped by requireApproval', () => {
     expect(await exclusive(PAYMENT)).toBe('paid');
   });
 
-  it('returns the original result object even if reporting the outcome needs a retry', async () => {
+  it('returns its original result object, not a copy, even if reporting the outcome to the cluster needs a retry', async () => {
     const result = { paid: true };
     effect.mockReturnValue(result);
     jest.spyOn(scene.payer.tickets, 'finish').mockRejectedValueOnce(new StateError('UNKNOWN_OUTCOME', 'no response'));
@@ -178,7 +178,7 @@ describe('a function wrapped by requireApproval', () => {
     [{ key: () => undefined }, 'key: must be a string'],
     [{ cost: () => undefined }, 'cost: must be a number'],
   ])(
-    'fails with an explanation if an option names a ticket kind without an approval policy, or is a callback that returns undefined: %p',
+    'fails with an error that explains how to correct a misconfigured option (options: %p)',
     async (options, message) => {
       await expect(pay(options as never)(PAYMENT)).rejects.toThrow(message);
     },
@@ -186,7 +186,7 @@ describe('a function wrapped by requireApproval', () => {
 });
 
 describe('requireApproval', () => {
-  it('refuses to record executions in a transactional store, because a rollback would let the approved function run twice', () => {
+  it('rejects a transactional database as its result store, because a rollback would let the approved function run twice', () => {
     expect(() => pay({ store: transactionStore(new MemoryTable()) as never })).toThrow('after a rollback');
   });
 
@@ -196,7 +196,7 @@ describe('requireApproval', () => {
     [{ swarm: Promise.resolve() }, 'await connect'],
   ])('rejects the invalid options %p', (options, message) => expect(() => pay(options as never)).toThrow(message));
 
-  it('rejects a generator, and an anonymous function without the option kind', () => {
+  it('refuses to wrap a generator, and wraps an anonymous function only if a ticket kind is given', () => {
     expect(() => requireApproval(() => 1)).toThrow("{ kind: 'pay' }");
     expect(() =>
       requireApproval(function* pay() {

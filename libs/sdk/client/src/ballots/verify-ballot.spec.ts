@@ -22,10 +22,10 @@ const other = ballotRecord(balloted(history, { votes: [1, 1, 1, 1] }));
 /** Returns the record of a public (non-secret) ballot. */
 const ballotOf = (options?: Parameters<typeof openlyBalloted>[1]) => openBallotRecord(openlyBalloted(history, options));
 
-describe('verifyBallot with the record of an open (non-secret) ballot', () => {
+describe('verification of the result record of a poll with public votes', () => {
   const open = ballotOf();
 
-  it('returns the votes with their reasons, the tally with capped weights, and the outcome', () => {
+  it('returns the outcome, each vote with its reason, and a tally that limits the combined weight of related voters', () => {
     const sums = [
       // The two voters of the provider `north` are capped at a quarter of the total weight. So together they count
       // 1.332 instead of 2.
@@ -42,7 +42,7 @@ describe('verifyBallot with the record of an open (non-secret) ballot', () => {
     expect(verifyBallotText(JSON.stringify(open), history.genesis, primitives)).toEqual(verdict);
   });
 
-  it('accepts a record signed in a later epoch only with the epoch chain', () => {
+  it('accepts a record signed after a membership change only if given the certificate of that change', () => {
     const later = ballotOf({ signedEpoch: 1 });
     expect(verify(later, across)).toMatchObject({ holds: true, epoch: 1 });
     expect(reasonOf(verify(later))).toMatch(/^signed_epoch 1 is unknown to the verifier/);
@@ -66,8 +66,8 @@ describe('verifyBallot with the record of an open (non-secret) ballot', () => {
   });
 });
 
-describe('verifyBallot with the record of a secret ballot', () => {
-  it('verifies the result using only the genesis', () => {
+describe('verification of the result record of a secret poll', () => {
+  it("needs only the cluster's genesis file in addition to the record", () => {
     expect(verify(record)).toEqual({
       holds: true,
       swarm: 'test',
@@ -96,7 +96,7 @@ describe('verifyBallot with the record of a secret ballot', () => {
     });
   });
 
-  it("accepts a record signed in a later membership epoch than that of the ballot's encryption key, but not one signed in an earlier epoch", () => {
+  it("rejects a record signed in a membership epoch before that of the poll's encryption key, but accepts a later epoch", () => {
     const later = ballotRecord(balloted(history, { keyEpoch: 1, signedEpoch: 2, signers: [0, 1, 2, 3] }));
     expect(verify(later, across)).toMatchObject({ holds: true, epoch: 1 });
     expect(reasonOf(verify(later))).toMatch(/^epoch 1 .* unknown to the verifier/);
@@ -105,7 +105,7 @@ describe('verifyBallot with the record of a secret ballot', () => {
   });
 });
 
-describe('verifyBallot with a tampered record', () => {
+describe("verification of a poll's tampered result record", () => {
   const { casts } = record;
   const [first, second, ...rest] = casts;
   const question = parseQuestion(parts.question);
@@ -142,7 +142,7 @@ describe('verifyBallot with a tampered record', () => {
     ['another question', { question: toBase64Url(asked) }, /^casts: the signature of voter 0/],
     ['another id', { id: 'n0:0:8' }, /^casts: the signature of voter 0/],
   ];
-  it.each(rows)('rejects a secret ballot with %s', (_, change, reason) => {
+  it.each(rows)('rejects the record of a secret poll with %s', (_, change, reason) => {
     expect(reasonOf(verify({ ...record, ...change }))).toMatch(reason);
   });
 
@@ -158,7 +158,7 @@ describe('verifyBallot with a tampered record', () => {
   it.each([
     ['a secret ballot', record],
     ['an open ballot', ballotOf()],
-  ])('rejects each of a sample of single changes to %s', (_, whole) => {
+  ])('rejects the record of %s after one value is changed, for a sample of the possible changes', (_, whole) => {
     const changes = [...mutants(whole as unknown as Json)];
     const step = Math.ceil(changes.length / 97);
     for (let at = 0; at < changes.length; at += step)
@@ -166,15 +166,15 @@ describe('verifyBallot with a tampered record', () => {
   });
 });
 
-describe('ballot papers (the data that a voter needs to vote)', () => {
+describe('the signed description of a poll that a voter receives', () => {
   const paper = ballotPaper(parts);
   const open = (value: unknown) => verifyBallotPaper(value, history.genesis, primitives);
 
-  it('verifies a valid paper and returns its ballot id and question', () => {
+  it("yields the poll's id and question when it passes verification", () => {
     expect(open(paper)).toMatchObject({ holds: true, ballot: 'n0:0:7', question: { question: 'Which one?' } });
   });
 
-  it('allows a vote to include a reason in an open ballot, but not in a secret ballot', () => {
+  it('lets the voter attach a reason to a public vote, but not to a secret vote', () => {
     const open_ = open(openBallotPaper(openlyBalloted(history)));
     expect(open_).toMatchObject({ holds: true, ballot: 'n0:0:7', question: { secrecy: 'open' } });
     const voter = { voter: 0, voterKey: new Uint8Array(32) };
@@ -190,7 +190,7 @@ describe('ballot papers (the data that a voter needs to vote)', () => {
     );
   });
 
-  it('rejects a paper with an encryption key that the members did not sign', () => {
+  it('is rejected if it contains an encryption key that the members did not sign', () => {
     const { public_key: own } = ballotPaper(balloted(history, { secret: 5n })).key;
     const rogue = { ...paper, key: { ...paper.key, public_key: own } };
     expect(open(rogue)).toEqual({ holds: false, reason: 'swarm key: signature of member 0 is invalid' });

@@ -58,14 +58,14 @@ describe('creation and verification of the commit certificate of a batch', () =>
   });
 });
 
-it('a batch certificate is rejected if its log_heads field, which is reserved for Merkle roots of the audit log, contains ordinary requests', () => {
+it("a batch's commit certificate is rejected if its list of audit log Merkle roots contains any other kind of request", () => {
   const { whole, verify, envelopes } = certified();
   expect(verify({ ...whole, log_heads: envelopes })).toMatchObject({
     reason: 'log_heads contain a request that is not a log head',
   });
 });
 
-it('a batch certificate stays small for a batch with 1 MB of audit log heads (Merkle roots of the audit log)', () => {
+it("a batch's commit certificate stays below 10 kB even if the batch contains 1 MB of audit log Merkle roots", () => {
   const { committee, certificate, batch } = new Decided({ category: 'log_head' });
   const [envelope] = batch.envelopes;
   if (envelope === undefined) throw new Error('the batch is empty');

@@ -30,7 +30,7 @@ describe('a HotStuff decision certificate', () => {
     });
   });
 
-  it('ends with the fields batch_digest, chain and votes, instead of commits', () => {
+  it('ends with the JSON fields "chain" and "votes", where a PBFT certificate ends with "commits"', () => {
     expect(Object.keys(whole).slice(-3)).toEqual(['batch_digest', 'chain', 'votes']);
     expect(whole.chain).toEqual({
       parent: { view: 2, digest: 'c'.repeat(64) },
@@ -209,7 +209,7 @@ describe('a tampered HotStuff decision certificate', () => {
     expect(reasonOf(verify(certificate))).toMatch(reason),
   );
 
-  it('is rejected in a PBFT swarm, as is a PBFT certificate with a HotStuff chain', () => {
+  it('is rejected by the verifier of a PBFT cluster, even if its blocks and votes are copied into a PBFT certificate', () => {
     const plain = new Decided();
     expect(reasonOf(verifyDecision(whole, plain.genesis, primitives))).toMatch(/swarm_id does not match the genesis/);
     const { commits: _, ...own } = plain.decision(0, 1) as CommittedDecision;

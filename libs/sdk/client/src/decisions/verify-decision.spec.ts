@@ -36,7 +36,7 @@ describe('a PBFT decision certificate', () => {
     });
   });
 
-  it('identifies the proposer and the signer of the request', () => {
+  it("reports who proposed the value, and whether a client or a member's API gateway signed the request", () => {
     expect(verify(whole)).toMatchObject({
       proposer: 'planner',
       metadata: { why: 'test' },
@@ -135,7 +135,7 @@ describe('a modified PBFT decision certificate', () => {
     ['no content', () => '', 'not JSON'],
   ])('is rejected if its text has %s', (_, change, reason) => expect(asText(change)).toContain(reason));
 
-  it('is valid only if a large integer in decided_value matches the request in every digit', () => {
+  it('is rejected if its stated decided value differs from the signed request only in the last digit of a 19-digit integer', () => {
     const long = new Decided({ value: '{"id": 1700000000000000003}' });
     const text = (carried: string): string =>
       `${JSON.stringify(long.decision(0)).slice(0, -1)},"decided_value":${carried}}`;
@@ -194,7 +194,7 @@ describe('a modified PBFT decision certificate', () => {
     expect(reasonOf(verify({ ...whole, ...change }))).toMatch(reason);
   });
 
-  it("is valid with an added decided_value only if that equals the request's value", () => {
+  it('may carry an added copy of the decided value only if the copy equals the value in the signed request', () => {
     expect(reasonOf(verify({ ...whole, decided_value: 'two' }))).toBe('holds');
     expect(reasonOf(verify({ ...decided.decision(0), decided_value: { action: 'one' } }))).toBe('holds');
     expect(reasonOf(verify({ ...decided.decision(0), decided_value: { action: 'one', more: 1 } }))).toMatch(
@@ -203,7 +203,7 @@ describe('a modified PBFT decision certificate', () => {
   });
 
   it.each([null, undefined, 1, 'text', [], [whole], {}, { format: 'concordat.decision.v1' }, new Date(0)])(
-    'is rejected without an exception when replaced by %p',
+    'fails verification without throwing if it is replaced by a value that is not a certificate (value: %p)',
     (value) => {
       expect(verify(value).holds).toBe(false);
     },

@@ -51,13 +51,13 @@ describe('decision verification with an epoch chain (the certificates of members
     expect(verify(JSON.parse(JSON.stringify(history.decision(3))), { chain })).toMatchObject({ holds: true });
   });
 
-  it('can start from a trusted member table of a later epoch', () => {
+  it("can start from a later epoch's trusted member list instead of the genesis", () => {
     const trusted = { trustedTable: tableOf(2), chain: history.chain(2) };
     expect(verify(history.decision(3), trusted)).toMatchObject({ holds: true, epoch: 3, trusted_epoch: 2 });
     expect(reasonOf(verify(history.decision(2), trusted))).toBe('holds');
   });
 
-  it('rejects a decision whose sequence number is past the end of its epoch, but only if the chain includes the change that ended the epoch', () => {
+  it('rejects a decision if the supplied chain shows that its epoch ended before its sequence number', () => {
     for (const [of, end] of [32, 64, 96].entries()) {
       expect(reasonOf(verify(history.decision(of, { at: end })))).toBe('holds');
       expect(reasonOf(verify(history.decision(of, { at: end + 1 })))).toBe(
@@ -259,7 +259,7 @@ describe('verification of a tampered epoch chain (the certificates of membership
   );
 });
 
-describe('epoch changes with random signers, keys and member tables', () => {
+describe('randomly generated certificates of membership changes', () => {
   it(
     'are valid exactly when a quorum of the previous epoch signed and every signature is valid',
     () => {
@@ -327,7 +327,7 @@ describe('fetching the chain of certified membership changes (fetchEpochChain)',
     expect(asked).toEqual([1]);
   });
 
-  it('rejects a chain that is invalid, ends too early, or exceeds maxEpochAge', async () => {
+  it('rejects a chain that is invalid, stops before the required epoch, or spans more epochs than the configured maximum', async () => {
     const lying = (): Promise<unknown> => Promise.resolve(lastMade({ signers: [0] }));
     await expect(fetchEpochChain(lying, genesis, primitives)).rejects.toThrow(/weight of 1, which is below/);
     await expect(fetchEpochChain(lying, genesis, primitives)).rejects.toBeInstanceOf(CertificateError);

@@ -11,7 +11,7 @@ const upgraded = (table: EpochTable): EpochTable => ({
 });
 
 describe("a client's tracking of membership epochs (EpochFollower)", () => {
-  it('stops before an epoch with an unsupported protocol version, and reports the failure once', async () => {
+  it('does not advance to an epoch whose protocol version the client does not support, and reports this only once', async () => {
     const failures: string[] = [];
     let learnt = 0;
     let nowMs = 0;

@@ -104,7 +104,7 @@ describe('a succession record (handover to a new swarm)', () => {
   });
 });
 
-it('the last quorum-certified state is the end of the previous epoch if the current epoch has no checkpoint', () => {
+it("if the current membership epoch has no checkpoint yet, the previous epoch's final checkpoint counts as the latest certified state", () => {
   const history = new EpochHistory();
   expect(certifiedState(history.epochs, undefined)).toMatchObject({ epoch: 2, checkpoint: { sequence: 96 } });
   expect(certifiedState(epochs, undefined)).toBeUndefined();

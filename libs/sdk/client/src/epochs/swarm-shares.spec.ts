@@ -101,12 +101,15 @@ describe("a member's partial threshold signature", () => {
     next_table_hash: ZERO_DIGEST,
   };
 
-  it.each([decision, checkpoint])('is valid for the $what that it signs, and is rejected when corrupted', (part) => {
-    const { node_id, epoch, sequence, what } = part;
-    expect(check(part)).toEqual({ holds: true, node_id, epoch, sequence, what });
-    const held = [...mutants({ ...part })].filter(({ value }) => check(value).holds);
-    expect(held).toEqual([]);
-  });
+  it.each([decision, checkpoint])(
+    'passes verification when intact, and fails after any modification (signed item: $what)',
+    (part) => {
+      const { node_id, epoch, sequence, what } = part;
+      expect(check(part)).toEqual({ holds: true, node_id, epoch, sequence, what });
+      const held = [...mutants({ ...part })].filter(({ value }) => check(value).holds);
+      expect(held).toEqual([]);
+    },
+  );
 
   it("is rejected under another member's id", () => {
     const { node_id: other } = partOf(2, new Uint8Array(0));

@@ -26,7 +26,7 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
     rmSync(store, { recursive: true });
   });
 
-  it('has one ticket for each pair of call id and input', async () => {
+  it('reuses a ticket only for a tool call with the same call id and the same input', async () => {
     const tickets = [];
     for (const call of [CALL, { ...CALL, id: 'call-2' }, { ...CALL, input: 'other' }, CALL])
       tickets.push(await gateWith().waitingTicket(call));
@@ -69,7 +69,7 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
 });
 
 describe("the tracker of an agent's parallel tool calls (SiblingCalls)", () => {
-  it('is idle only after every call has ended, including one that began during the wait', async () => {
+  it('lets a caller wait until all tool calls have ended, including calls that start while it waits', async () => {
     const siblings = new SiblingCalls();
     let ended = 0;
     const call = (): Promise<number> => siblings.track(new Promise(setImmediate).then(() => ++ended));

@@ -65,7 +65,7 @@ describe('an audit log file with a log head (its signed size and Merkle root)', 
     ],
   ])('parses to the same log with %s', (_, text) => expect(readLogText(text)).toEqual(log));
 
-  it('is valid without its oldest entries if it has a signed pruning receipt', () => {
+  it('stays valid after its oldest entries are deleted, if it includes a signed record of that deletion', () => {
     const rest = { header: { ...header, receipts: [receipt] }, entries: entries.slice(5) };
     expect(judge(rest, [headAt(7).value])).toMatchObject({ holds: true, oldest: 5, size: 9 });
   });

@@ -21,7 +21,7 @@ function membersWithTable(): { link: StateLink; table: { isFull: boolean } } {
   return { link, table };
 }
 
-describe('a lease holder, while members track the maximum number of clients and reject new ones,', () => {
+describe('a lease holder in a cluster that has reached its client limit and rejects new clients', () => {
   beforeEach(() => void jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -33,7 +33,7 @@ describe('a lease holder, while members track the maximum number of clients and 
     expect(lease.signal.aborted).toBe(false);
   });
 
-  it('keeps a lease whose TTL is longer than members remember idle clients, and can still write', async () => {
+  it("keeps its lease and can still write, even if the lease's TTL exceeds the timeout for evicting idle clients", async () => {
     const { link, table } = membersWithTable();
     const { state } = link.client();
     const lease = await settled(state.lease(4 * KEPT_MS));

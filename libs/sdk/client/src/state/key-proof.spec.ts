@@ -58,7 +58,7 @@ describe('Merkle proof of a stored key', () => {
     });
   });
 
-  it('is valid for a later epoch only if the verifier knows that epoch', () => {
+  it('is accepted after a membership change only if the verifier knows the new membership', () => {
     const moved = new StateLink();
     moved.epoch = 2;
     const ofEpoch: KeyProof = moved.prove('k');

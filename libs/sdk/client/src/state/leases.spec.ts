@@ -43,7 +43,7 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
   });
 
   describe('withLock', () => {
-    it('holds the lock during the work, and releases it after a result or an error', async () => {
+    it('holds the lock while the callback runs, and releases it whether the callback returns or throws', async () => {
       const during = await settled(state.withLock('a', () => state.holders('a'), { value: 'mine' }));
       expect(during.holders).toMatchObject([{ value: 'mine' }]);
       const failing = state.withLock('a', () => Promise.reject(new Error('broken')), { waitMs: 0 });
@@ -51,13 +51,13 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
       expect((await settled(state.holders('a'))).holders).toEqual([]);
     });
 
-    it('rejects if the lock was lost during the work', async () => {
+    it("fails with LEASE_ENDED if the lock's lease expires while the callback runs", async () => {
       link.all(at('renew', silent));
       const slow = state.withLock('a', () => pause(1_500, undefined), { ttlMs: 1_000 });
       await expect(settled(slow)).rejects.toMatchObject({ code: 'LEASE_ENDED' });
     });
 
-    it('returns the result if the release is not confirmed', async () => {
+    it("returns the callback's result even if no member confirms the release of the lock", async () => {
       link.all(at('revoke', silent));
       expect(await settled(state.withLock('a', () => 7, { ttlMs: 1_000 }))).toBe(7);
     });
@@ -87,7 +87,7 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
     await settled(puts);
   });
 
-  it('keeps a short lease when the connected member stops responding', async () => {
+  it('keeps a lease with a 1 s TTL alive through another member when the connected member stops responding', async () => {
     const lease = await settled(state.lease(1_000));
     link.conduct[0] = silent;
     await pass(5_000);
@@ -130,7 +130,7 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
     await settled(lease.revoke());
   });
 
-  it('requests a new lease if the response took longer than the TTL', async () => {
+  it('requests a new lease if the grant of the first lease takes longer than its TTL to arrive', async () => {
     link.conduct[0] = (asked) => {
       link.conduct[0] = undefined;
       return late(600)(asked);
@@ -181,7 +181,7 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
     expect(next.fence).toBe(link.state.fenceOf('a', next.lease));
   });
 
-  it('never resolves with a lock whose lease is lost', async () => {
+  it("fails a lock() call with LEASE_ENDED if the lock's lease expires before the grant arrives", async () => {
     const now = jest.spyOn(performance, 'now');
     link.all(async ({ question, honest }) => {
       const answer = await honest();
@@ -196,20 +196,23 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
   it.each<[string, MemberBehavior | undefined, number]>([
     ['respond', undefined, 0],
     ['do not respond', silent, 3],
-  ])('abandons all leases, locks and timers on close when members %s', async (_, conduct, left) => {
-    const [lease, lock] = await settled(Promise.all([state.lease(60_000), state.lock('a')]));
-    const waiting = Promise.allSettled([state.lock('a')]);
-    await pass(100);
-    link.all(conduct);
-    await settled(client.close());
-    expect(await waiting).toMatchObject([{ status: 'rejected' }]);
-    await pass(0);
-    expect([lease.signal.aborted, lock.signal.aborted, link.state.leases.size, jest.getTimerCount()]).toEqual([
-      true,
-      true,
-      left,
-      0,
-    ]);
-    await expect(settled(state.put('a', ''))).rejects.toThrow('the client is closed');
-  });
+  ])(
+    'treats its leases and locks as lost and stops its timers when it is closed (case: members %s)',
+    async (_, conduct, left) => {
+      const [lease, lock] = await settled(Promise.all([state.lease(60_000), state.lock('a')]));
+      const waiting = Promise.allSettled([state.lock('a')]);
+      await pass(100);
+      link.all(conduct);
+      await settled(client.close());
+      expect(await waiting).toMatchObject([{ status: 'rejected' }]);
+      await pass(0);
+      expect([lease.signal.aborted, lock.signal.aborted, link.state.leases.size, jest.getTimerCount()]).toEqual([
+        true,
+        true,
+        left,
+        0,
+      ]);
+      await expect(settled(state.put('a', ''))).rejects.toThrow('the client is closed');
+    },
+  );
 });

@@ -43,13 +43,13 @@ describe.each([
     expect(link.asked.map(operationOf)).toEqual(['lock', 'lock', 'revoke']);
   });
 
-  it('counts the TTL from the time it sent the request', async () => {
+  it("counts the lock's TTL from when the request was sent, not from when the response arrived", async () => {
     delayResponses(400);
     const held = await settled(connect().state.lock('a', { ttlMs: 3_000 }));
     expect(held.leftMs()).toBeLessThanOrEqual(2_600);
   });
 
-  it('gets another lease if the response took longer than the ttl', async () => {
+  it('acquires the lock under a new lease if the first grant takes longer than the TTL to arrive', async () => {
     delayResponses(600);
     const held = await settled(connect().state.lock('a', { ttlMs: 500, waitMs: 0 }));
     expect([leases(), held.signal.aborted]).toEqual([[held.lease], false]);
@@ -61,7 +61,7 @@ describe.each([
     expect(leases()).toEqual([held.lease]);
   });
 
-  it('retries the cancellation of an unanswered request before it requests another lease', async () => {
+  it('does not leak a lease if both its first request and the cancellation of that request go unanswered', async () => {
     const { state } = connect();
     link.all((asked) => (operationOf(asked) === 'lock' ? execute(asked).then(asked.silence) : asked.silence()));
     const waiting = state.lock('a', { ttlMs: 1_000, timeoutMs: 1_000, waitMs: 20_000 });
@@ -74,7 +74,7 @@ describe.each([
     expect(leases()).toEqual([held.lease]);
   });
 
-  it('leaves no lease if its request is executed after it was aborted', async () => {
+  it('leaves no lease behind if the cluster executes the lock request after the caller has aborted the call', async () => {
     const stop = new AbortController();
     const delayed: Asked[] = [];
     onLock((asked) => {
@@ -99,9 +99,9 @@ describe.each([
   });
 });
 
-describe('a lock call of a client that does not know the protocol version', () => {
+describe("a lock call of a client that does not know the cluster's protocol version", () => {
   it.each(['NOT_SUPPORTED', 'INVALID_FIELD'])(
-    'sends separate lease and acquire requests after the combined request fails with %s, until the members are upgraded',
+    'requests the lease and the lock separately for as long as members reject a combined request (error: %s)',
     async (code) => {
       onLock(() => Promise.reject(new RefusedRequest(400, code, code)));
       const { state } = new SwarmClient({ link });

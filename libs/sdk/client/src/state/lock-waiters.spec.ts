@@ -46,14 +46,17 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     ['a semaphore in ten clients', 10, 3, undefined],
     ['a lock, with version 0.2.0 members over HTTP', 1, 1, refusesLease],
     ['a semaphore, with version 0.2.0 members over NATS', 1, 3, ignoresLease],
-  ])('need a constant number of requests each: %s', async (_, clients, permits, conduct) => {
-    link.all(conduct);
-    const states = Array.from({ length: clients }, () => link.client().state);
-    const waiters = Array.from({ length: 40 }, (__, at) => states[at % clients] ?? state);
-    expect(await requestsPerWaiter(waiters, permits)).toBeLessThan(7);
-  });
+  ])(
+    'send fewer than 7 requests each on average, even with 40 callers in the queue (case: %s)',
+    async (_, clients, permits, conduct) => {
+      link.all(conduct);
+      const states = Array.from({ length: clients }, () => link.client().state);
+      const waiters = Array.from({ length: 40 }, (__, at) => states[at % clients] ?? state);
+      expect(await requestsPerWaiter(waiters, permits)).toBeLessThan(7);
+    },
+  );
 
-  it('join a long queue with at most 24 requests in each signed message', async () => {
+  it('have their concurrent lock requests batched, at most 24 per signed message', async () => {
     void Promise.allSettled(Array.from({ length: 60 }, () => state.lock('a')));
     await pass(100);
     const joins = link.asked.map(
@@ -78,7 +81,7 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     ['falsely reports that the waiter left the queue', () => Promise.resolve({ holders: [], queued: false })],
     ['sends malformed holders', () => Promise.resolve({ holders: [null, { lease: waitingLease(), fence: 'x' }] })],
     ['is silent', silent],
-  ])('get the lock, and only in their turn, when a member %s', async (_, conduct) => {
+  ])('get the lock when their turn comes and no earlier, even if a faulty member %s', async (_, conduct) => {
     const first = await settled(link.client().state.lock('a'));
     link.conduct[0] = onWatch(conduct);
     let held: HeldLock | undefined;
@@ -98,7 +101,7 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     ['this version', undefined],
     ['version 0.2.0', refusesLease],
   ])(
-    'get a lock that was granted before the response to their lock request arrived, with members of %s',
+    'notice that they got the lock even if it was granted before their queue entry was acknowledged (members run %s)',
     async (_, conduct) => {
       const first = await settled(link.client().state.semaphore('a', 1));
       link.all(async (asked) => {
@@ -119,21 +122,24 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
   it.each<[string, () => Promise<HeldLock>]>([
     ['a lock', () => state.lock('a')],
     ['an election', () => state.elect('a', 'standby', { waitMs: 200_000 })],
-  ])('queue again for %s after an outage longer than the ttl, and revoke the old lease', async (_, take) => {
-    const first = await settled(link.client().state.lock('a'));
-    const waiting = take();
-    await pass(100);
-    const old = waitingLease();
-    link.all(silent);
-    await pass(100_000);
-    link.all(undefined);
-    await pass(10_000);
-    expect(first.signal.reason).toMatchObject({ code: 'LEASE_ENDED' });
-    expect([link.state.leases.has(old), link.state.lock('a').waiting]).toEqual([false, 1]);
-    link.expire(first.lease);
-    const held = await settled(waiting);
-    expect([held.fence, held.signal.aborted]).toEqual([link.state.fenceOf('a', held.lease), false]);
-  });
+  ])(
+    'rejoin the queue for %s under a new lease, and revoke the old lease, after an outage longer than the TTL',
+    async (_, take) => {
+      const first = await settled(link.client().state.lock('a'));
+      const waiting = take();
+      await pass(100);
+      const old = waitingLease();
+      link.all(silent);
+      await pass(100_000);
+      link.all(undefined);
+      await pass(10_000);
+      expect(first.signal.reason).toMatchObject({ code: 'LEASE_ENDED' });
+      expect([link.state.leases.has(old), link.state.lock('a').waiting]).toEqual([false, 1]);
+      link.expire(first.lease);
+      const held = await settled(waiting);
+      expect([held.fence, held.signal.aborted]).toEqual([link.state.fenceOf('a', held.lease), false]);
+    },
+  );
 
   it('rejoin the queue after their lease expires, even if the limit on the number of leases temporarily prevents a new lease', async () => {
     const first = await settled(link.client().state.lock('a'));
@@ -149,7 +155,7 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     expect((await settled(waiting)).signal.aborted).toBe(false);
   });
 
-  it('back off while the state has room for a new lease but not for its place in the queue', async () => {
+  it("retry with backoff if the cluster's storage limit prevents them from rejoining the lock's queue", async () => {
     await settled(link.client().state.lock('a'));
     void state.lock('a', { value: 'v'.repeat(1_000) }).catch(() => undefined);
     await pass(100);
@@ -187,7 +193,7 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     expect((await settled(slow)).name).toBe('a');
   });
 
-  it('fail with UNKNOWN_OUTCOME if the swarm has never responded', async () => {
+  it('fail with UNKNOWN_OUTCOME if no member responds to their initial request before the timeout', async () => {
     link.all(silent);
     await expect(settled(state.lock('a', { timeoutMs: 1_000 }))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   });

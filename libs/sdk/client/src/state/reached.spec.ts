@@ -4,7 +4,7 @@ import { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import { type MemberBehavior, StateLink } from '../testing/state-link';
 
-describe('client requests for a store revision or log position that the cluster has not reached', () => {
+describe("a client's handling of revisions and log positions that members say are in the future", () => {
   let link: StateLink;
   let client: SwarmClient;
   beforeEach(() => {
@@ -46,7 +46,7 @@ describe('client requests for a store revision or log position that the cluster 
     },
   );
 
-  it('a watch that does not verify responses fails with FUTURE_REVISION even if a version 0.2.0 member only reports "no changes"', async () => {
+  it('a non-verifying watch from a future revision fails with FUTURE_REVISION, even if an old member only reports "no changes"', async () => {
     const watch = new SwarmClient({ link }).state.watch('k', { after: 3 });
     await expect(settled(watch.next())).rejects.toMatchObject({ code: 'FUTURE_REVISION' });
   });
@@ -57,7 +57,7 @@ describe('client requests for a store revision or log position that the cluster 
     await expect(settled(call(1))).resolves.toBeDefined();
   });
 
-  it('a watch of an existing revision keeps retrying while all members falsely claim that it is not reached (FUTURE_REVISION)', async () => {
+  it('a watch keeps retrying while all members falsely claim that its start revision does not exist yet', async () => {
     link.all(refusing(400, 'FUTURE_REVISION'));
     const next = client.state.watch('k', { after: 1 }).next();
     await jest.advanceTimersByTimeAsync(5_000);
@@ -65,7 +65,7 @@ describe('client requests for a store revision or log position that the cluster 
     expect(await settled(next)).toMatchObject({ value: { key: 'k2' } });
   });
 
-  it('a watch of decisions fails only after f + 2 consecutive responses say that its start position is not reached (FUTURE_CURSOR)', async () => {
+  it('a watch of decisions fails only after f + 2 consecutive responses say that its start position does not exist yet', async () => {
     const future = (): Promise<never> => Promise.reject(new RefusedRequest(400, 'FUTURE_CURSOR', 'not reached'));
     const away = (): Promise<never> => Promise.reject(new UnreachableError('no answer'));
     const batch = (): Promise<object> => Promise.resolve({ executed: 8, batches: [{ cursor: 8, decisions: [] }] });

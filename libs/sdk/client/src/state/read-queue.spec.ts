@@ -42,7 +42,7 @@ describe("a client's reads that a quorum of members signs without running consen
     expect(sent()).toEqual(['unordered 0']);
   });
 
-  it('are split at the maximum number of reads per request', async () => {
+  it('are split into several requests if they exceed the maximum number of reads per request', async () => {
     await settled(Promise.all(Array.from({ length: READ_BOUNDS.reads + 1 }, value)));
     expect(sizes()).toEqual([READ_BOUNDS.reads, 1]);
   });
@@ -91,7 +91,7 @@ describe("a client's reads that a quorum of members signs without running consen
     expect(sent()).toEqual(['unordered 0', 'unordered 0']);
   });
 
-  it('reject a quorum of an old epoch when a member reveals a newer epoch', async () => {
+  it('fall back to consensus if the response was signed in an old membership epoch and a member proves a newer one', async () => {
     link.epoch = 2;
     onUnordered(({ question }) => Promise.resolve(link.read(question, 0)));
     for (const member of [0, 1, 2, 3])
@@ -107,7 +107,7 @@ describe("a client's reads that a quorum of members signs without running consen
   });
 
   it.each([400, 404])(
-    'temporarily use consensus after a member of an older release responds with %i',
+    'fall back to consensus for a limited time if an older member does not support them (HTTP status %i)',
     async (status) => {
       onUnordered(refusing(status, ''));
       await settled(value());
@@ -119,7 +119,7 @@ describe("a client's reads that a quorum of members signs without running consen
     },
   );
 
-  it('end when their own signal aborts, without affecting the others', async () => {
+  it('can each be aborted without affecting concurrent reads', async () => {
     const abort = new AbortController();
     link.all(({ honest }) => (abort.abort('stop'), honest()));
     const calls = [state.get('a', { signal: abort.signal }), value()];
@@ -128,7 +128,7 @@ describe("a client's reads that a quorum of members signs without running consen
 });
 
 describe("the client's read queue", () => {
-  it('falls back to consensus for a read only while the maximum number of reads that bypass consensus is in flight', async () => {
+  it('sends a read through consensus when too many direct reads are in flight, and returns to direct reads afterwards', async () => {
     const queue = new ReadQueue({
       unordered: () => new Promise((resolve) => setTimeout(resolve, 1_000, [{ revision: 1 }])),
       ordered: () => Promise.resolve({ revision: 2 }),

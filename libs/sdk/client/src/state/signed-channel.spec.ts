@@ -60,7 +60,7 @@ describe('a key-value client that signs requests and verifies responses', () => 
     ]);
   });
 
-  it('signs with a separate key per client instance, on behalf of the configured key', async () => {
+  it('signs with its own delegated key, so that two instances configured with the same identity can write concurrently', async () => {
     const { privateKey } = signatureSuite('ed25519').generate();
     const [one, other] = [link.client(privateKey).state, link.client(privateKey).state];
     const own = `~${one.id ?? ''}/a`;
@@ -151,7 +151,7 @@ describe('a key-value client that signs requests and verifies responses', () => 
     });
   });
 
-  it('switches members only once when several request batches get invalid responses from one member', async () => {
+  it('fails over once, not once per batch, when one member returns invalid responses to several concurrent batches', async () => {
     link.conduct[0] = signedBy([0]);
     await settled(Promise.all(Array.from({ length: 400 }, (_, n) => state.put(`k${n}`, ''))));
     expect(link.asked.map(({ member }) => member)).toEqual([0, 0, 0, 0, 1, 1, 1, 1]);
@@ -189,14 +189,14 @@ describe('a key-value client that signs requests and verifies responses', () => 
     await expect(settled(state.put('a', '1'))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   });
 
-  it('resends in a new batch the requests that were skipped because large results filled the response', async () => {
+  it('resends the requests of a batch that members skipped because the response had reached its size limit', async () => {
     await settled(state.put('large', 'x'.repeat(65_536)));
     const reads = Array.from({ length: 5 }, () => state.get('large'));
     expect((await settled(Promise.all([...reads, state.put('large', 'y'.repeat(65_536))]))).at(-1)).toBe(2);
     expect(link.executed.map(({ requests }) => requests.length)).toEqual([1, 6, 3, 1]);
   });
 
-  it('retries a read, but fails a write with UNKNOWN_OUTCOME, if the signed response contains no result for them', async () => {
+  it('retries a read whose result is missing from the signed response, but fails such a write with UNKNOWN_OUTCOME', async () => {
     link.conduct[0] = (asked) => {
       link.conduct[0] = undefined;
       return Promise.resolve({

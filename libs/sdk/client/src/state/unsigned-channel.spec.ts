@@ -20,7 +20,7 @@ describe('a key-value client that neither signs requests nor verifies responses'
     () =>
       Promise.reject(new RefusedRequest(status, code, `state.put: ${code}`, code, details));
 
-  it('starts a watch before a write that follows it, even if the read of the revision is slow', async () => {
+  it("delivers a write to a watch opened just before it, even if fetching the watch's start revision is slow", async () => {
     link.all(({ verb, honest }) => (verb === 'state.get' ? pause(100, undefined).then(() => honest()) : honest()));
     const changes = state.watch('k');
     await settled(state.put('k1', ''));
@@ -29,7 +29,7 @@ describe('a key-value client that neither signs requests nor verifies responses'
     expect(await settled(changes.next())).toMatchObject({ value: { key: 'k1' } });
   });
 
-  it('completes a write within its timeout even if an earlier watch still waits for its start revision', async () => {
+  it('completes a write within its timeout even if a watch opened earlier gets no response from the members', async () => {
     link.all(({ verb, honest, silence }) => (verb === 'state.get' ? silence() : honest()));
     state.watch('k');
     const startMs = performance.now();

@@ -89,7 +89,7 @@ describe("a client's watch of key changes", () => {
     expect(link.asked.filter(({ question, member }) => question['wait_ms'] !== 0 && member !== 0)).toEqual([]);
   });
 
-  it('fails if all members report compaction, or if no member sends a verifiable response', async () => {
+  it('fails if all members say that the requested history was compacted, or if no member sends a verifiable response', async () => {
     link.all(() => Promise.reject(compacted(9)));
     await expect(settled(first(1, state.watch('k', { after: 0 })))).rejects.toMatchObject({
       name: 'StateError',

@@ -54,7 +54,7 @@ describe.each([
   });
 
   it.each([`${OK}x-slow: `, `${OK}content-length: 99999\r\n\r\n`])(
-    'times out on a trickle of bytes after %j',
+    'times out if a member sends an endless response one byte at a time (start of the response: %j)',
     async (head) => {
       const members = await link(endless(head, ' ', 5));
       await expect(members.ask('health', {}, { timeoutMs: 100 })).rejects.toThrow(/did not respond within \d+ ms/);
@@ -67,7 +67,7 @@ describe('a client with a faulty member', () => {
   /** Lets half of a proposal's timeout pass on the fake clock. */
   const stall = (): void => void setImmediate(() => jest.advanceTimersByTime(1_000));
 
-  it('leaves time for the next member when one is silent', async () => {
+  it("gives up on the unresponsive member early enough to get another member's response within the call's timeout", async () => {
     const silent = (_: string, { signal }: { readonly signal: AbortSignal }): Promise<never> =>
       new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(new Error('aborted'))));
     const fine = { ok: true, status: 200, text: () => Promise.resolve('{"fine":true}') };

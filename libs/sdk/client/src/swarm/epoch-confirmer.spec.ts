@@ -65,12 +65,12 @@ describe('a Byzantine member that forges results with a key from an earlier memb
       link.conduct[0] = forgery;
     });
 
-    it('is skipped in favor of an honest member', async () => {
+    it('is ignored by the client, which reads the correct value from an honest member', async () => {
       link.surveyConduct[0] = hiding(answer);
       expect(await read()).toBe('true');
     });
 
-    it('cannot deceive the client even if it controls every address', async () => {
+    it("makes the client's read fail rather than return a forged value, if it answers at every member's address", async () => {
       link.all(forgery);
       surveyAll(hiding(answer));
       await expect(read(BRIEFLY)).rejects.toThrow(UnreachableError);
@@ -122,7 +122,7 @@ describe('a Byzantine member that forges results with a key from an earlier memb
     expect(await read({ timeoutMs: 2 * CONFIRMATION_MS })).toBe('true');
   });
 
-  it('cannot extend the validity of an epoch confirmation by delaying it', async () => {
+  it('cannot make a client trust that epoch for longer by delaying a confirmation that the epoch is current', async () => {
     link.surveyConduct[0] = hiding(async ({ honest }) => {
       const confirmation = await honest();
       link.surveyConduct[0] = undefined;
@@ -136,28 +136,28 @@ describe('a Byzantine member that forges results with a key from an earlier memb
 });
 
 describe("a client's check with honest members that its membership epoch is current", () => {
-  it('needs one request for many calls, no extra consensus round, and no requests while idle', async () => {
+  it('is sent once for many client calls, adds no consensus round, and is not repeated while the client is idle', async () => {
     await settled(Promise.all([client.state.get('a'), client.state.get('a')]));
     await read();
     await jest.advanceTimersByTimeAsync(10 * CONFIRMATION_MS);
     expect([nonces().length, link.executed.length, jest.getTimerCount()]).toEqual([1, 2, 0]);
   });
 
-  it('does not wait for a silent address once a quorum has confirmed', async () => {
+  it('does not wait for an unresponsive member once a quorum has confirmed the epoch', async () => {
     link.surveyConduct[0] = ({ silence }) => silence();
     const startMs = performance.now();
     expect(await settled(client.confirmedEpoch())).toEqual({ epoch: 0, tableHash: HISTORY.committee(0).hash });
     expect(performance.now() - startMs).toBeLessThan(500);
   });
 
-  it('adopts a newer epoch from any address, even if a quorum has confirmed the old one', async () => {
+  it('adopts a newer epoch that a single member proves, even if a quorum has confirmed the old one', async () => {
     link.epoch = 2;
     surveyAll(hiding(({ question }) => link.confirm(question['nonce'], 0)));
     link.surveyConduct[3] = undefined;
     expect(await settled(client.confirmedEpoch())).toMatchObject({ epoch: 2 });
   });
 
-  it("falls back to the quorum signatures on the client's own request, or on an extra read, if members are too old to support the check", async () => {
+  it("uses the quorum's signatures on a read result instead, if the members' software is too old to support the check", async () => {
     surveyAll(oldMember);
     expect(await read()).toBe('true');
     expect(link.executed).toHaveLength(1);
@@ -211,7 +211,7 @@ describe('a read with a Merkle proof', () => {
     expect(proofs.map((proof) => isOfNewestEpoch(proof, HISTORY.epochs))).toEqual([true, false, false]);
   });
 
-  it('succeeds while no quorum is available', async () => {
+  it('succeeds even if no quorum is available to confirm the current membership epoch', async () => {
     surveyAll(hiding(() => refuse(503)));
     expect(await read(proven)).toBe('true');
   });

@@ -23,11 +23,14 @@ describe("the client's flow control", () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
-  it.each([{ requestsMax: 20 }, { bytesMax: 200 }])('queues calls above the in-flight limit %j', async (limits) => {
-    const { send, answer } = scene(limits);
-    for (const name of 'abcd') void send(name);
-    expect([await answer(''), await answer('b'), await answer('c')]).toEqual(['ab', 'abc', 'abcd']);
-  });
+  it.each([{ requestsMax: 20 }, { bytesMax: 200 }])(
+    'queues calls that would exceed the in-flight limit until earlier calls complete (limit: %j)',
+    async (limits) => {
+      const { send, answer } = scene(limits);
+      for (const name of 'abcd') void send(name);
+      expect([await answer(''), await answer('b'), await answer('c')]).toEqual(['ab', 'abc', 'abcd']);
+    },
+  );
 
   it('limits how many later requests may overtake an unanswered call', async () => {
     const { send, answer } = scene({ spanMax: 30 });
@@ -35,7 +38,7 @@ describe("the client's flow control", () => {
     expect([await answer('b'), await answer('c'), await answer('a')]).toEqual(['abc', 'abc', 'abcde']);
   });
 
-  it('sends an oversized call alone, in queue order', async () => {
+  it('sends a call that exceeds the in-flight byte limit in its turn, while no other call is in flight', async () => {
     const { send, answer } = scene({ bytesMax: 200 });
     for (const name of 'abc') void send(name, name === 'b' ? { bytes: 900 } : {});
     expect([await answer(''), await answer('a'), await answer('b')]).toEqual(['a', 'ab', 'abc']);

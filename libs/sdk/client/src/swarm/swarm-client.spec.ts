@@ -78,7 +78,7 @@ describe('the consensus client', () => {
     };
     afterEach(() => jest.restoreAllMocks());
 
-    it('signs the request again with a new deadline if a decision proves that the old one has passed', async () => {
+    it('signs the request again with a new deadline if a certified timestamp proves that the old deadline has passed', async () => {
       const { client, link, call } = await refused(HOUR_MS);
       const id = await call;
       expect(link.asked).toEqual(['submit', 'health', 'consensus', 'submit']);
@@ -87,7 +87,7 @@ describe('the consensus client', () => {
       expect(link.deadlines.at(-1)).toBeLessThanOrEqual(link.time + 30_000);
     });
 
-    it('does not sign again while the original request could still be executed', async () => {
+    it('does not sign a replacement request while the original request could still be executed', async () => {
       const { link, call } = await refused(10_000);
       await expect(call).rejects.toThrow(/clock is 10 s behind the members': correct it/);
       expect(link.asked).toEqual(['submit', 'health', 'consensus']);
@@ -154,7 +154,7 @@ describe('the consensus client', () => {
     });
   });
 
-  it('reports a request as expired even if another request in its signed batch was decided', async () => {
+  it('reports an expired request as expired, although another request in the same signed batch was decided', async () => {
     const { client, link } = scene(undefined, new NotDecidedError('x', 'expired'));
     link.certify = (honest) => ({ ...honest, status: 'partial', certified: [1] });
     expect(await Promise.allSettled([client.decide(0), client.decide(1)])).toMatchObject([
@@ -181,7 +181,7 @@ describe('the consensus client', () => {
     expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
   });
 
-  it('retries a decision lookup that fails with UNKNOWN_PROPOSAL only for a proposal that this client submitted', async () => {
+  it('retries a decision lookup after an UNKNOWN_PROPOSAL error only if it submitted that proposal itself', async () => {
     const unknown = new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here');
     const { client } = scene(undefined, unknown, undefined, unknown);
     const { proposalId } = await client.decide(1);
@@ -213,7 +213,7 @@ describe('the consensus client', () => {
     await expect(client.decision(one)).rejects.toThrow(NotDecidedError);
   });
 
-  it('delivers each batch after the given cursor once in a watch, despite lost responses', async () => {
+  it("delivers every decided batch after a watch's start position exactly once, even if responses are lost", async () => {
     const { client, link } = scene();
     for (let n = 0; n < 5; n++) await client.propose(n);
     link.faults.push('answer lost', undefined, 'lost');
@@ -263,7 +263,7 @@ describe('the consensus client', () => {
     await expect(deciding).rejects.toBe(reason);
   });
 
-  it("sends unsigned proposals and reports no verified signers if it has no genesis file with the members' keys", async () => {
+  it("neither signs proposals nor verifies decisions if it has no genesis file with the members' public keys", async () => {
     const asked: unknown[] = [];
     const answer = {
       proposal_id: 'n0:0:1',

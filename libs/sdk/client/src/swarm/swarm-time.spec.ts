@@ -49,7 +49,7 @@ function anew(scene: Scene): Promise<number> {
 }
 
 describe("a client's renewal of a request deadline that a member rejected as out of range", () => {
-  it("returns the cluster's time plus the remaining timeout if a decision's timestamp proves that the old deadline has passed", async () => {
+  it('sets the new deadline to cluster time plus the remaining timeout, given proof that the old deadline has passed', async () => {
     expect(await anew({})).toBe(SWARM_AT + TIMEOUT_MS);
     expect(await anew({ elapsedMs: 10_000, answerMs: 2_000 })).toBe(SWARM_AT + TIMEOUT_MS - 12_000);
     expect(await anew({ behindMs: TIMEOUT_MS + 1 })).toBe(SWARM_AT + TIMEOUT_MS);
@@ -66,7 +66,7 @@ describe("a client's renewal of a request deadline that a member rejected as out
     await expect(anew(scene)).rejects.toThrow(/deadline 1 .* clock is \d+ s behind the members': correct it/);
   });
 
-  it("accepts a decision's timestamp as proof of the cluster's time even if the decision has the maximum allowed age", async () => {
+  it("accepts the timestamp of an 80-second-old decision as proof of the cluster's time", async () => {
     expect(await anew({ provenMs: SWARM_AT - 80_000 })).toBe(SWARM_AT + TIMEOUT_MS);
   });
 
@@ -91,7 +91,7 @@ describe("a client's renewal of a request deadline that a member rejected as out
     await expect(anew(scene)).rejects.toBe(refusal);
   });
 
-  it('does not renew after an unrelated error or an abort', async () => {
+  it("is skipped if the caller has aborted, or if the member's error turns out not to concern the deadline", async () => {
     const other = new RefusedRequest(400, 'INVALID_FIELD', 'submit: envelope must be base64url');
     await expect(anew({ refused: other })).rejects.toBe(other);
     const reason = new Error('enough');

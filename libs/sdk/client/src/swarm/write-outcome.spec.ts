@@ -50,7 +50,7 @@ beforeEach(() => {
 });
 afterEach(() => jest.useRealTimers());
 
-describe('a signed proposal', () => {
+describe("a client's signed proposal", () => {
   const decide = (link: SwarmLink): Promise<unknown> => settled(signing(link).decide(1, { timeoutMs: 1_000 }));
 
   it.each<[string, Conduct[]]>([
@@ -69,11 +69,11 @@ describe('a signed proposal', () => {
     await expect(decide(over(...members))).rejects.toMatchObject(UNKNOWN);
   });
 
-  it("fails with an error that includes each member's reason", async () => {
+  it("fails with an error that lists each member's reason, if the attempt at every member fails", async () => {
     await expect(decide(over(HANGS_UP, CONFLICT, CONFLICT))).rejects.toThrow(/ECONNRESET.*NONCE_USED.*why NONCE_USED/);
   });
 
-  it('fails definitely when f + 1 members reject it for the same reason', async () => {
+  it('is reported as rejected, not as having an unknown outcome, when f + 1 members reject it for the same reason', async () => {
     await expect(decide(over(CONFLICT, CONFLICT, CONFLICT))).rejects.toMatchObject({ code: 'NONCE_USED' });
     expect(posted).toEqual([0, 1]);
     const expired = answers(200, { status: 'expired' });
@@ -85,7 +85,7 @@ describe('a signed proposal', () => {
     expect(posted).toEqual([]);
   });
 
-  it('is sent to the next member when one rejects it', async () => {
+  it('is resent by the client to a second member if the first member rejects it', async () => {
     const client = signing(over(refuses(403, 'FORBIDDEN'), answers(202, { status: 'active' })));
     expect(await settled(client.propose(1))).toMatch(/:\d+$/);
   });
@@ -96,7 +96,7 @@ describe('a signed proposal', () => {
     expect(failure).not.toMatchObject(UNKNOWN);
   });
 
-  it("has an unknown outcome if its two rejections may come from one member, through the member's own NATS subject and the shared one", async () => {
+  it('has an unknown outcome after two rejections over NATS if both may have come from the same member', async () => {
     const error = { status: 409, message: 'no' };
     const bytes = new TextEncoder().encode('{"error":{"code":"NONCE_USED"}}');
     const nobody = Object.assign(new Error('nobody'), { name: 'BusRequestError', code: 'no_responders' });

@@ -39,7 +39,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
     },
   );
 
-  it('requests a new ticket with the original arguments after each expiry, even in a 100-day wait', async () => {
+  it('replaces each ticket that expires with a new one for the original arguments, even with a wait limit of 100 days', async () => {
     const payment = { ...PAYMENT };
     const waiting = approval({ waitMs: 100 * 86_400_000 }, { arguments: payment });
     payment.amount = 1;
@@ -58,7 +58,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
     await expect(settled(approval({ waitMs: 0 }))).rejects.toMatchObject({ code: 'REJECTED' });
   });
 
-  it('reports a revocation as a rejection', async () => {
+  it('fails with the reason for the revocation if the ticket is revoked during the wait', async () => {
     const onWaiting = ({ id }: Ticket) => scene.payer.tickets.revoke(id, { reason: 'cancelled' });
     await expect(settled(approval({ onWaiting }))).rejects.toThrow('was revoked: "cancelled"');
   });
@@ -66,7 +66,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
   it.each([
     ['a corrected action', () => CORRECTED],
     ['the option `again`', (again: number) => ({ again })],
-  ])('asks the approvers again after a rejection, with %s', async (_, fields) => {
+  ])('requests a new ticket after the approvers rejected the previous one, if called with %s', async (_, fields) => {
     const { id } = await settled(
       scene.reject(
         await settled(scene.payer.tickets.request({ kind: 'pay', key: 'invoice-17', arguments: PAYMENT, costMax: 90 })),
@@ -91,7 +91,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
     expect(await settled(approval({ onWaiting: scene.approve }))).toMatchObject({ state: 'granted' });
   });
 
-  it('keeps waiting through an outage in which the ticket expires, but fails if called during the outage', async () => {
+  it('survives a cluster outage that begins during the wait, but fails if the cluster is unreachable from the start', async () => {
     const waiting = approval();
     await pass(100);
     scene.link.all(() => Promise.reject(new NotSentError('refused')));
@@ -127,7 +127,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
     expect(await requestsIn(10_000)).toBe(0);
   });
 
-  it('aborts only one call when its signal fires, and the remaining calls when the client closes', async () => {
+  it("is aborted by its own abort signal or by closing the client, but not by another call's abort signal", async () => {
     const caller = new AbortController();
     const first = approval({ signal: caller.signal });
     const second = approval().catch(String);

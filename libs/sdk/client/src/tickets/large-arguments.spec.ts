@@ -14,19 +14,19 @@ describe('large arguments of an action that needs an approval ticket', () => {
     scene.link.asked.flatMap(({ question }) => requestsIn(question)).filter(({ op }) => op === 'upload_arguments')
       .length;
 
-  it('are not uploaded again for a repeated ticket request, and not at all for a rejected one', async () => {
+  it('are uploaded only once for a repeated ticket request, and never for a request that exceeds the budget', async () => {
     await expect(scene.ask({ arguments: LARGE, costMax: 9000 })).rejects.toMatchObject({ code: 'OVER_BUDGET' });
     expect(uploads()).toBe(0);
     const ticket = await scene.ask({ arguments: LARGE });
     expect([await scene.ask({ arguments: LARGE }), uploads()]).toEqual([ticket, 3]);
   });
 
-  it('create one ticket per idempotency key when requests are concurrent', async () => {
+  it('do not cause duplicate tickets when concurrent requests use the same idempotency key', async () => {
     const tickets = await Promise.all(['a', 'a', 'b'].map((key) => scene.ask({ key, arguments: LARGE })));
     expect(new Set(tickets.map(({ id }) => id)).size).toBe(2);
   });
 
-  it('are uploaded again if they expire before the request', async () => {
+  it('are uploaded again if the first upload expires before the cluster executes the ticket request', async () => {
     const { link } = scene;
     link.all(({ question, honest }) => {
       if (uploads() > 0 && requestsIn(question).some(({ op }) => op === 'ask')) link.aheadMs = 3_600_000;

@@ -51,7 +51,7 @@ describe('the return value of an approved action run by withTicket', () => {
     ['Map, BigInt', new Map([['a', 1n]]), [['a', '1']]],
     ['cycle', cycle, { self: null }],
   ])(
-    'reaches the first caller unchanged, but is stored in converted form with a warning, if it contains values that JSON lacks: %s',
+    'is returned unchanged to the first caller, but converted for storage with a warning, if JSON cannot represent it (types: %s)',
     async (types, fee, stored) => {
       const value = { id: 'tr_1', fee };
       const warning = `the stored result differs in values that JSON lacks: ${types}`;
@@ -90,7 +90,7 @@ describe('the return value of an approved action run by withTicket', () => {
     ['no new file', ['open']],
     ['no write at all', ['open', 'appendFile']],
   ])(
-    'is returned with a warning, and the ticket completes, even if the disk is full and allows %s',
+    'is returned with a warning, and the ticket completes, if a full disk prevents storing it (the disk allows %s)',
     async (_, calls) => {
       const fill = (): string => {
         for (const call of calls) jest.spyOn(files, call).mockRejectedValue(coded('ENOSPC'));
@@ -120,11 +120,14 @@ describe('an invalid cost that an approved action charges to its ticket', () => 
     [NaN, 'NaN', 100],
     [true, 'of type boolean', 100],
     [undefined, 'of type undefined', 100],
-  ])('is replaced by a valid cost, with a warning: %s', async (amount, given, cost) => {
-    const warning = `the charge ${given} is not an integer from 0 to 100: ${cost} was booked`;
-    const answer = await pay(({ charge }) => charge(amount as number));
-    expect(answer).toMatchObject({ warning, ticket: { state: 'done', cost, reason: warning } });
-  });
+  ])(
+    'is rounded up if fractional, and otherwise replaced by the approved maximum, with a warning (cost: %s)',
+    async (amount, given, cost) => {
+      const warning = `the charge ${given} is not an integer from 0 to 100: ${cost} was booked`;
+      const answer = await pay(({ charge }) => charge(amount as number));
+      expect(answer).toMatchObject({ warning, ticket: { state: 'done', cost, reason: warning } });
+    },
+  );
 
   it("is reported in the ticket's failure reason if the action also fails", async () => {
     const reason = 'declined; the charge 0.5 is not an integer from 0 to 100: 1 was booked';

@@ -87,7 +87,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(scene.now(ticket)?.state).toBe('started');
   });
 
-  it("fails with STILL_RUNNING even after the ticket's deadline for an outcome has passed", async () => {
+  it("fails with STILL_RUNNING even if the first call has missed the ticket's deadline for reporting an outcome", async () => {
     scene.link.expireTicket(ticket.id);
     await expect(second(ticket, PAYMENT, { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_RUNNING' });
   });
@@ -110,7 +110,7 @@ describe("a file store for ticket results, when another process started the tick
     return marker;
   };
 
-  it('tells whether that process is suspended or dead from the socket it listens on, not from its process id', async () => {
+  it('treats that process as alive while its Unix socket is open, even if suspended, and as dead once it is killed', async () => {
     const listen = "require('net').createServer().listen(process.argv[1], () => console.log())";
     const child = spawn(process.execPath, ['-e', listen, begin(process.pid)], { cwd: folder });
     try {
@@ -125,14 +125,14 @@ describe("a file store for ticket results, when another process started the tick
     expect(readdirSync(folder).sort()).toEqual(['store-id', 't.begun']);
   });
 
-  it('checks liveness by process id if the marker file is not a socket', async () => {
+  it('checks by process id whether that process is alive, if the process has no Unix socket to probe', async () => {
     writeFileSync(join(folder, begin(process.pid)), '');
     expect(await look()).toBe('running');
     writeFileSync(join(folder, begin(spawnSync(process.execPath, ['--version']).pid)), '');
     expect(await look()).toBe('begun');
   });
 
-  it('treats an empty start marker file, as version 0.2.0 wrote it, as an interrupted action', async () => {
+  it('reports the action as interrupted if the file that marks its start is empty, as in version 0.2.0', async () => {
     writeFileSync(join(folder, 't.begun'), '');
     expect(await look()).toBe('begun');
   });

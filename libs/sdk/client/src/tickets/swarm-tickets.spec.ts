@@ -43,7 +43,7 @@ describe("fetching a receipt (a ticket's state signed by members)", () => {
   });
 
   it.each(['UNKNOWN_TICKET', 'WRONG_STATE'])(
-    'reports an unsigned %s error response as a plain rejection, not as a verified error (StateError)',
+    "fails with an error type that marks the members' error as unverified, if that error is unsigned (code: %s)",
     async (code) => {
       const forged = { ticket: { ...granted, state: 'no_effect' } };
       scene.link.all(ofReceipts(() => Promise.reject(new RefusedRequest(404, code, code, code, forged))));
@@ -70,7 +70,7 @@ describe('waiting for a ticket', () => {
     asked = await settled(scene.ask({ key: 'asked' }));
   });
 
-  it('returns when that ticket is granted, and ignores a ticket whose id has the same prefix', async () => {
+  it('returns when that ticket is granted, not when another ticket whose id starts with the same digits is granted', async () => {
     const waiting = tickets.wait(asked);
     while (scene.link.state.revision < asked.id * 10 - 1) scene.link.run({ op: 'put', key: 'a', value: '' });
     await settled(tickets.vote(await settled(scene.ask({ key: 'alike' })), true));
@@ -78,7 +78,7 @@ describe('waiting for a ticket', () => {
     expect(await settled(waiting)).toMatchObject({ id: asked.id, state: 'granted', votes: [{ reason: 'due' }] });
   });
 
-  it('returns at any final state, even if the caller waits for a different state', async () => {
+  it('ends when the ticket reaches a final state such as "revoked", even if the caller waits for a different state', async () => {
     const waiting = tickets.wait(asked.id, { until: ['done'] });
     await settled(tickets.vote(asked, true));
     await settled(scene.agent.tickets.revoke(asked.id));
@@ -111,7 +111,7 @@ describe('waiting for a ticket', () => {
   });
 });
 
-describe('approval policies and halts (emergency stops of tickets)', () => {
+describe('approval policies and emergency stops for tickets', () => {
   it('are set by an operator, readable by other clients, and delivered to watchers', async () => {
     const operator = scene.link.client(OPERATOR.privateKey).tickets;
     const watch = tickets.watch({ after: granted.revision });
@@ -133,7 +133,7 @@ describe('approval policies and halts (emergency stops of tickets)', () => {
     ]);
   });
 
-  it('are readable by a client that verifies no signatures, even if a lagging member first responds with NO_POLICY', async () => {
+  it('a client that verifies no signatures retries a policy read if a lagging member says that the policy does not exist', async () => {
     const policy = scene.link.state.tickets.policies.get('payments');
     const [behind, here] = [1, scene.link.state.revision];
     const revisions = [behind, here, here];

@@ -73,7 +73,7 @@ describe("verification of a receipt (a ticket's state signed by members)", () =>
     expect(verifyReceipt(renamed, other, primitives)).toMatchObject(refusal('signatures do not match'));
   });
 
-  it("accepts a receipt of a later epoch only with the epoch chain and that epoch's keys and voters", () => {
+  it('accepts a receipt issued after a membership change only with proof of the change and signatures from the new membership', () => {
     const later = link.receipt(started, [1, 4], 3);
     expect(verify(later)).toMatchObject({ holds: false, missing: 'epochs' });
     expect([verify(later, CHAIN), verify(receipt, CHAIN)]).toMatchObject(

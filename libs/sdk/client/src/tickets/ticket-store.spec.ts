@@ -24,7 +24,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['files', () => fileStore(join(folder, 'a', 'b'))],
   ['a database table', () => Promise.resolve(transactionStore(table))],
 ])('a store that records executed tickets in %s', (_, open) => {
-  it("keeps one store id, and runs a ticket's action only once, even if the store is opened several times", async () => {
+  it("has the same id in every opened instance, and runs a ticket's action only once across all instances", async () => {
     const stores = await Promise.all([open(), open(), open()]);
     expect(new Set(stores.map(({ id }) => id)).size).toBe(1);
     await Promise.all(stores.map((store) => store.once({ ticket: 't' }, work)));
@@ -32,7 +32,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(work).toHaveBeenCalledTimes(1);
   });
 
-  it('does not run a ticket whose fencing token is below the highest one of its resource', async () => {
+  it("does not run a ticket's action if it has already seen a higher fencing token for the same resource", async () => {
     const ends = [];
     for (const leave of [fenced(9), fenced(10), fenced(8), fenced(7, 'db'), fenced(9), fenced(8)])
       ends.push(await (await open()).once(leave, work));
@@ -40,7 +40,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(work).toHaveBeenCalledTimes(3);
   });
 
-  it('keeps the highest fencing token of concurrent calls', async () => {
+  it('remembers the highest fencing token among concurrent calls, and rejects a lower token afterwards', async () => {
     const store = await open();
     await Promise.all([5, 9, 3, 7].map((value) => store.once(fenced(value), work)));
     expect([await store.once(fenced(9), work), await store.once(fenced(8), work)]).toEqual([DONE, STALE_FENCE]);

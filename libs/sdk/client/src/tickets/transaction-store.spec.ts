@@ -34,7 +34,7 @@ describe('the database store for ticket results at the isolation level READ COMM
     expect(await overlap({ ticket: 't' }, { ticket: 't' })).toEqual([DONE, DONE]);
   });
 
-  it('rolls back if a concurrent call bypassed the lock and committed the same ticket', async () => {
+  it("rolls back an action's writes if another writer ignored the database lock and first committed a result for the same ticket", async () => {
     const ended = await transactionStore(database.table('one')).once({ ticket: 't' }, ({ writes }) => {
       writes.set('paid', 'again');
       database.rows.set('ticket-t', JSON.stringify(DONE));
@@ -43,7 +43,7 @@ describe('the database store for ticket results at the isolation level READ COMM
     expect([ended, database.rows.has('paid')]).toEqual([DONE, false]);
   });
 
-  it('rejects a lower fencing token while a call with a higher one is running', async () => {
+  it('rejects a call while another call with a higher fencing token is running on the same resource', async () => {
     const fenced = (value: number): StoredGrant => ({ ticket: `t-${value}`, fence: { resource: 'web', value } });
     expect(await overlap(fenced(9), fenced(8))).toEqual([DONE, STALE_FENCE]);
   });
@@ -76,7 +76,7 @@ describe('the database store for ticket results at the isolation level READ COMM
     expect(await store.once({ ticket: 'u', fence: { resource: 'web', value: 8 } }, work)).toEqual(STALE_FENCE);
   });
 
-  it("returns the stored result even if the table's put cannot update existing rows", async () => {
+  it('returns the first result to a repeated call, even if the SQL table allows only inserts', async () => {
     const table = database.table('one');
     const put: typeof table.put = (session, key, value) =>
       database.rows.has(key) ? Promise.reject(coded('23505')) : table.put(session, key, value);
@@ -87,38 +87,41 @@ describe('the database store for ticket results at the isolation level READ COMM
 });
 
 describe('the database store for ticket results with one shared connection', () => {
-  it.each(['merges', 'refuses'])('isolates concurrent calls if the database %s a second BEGIN', async (manner) => {
-    let committed = new Map<string, string>();
-    let open: Map<string, string> | undefined;
-    const connection = { rows: (): Map<string, string> => open ?? committed };
-    const store = transactionStore<typeof connection>({
-      id: manner,
-      async transaction(work) {
-        if (open !== undefined && manner === 'refuses')
-          throw new Error('cannot start a transaction within a transaction');
-        open ??= new Map(committed);
-        try {
-          const result = await work(connection);
-          committed = connection.rows();
-          return result;
-        } finally {
-          open = undefined;
-        }
-      },
-      get: ({ rows }, key) => rows().get(key),
-      put: ({ rows }, key, value) => rows().set(key, value),
-    });
-    const pay = (ticket: string): Promise<unknown> =>
-      store.once({ ticket }, async ({ rows }) => {
-        rows().set(`paid-${ticket}`, '90');
-        await new Promise(setImmediate);
-        if (ticket === 'b') throw new Error('declined');
-        return DONE;
+  it.each(['merges', 'refuses'])(
+    'keeps the transactions of concurrent calls separate, even on a database that %s nested transactions',
+    async (manner) => {
+      let committed = new Map<string, string>();
+      let open: Map<string, string> | undefined;
+      const connection = { rows: (): Map<string, string> => open ?? committed };
+      const store = transactionStore<typeof connection>({
+        id: manner,
+        async transaction(work) {
+          if (open !== undefined && manner === 'refuses')
+            throw new Error('cannot start a transaction within a transaction');
+          open ??= new Map(committed);
+          try {
+            const result = await work(connection);
+            committed = connection.rows();
+            return result;
+          } finally {
+            open = undefined;
+          }
+        },
+        get: ({ rows }, key) => rows().get(key),
+        put: ({ rows }, key, value) => rows().set(key, value),
       });
-    const ends = await Promise.all(['a', 'b', 'c'].map((ticket) => pay(ticket).catch(String)));
-    expect(ends).toEqual([DONE, 'Error: declined', DONE]);
-    expect([...committed.keys()].filter((key) => key.startsWith('paid')).sort()).toEqual(['paid-a', 'paid-c']);
-  });
+      const pay = (ticket: string): Promise<unknown> =>
+        store.once({ ticket }, async ({ rows }) => {
+          rows().set(`paid-${ticket}`, '90');
+          await new Promise(setImmediate);
+          if (ticket === 'b') throw new Error('declined');
+          return DONE;
+        });
+      const ends = await Promise.all(['a', 'b', 'c'].map((ticket) => pay(ticket).catch(String)));
+      expect(ends).toEqual([DONE, 'Error: declined', DONE]);
+      expect([...committed.keys()].filter((key) => key.startsWith('paid')).sort()).toEqual(['paid-a', 'paid-c']);
+    },
+  );
 });
 
 describe('an approved action whose database transaction is rolled back', () => {
@@ -169,7 +172,7 @@ describe('an approved action whose database transaction is rolled back', () => {
   it.each<[string, Error]>([
     ['for longer than its timeout', coded('40001')],
     ['with an unknown error', new Error('what now')],
-  ])('can still be retried with the same ticket if commits fail %s', async (_, cause) => {
+  ])("succeeds in a later call with the same ticket, after the first call's commits failed %s", async (_, cause) => {
     const now = performance.now.bind(performance);
     let aheadMs = 0;
     jest.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
@@ -189,7 +192,7 @@ describe('an approved action whose database transaction is rolled back', () => {
     expect(scene.now(ticket)?.state).toBe('granted');
   });
 
-  it('returns the result of the call that committed meanwhile, not its own', async () => {
+  it('returns the result of a concurrent call that committed the same ticket first', async () => {
     database.beforeCommit = ({ writes }) => {
       database.beforeCommit = () => undefined;
       for (const key of writes.keys()) database.rows.set(key, JSON.stringify({ ...DONE, result: '"other"', run: 'x' }));
@@ -204,14 +207,14 @@ describe('an approved action whose database transaction is rolled back', () => {
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
-  it('fails with UNSURE (outcome unknown) if the action hides the rollback and returns normally', async () => {
+  it('is reported as having an unknown outcome, and is not repeated, if it returns normally despite the rollback', async () => {
     effect.mockImplementation((_, { transaction }) => transaction.writes.clear());
     await expect(pay()).rejects.toMatchObject({ code: 'UNSURE', ticket: { state: 'unsure' } });
     await expect(pay()).rejects.toMatchObject({ code: 'UNSURE' });
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
-  it('commits without the result, and warns, if the result is too long for the column', async () => {
+  it('is committed without a stored result, with a warning, if its result was too long for the database column', async () => {
     const { put } = database.table('bank');
     table = { ...table, put: (...row) => (row[2].length > 255 ? Promise.reject(coded('22001')) : put(...row)) };
     jest.spyOn(process, 'emitWarning').mockImplementation();

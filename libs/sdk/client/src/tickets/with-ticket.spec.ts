@@ -98,7 +98,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([1, 'done']);
   });
 
-  it('rejects a ticket whose execution another call began with a different result store', async () => {
+  it('fails if another call is already executing the same ticket with a different result store', async () => {
     const resume = await pausedPayment();
     const other = transactionStore(Object.assign(new MemoryTable(), { id: 'other' }));
     expect(await codeOf(payWith({ store: other })(ticket, PAYMENT))).toBe('WRONG_STATE');
@@ -112,7 +112,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     ['finish', false, 'UNREPORTED', 1],
     ['finish', true, 'UNREPORTED', 1],
   ])(
-    "runs the action once when retried after the ticket's %s request failed (the cluster executed that request: %s)",
+    'runs the action exactly once if retried after a request to the cluster failed (request: %s, took effect: %s)',
     async (step, isExecuted, code, runs) => {
       lose(step, isExecuted);
       expect([await codeOf(pay()), effect.mock.calls.length]).toEqual([code, runs]);
@@ -122,7 +122,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     },
   );
 
-  it('reports the locally stored outcome to the cluster on retry, even after the ticket timed out', async () => {
+  it('reports the stored outcome to the cluster when retried after a lost report, even if the ticket has since timed out', async () => {
     lose('finish');
     await codeOf(pay());
     scene.link.all(undefined);
@@ -144,15 +144,12 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     ['an emergency stop', () => scene.link.operate({ op: 'halt', scope: 'all' })],
     ['a ticket timeout', () => scene.link.expireTicket(ticket.id)],
     ['a new policy', () => scene.policy({ executors: [] })],
-  ])(
-    'skips the action in a stalled call after a second call closed the ticket as not executed because of %s',
-    async (_, stop) => {
-      const resume = await pausedPayment();
-      stop();
-      expect([await codeOf(pay()), await resume()]).toEqual(['NO_EFFECT', 'NO_EFFECT']);
-      expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([0, 'no_effect']);
-    },
-  );
+  ])('does not run the action if, while the call was stalled, its ticket was closed because of %s', async (_, stop) => {
+    const resume = await pausedPayment();
+    stop();
+    expect([await codeOf(pay()), await resume()]).toEqual(['NO_EFFECT', 'NO_EFFECT']);
+    expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([0, 'no_effect']);
+  });
 
   it('skips the action if the signed approval expires while the call is stalled', async () => {
     const resume = await pausedPayment();
@@ -160,7 +157,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect([await resume(), effect.mock.calls.length, scene.now(ticket)?.state]).toEqual(['NO_EFFECT', 0, 'no_effect']);
   });
 
-  it("detects an expired approval by elapsed time if the local clock is behind the cluster's clock", async () => {
+  it("does not run the action after its approval has expired, even if the local clock is behind the cluster's clock", async () => {
     scene.link.aheadMs = 600_000;
     const resume = await pausedPayment();
     const now = performance.now.bind(performance);
@@ -168,7 +165,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect([await resume(), effect.mock.calls.length]).toEqual(['NO_EFFECT', 0]);
   });
 
-  it('skips the action in a stalled call after a later ticket has used the same exclusive resource', async () => {
+  it('does not run the action if, while the call was stalled, a newer ticket used the same exclusive resource', async () => {
     const resource = 'bank';
     scene.policy({ exclusive: true });
     const [first, second] = [await scene.ask({ key: 'first', resource }), await scene.ask({ key: 'second', resource })];
@@ -187,7 +184,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     [new EffectError('failed', 'declined', 5), 'FAILED', { state: 'failed', cost: 5 }],
     [new EffectError('no_effect', '\u{1f600}x'.repeat(300)), 'NO_EFFECT', { state: 'no_effect', cost: 0 }],
   ])(
-    'records the outcome that the action declares by throwing EffectError, and does not run it again (case %#)',
+    'records the outcome stated in an EffectError that the action throws, and does not repeat the action (case %#)',
     async (error, code, ended) => {
       effect.mockImplementation(throwing(error));
       await expect(pay()).rejects.toMatchObject({ code, ticket: ended, cause: error });
@@ -219,11 +216,14 @@ describe('error handling for an approved action with a database store', () => {
   it.each([
     ['fails', 2],
     ['answer lost', 1],
-  ] as const)('commits the action exactly once despite a fault in the first COMMIT ("%s")', async (fault, runs) => {
-    table.fault = fault;
-    expect(await pay()).toMatchObject({ repeated: false, ticket: { state: 'done' } });
-    expect([table.rows.has('paid'), effect.mock.calls.length]).toEqual([true, runs]);
-  });
+  ] as const)(
+    'commits the action exactly once if the first COMMIT fails or its response is lost (case: %s)',
+    async (fault, runs) => {
+      table.fault = fault;
+      expect(await pay()).toMatchObject({ repeated: false, ticket: { state: 'done' } });
+      expect([table.rows.has('paid'), effect.mock.calls.length]).toEqual([true, runs]);
+    },
+  );
 
   it.each([new Error('token hunter2'), new EffectError('no_effect', 'no')])(
     'rolls back an action that throws (case %#)',
@@ -251,7 +251,7 @@ describe('running an approved action (withTicket)', () => {
     ['a negative cost', { cost: () => -1 }, PAYMENT, 'INVALID_FIELD'],
     ['arguments that are not JSON', {}, { ...PAYMENT, invoice: new Date() as never }, 'INVALID_FIELD'],
   ])(
-    "neither uses the ticket nor returns an earlier call's stored result when called with %s",
+    'fails, without using up the ticket or revealing a stored result, if the call departs from the approval by having %s',
     async (_, options, payment, code) => {
       expect([await codeOf(payWith(options)(ticket, payment)), scene.now(ticket)?.state]).toEqual([code, 'granted']);
       await pay();
@@ -268,7 +268,7 @@ describe('running an approved action (withTicket)', () => {
     ]);
   });
 
-  it('accepts arguments that the ticket stores only as a salted hash only if the caller supplies the salt', async () => {
+  it("requires the caller to supply the salt if the ticket stores the action's arguments as a salted hash", async () => {
     const salt = 'sixteen letters!';
     const hidden = await scene.ask({ key: 'hidden', salt });
     expect([hidden.arguments, await codeOf(pay(hidden))]).toEqual([null, 'ARGUMENTS_DIFFER']);

@@ -110,7 +110,7 @@ describe('lint rules for imports and globals', () => {
   }, 120_000);
 
   it.each(rows.map((row, index) => ({ ...row, index })))(
-    'report exactly the expected violations, if any, in $from for the code: $text',
+    'flag a code sample only if it breaks a restriction that applies to its location (location: $from, code: $text)',
     ({ index, breaks }) => {
       expect(verdicts[index]?.map(({ ruleId }) => ruleId).sort()).toEqual(breaks);
     },

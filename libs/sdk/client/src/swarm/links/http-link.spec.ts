@@ -93,11 +93,14 @@ describe.each([
     ['breaks off', ['breaks off']],
     ['is not ready', ['is not ready', 'answers']],
     ['refuses', ['refuses']],
-  ])('resends a proposal only after a temporary rejection (case: the first member %s)', async (behaviour, heard) => {
-    const members = await link(behaviour, 'answers');
-    await members.ask('propose', { value: 1 }, options).catch(() => undefined);
-    expect(asked).toEqual(heard);
-  });
+  ])(
+    'resends a proposal to the next member only if the first responds that it is not ready (case: the first member %s)',
+    async (behaviour, heard) => {
+      const members = await link(behaviour, 'answers');
+      await members.ask('propose', { value: 1 }, options).catch(() => undefined);
+      expect(asked).toEqual(heard);
+    },
+  );
 
   it('rejects an empty id in the URL path without sending a request', async () => {
     await expect((await link('answers')).ask('consensus', { proposal_id: '' }, options)).rejects.toMatchObject({

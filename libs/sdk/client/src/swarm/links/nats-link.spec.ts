@@ -36,7 +36,7 @@ describe("the client's NATS transport", () => {
   });
 
   it.each([undefined, 503])(
-    'addresses members individually after a request to their shared subject fails (error status: %s)',
+    'switches to per-member subjects after a request to the subject shared by all members fails (error status: %s)',
     async (status) => {
       const members = link((subject) => subject.endsWith('.b'), status);
       while ((await ask(members)) === 'no answer' && asked.length < 10);
