@@ -28,7 +28,7 @@ it('every dashboard panel has a description, and no empty legend', () => {
   }
 });
 
-it('metric names follow the Prometheus conventions, except those in fixed-names.json', () => {
+it('metric names follow the Prometheus conventions, apart from an explicit list of exceptions', () => {
   const odd = metrics.filter(
     ({ name, type }) =>
       (type === 'counter') !== name.endsWith('_total') ||

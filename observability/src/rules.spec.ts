@@ -42,7 +42,7 @@ describe.each(alerts)('the alert $alert', ({ alert, expr, labels, annotations = 
     expect(annotations['runbook']).toBe(`${config.docsUrl}/operating/alerts.md#${alert.toLowerCase()}`);
   });
 
-  it('has a test scenario in which it fires, and its metrics also appear in the test scenario of a healthy cluster', () => {
+  it('is tested both with metrics that make it fire and with the metrics of a healthy cluster', () => {
     expect([...fired]).toContain(alert);
     const series = normal.flatMap(({ input_series: given }) =>
       given.flatMap(({ series: each }) => [...metricsIn(each)]),

@@ -15,11 +15,11 @@ describe('the assignment of test files to test runs', () => {
     ['e2e/src/a.spec.ts', 'full'],
     ['e2e/src/a.quick.spec.ts', 'quick'],
     ['e2e/browser/a.gate.spec.ts', 'gate'],
-  ])('puts the file %s in the "%s" test run', (spec, tier) => {
+  ])('chooses the run from the file\'s directory and name suffix (%s: "%s" run)', (spec, tier) => {
     expect(tierOf(spec)).toBe(tier);
   });
 
-  it('puts every test file either in the per-commit run (gate) or in exactly one part of the full run', () => {
+  it('puts every test file either in the per-commit run or in exactly one part of the full run', () => {
     const specs = findSpecs(resolve(__dirname, '../../..'));
     const { quick, gate, full } = planOf(specs, SETTING);
     expect(specs).toContain('tools/checks/src/plan.spec.ts');
@@ -28,7 +28,7 @@ describe('the assignment of test files to test runs', () => {
   });
 
   it.each(['other/a.spec.ts', 'other/a.gate.spec.ts'])(
-    'throws for the file %s, because no test run covers its directory',
+    'throws for a test file in a directory that no run covers (%s)',
     (spec) => {
       expect(() => planOf([spec], SETTING)).toThrow(`no test run includes ${spec}`);
     },

@@ -27,13 +27,13 @@ describe('the recorded test results that a release requires', () => {
     expect(hasPassed(root, 'units', 'another commit')).toBe(false);
   });
 
-  it('replace a pass with a later failure', () => {
+  it('no longer count a test suite as passed once it fails on the same commit', () => {
     recordRun(root, 'units', () => PASS);
     recordRun(root, 'units', () => withFailure(PASS, 'a test'));
     expect(hasPassed(root, 'units', commit)).toBe(false);
   });
 
-  it('do not count a pass if files changed during the run', () => {
+  it('do not count a passing run if the working tree changed while the tests ran', () => {
     recordRun(root, 'units', () => {
       writeFileSync(join(root, 'new'), '');
       return PASS;

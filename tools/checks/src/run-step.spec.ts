@@ -10,8 +10,8 @@ const run = (code: string, more: Partial<Step> = {}) =>
   runStep({ name: 'step', command: ['node', '-e', code], ...more }, ROOT, process.env);
 const writing = (report: object) => `fs.writeFileSync(process.env.TEST_REPORT, '${JSON.stringify(report)}');`;
 
-describe('a step of a test run', () => {
-  it('counts as one passed test if its command succeeds', () => {
+describe('the script that runs one test command and reports its result', () => {
+  it('counts a successful command as one passed test', () => {
     expect(run('0')).toMatchObject({ passed: 1, failed: 0 });
   });
 
@@ -23,13 +23,13 @@ describe('a step of a test run', () => {
     ['reports a failure, but exits with 0', writing({ passed: 1, failed: 1 }), {}, 'step'],
     ['crashes after a clean report', `${writing({ passed: 1 })} process.exit(1)`, {}, 'step: exit code 1'],
     ['omits a suite', writing({ passed: 1 }), { specs: ['a.spec.ts'] }, 'a.spec.ts: the suite did not run'],
-  ])('fails if its command %s', (_, code, more, failure) => {
+  ])('reports a failure if the command %s', (_, code, more, failure) => {
     const report = run(code, more);
     expect(report.failures).toEqual([expect.stringContaining(failure)]);
     expect(summaryOf(report)).toMatch(/\n\d passed, 1 failed$/);
   });
 
-  it('counts failed, skipped and unloadable Jest tests as failures, and measures each suite', () => {
+  it("counts failed tests, skipped tests and unloadable Jest files as failures, and records each file's CPU time", () => {
     const rootDir = mkdtempSync(join(tmpdir(), 'concordat-jest-'));
     const busy = 'const from = process.cpuUsage(); while (process.cpuUsage(from).user < 100_000);';
     const tests = `it('passes', () => { ${busy} }); it('throws', () => { throw 1; }); it['skip']('idle', () => {});`;

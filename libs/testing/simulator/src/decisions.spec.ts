@@ -6,7 +6,7 @@ it.each([
   { survivors: 1, last: 1, oldest: 1 },
   { survivors: 2, last: 2, oldest: 1 },
 ])(
-  'a simulated decision log that crashes while writing 2 decisions into a gap (sequences 1 to 64) ends at sequence $last if $survivors of them reached the disk',
+  'a simulated log that crashes while backfilling skipped entries ends at the last entry saved, or is unchanged if none was ($survivors saved, ends at $last)',
   (row) => {
     const store = new SimulatedDecisions({ index: 0 as never, watch: NO_WATCH });
     store.appendGap(1, 64);

@@ -57,7 +57,7 @@ const faultsIn = (text: string): string[] =>
   FORBIDDEN.filter(([, pattern]) => pattern.test(withoutComments(text))).map(([what]) => what);
 
 describe('the determinism check of simulated code', () => {
-  it('finds the source files', () => expect(sources.length).toBeGreaterThan(90));
+  it('finds more than 90 source files to scan', () => expect(sources.length).toBeGreaterThan(90));
 
   it.each(sources.map((path) => path.slice(LIBS.length + 1)))('finds no nondeterministic API in %s', (path) => {
     expect(faultsIn(readFileSync(join(LIBS, path), 'utf8'))).toEqual([]);

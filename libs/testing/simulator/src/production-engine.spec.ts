@@ -75,7 +75,7 @@ describe('the check that the simulator runs production code', () => {
   const pathsWith = (pattern: RegExp): string[] =>
     sources.filter(({ text }) => pattern.test(text)).map(({ path }) => relative(LIBS, path));
 
-  it('finds replicas and hosts created only in the expected files', () => {
+  it('confirms that only three designated simulator files create replicas or their runtimes', () => {
     expect(pathsWith(/\bcreateReplica\(/)).toEqual([
       'testing/simulator/src/world/epoch-runtime.ts',
       'testing/simulator/src/world/lockstep.ts',
@@ -83,5 +83,6 @@ describe('the check that the simulator runs production code', () => {
     expect(pathsWith(/\bnew ReplicaHost\b/)).toEqual(['testing/simulator/src/world/watched-host.ts']);
   });
 
-  it("finds no direct call of a replica's step function", () => expect(pathsWith(/\.step\(/)).toEqual([]));
+  it("confirms that the simulator never bypasses the production runtime by calling a replica's step function directly", () =>
+    expect(pathsWith(/\.step\(/)).toEqual([]));
 });

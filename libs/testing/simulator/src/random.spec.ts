@@ -14,7 +14,7 @@ describe("the simulator's seeded random number generator", () => {
     expect(draw(7)).not.toEqual(draw(7 + 2 ** 40));
   });
 
-  it('forks generators that later draws of the parent do not change', () => {
+  it('creates child generators whose output is unaffected by later use of the parent', () => {
     const one = new Random(3);
     const two = new Random(3);
     const [forkOne, forkTwo] = [one.fork(), two.fork()];

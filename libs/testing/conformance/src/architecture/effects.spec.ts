@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 
 const ROOT = resolve(__dirname, '../../../../..');
 
-it("only the replica's runtime (host) has code that performs the I/O that the consensus engine requests", () => {
+it('the I/O actions that the consensus engine requests are performed in only one source file', () => {
   const handlers = ['apps', 'libs']
     .flatMap((top) =>
       readdirSync(join(ROOT, top), { recursive: true, encoding: 'utf8' }).map((name) => `${top}/${name}`),

@@ -24,7 +24,7 @@ const offending = (files: readonly string[]): string[] =>
       .map((line) => `${file}: ${line.trim()}`),
   );
 
-describe('commands and paths that work only in a repository clone', () => {
+describe('instructions that work only in a clone of the source repository', () => {
   it('do not appear in the CLI, the services, the client or the web interface', () => {
     const files = ['apps', ...readdirSync(join(ROOT, 'libs')).map((layer) => `libs/${layer}`)]
       .flatMap((kind) => readdirSync(join(ROOT, kind)).map((project) => `${kind}/${project}/src`))

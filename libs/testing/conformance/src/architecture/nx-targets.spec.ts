@@ -57,7 +57,7 @@ function undeclaredPaths(project: Project): string[] {
     });
 }
 
-describe('the Nx targets', () => {
+describe('the Nx build configuration', () => {
   let projects: Project[] = [];
   const withTests = (): Project[] => projects.filter(({ targets }) => targets['test'] !== undefined);
 
@@ -67,11 +67,11 @@ describe('the Nx targets', () => {
     projects = JSON.parse(output.toString()) as Project[];
   }, 120_000);
 
-  it('depend on the libraries that a project imports', () => {
+  it('records an imported library as a dependency of the importing project', () => {
     expect(projects.find(({ name }) => name === 'consensus-node')?.imports).toContain('consensus');
   });
 
-  it('cover every project, and are cached', () => {
+  it('gives every project cached lint, type check, test and build tasks, where they apply', () => {
     const missing = projects.flatMap(({ name, root, tags, targets, bundleFolders }) => {
       const has = (file: string): boolean => existsSync(join(ROOT, root, file));
       const cached = {
@@ -88,7 +88,7 @@ describe('the Nx targets', () => {
     expect(missing).toEqual([]);
   });
 
-  it('declare as a build output every directory into which the build writes bundles', () => {
+  it('declares as a build output every directory into which the build writes bundles', () => {
     const undeclared = projects.flatMap(({ root, targets, bundleFolders }) => {
       const outputs = (targets['build']?.outputs ?? []).map((output) => output.replace('{projectRoot}', root));
       return bundleFolders.filter((folder) => !outputs.includes(WORKSPACE + folder));
@@ -96,11 +96,11 @@ describe('the Nx targets', () => {
     expect(undeclared).toEqual([]);
   });
 
-  it('declare every environment variable that a test reads, in `readByTests`', () => {
+  it('declares every environment variable that a test reads as an input of the test cache', () => {
     expect(withTests().flatMap(undeclaredVariables)).toEqual([]);
   });
 
-  it('declare every path outside its project that a test reads, in `readByTests`', () => {
+  it('declares every path that a test reads outside its own project as an input of the test cache', () => {
     expect(withTests().flatMap(undeclaredPaths)).toEqual([]);
   });
 });

@@ -41,18 +41,18 @@ function errorsIn(library: string, text: string): string[] {
 
 const PLATFORM = ['process', 'Buffer', 'setTimeout', 'fetch', 'console', 'performance', 'document'];
 
-describe.each(pureLibraries)('the platform-independent library libs/%s', (library) => {
-  it('fails to compile code that uses Node.js or browser APIs', () => {
+describe.each(pureLibraries)('the TypeScript configuration of the platform-independent library libs/%s', (library) => {
+  it('rejects code that uses Node.js or browser APIs', () => {
     const errors = errorsIn(library, `import 'node:fs';\nexport const seen = [${PLATFORM.join(', ')}];\n`);
     for (const name of [...PLATFORM, 'node:fs']) expect(errors.join('\n')).toContain(`'${name}'`);
     expect(errors).toHaveLength(PLATFORM.length + 1);
   });
 
-  it('compiles plain ECMAScript', () => {
+  it('accepts code that uses only standard JavaScript APIs', () => {
     expect(errorsIn(library, 'export const sorted = new Uint8Array([2, 1]).toSorted();\n')).toEqual([]);
   });
 });
 
-it('the platform independence check covers the core libraries', () => {
+it('the consensus, protocol and records libraries are among those checked for use of Node.js or browser APIs', () => {
   expect(pureLibraries).toEqual(expect.arrayContaining(['core/consensus', 'core/protocol', 'core/records']));
 });

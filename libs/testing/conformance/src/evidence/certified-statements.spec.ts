@@ -67,9 +67,9 @@ const ROWS: readonly (readonly [name: string, engine: EngineName, statements: re
   ['stable', 'hotstuff', of('checkpoint 0/8', 0, 1, 3)],
 ];
 
-describe('the individual signed votes inside quorum certificates', () => {
+describe('extracting signed votes from the quorum certificates inside a message', () => {
   it.each(ROWS)(
-    'are extracted with valid signatures from the test vector for the "%s" message of %s',
+    'returns the expected votes with valid signatures (sample message "%s", engine %s)',
     (name, engine, statements) => expect(inside(name, engine)).toEqual(statements),
   );
 });

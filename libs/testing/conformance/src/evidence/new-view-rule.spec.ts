@@ -161,7 +161,7 @@ describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
     );
   });
 
-  it("agrees with the engine's check if VIEW-CHANGEs also carry fast-path votes", () => {
+  it("gives the same verdict as the consensus engine's own validation if VIEW-CHANGEs also report their senders' latest votes", () => {
     const vote = fc.record({
       view: fc.nat({ max: VIEWS - 1 }),
       name: fc.constantFrom('a', 'a', 'a', 'a', 'b', 'null'),

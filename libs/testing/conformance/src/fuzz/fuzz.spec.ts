@@ -11,7 +11,7 @@ const SIGNATURES = 400;
 const MESSAGES = 3000;
 
 describe('Ed25519 signature fuzzing', () => {
-  it('gets the expected verdict from every backend', () => {
+  it('finds that every crypto backend accepts the valid signatures and rejects the invalid ones', () => {
     const run = new SignatureRun(SEED, ed25519Backends());
     for (let index = 0; index < SIGNATURES; index++) run.check(index);
     const counts = [...run.counts.values()];

@@ -59,7 +59,7 @@ describe('the setup and health check scripts', () => {
     );
   });
 
-  it('reach a service whose HTTP settings are in quotation marks', async () => {
+  it('report a running service as healthy even if the values of its HTTP environment variables are in quotation marks', async () => {
     const server = createServer((request, response) => response.end(request.url));
     await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
     const { port } = server.address() as AddressInfo;

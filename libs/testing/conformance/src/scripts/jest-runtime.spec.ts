@@ -7,7 +7,7 @@ describe('the Jest runtime', () => {
     expect(readFileSync(__filename, 'utf8').split('\n')[line - 1]).toContain("new Error('marker')");
   });
 
-  it('evaluates a compiled module again for each module registry', () => {
+  it('creates a fresh instance of a module in each `jest.isolateModules` call', () => {
     const loaded: unknown[] = [];
     const load = () => loaded.push(jest.requireActual<{ Writer: unknown }>('@concordat/protocol').Writer);
     jest.isolateModules(load);

@@ -3,7 +3,7 @@ import { until } from '@concordat/until';
 describe('the polling test helper `until`', () => {
   afterEach(() => jest.useRealTimers());
 
-  it('polls again after undefined, false or an exception', async () => {
+  it('polls again if the condition returns undefined, returns false or throws', async () => {
     const probe = jest
       .fn<unknown, []>()
       .mockReturnValueOnce(undefined)
@@ -14,9 +14,12 @@ describe('the polling test helper `until`', () => {
     expect(probe).toHaveBeenCalledTimes(4);
   });
 
-  it.each([0, '', null])('accepts %j as a result', async (value) => {
-    expect(await until('a value', () => value)).toBe(value);
-  });
+  it.each([0, '', null])(
+    'stops polling and returns the result if it is a falsy value other than false or undefined (%j)',
+    async (value) => {
+      expect(await until('a value', () => value)).toBe(value);
+    },
+  );
 
   it('rejects at the deadline with the name of the condition and the last exception', async () => {
     const cause = new Error('refused');
@@ -26,7 +29,7 @@ describe('the polling test helper `until`', () => {
     });
   });
 
-  it('reaches its deadline while Jest fakes the timers', async () => {
+  it("still times out when Jest's fake timers are active", async () => {
     jest.useFakeTimers();
     await expect(until('a value', () => false, 5)).rejects.toThrow('timed out');
   });

@@ -175,7 +175,7 @@ beforeAll(() => {
 });
 
 describe("the state machine's test vector file state.json", () => {
-  it("matches the ledger's current output", () => {
+  it("matches the state machine's current output", () => {
     expect(createGolden()).toEqual(stored());
   });
 
@@ -191,7 +191,7 @@ describe("the state machine's test vector file state.json", () => {
       expect(purposeDigest(hash, 'state', fromHex(state.digest_bytes))).toBe(state.state_digest);
   });
 
-  it('has states from which a restored ledger replays the log to the same final state', () => {
+  it('contains snapshots that each lead to the same final state when the rest of the log is replayed', () => {
     const { states } = stored();
     for (const { sequence, hex } of states) {
       const ledger = createLedger();

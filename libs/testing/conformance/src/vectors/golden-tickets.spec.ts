@@ -178,12 +178,12 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FILE]);
 });
 
-describe('the golden ticket scenario in tickets.json', () => {
-  it("matches the ledger's current output", () => {
+describe('the recorded ticket test scenario in tickets.json', () => {
+  it("matches the state machine's current output", () => {
     expect(createGolden()).toEqual(stored());
   });
 
-  it('gives the same results if the ledger is restored from a snapshot after each step', () => {
+  it('gives the same results if the state machine is restored from a snapshot after each step', () => {
     let ledger = createLedger();
     const log = LOG.map((step) => {
       const [executed, restored] = [execute(ledger, step), createLedger()];
@@ -207,7 +207,7 @@ describe('the golden ticket scenario in tickets.json', () => {
     );
   });
 
-  it('has a receipt that verifies, but not after its cost is changed', () => {
+  it("contains a valid proof of a ticket's approval, which becomes invalid if the ticket's cost limit is altered", () => {
     const { receipt, genesis: json } = stored();
     const [trusted, primitives] = [genesisFromJson(json), verifierPrimitives('ed25519')];
     const action = { executor: id('payer'), kind: 'pay', resource: 'bank', arguments: PAYMENT, nowMs: START_MS + 4000 };

@@ -47,15 +47,17 @@ describe('the expected verdict for an Ed25519 test vector', () => {
     [['low_order_component_A'], false],
     [['low_order_R', 'non_canonical_R'], false],
     [['low_order_component_R', 'low_order_residue'], false],
-  ])('is derived from its edge-case flags %j (signature accepted: %s)', (flags, accepted) =>
-    expect(acceptedByFlags(flags)).toBe(accepted),
+  ])(
+    'is "accept" only if the vector is not flagged as a forbidden edge case (flags %j, accepted: %s)',
+    (flags, accepted) => expect(acceptedByFlags(flags)).toBe(accepted),
   );
 
-  it('throws for an unknown flag', () => expect(() => acceptedByFlags(['new'])).toThrow('the flag new'));
+  it('cannot be computed if the vector has an unknown edge-case flag', () =>
+    expect(() => acceptedByFlags(['new'])).toThrow('the flag new'));
 });
 
 it.each(['', join(tmpdir(), 'nothing-is-here')])(
-  'the test vector runner exits with a one-line hint if the directory "%s" does not exist',
+  'the test vector runner fails with a one-line hint if its input directory is unset or missing (path: "%s")',
   (folder) => {
     const said = jest.spyOn(console, 'error').mockImplementation(() => undefined);
     expect(main(folder)).toBe(1);

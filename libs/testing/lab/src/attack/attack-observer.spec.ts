@@ -8,7 +8,7 @@ import { temporaryFolder } from '@concordat/tooling/testing';
 import { AttackObserver, watchersOf, type Observation } from './attack-observer';
 import { AttackedSwarm } from './attacked-swarm';
 
-describe("the recorder of the monitoring services' reactions to a staged attack", () => {
+describe('the recorder of how monitoring services react to a test attack', () => {
   const folder = temporaryFolder();
   const { genesis } = openSwarmState({ folder: join(folder.path, 'swarm'), swarm: 'local' });
   const remarks: Observation[] = [];

@@ -22,7 +22,7 @@ describe('the NATS frame reader', () => {
   it.each([
     ['a NATS protocol line is too long', 'x'.repeat(70_000)],
     ['a NATS payload', 'PUB a 999999999999\r\n'],
-  ])('rejects oversized input with an error that contains "%s"', (says, sent) =>
+  ])('rejects an oversized protocol line or payload (error text: "%s")', (says, sent) =>
     expect(() => new FrameReader().take(Buffer.from(sent))).toThrow(says),
   );
 });

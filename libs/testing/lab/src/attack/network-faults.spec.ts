@@ -28,7 +28,7 @@ describe('injected network faults', () => {
     expect(judged(delay, 0.1)('out', STATUS)).toBe(45);
   });
 
-  it("`partition` drops a member's consensus messages in both directions for part of each period", () => {
+  it('`partition` periodically drops all consensus messages to and from a member', () => {
     nowMs = 5_000;
     const judge = judged(partition, 0.25);
     const fates = [0, 1_999, 2_000, 7_999, 8_000].map((afterMs) => {

@@ -32,12 +32,12 @@ function start(kind: 'equivocate' | 'collude' | 'flood', nodeIds: readonly strin
   return { members, stopLying, outcome };
 }
 
-describe('a staged attack that runs until the cluster counters it (--until-answered)', () => {
+describe('a test attack that is set to run until the cluster counters it', () => {
   it.each([
     ['equivocate', ['node-3']],
     ['collude', ['node-5', 'node-6']],
   ] as const)(
-    'continues after the first countermeasure until all attacking members have lost their vote: %s',
+    'continues until all attacking members have lost their voting rights, if their misbehaviour is provable (attack: %s)',
     async (kind, nodeIds) => {
       const { members, stopLying, outcome } = start(kind, nodeIds);
       for (const member of members) {
@@ -54,7 +54,7 @@ describe('a staged attack that runs until the cluster counters it (--until-answe
     expect(await start('flood', ['node-3']).outcome).toMatchObject({ isolated: [] });
   });
 
-  it('stops at its time limit if the attacking member never loses its vote', async () => {
+  it('stops at its time limit if the attacking member never loses its voting rights', async () => {
     expect(await start('equivocate', ['node-3'], SEVERAL_POLLS_MS).outcome).toMatchObject({ isolated: [] });
   });
 });

@@ -50,7 +50,7 @@ describe('the closed-loop load generator', () => {
     expect(p99Ms).toBeCloseTo(9, 1);
   });
 
-  it('counts rejected requests by reason, and retries', async () => {
+  it('counts rejected requests by reason, and keeps sending after a rejection', async () => {
     const clock = new WorkClock();
     let sent = 0;
     const refused: LoadClient = {
@@ -130,7 +130,7 @@ describe("the benchmark's load generation", () => {
     expect(received.every(({ subject }) => subject === 'bft.bench.api.submit')).toBe(true);
   });
 
-  it("sends unsigned JSON proposals to the members' API in an unsigned scenario", async () => {
+  it("sends plain JSON requests to the members' API if the scenario turns client signatures off", async () => {
     const [client] = createLoadClients(scenario({ signed: false, clients: 1, envelopeSize: 1 }), genesis, connection);
     expect(await client?.send()).toBe(1);
     expect(received.map((message) => [message.subject, message.json()])).toEqual([

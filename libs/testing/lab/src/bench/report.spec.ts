@@ -66,7 +66,7 @@ describe('a benchmark report', () => {
     expect(describeBench([{ ...entry, protocol }])).toContain(`\n${protocol}, 4 members, durable`);
   });
 
-  it('states that a run was not durable, and lists its failures', () => {
+  it("marks a run made without durable storage, and lists the run's request errors", () => {
     const text = describeBench([{ ...entry, durable: false }]);
     expect(text).toContain('NOT durable');
     expect(text).toContain('Failures: full');

@@ -1,6 +1,6 @@
 import { describeStep } from './report';
 
-it('the demo report marks a failed step, lists its payments and escapes control characters', () => {
+it("the report of the invoice payment demo marks a failed step, lists that step's payments and escapes control characters", () => {
   const bookings = [1, 2, 3].map((booking) => ({ booking, invoice: 17, amount: 9_000 }));
   const lines = [`refused, ERROR: \u001b[2J${'no member answers '.repeat(3).trim()}`];
   const step = { title: 'Title', invoice: 17, seen: {}, holds: false };

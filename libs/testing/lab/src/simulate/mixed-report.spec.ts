@@ -16,11 +16,14 @@ describe('the report of simulations that combine several workloads', () => {
     ['operators', 'applied_join'],
     ['unordered_reads', 'accepted_lock'],
     ['mixed', 'approved_finish'],
-  ])('shows the event counts of the section "%s" as JSON and as text', (field, event) => {
-    expect(reportWith(ALL)).toHaveProperty([field, event], 0);
-    expect(describeSimulation(reportWith(ALL))).toContain(event);
-    expect(reportWith({})).not.toHaveProperty(field);
-  });
+  ])(
+    'includes a workload\'s event counts in JSON and text output only if that workload is enabled (section "%s")',
+    (field, event) => {
+      expect(reportWith(ALL)).toHaveProperty([field, event], 0);
+      expect(describeSimulation(reportWith(ALL))).toContain(event);
+      expect(reportWith({})).not.toHaveProperty(field);
+    },
+  );
 
   it('gives a command that replays a violation with the same engine and workloads', () => {
     const report = reportWith(ALL);

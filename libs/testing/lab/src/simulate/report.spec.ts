@@ -14,7 +14,7 @@ describe('a simulation report', () => {
   const swept: SweepResult = { ...nothingSwept(), failures: [failure, { ...failure, seed: 6 }] };
   const outcome = { engine: 'pbft' as const, firstSeed: 5, swept, elapsedMs: 2000, jobs: 1, canary: undefined };
 
-  it('lists each violation with its seed, and the first one with its minimised schedule', () => {
+  it('lists the seed of each invariant violation, and a minimal fault schedule for the first violation', () => {
     const shrunk = { seed: 5, options: { members: 4 }, report: 'SMALL' } as never;
     const report = reportOf({ ...outcome, shrunk });
     expect(report.violations).toMatchObject([

@@ -113,7 +113,7 @@ const SEEDS = 24;
 
 describe('a simulated Byzantine member', () => {
   it.each(STRATEGIES)(
-    'with $engine and the strategy $strategy misbehaves as designed, and violates no invariant',
+    'misbehaves as its attack strategy specifies, but cannot break any invariant (engine $engine, strategy $strategy)',
     ({ engine, strategy, row }) => {
       const { withheld = [], changed = [], unasked = false, proven = false } = row;
       const misdeeds: Misdeeds = { withheld: new Map(), changed: new Map(), unasked: 0 };
@@ -188,7 +188,7 @@ describe('a Byzantine leader that leaves no proof of its misbehaviour', () => {
     end();
   });
 
-  it('stays leader and decides if its delays are below the timeout', () => {
+  it('stays leader and gets requests decided if it delays proposals by less than the view change timeout', () => {
     const { cluster, submit, run, end, executionOf } = underLeader('slow-leader');
     const id = submit(0, 2);
     run(() => executionOf(id) !== undefined);

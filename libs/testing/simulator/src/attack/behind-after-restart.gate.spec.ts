@@ -30,7 +30,7 @@ function withOneBehind(engine: EngineName, restarted: readonly number[]): LeftBe
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('a lagging %s member that needs a state transfer', (engine) => {
   it.each([[[]], [[0]], [[0, 1]]])(
-    'catches up even if the peers %j restarted before their newest checkpoint was stable',
+    'catches up whether or not peers restarted before their newest checkpoint was stable (restarted peers: %j)',
     (restarted) => {
       const swarm = withOneBehind(engine, restarted);
       const [first, , , last] = swarm.executed();

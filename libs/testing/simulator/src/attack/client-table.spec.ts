@@ -88,7 +88,7 @@ describe.each<[EngineName, number]>([
   ['hotstuff', 1],
   ['hotstuff', 2],
 ])('the client deduplication table with %s and protocol version %i', (engine, protocol) => {
-  it('is cleaned up in an idle swarm after its records expire, and not before', () => {
+  it('has its records removed once they expire, and not earlier, in an idle cluster', () => {
     const swarm = new SweptSwarm(engine, protocol);
     swarm.burst(CLIENTS_MAX);
     swarm.pass(KEPT_MS - 300);
@@ -109,7 +109,7 @@ describe.each<[EngineName, number]>([
 });
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('the client deduplication table with %s', (engine) => {
-  it('is cleaned up after all members restart, even if only one member requests the cleanup and the leader proposes nothing', () => {
+  it("frees expired records after a cluster restart, even if only one member requests the cleanup and the leader's proposals are lost", () => {
     const swarm = new SweptSwarm(engine, 2);
     swarm.burst(CLIENTS_MAX);
     for (const index of [0, 1, 2, 3]) swarm.crash(index);
@@ -122,7 +122,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('the client deduplication table 
     expect(swarm.request('new')).toBeUndefined();
   });
 
-  it("accepts a known client while full, and keeps that client's record during cleanup", () => {
+  it("still accepts requests from an already recorded client when it is full, and keeps that active client's record during cleanup", () => {
     const swarm = new SweptSwarm(engine, 2);
     swarm.burst(CLIENTS_MAX);
     for (let renewal = 0; renewal < 3; renewal++) {
@@ -132,7 +132,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('the client deduplication table 
     expect(swarm.node(1).replica.expiredClients(Infinity as Millis)).toBe(1);
   });
 
-  it('causes no view change if it fills up while an admitted request is waiting', () => {
+  it("causes no view change if it fills up while a new client's request is waiting to be ordered", () => {
     const swarm = new SweptSwarm(engine, 2);
     swarm.burst(CLIENTS_MAX - 1);
     swarm.filter = (from, _to, { kind }) => from !== 2 || kind !== 'requests';
@@ -164,7 +164,7 @@ describe('cleanup of the client deduplication table', () => {
     expect(many?.node(1).replica.expiredClients(Infinity as Millis)).toBe(0);
   });
 
-  it('is not requested again and again by a member whose clock is ahead, so that records only seem expired', () => {
+  it('is not requested endlessly by a member whose fast clock makes records look expired', () => {
     const swarm = new SweptSwarm('pbft', 2);
     swarm.sweepAt(0);
     swarm.sweepersAheadMs = 3_600_000;

@@ -4,7 +4,7 @@ import { Cluster } from './cluster';
 const HOUR_MS = 3_600_000;
 
 describe.each(['pbft', 'hotstuff'] as const)(
-  'a %s cluster whose log time (highest decided timestamp) is an hour ahead after a clock correction',
+  'a %s cluster whose clocks were set back an hour behind its highest decided timestamp',
   (engine) => {
     let swarm: Cluster;
     let requests = 0;
@@ -24,7 +24,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       swarm.clocksAheadMs = 0;
     });
 
-    it("decides a request whose deadline is after log time, and takes the batch's timestamp from the corrected clock", () => {
+    it('decides a request that expires after that timestamp, and stamps the new batch with the current clock time', () => {
       const before = logTime();
       expect(before).toBeGreaterThan(HOUR_MS);
       submit(before + 10_000);
@@ -34,7 +34,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       expect(swarm.node(0).blocks.findLast(({ batch }) => batch !== undefined)?.batch?.time).toBeLessThan(10_000);
     });
 
-    it('rejects a deadline before log time, with a hint to check the clocks', () => {
+    it('rejects a request that expires before that timestamp, with a hint to check the clocks', () => {
       submit(swarm.now + 10_000);
       swarm.run(1);
       const refused = swarm.node(1).effects.findLast((effect) => effect.kind === 'refused');
@@ -44,7 +44,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       });
     });
 
-    it('lets a disconnected member catch up', () => {
+    it('lets a member catch up after it reconnects', () => {
       swarm.filter = (from, to) => from !== 3 && to !== 3;
       for (let count = 0; count < 3; count++) {
         submit(logTime() + 10_000);
@@ -92,14 +92,14 @@ describe('a batch that two of four members voted for before a view change', () =
     expect(Math.max(...logTimes(swarm))).toBeLessThan(swarm.now);
   });
 
-  it('is decided with a future timestamp only once the clocks reach that time', () => {
+  it('stays undecided while its timestamp is far in the future, and is decided once the clocks reach that time', () => {
     const swarm = votedByTwo(HOUR_MS).run(10_000);
     expect(swarm.executed()).toEqual([0, 0, 0, 0]);
     swarm.clocksAheadMs = HOUR_MS;
     expect(decided(swarm.run(10_000))).toEqual([1, 1, 1, 0]);
   });
 
-  it('gets the vote of a member that crashed just before voting, if its timestamp is valid', () => {
+  it("is decided in the new view once a member that crashed just before voting restarts, provided the batch's timestamp is valid", () => {
     const swarm = votedByTwo(0);
     swarm.node(2).crashBefore = (effect) => effect.kind === 'vote' && effect.draft.kind === 'prepare';
     swarm.run(700);

@@ -20,7 +20,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('random membership changes under
   const epochsReached: number[] = [];
 
   it.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
-    'keep all members on one log and one member table (seed %i)',
+    'leave all members agreeing on the log and on the membership (seed %i)',
     (seed) => {
       const random = randomOf(seed);
       const pick = (below: number): number => Math.floor(random() * below);

@@ -10,7 +10,7 @@ const epochsOf = (cluster: Cluster): number[] => cluster.nodes.map((node) => nod
 const isVote = (message: Signed): boolean => ['prePrepare', 'prepare', 'commit'].includes(message.kind);
 
 describe('membership changes, each of which starts a new epoch', () => {
-  it('an observer joins an idle swarm, and votes only from the next epoch on', () => {
+  it('a non-voting node that joins an idle cluster votes only from the next epoch on', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.run(50);
     cluster.submit(1, joinEnvelope(4));
@@ -25,7 +25,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     cluster.checkAgreement();
   });
 
-  it('a swarm grows from 4 to 7 members and back under load, with the correct f and quorum size', () => {
+  it('a cluster grows from 4 to 7 members and back under load, with the correct f and quorum size', () => {
     const cluster = swarm(4, { observers: 3 });
     const sizes: number[][] = [];
     let client = 0;
@@ -96,7 +96,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     cluster.checkAgreement();
   });
 
-  it('an observer catches up from honest members after a Byzantine member claimed to be far ahead', () => {
+  it('a non-voting node catches up from honest members after a Byzantine member claimed to be far ahead', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.rewrite = (from, to, message) =>
       from === 3 && to === 4 && message.kind === 'status'
@@ -120,7 +120,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     cluster.checkAgreement();
   });
 
-  it('a non-voting node whose only peer with a full log crashes catches up from the other peers, even though they had reported pruned logs', () => {
+  it('a lagging non-voting node still reaches the new epoch if the only peer that advertised a complete log crashes', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.rewrite = (from, to, message) =>
       to === 4 && message.kind === 'status'
@@ -176,7 +176,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     }
   });
 
-  it('a member restarts in the new epoch if its vote log was rotated just before the epoch ended', () => {
+  it('a member that voted in a new epoch restarts in that epoch, even if its write-ahead log was rotated just before the change', () => {
     const cluster = swarm(4, {}, { checkpointInterval: 2, windowSize: 4 });
     cluster.run(20);
     // Drop later CHECKPOINTs to member 3, so that it executes the epoch's last sequence while its stable checkpoint is
@@ -222,7 +222,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     }
   });
 
-  it('a member whose voting rights are suspended for misbehaviour has no vote from the next epoch on, until they are restored', () => {
+  it("suspending a misbehaving member's voting rights takes effect in the next epoch, and lasts until the rights are restored", () => {
     const cluster = swarm(4);
     const proof = Buffer.from('node-3').toString('base64url');
     cluster.submit(0, systemEnvelope({ kind: 'isolate', node_id: 'node-3', proof }));
@@ -243,7 +243,7 @@ describe('membership changes, each of which starts a new epoch', () => {
     expect(cluster.nodes.map((node) => node.replica.state().votes)).toEqual([true, true, true, true]);
   });
 
-  it('evidence against a member is kept in the next epoch', () => {
+  it("proof of a member's misbehaviour is kept in the next epoch", () => {
     const cluster = swarm(4);
     cluster.run(20);
     const slot = { kind: 'commit', view: 0 as View, sequence: 1 as Sequence } as const;

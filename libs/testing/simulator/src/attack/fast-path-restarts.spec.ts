@@ -21,7 +21,7 @@ describe('a leader that sees its own vote in a certificate but has no local reco
     [2, 3],
     [2, 20],
   ])(
-    'in protocol version %i stops itself if restored from a backup that lacks %i log entries, even after proposing',
+    'shuts down if the cause is a restore from an outdated backup (protocol version %i, %i log entries missing)',
     (protocol, later) => {
       const swarm = swarmOf(protocol);
       order(swarm, 6);

@@ -53,7 +53,7 @@ function expectKept(swarm: Cluster, decider: number, liar: number): void {
 }
 
 describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
-  it('decides without COMMITs, and adds latency to only three decisions after a member crashes', () => {
+  it('needs no COMMITs while all members are up, and slows only the first three decisions after a member crashes', () => {
     const [fast, plain] = [fastSwarm(), new Cluster(4).run(50)];
     const timeOf = (swarm: Cluster, name: string): number => {
       const [start, before] = [swarm.now, swarm.node(0).blocks.length];
@@ -70,7 +70,7 @@ describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
     expect(lostMs.map((ms) => ms > 0)).toEqual([true, true, true, false, false]);
   });
 
-  it('keeps a decision even if a Byzantine member presents an older certificate and claims to have voted in an earlier view', () => {
+  it('preserves a decided batch in a view change even if a Byzantine member presents an older certificate for another batch', () => {
     const swarm = fastSwarm();
     // View 0: only the Byzantine member 3 prepares a batch, which member 1 never sees.
     swarm.filter = only({ prePrepare: without(1), prepare: (_, to) => to === 3 });
@@ -96,7 +96,7 @@ describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
     expectKept(swarm, 0, 3);
   });
 
-  it('keeps a committed value when a Byzantine member claims a vote in a later view', () => {
+  it('does not let a Byzantine member overturn a committed batch by claiming a later vote for another batch', () => {
     const swarm = fastSwarm();
     // The Byzantine member 0 leads, and sends the null batch to member 2. Only member 1 receives the COMMITs for the
     // real batch.
@@ -110,7 +110,7 @@ describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
     expectKept(swarm, 1, 0);
   });
 
-  it('keeps a decision across two view changes even if only one follower voted for it in the view between them', () => {
+  it('preserves a decided batch across two view changes, even if only one follower received the first NEW-VIEW', () => {
     const swarm = fastSwarm();
     // Only member 1 receives all PREPAREs. Member 1 then starts view 1, but only member 2 receives the NEW-VIEW.
     swarm.filter = only({ prePrepare: () => true, prepare: (_, to) => to === 1 });
@@ -127,7 +127,7 @@ describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
     expectKept(swarm, 1, 0);
   });
 
-  it('keeps a decision after a power loss that leaves the other members only their PREPAREs', () => {
+  it('preserves a batch that only one member decided, even if all other members restart right after sending their PREPAREs', () => {
     const swarm = fastSwarm();
     swarm.filter = only({ prePrepare: () => true, prepare: (_, to) => to === 0 });
     swarm.submit(0, request('a'));

@@ -52,8 +52,8 @@ describe('HotStuff with a chain of 100 undecided blocks', () => {
   });
 });
 
-describe('a HotStuff epoch change', () => {
-  it.each([0, 1, 2, 3])('completes if member %i, a collector of CHECKPOINTs, crashes', (down) => {
+describe('a membership change in HotStuff', () => {
+  it.each([0, 1, 2, 3])('completes even if any one of four members crashes during the change (member %i)', (down) => {
     const swarm = swarmOf(4, { idleStatusIntervalMs: 30_000 }, 1);
     swarm.run(300);
     swarm.submit((down + 1) % 4, joinEnvelope(4));
@@ -65,7 +65,7 @@ describe('a HotStuff epoch change', () => {
   });
 });
 
-describe('repeated equivocation in HotStuff', () => {
+describe('a HotStuff member that receives three conflicting messages from one sender', () => {
   type Three = (member: LinearDriver) => [Signed, Signed, Signed];
   const blocks = (member: LinearDriver, view: number): TestBlock[] =>
     ['X', 'Y', 'Z'].map((name) => member.block(name, view));
@@ -87,7 +87,7 @@ describe('repeated equivocation in HotStuff', () => {
     ['votes', votes],
     ['timeouts', timeouts],
   ] as const)(
-    'with three conflicting %s yields evidence from the second, so the third is dropped as redundant before verification',
+    'keeps the first two as proof of equivocation, and drops the third without verifying it (%s)',
     (_, three) => {
       // Member 2 leads views 4 and 5, so it collects the votes of view 3.
       const member = new LinearDriver(2).start();
@@ -101,7 +101,7 @@ describe('repeated equivocation in HotStuff', () => {
   );
 });
 
-it('a restarted HotStuff member keeps a block it voted for when its write-ahead log rotates, even without the parent block', () => {
+it('write-ahead log rotation keeps a block that a restarted HotStuff member voted for, even if the member lacks the parent block', () => {
   const before = new LinearDriver(3).start();
   before.propose(...before.row(1, 2));
   const [proposal] = before.records.flatMap((record) =>

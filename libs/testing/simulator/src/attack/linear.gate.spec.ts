@@ -111,7 +111,7 @@ describe('power loss of all HotStuff members', () => {
   });
 });
 
-it('HotStuff decides without waiting for a timeout after all members restart with torn vote logs', () => {
+it('HotStuff decides without waiting for a timeout after all members restart with a torn write in their write-ahead logs', () => {
   const swarm = swarmOf(4);
   swarm.run(300);
   for (let i = 0; i < 5; i++) latency(swarm, i % 4);
@@ -248,8 +248,8 @@ describe('HotStuff with clocks that run at different speeds', () => {
   });
 });
 
-describe('a node that joins an idle HotStuff swarm', () => {
-  it('votes from the next epoch on, and the old epoch executes nothing beyond its last sequence', () => {
+describe('adding a node to an idle HotStuff cluster', () => {
+  it('ends the current membership epoch exactly at its agreed last sequence number, and lets the node vote in the next epoch', () => {
     const swarm = swarmOf(4, {}, 1);
     swarm.run(300);
     swarm.submit(1, joinEnvelope(4));

@@ -20,11 +20,11 @@ describe('PBFT under load and attack', () => {
     return swarm.run(5000);
   }
 
-  it('keeps an honest leader when one relayed request is lost during a backlog of 1.4 s', () => {
+  it('does not replace an honest leader that has a 1.4 s request backlog, even if one forwarded request is lost', () => {
     expect(backlog(true).views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it('keeps an honest leader during a backlog of 1.4 s without message loss', () => {
+  it('does not replace an honest leader that has a 1.4 s request backlog, when no message is lost', () => {
     expect(backlog(false).views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 

@@ -46,10 +46,10 @@ function withLateCheckpoint(engine: EngineName, windowSize: number, restarted: r
 }
 
 describe.each<EngineName>(['pbft', 'hotstuff'])(
-  '%s state transfer of a checkpoint that became stable late',
+  '%s state transfer of a checkpoint whose quorum of signatures was delayed',
   (engine) => {
     it.each([[[]], [[0]], [[0, 1]]])(
-      'lets a lagging member catch up (peers that restarted earlier: %j)',
+      'lets a lagging member catch up whether or not its peers have restarted (restarted peers: %j)',
       (restarted) => {
         const [first, , , last] = withLateCheckpoint(engine, 8, restarted).executed();
         expect(last).toBe(first);

@@ -14,30 +14,33 @@ it.each<[EngineName, number]>([
   ['hotstuff', 2],
   ['hotstuff', 5],
   ['hotstuff', 12],
-])('a %s member restored from a backup that lacks %i sequences stops itself, also under load', (engine, missing) => {
-  const swarm = new LeftBehind(engine);
-  const node = swarm.node(2);
-  swarm.sequences(6);
-  swarm.untilDecided();
-  const putBack = node.copyDisk();
-  swarm.sequences(missing);
-  swarm.untilDecided();
-  swarm.crash(2);
-  putBack();
-  swarm.order(1);
-  let shown = 0;
-  swarm.rewrite = (_from, to, message) => {
-    if (to !== 2 || message.kind !== 'decided') return message;
-    const { sequence, signatures } = message.certificate;
-    const isItsOwn = signersOf(signatures).includes(2 as MemberIndex);
-    const isKnown = node.decisions.blocks.has(sequence);
-    if (isItsOwn && !isKnown) shown++;
-    return message;
-  };
-  swarm.restart(2);
-  swarm.sequences(20);
-  swarm.run(1000);
-  expect(shown).toBeGreaterThan(1);
-  const unknownVote: unknown = expect.stringMatching(/^this member's key has voted for /);
-  expect(node).toMatchObject({ unknownVote });
-});
+])(
+  'a %s member restored from an outdated backup shuts down, even while the cluster is under load (%i log entries missing)',
+  (engine, missing) => {
+    const swarm = new LeftBehind(engine);
+    const node = swarm.node(2);
+    swarm.sequences(6);
+    swarm.untilDecided();
+    const putBack = node.copyDisk();
+    swarm.sequences(missing);
+    swarm.untilDecided();
+    swarm.crash(2);
+    putBack();
+    swarm.order(1);
+    let shown = 0;
+    swarm.rewrite = (_from, to, message) => {
+      if (to !== 2 || message.kind !== 'decided') return message;
+      const { sequence, signatures } = message.certificate;
+      const isItsOwn = signersOf(signatures).includes(2 as MemberIndex);
+      const isKnown = node.decisions.blocks.has(sequence);
+      if (isItsOwn && !isKnown) shown++;
+      return message;
+    };
+    swarm.restart(2);
+    swarm.sequences(20);
+    swarm.run(1000);
+    expect(shown).toBeGreaterThan(1);
+    const unknownVote: unknown = expect.stringMatching(/^this member's key has voted for /);
+    expect(node).toMatchObject({ unknownVote });
+  },
+);

@@ -23,18 +23,18 @@ function onOldCopy(engine: EngineName, later: number, arePruned = false): LeftBe
 }
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('a %s member restored from an outdated backup', (engine) => {
-  it.each([3, 20])('stops itself when the backup lacks %i sequences', (later) => {
+  it.each([3, 20])('shuts down when the backup lacks the last %i log entries', (later) => {
     const unknownVote: unknown = expect.stringMatching(
       /^this member's key has voted for (the state after )?sequence \d+, but its data directory has no record of that vote: /,
     );
     expect(onOldCopy(engine, later).node(2)).toMatchObject({ isUp: false, unknownVote });
   });
 
-  it('does not equivocate when the backup lacks only the latest sequence', () => {
+  it('does not equivocate when the backup lacks only the last log entry', () => {
     onOldCopy(engine, 1);
   });
 
-  it('stops itself when it catches up by state transfer', () => {
+  it('shuts down when a state transfer reveals a checkpoint that it signed but has no record of', () => {
     const unknownVote: unknown = expect.stringMatching(
       /^this member's key has voted for the state after sequence \d+, /,
     );
@@ -43,7 +43,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a %s member restored from an ou
 });
 
 it.each<EngineName>(['pbft', 'hotstuff'])(
-  'a lagging %s member with intact data catches up and does not stop itself',
+  'a lagging %s member with intact data catches up, instead of shutting down as if restored from an outdated backup',
   (engine) => {
     for (const away of [1, 3, 20]) {
       const swarm = new LeftBehind(engine);

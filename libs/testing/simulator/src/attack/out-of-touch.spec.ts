@@ -46,7 +46,7 @@ describe('a PBFT member with connectivity problems', () => {
     expect(new Set(cluster.executed()).size).toBe(1);
   });
 
-  it('changes the view if only the leader is unreachable', () => {
+  it('takes part in a view change if the leader is the only member that it cannot reach', () => {
     const cluster = new Cluster(4);
     cluster.run(300);
     cluster.crash(0);
@@ -70,7 +70,7 @@ describe('a PBFT member with connectivity problems', () => {
   });
 
   it.each([10, 31])(
-    'requests no view change while cut off, and after reconnecting gets a request decided even if the leader crashes (n = %i)',
+    'requests no view change while cut off, and gets its pending request decided after reconnecting (%i members)',
     (n) => {
       const cluster = new Cluster(n);
       cluster.run(300);

@@ -13,7 +13,7 @@ const vectors = (cluster: Cluster, at: number): Readonly<Record<number, string>>
   );
 
 describe('partition detection through heartbeats', () => {
-  it('reports no member as unreachable in a healthy swarm or right after a restart', () => {
+  it('reports no member as unreachable in a healthy cluster or right after a restart', () => {
     const cluster = new Cluster(4);
     cluster.run(150);
     expect(vectors(cluster, 0)).toEqual({ 1: '', 2: '', 3: '' });
@@ -30,7 +30,7 @@ describe('partition detection through heartbeats', () => {
     expect(vectors(cluster, 0)[3]).toBe('1,2');
   });
 
-  it('reports a one-way link failure at the receiver, until the link recovers', () => {
+  it('makes the receiving member report a one-way link failure until the link recovers', () => {
     const cluster = new Cluster(4);
     cluster.run(200);
     cluster.filter = (from, to) => !(from === 1 && to === 2);
@@ -47,7 +47,7 @@ describe('partition detection through heartbeats', () => {
     expect(vectors(cluster, 0)).toEqual({ 1: '', 2: '', 3: '' });
   });
 
-  it('reports the other half as unreachable in a 2-2 split, and lets pending requests be decided without a view change after the split heals', () => {
+  it('makes each half of a 2-2 split report the other as unreachable, without causing a view change', () => {
     const cluster = new Cluster(4);
     cluster.run(200);
     cluster.filter = (from, to) => from < 2 === to < 2;

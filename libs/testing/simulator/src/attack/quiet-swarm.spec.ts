@@ -48,57 +48,60 @@ class IdleSwarm extends Cluster {
 const announcing = (message: Signed): Signed =>
   message.kind === 'status' ? { ...message, quietIntervalMs: QUIET_INTERVAL_MS } : message;
 
-describe.each(['pbft', 'hotstuff'] as const)('an idle %s swarm with slowed heartbeats', (engine) => {
-  const neverQuiet = (): IdleSwarm => new IdleSwarm(engine, { quietAfterMs: Infinity });
+describe.each(['pbft', 'hotstuff'] as const)(
+  'a %s cluster that has slowed its heartbeats because it is idle',
+  (engine) => {
+    const neverQuiet = (): IdleSwarm => new IdleSwarm(engine, { quietAfterMs: Infinity });
 
-  it.each([1, 80])(
-    'speeds heartbeats up for a request and slows them again without reporting a member unreachable (network delay: %i ms)',
-    (delayMs) => {
+    it.each([1, 80])(
+      'temporarily returns to normal heartbeats when a request arrives, without reporting any member as unreachable (network delay: %i ms)',
+      (delayMs) => {
+        const swarm = new IdleSwarm(engine);
+        swarm.delay = () => delayMs;
+        expect(swarm.heartbeatsIn(2_000)).toBe(8);
+        swarm.decide('A');
+        expect(swarm.run(300).heartbeatsIn(500)).toBe(20);
+        expect(swarm.run(1_500).heartbeatsIn(2_000)).toBe(8);
+        expect(swarm.reported).toHaveLength(0);
+        expect(new Set(swarm.executed()).size).toBe(1);
+      },
+    );
+
+    it('decides the next request as fast as with normal heartbeats', () => {
+      expect(new IdleSwarm(engine).run(600).decide('A')).toBe(neverQuiet().decide('A'));
+    });
+
+    it('replaces a crashed leader as fast as with normal heartbeats', () => {
+      const replace = (swarm: IdleSwarm): number => {
+        const { leader } = swarm.node(0).replica.state();
+        swarm.crash(leader);
+        return swarm.decide('A', (leader + 1) % 4);
+      };
+      expect(replace(new IdleSwarm(engine))).toBeLessThanOrEqual(replace(neverQuiet()));
+    });
+
+    it("detects a member's crash, and returns to slow heartbeats once that member has restarted and caught up", () => {
       const swarm = new IdleSwarm(engine);
-      swarm.delay = () => delayMs;
-      expect(swarm.heartbeatsIn(2_000)).toBe(8);
+      swarm.crash(3);
+      expect(swarm.msUntil(() => swarm.reported.length > 0)).toBeLessThanOrEqual(2_100);
       swarm.decide('A');
-      expect(swarm.run(300).heartbeatsIn(500)).toBe(20);
-      expect(swarm.run(1_500).heartbeatsIn(2_000)).toBe(8);
-      expect(swarm.reported).toHaveLength(0);
-      expect(new Set(swarm.executed()).size).toBe(1);
-    },
-  );
+      swarm.run(2_000).restart(3);
+      expect(swarm.msUntil(() => new Set(swarm.executed()).size === 1)).toBeLessThan(400);
+      expect(swarm.run(2_000).heartbeatsIn(1_000)).toBe(4);
+      expect(swarm.reported).toEqual([3]);
+    });
 
-  it('decides the next request as fast as with normal heartbeats', () => {
-    expect(new IdleSwarm(engine).run(600).decide('A')).toBe(neverQuiet().decide('A'));
-  });
+    it('lets a member catch up after it missed all messages about one decision', () => {
+      const swarm = new IdleSwarm(engine);
+      swarm.passes = (_, to) => to !== 3;
+      swarm.decide('A');
+      swarm.passes = () => true;
+      expect(swarm.msUntil(() => new Set(swarm.executed()).size === 1)).toBeLessThan(400);
+    });
+  },
+);
 
-  it('replaces a crashed leader as fast as with normal heartbeats', () => {
-    const replace = (swarm: IdleSwarm): number => {
-      const { leader } = swarm.node(0).replica.state();
-      swarm.crash(leader);
-      return swarm.decide('A', (leader + 1) % 4);
-    };
-    expect(replace(new IdleSwarm(engine))).toBeLessThanOrEqual(replace(neverQuiet()));
-  });
-
-  it('reports a crashed member as unreachable, lets it catch up after its restart, and then slows the heartbeats again', () => {
-    const swarm = new IdleSwarm(engine);
-    swarm.crash(3);
-    expect(swarm.msUntil(() => swarm.reported.length > 0)).toBeLessThanOrEqual(2_100);
-    swarm.decide('A');
-    swarm.run(2_000).restart(3);
-    expect(swarm.msUntil(() => new Set(swarm.executed()).size === 1)).toBeLessThan(400);
-    expect(swarm.run(2_000).heartbeatsIn(1_000)).toBe(4);
-    expect(swarm.reported).toEqual([3]);
-  });
-
-  it('lets a member catch up that missed a whole decision', () => {
-    const swarm = new IdleSwarm(engine);
-    swarm.passes = (_, to) => to !== 3;
-    swarm.decide('A');
-    swarm.passes = () => true;
-    expect(swarm.msUntil(() => new Set(swarm.executed()).size === 1)).toBeLessThan(400);
-  });
-});
-
-describe('the slow heartbeat interval of an idle swarm', () => {
+describe('the slow-heartbeat mode for idle clusters', () => {
   it.each([
     ['in the older protocol version 1', {}, 1, 40],
     ['in the older protocol version 2', {}, 2, 40],
@@ -109,20 +112,20 @@ describe('the slow heartbeat interval of an idle swarm', () => {
     expect([...swarm.statuses].filter((status) => 'quietIntervalMs' in status)).toHaveLength(0);
   });
 
-  it('is not supported in protocol version 2, where a member that announces it is reported unreachable', () => {
+  it('is unsupported in protocol version 2, so a member that announces the mode is reported as unreachable', () => {
     const swarm = new IdleSwarm('pbft', {}, 2);
     swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
     expect(swarm.run(1_200).reported).toEqual([3]);
   });
 
-  it('ends as soon as a restarted member sends its first STATUS', () => {
+  it('ends as soon as a restarted member sends its first heartbeat', () => {
     const swarm = new IdleSwarm();
     swarm.crash(3);
     swarm.restart(3);
     expect(swarm.msUntil(() => swarm.node(3).replica.state().peers.length === 3)).toBeLessThan(10);
   });
 
-  it('ends when a heartbeat is lost, before the sender is reported unreachable', () => {
+  it('tolerates a few lost heartbeats without any member being reported as unreachable', () => {
     const swarm = new IdleSwarm();
     let sent = 0;
     swarm.passes = (from, to) => from !== 3 || to !== 0 || ++sent > 3;
@@ -130,7 +133,7 @@ describe('the slow heartbeat interval of an idle swarm', () => {
     expect(swarm.heartbeatsIn(1_000)).toBe(4);
   });
 
-  it('does not delay detecting the crash of a member that announced it while the other members were not idle', () => {
+  it("does not delay detecting a member's crash if that member alone announced the mode while the cluster was busy", () => {
     const swarm = new IdleSwarm('pbft', { quietAfterMs: 3_000 });
     swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
     swarm.decide('A');
@@ -138,14 +141,14 @@ describe('the slow heartbeat interval of an idle swarm', () => {
     expect(swarm.msUntil(() => swarm.reported.includes(3))).toBeLessThanOrEqual(1_100);
   });
 
-  it('does not make a disconnected member leave its view', () => {
+  it('does not cause a disconnected member to request a view change', () => {
     const swarm = new IdleSwarm();
     swarm.passes = (from, to) => from !== 3 && to !== 3;
     swarm.submit(3, envelopeOf('cut off'));
     expect(swarm.run(2_000).views()[3]).toBe('0/0');
   });
 
-  it('does not make an observer consider members unreachable', () => {
+  it('does not make a non-voting node consider members unreachable', () => {
     const swarm = new IdleSwarm();
     const { peers } = swarm.node(4).replica.state();
     expect(peers.filter(({ silentFrom = 0 }) => silentFrom > swarm.now).map(({ member }) => member)).toEqual(MEMBERS);

@@ -19,7 +19,7 @@ function latency(cluster: Cluster, at = 2): number {
 const viewOf = (cluster: Cluster, index: number): number => cluster.node(index).replica.state().view;
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('an externally requested view change with %s', (engine) => {
-  it('succeeds in an idle swarm if all members receive the request', () => {
+  it('succeeds in an idle cluster if all members receive the request', () => {
     const cluster = clusterOf(engine);
     const view = viewOf(cluster, 0);
     for (const { index } of cluster.nodes) cluster.node(index).giveUp(view);
@@ -30,7 +30,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('an externally requested view ch
     expect(reasons.map(({ reason }) => reason)).toContain('asked');
   });
 
-  it('moves all members to a new view if only the leader receives the request', () => {
+  it('moves all members to a new view even if only the leader receives the request', () => {
     const cluster = clusterOf(engine);
     const { view, leader } = cluster.node(0).replica.state();
     cluster.submit(2, envelopeOf(`client ${String(clients++)}`, { expiresAt: cluster.now + 60_000 }));
@@ -45,7 +45,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('an externally requested view ch
     expect(latency(cluster, (leader + 1) % 4)).toBeLessThan(engine === 'pbft' ? 100 : 1_000);
   });
 
-  it('when sent to the leader, brings a member that had left the view on its own back into voting', () => {
+  it('when sent to the leader, lets a member vote again that was stuck waiting alone for a new view', () => {
     const cluster = clusterOf(engine);
     const { view, leader } = cluster.node(0).replica.state();
     const alone = (leader + 1) % 4;
@@ -61,7 +61,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('an externally requested view ch
     expect(latency(cluster, alone)).toBeLessThan(engine === 'pbft' ? 100 : 3_000);
   });
 
-  it('is ignored if it names a view other than the current one', () => {
+  it('is ignored if the view that it asks to end is not the current view', () => {
     const cluster = clusterOf(engine);
     const view = viewOf(cluster, 0);
     for (const { index } of cluster.nodes) for (const other of [view + 1, view + 2]) cluster.node(index).giveUp(other);

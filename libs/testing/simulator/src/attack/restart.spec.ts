@@ -84,7 +84,7 @@ describe('PBFT crash recovery', () => {
     expect(swarm.views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it("keeps a member's stable CHECKPOINT message when the vote log is rotated", () => {
+  it("can rely on a member's own CHECKPOINT for the stable checkpoint surviving write-ahead log rotation", () => {
     const swarm = new Cluster(4);
     swarm.run(50);
     for (let i = 1; i <= 4; i++) {
@@ -124,7 +124,7 @@ describe('PBFT crash recovery', () => {
     expect(Math.min(...proposed, 99)).toBeGreaterThan(4);
   });
 
-  it('loses nothing if all members rotate logs before a checkpoint is stable, then prune and crash', () => {
+  it('loses no decision when all members crash, even if they had rotated their write-ahead logs before the latest checkpoint was stable', () => {
     const swarm = new Cluster(4);
     swarm.run(50);
     const order = (count: number): void => {

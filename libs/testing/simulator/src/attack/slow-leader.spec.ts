@@ -52,7 +52,7 @@ describe('a leader that delays proposals to just below the timeout', () => {
     expect(cluster.views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it('is replaced, and leads fewer views, once its reputation is lowered', () => {
+  it('is replaced, and is elected less often, once its reputation score is lowered under reputation-based election', () => {
     const cluster = slowLeader('reputation');
     expect(turns(cluster, 16)).toEqual([4, 4, 4, 4]);
     score(cluster, 0);
@@ -68,7 +68,7 @@ describe('a leader that delays proposals to just below the timeout', () => {
     cluster.checkAgreement();
   });
 
-  it('leads more views again when its reputation recovers', () => {
+  it('is elected more often again once its lowered reputation score recovers', () => {
     const cluster = slowLeader('reputation');
     score(cluster, 0);
     score(cluster, 1);

@@ -13,7 +13,7 @@ function needingState(engine: EngineName, members = 4): SlowSuppliers {
 }
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('%s catch-up with a slow Byzantine peer', (engine) => {
-  it('retries honest peers although the Byzantine peer sends one valid piece of the state per request', () => {
+  it('returns to honest peers after temporary message loss, even though the Byzantine peer keeps slowly sending valid state chunks', () => {
     const swarm = needingState(engine);
     const lossEndsAt = swarm.now + 1_200;
     swarm.onePagePerFetch([2], (_from, { kind }) => kind !== 'chunk' || swarm.now > lossEndsAt);
@@ -71,7 +71,7 @@ describe('a state transfer', () => {
     expect(repeated).toBeDefined();
   });
 
-  it('completes over a slow link while the swarm keeps deciding, without flooding the link', () => {
+  it('completes over a slow link while the cluster keeps deciding, without flooding the link', () => {
     const swarm = needingState('pbft');
     const carried = swarm.limitLink(150, 300);
     // The state contains each value twice: under its key, and in the history.

@@ -10,7 +10,7 @@ const STRIDE: Readonly<Record<EngineName, number>> = { pbft: 1, hotstuff: 4 };
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
   describe('a slightly lagging member', () => {
-    it('fetches decisions instead of a state while any peer still has them', () => {
+    it('fetches the missed decisions instead of a snapshot as long as any peer still has them', () => {
       const cluster = new LeftBehind(engine);
       cluster.crash(3);
       cluster.sequences(30);
@@ -38,7 +38,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
   });
 
   describe('state transfer with a Byzantine peer', () => {
-    it('ignores an offer that lacks a quorum of signatures or differs from the signed state', () => {
+    it('ignores an offered snapshot that lacks a quorum of signatures or differs from the signed state', () => {
       for (const lie of ['light', 'longer'] as const) {
         const cluster = LeftBehind.member3(engine, false);
         cluster.rewrite = (from, _to, message) => {
@@ -103,7 +103,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       }
     });
 
-    it("completes the receiver's pending requests that were already executed in the transferred state, and gets its other requests ordered", () => {
+    it('leaves no request pending at the receiving member, whether or not the transferred state already includes the request', () => {
       const cluster = LeftBehind.member3(engine, false);
       const [known] = cluster.node(0).blocks.flatMap(({ batch }) => batch?.envelopes ?? []);
       cluster.filter = (from, to) => from !== 3 && to !== 3;
@@ -138,7 +138,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
     });
   });
 
-  describe('state transfer across epochs', () => {
+  describe('state transfer across membership epochs', () => {
     /** Returns a swarm in which member 3 has missed two epochs, during which nodes 4 and 5 joined. */
     function twoEpochsBehind(after = 20): LeftBehind {
       const cluster = new LeftBehind(engine, {}, 2);
@@ -157,7 +157,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       return cluster;
     }
 
-    it('lets a member that missed two pruned epochs vote in the newest epoch', () => {
+    it('lets a member vote again after it missed two epochs whose logs its peers have pruned', () => {
       const cluster = twoEpochsBehind();
       cluster.pruneAll(0, 1, 2, 4, 5);
       cluster.restart(3);
@@ -173,7 +173,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       cluster.checkCaughtUp(3);
     });
 
-    it("installs the epoch's initial state if no later checkpoint is stable", () => {
+    it('installs the state from the start of the current epoch if that epoch has no stable checkpoint of its own yet', () => {
       const cluster = new LeftBehind(engine, {}, 1);
       cluster.crash(3);
       cluster.submit(0, joinEnvelope(4, 0));
@@ -187,7 +187,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       cluster.checkCaughtUp(3);
     });
 
-    it('lets a new observer catch up and then join', () => {
+    it('lets a new non-voting node catch up and then become a member', () => {
       const cluster = new LeftBehind(engine, {}, 1);
       cluster.crash(4);
       cluster.sequences(30);

@@ -47,17 +47,20 @@ function play(
 }
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('%s under every two-way network partition', (engine) => {
-  it.each([0, 1, 2, 3])('keeps agreement and decides all requests while member %i runs as two copies', (twin) => {
-    const decided: number[] = [];
-    for (const first of SPLITS) {
-      // The formula is a permutation, so each partition is used exactly once as the second partition.
-      const { swarm, good } = play(engine, twin, first, (first * 5 + 3) % SPLITS.length);
-      expect(() => swarm.checkAgreement((node) => good.includes(node))).not.toThrow();
-      expect(good.flatMap((node) => node.accused).filter(({ accused }) => accused !== twin)).toEqual([]);
-      expect(good.map((node) => node.replica.state().poolEnvelopes)).toEqual([0, 0, 0]);
-      decided.push(Math.min(...good.map((node) => node.replica.state().totalDecided)));
-    }
-    // Every honest member's request is decided: three in each round, and three after the network heals.
-    expect(Math.min(...decided)).toBeGreaterThanOrEqual((ROUNDS + 1) * (MEMBERS - 1));
-  });
+  it.each([0, 1, 2, 3])(
+    'keeps agreement and decides all requests while a Byzantine member runs as two copies with one key (member %i)',
+    (twin) => {
+      const decided: number[] = [];
+      for (const first of SPLITS) {
+        // The formula is a permutation, so each partition is used exactly once as the second partition.
+        const { swarm, good } = play(engine, twin, first, (first * 5 + 3) % SPLITS.length);
+        expect(() => swarm.checkAgreement((node) => good.includes(node))).not.toThrow();
+        expect(good.flatMap((node) => node.accused).filter(({ accused }) => accused !== twin)).toEqual([]);
+        expect(good.map((node) => node.replica.state().poolEnvelopes)).toEqual([0, 0, 0]);
+        decided.push(Math.min(...good.map((node) => node.replica.state().totalDecided)));
+      }
+      // Every honest member's request is decided: three in each round, and three after the network heals.
+      expect(Math.min(...decided)).toBeGreaterThanOrEqual((ROUNDS + 1) * (MEMBERS - 1));
+    },
+  );
 });

@@ -3,7 +3,7 @@ import type { Sequence, Signed } from '@concordat/protocol';
 import { is, LeftBehind, rejections } from './left-behind';
 
 describe('a member that is far behind', () => {
-  it('installs a stable state, fetches the later decisions, and votes again', () => {
+  it('installs the snapshot of a stable checkpoint, fetches the later decisions, and votes again', () => {
     const cluster = new LeftBehind('pbft');
     cluster.crash(3);
     cluster.manyClients();
@@ -74,7 +74,7 @@ describe('state transfer with faulty peers', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('rejects unsolicited offers and chunks', () => {
+  it('rejects snapshot offers and chunks that the receiving member did not request', () => {
     const cluster = LeftBehind.member3('pbft', true);
     const caught: Signed[] = [];
     cluster.filter = (_from, _to, message) => {
@@ -94,8 +94,8 @@ describe('state transfer with faulty peers', () => {
   });
 });
 
-describe('state transfer while the swarm keeps deciding', () => {
-  it('finishes the state that it started, although newer checkpoints become stable', () => {
+describe('state transfer while the cluster keeps deciding', () => {
+  it('finishes downloading its current snapshot even if newer checkpoints become stable', () => {
     const cluster = LeftBehind.member3('pbft', true);
     let chunks = 0;
     let target: number | undefined;
@@ -113,7 +113,7 @@ describe('state transfer while the swarm keeps deciding', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('switches to a newer state if no peer serves the first one', () => {
+  it('switches to a newer snapshot if no peer still serves the one being downloaded', () => {
     const cluster = LeftBehind.member3('pbft', true);
     let first: number | undefined;
     cluster.filter = (_from, _to, message) => {
@@ -171,7 +171,7 @@ describe('state transfer', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('works from idle peers that all restarted after rotating their vote logs', () => {
+  it('succeeds even if all peers are idle and have restarted after rotating their write-ahead logs', () => {
     const cluster = LeftBehind.member3('pbft', true);
     for (const index of [0, 1, 2]) {
       cluster.run(100);
@@ -201,8 +201,8 @@ describe('state transfer', () => {
   });
 });
 
-describe('state transfer across epochs', () => {
-  it('recovers a member that missed 50,000 decisions and two epochs in 2 s, with bounded memory', () => {
+describe('state transfer across membership epochs', () => {
+  it('takes at most 2 simulated seconds and bounded memory for a member that missed 50,000 decisions and two epochs', () => {
     const cluster = new LeftBehind('pbft', { pipelineDepth: 4 }, 2);
     cluster.crash(3);
     let client = 0;

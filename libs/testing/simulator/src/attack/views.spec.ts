@@ -53,7 +53,7 @@ describe('PBFT view change', () => {
     expect(swarm.views()).toEqual(['1/1', '1/1', '1/1', '1/1']);
   });
 
-  it('stops relaying the VIEW-CHANGE of a lone requester once all members have received it', () => {
+  it('stops forwarding a VIEW-CHANGE that no other member supports once all members have received it', () => {
     const swarm = new Cluster(7);
     swarm.run(50);
     const lone = swarm.signAs(6, {
@@ -73,7 +73,7 @@ describe('PBFT view change', () => {
     expect(forwards).toBeLessThan(10);
   });
 
-  it('sends NEW-VIEW once the leader receives a missing batch in a DECIDED message', () => {
+  it("makes a new leader that lacks a prepared batch delay its NEW-VIEW until the batch arrives as a peer's decision", () => {
     const committee = testCommittee();
     const member = new Driver(1, { committee });
     const certificate = member.certificate('A');
@@ -99,7 +99,7 @@ describe('PBFT view change', () => {
     expect(member.signed.filter((message) => message.kind === 'newView')).toHaveLength(1);
   });
 
-  it('sends NEW-VIEW once the leader receives a missing batch in a BATCH message', () => {
+  it('lets a new leader that lacks a prepared batch send its NEW-VIEW once a peer supplies the batch', () => {
     const member = new Driver(1);
     const certificate = member.certificate('A');
     member.receive(member.viewChange(2, 1, [certificate])).receive(member.viewChange(3, 1, [certificate]));
@@ -107,7 +107,7 @@ describe('PBFT view change', () => {
     expect(member.signed.filter((message) => message.kind === 'newView')).toHaveLength(1);
   });
 
-  it("treats a leader's second NEW-VIEW as evidence, even after the view has started", () => {
+  it("treats a leader's second, conflicting NEW-VIEW as proof of equivocation, even after the view has started", () => {
     const member = new Driver(3);
     const a = member.viewChange(1, 1),
       b = member.viewChange(2, 1),
@@ -124,7 +124,7 @@ describe('PBFT view change', () => {
 });
 
 describe('the VIEW-CHANGEs listed in a NEW-VIEW', () => {
-  it("are no quorum if they are one message under several members' names", () => {
+  it("do not count as a quorum if they are one message repeated under several members' names", () => {
     const member = new Driver(2);
     member.prePrepare('A').prepare(1, 'A').prepare(3, 'A').commit(0, 'A').commit(1, 'A');
     member.takeEffects();

@@ -64,13 +64,13 @@ function withheld(protocol: number, names: 'nothing' | 'votes' | 'certificates')
   return swarm;
 }
 
-describe("PBFT recovery of batches from members' votes", () => {
+describe('a PBFT view change', () => {
   it.each([
     [2, 'nothing'],
     [2, 'votes'],
     [1, 'certificates'],
   ] as const)(
-    'in protocol version %i makes progress if a Byzantine member reports %s in a view change and withholds the batches',
+    'restores progress even if a Byzantine member withholds the contents of batches (protocol version %i, its VIEW-CHANGE lists %s)',
     (protocol, names) => {
       const swarm = withheld(protocol, names);
       const asked = swarm.nodes.flatMap(({ effects }) =>
@@ -84,7 +84,7 @@ describe("PBFT recovery of batches from members' votes", () => {
   );
 
   it.each([1, 2])(
-    'in protocol version %i restores an acknowledged decision that a power loss erased, while the leader stays down',
+    'rebuilds a decision from stored votes after a power loss erased it at every member (protocol version %i)',
     (protocol) => {
       const swarm = swarmOf(protocol);
       swarm.submit(1, envelopeOf('alice', { expiresAt: 100_000 }));
@@ -106,7 +106,7 @@ describe("PBFT recovery of batches from members' votes", () => {
   );
 
   it.each([1, 2])(
-    "in protocol version %i does not advance the agreed time to a batch's future timestamp that half of the members rejected",
+    "does not advance the cluster's agreed time to a future timestamp that half of the members rejected (protocol version %i)",
     (protocol) => {
       const swarm = swarmOf(protocol);
       // The clocks of members 0 and 1 are an hour ahead while the proposal is made and received. All members are honest.
@@ -124,7 +124,7 @@ describe("PBFT recovery of batches from members' votes", () => {
     },
   );
 
-  it('keeps a decision although all clocks are set back before the next view', () => {
+  it('preserves a decided batch even if all clocks were set back an hour after the decision', () => {
     const swarm = swarmOf(2);
     swarm.clocksAheadMs = HOUR_MS;
     swarm.filter = (_from, to, { kind }) => kind !== 'prepare' || to === 0;

@@ -30,7 +30,7 @@ describe('weighted voting', () => {
     expect(new Set(cluster.executed()).size).toBe(1);
   });
 
-  it('decides nothing with four of six members below the quorum weight, until a fifth returns', () => {
+  it('decides nothing while the four running members of six lack the quorum weight, and resumes when a fifth returns', () => {
     const cluster = swarm();
     cluster.run(50);
     crash(cluster, 1, 2);
@@ -101,7 +101,7 @@ describe('weighted voting', () => {
     cluster.checkAgreement();
   });
 
-  it('uses weights derived from changed reputations from the next epoch on', () => {
+  it("applies a change in members' reputation scores to their voting weights from the next membership epoch on", () => {
     const cluster = swarm();
     cluster.run(50);
     cluster.submit(0, systemEnvelope({ kind: 'reputation', node_id: 'node-0', behavior_score: 0, reason: 'slow' }));
@@ -141,7 +141,10 @@ describe('weighted voting', () => {
     [[3, 1, 1, 1, 1], 1],
     [[3, 3, 3, 1, 1, 1, 1], 2],
     [[4, 4, 4], 1],
-  ])('rejects weights %j with f = %i, because f members could have too much weight', (weights, f) => {
-    expect(() => weightedCommittee(weights, { f })).toThrow(EpochTableError);
-  });
+  ])(
+    'rejects a configuration in which f faulty members could hold too much weight (weights %j, f = %i)',
+    (weights, f) => {
+      expect(() => weightedCommittee(weights, { f })).toThrow(EpochTableError);
+    },
+  );
 });

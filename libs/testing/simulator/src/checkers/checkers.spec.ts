@@ -196,7 +196,7 @@ describe("the simulator's voting rule checker", () => {
 });
 
 describe("the simulator's checker that members store data before they vote or acknowledge", () => {
-  it('reports a COMMIT and an acknowledgement without a durable batch and certificate', () => {
+  it('reports a member that sends a COMMIT or acknowledges a decision before the batch and its certificate are on disk', () => {
     const found = broken((blame) => {
       const checker = new DurabilityChecker(
         blame,
@@ -379,7 +379,7 @@ describe("the simulator's certificate checker", () => {
     expect(check((checker) => checker.executed(member(1), certified(votes)))).toEqual(rules);
   });
 
-  it('reports a certificate for another sequence', () => {
+  it('reports a batch that is executed with a commit certificate for a different sequence number', () => {
     const rules = check((checker) =>
       checker.executed(member(1), { ...certified(commits(0, 1, 2)), sequence: 2 as Sequence }),
     );
@@ -471,7 +471,7 @@ describe("the simulator's check that members detect equivocation", () => {
 
   it.each([
     {
-      name: 'passes if it produces evidence',
+      name: 'passes if that member produces evidence',
       rules: [],
       act: (checker: EvidenceChecker) => checker.found(member(0), proof('prepare')),
     },
@@ -480,14 +480,18 @@ describe("the simulator's check that members detect equivocation", () => {
       rules: ['evidence-owed'],
       act: (checker: EvidenceChecker) => checker.found(member(2), proof('prepare')),
     },
-    { name: 'passes if it crashes', rules: [], act: (checker: EvidenceChecker) => checker.stopped(member(0)) },
     {
-      name: 'passes if it rejected one as being for a future view',
+      name: 'requires no evidence if that member crashes',
+      rules: [],
+      act: (checker: EvidenceChecker) => checker.stopped(member(0)),
+    },
+    {
+      name: 'requires no evidence if that member discarded one vote as being for a future view',
       rules: [],
       act: (checker: EvidenceChecker) => checker.refused(member(0), of('prepare', 1, B), 'future_view'),
     },
     {
-      name: 'fails if it only rejects one as conflicting',
+      name: 'fails if that member rejects the second vote without producing evidence',
       rules: ['evidence-owed'],
       act: (checker: EvidenceChecker) => checker.refused(member(0), of('prepare', 1, B), 'conflicting_proposal'),
     },
@@ -500,7 +504,7 @@ describe("the simulator's check that members detect equivocation", () => {
     expect(found).toEqual(rules);
   });
 
-  it('expects no new evidence after a restart if earlier evidence is durable', () => {
+  it("does not require a restarted member to prove a peer's equivocation again if it has an earlier proof on disk", () => {
     const kept: Append = { kind: 'evidence', evidence: proof('prepare') };
     const story = (append: readonly Append[]) => (checker: EvidenceChecker) => {
       checker.durable(member(0), append);

@@ -61,13 +61,13 @@ describe("the simulator's checker of membership epochs", () => {
   it.each([
     { name: "accepts a vote under the member's own index", story: [by(1, 12)], rules: [] },
     { name: "reports a vote under another member's index", story: [by(2, 12)], rules: ['epochs'] },
-    { name: 'reports a vote from an observer', story: [by(0xffff, 12)], rules: ['epochs'] },
-    { name: 'reports a vote in another epoch', story: [by(1, 14, 1)], rules: ['epochs'] },
+    { name: 'reports a vote from a non-voting node', story: [by(0xffff, 12)], rules: ['epochs'] },
+    { name: 'reports a vote for an epoch that the voter is not in', story: [by(1, 14, 1)], rules: ['epochs'] },
   ])('$name', ({ story, rules }) => {
     expect(check((checker) => story.forEach((message) => checker.signed(member(1), message)))).toEqual(rules);
   });
 
-  it("reports a vote beyond the epoch's last sequence once that sequence is known", () => {
+  it("reports a vote beyond an epoch's last sequence number, even if the vote was cast before the epoch's end was known", () => {
     const own = new EpochHistory(quickHash, committee.table);
     const found = broken((blame) => {
       const checker = new EpochsChecker(blame, own, () => true, new BlockIndex());
@@ -89,7 +89,7 @@ describe("the simulator's checker of membership epochs", () => {
   });
 });
 
-describe("the simulator's certificate checker with weighted votes and isolated members (whose votes do not count)", () => {
+describe("the simulator's checker of certificates with weighted votes", () => {
   const certified = (weights: readonly number[], isolated: readonly number[], ...signers: number[]): string[] => {
     const members = cluster.committee.table.members.map((one, index) => ({
       ...one,
@@ -119,14 +119,14 @@ describe("the simulator's certificate checker with weighted votes and isolated m
     },
     { name: 'accepts a quorum by weight', weights: [5, 5, 5, 1], isolated: [], signers: [0, 1, 2], wrong: false },
     {
-      name: 'reports a quorum that needs an isolated signer',
+      name: 'reports a certificate that reaches a quorum only by counting a suspended member',
       weights: [1, 1, 1, 1],
       isolated: [2],
       signers: [0, 1, 2],
       wrong: true,
     },
     {
-      name: 'accepts a quorum without the isolated member',
+      name: 'accepts a certificate that reaches a quorum without counting a suspended member',
       weights: [1, 1, 1, 1],
       isolated: [3],
       signers: [0, 1, 2],
@@ -137,7 +137,7 @@ describe("the simulator's certificate checker with weighted votes and isolated m
   });
 });
 
-describe("the simulator's check that admitted requests get an outcome", () => {
+describe("the simulator's rule that a member must complete every request that it accepted", () => {
   const seatIn = (epoch: number, self: number): Seat => ({
     committee: new Committee({ ...cluster.committee.table, epoch: epoch as Epoch }, quickHash),
     self: member(self),
@@ -153,7 +153,7 @@ describe("the simulator's check that admitted requests get an outcome", () => {
   it.each([
     { name: 'applies while the member runs', act: () => undefined, count: 1 },
     {
-      name: 'still applies in the next epoch',
+      name: 'still applies after a membership change',
       act: (c: AdmissionsChecker) => c.began(member(1), seatIn(1, 1)),
       count: 1,
     },

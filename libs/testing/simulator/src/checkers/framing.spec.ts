@@ -7,8 +7,8 @@ import { FramingChecker, SAMPLE } from './framing';
 
 const WAYS = [...Object.keys(FORGED_STATEMENTS), ...Object.keys(FORGED_NEW_VIEWS)].sort();
 
-describe('forged evidence against honest members', () => {
-  it('is rejected for every forgery method', () => {
+describe('a forged proof that an honest member misbehaved', () => {
+  it('is rejected for every forgery method that the simulator tries', () => {
     const scene = new Scene();
     const { cluster } = scene;
     // Cause one view change for each way to forge a NEW-VIEW, so that every way is tried.
@@ -23,7 +23,7 @@ describe('forged evidence against honest members', () => {
     expect(cluster.violations).toEqual([]);
   });
 
-  it('is reported by the simulator if the verifier accepts it', () => {
+  it('is reported as an invariant violation if a defective verifier accepts it', () => {
     const { committee, history, signatures } = new Scene().cluster;
     const found: string[] = [];
     const sign = (): Uint8Array => new Uint8Array(32);

@@ -149,7 +149,7 @@ describe("the simulator's HotStuff checker", () => {
     expect(story(false)).toEqual([]);
   });
 
-  it('lets a newer certificate override a locked block, but not a decision', () => {
+  it("allows a vote justified by a newer certificate to conflict with the voter's locked block, but not with a decided block", () => {
     const newer = blockOn(undefined, 2, BATCH);
     const onNewer = blockOn(newer, 5);
     expect(
@@ -188,7 +188,7 @@ describe("the simulator's HotStuff checker", () => {
     expect(story([3], [0, 1], [2])).toEqual([]);
   });
 
-  it("reports a non-leader's proposal, a vote not sent to the next leader, and a TIMEOUT that omits its sender's highest certificate", () => {
+  it('reports each of these violations: proposing without being leader, sending a vote to the wrong member, hiding a certificate in a TIMEOUT', () => {
     const stranger = propose(toolsOf(3), 1 as View, { justify: undefined, timeouts: undefined }, undefined);
     expect(tell([], (checker) => checker.signed(member(3), stranger))).toEqual(['leader']);
     expect(tell([], (checker) => checker.signed(committee.leaderOf(1 as View), a))).toEqual([]);
@@ -205,7 +205,7 @@ describe("the simulator's HotStuff checker", () => {
     expect(after(b)).toEqual([]);
   });
 
-  it("lets a TIMEOUT omit its sender's highest certificate only if the sender restarted from a checkpoint at or above its last vote", () => {
+  it('lets a member omit its highest certificate from a TIMEOUT only after restarting from a checkpoint that covers its last vote', () => {
     const story = (stable: number, restarts: boolean) =>
       tell([a, b, c], (checker) => {
         durably(checker, 1, c);

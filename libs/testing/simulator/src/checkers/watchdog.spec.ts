@@ -17,25 +17,25 @@ interface Pair {
   readonly signature: Uint8Array;
 }
 
-describe("the simulator's checker for the watchdog (an external detector of equivocation)", () => {
+describe("the simulator's check of the external equivocation detector", () => {
   const messages = [first, second].map(({ statement, signature }) => ({ ...statement, signature }));
   const evidence = { kind: 'equivocation', accused: liar, first, second } as const;
 
   it.each([
     {
-      name: 'passes if members and watchdog both detect a Byzantine member',
+      name: 'passes if both a member and the detector identify a Byzantine member',
       heard: messages,
       isCorrect: false,
       rules: [],
     },
     {
-      name: 'fails if the watchdog accuses an honest member',
+      name: 'fails if the detector accuses an honest member',
       heard: messages,
       isCorrect: true,
       rules: ['watchdog-framing'],
     },
     {
-      name: 'fails if the watchdog misses evidence that a member found',
+      name: 'fails if the detector misses evidence that a member found',
       heard: messages.slice(1),
       isCorrect: false,
       rules: ['watchdog-owed'],
@@ -53,7 +53,7 @@ describe("the simulator's checker for the watchdog (an external detector of equi
     expect(found).toEqual(rules);
   });
 
-  it('also examines messages that were sent but that no honest member received', () => {
+  it('feeds the detector every sent message, even one that no honest member received', () => {
     const found: string[] = [];
     const blame = (rule: string): void => void found.push(rule);
     const judge = (): EvidenceVerdict => ({ holds: true, accused: nodeId('node-2'), evidence });

@@ -80,7 +80,7 @@ describe('the example state machine module (a counter) of docs/extending.md', ()
     it.each([
       ['when loaded after the standard modules', [...STANDARD_MODULES, counterModule]],
       ['as the only module', [counterModule]],
-    ])('keeps its count through a crash, a state transfer and an epoch change, %s', (_, modules) => {
+    ])('keeps its count through a crash, a state transfer and a membership change, %s', (_, modules) => {
       const scene = new CountingScene(engine, modules);
       const { cluster } = scene;
       scene.add(6);
@@ -115,7 +115,7 @@ describe('the example state machine module (a counter) of docs/extending.md', ()
       expect(NODES.map((node) => scene.count(node))).toEqual(NODES.map(() => 21 + 210 + 6));
     });
 
-    it('violates no invariant as the only module in simulations with random faults', () => {
+    it('violates no invariant under random faults when no other module is loaded', () => {
       const seeds = [1, 2, 3];
       const reports = seeds.map((seed) => runSchedule(seed, { engine, modules: [counterModule] }).report);
       expect(reports).toEqual(seeds.map(() => ''));

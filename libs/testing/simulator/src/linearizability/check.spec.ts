@@ -144,13 +144,13 @@ describe('the linearizability checker', () => {
     expect(findAnomaly(historyOf(lines))).toBeUndefined();
   });
 
-  it('reports the response that no linearization explains', () => {
+  it('names the offending response when a history is not linearizable', () => {
     expect(findAnomaly(historyOf([A1, [get('a'), at(1, ABSENT)]]))?.text).toBe(
       'no order explains this answer\n  {"op":"get","key":"a"} from 10.0 to 15.0 ms -> {"revision":1,"entry":null}',
     );
   });
 
-  it('accepts long histories with many unknown outcomes', () => {
+  it('accepts long linearizable histories in which many operations have an unknown outcome', () => {
     for (let seed = 1; seed <= 20; seed++)
       expect({ seed, anomaly: findAnomaly(drawnHistory(seed, 500)) }).toEqual({ seed, anomaly: undefined });
   });

@@ -8,7 +8,7 @@ function ticking(): () => number {
 
 const SIZES = [4, 7, 10, 13];
 
-describe('messages per decision', () => {
+describe('the messages sent per consensus decision', () => {
   it.each([4, 7])('include (n - 1)^2 PREPAREs and n(n - 1) COMMITs in PBFT without the fast path (n = %i)', (n) => {
     const { byKind, decisions, messages, statuses, bytes, cpuMs } = measureMessages('pbft', n, ticking(), 1);
     expect(byKind.prepare).toBe((n - 1) ** 2);
@@ -23,7 +23,7 @@ describe('messages per decision', () => {
     expect(cpuMs).toBe(1 / decisions);
   });
 
-  it('include less than half as many COMMITs with the PBFT fast path', () => {
+  it("include less than half of PBFT's usual n(n - 1) COMMITs if unanimous PREPAREs may decide a batch", () => {
     const n = 7;
     const { byKind } = measureMessages('pbft', n, ticking());
     expect(byKind.prepare).toBe((n - 1) ** 2);
@@ -49,11 +49,11 @@ describe('messages per decision', () => {
     [4, 12 / 0.1],
     [7, 42 / 0.1],
     [13, 156 / 0.2],
-  ])('are counted apart from idle heartbeats, whose interval depends on the swarm size (n = %i)', (n, perSecond) => {
+  ])('are reported separately from the heartbeat rate of an idle cluster (%i members)', (n, perSecond) => {
     expect(measureMessages('hotstuff', n, ticking()).idlePerSecond).toBeCloseTo(perSecond, -1);
   });
 
-  it('grow quadratically with the swarm size for PBFT, and linearly for HotStuff', () => {
+  it('grow quadratically with the cluster size for PBFT, and linearly for HotStuff', () => {
     const [pbft, hotstuff] = (['pbft', 'hotstuff'] as const).map((engine) =>
       messageFit(
         engine,

@@ -57,9 +57,9 @@ const FREE: readonly MessageKind[] = ['status', 'fetch', 'batch', 'decided', 're
 const nameOf = ({ kind, mutation }: MutationRun): string => `${kind}: ${mutation}`;
 
 describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s', (engine) => {
-  describe('the unmodified base scenario', () => {
+  describe('the reference run, in which no message is altered', () => {
     it.each([0, 1, 2, 3])(
-      'includes a view change, decides all requests and violates no invariant (recording the messages of member %i for later mutation)',
+      'includes a view change, decides all requests and violates no invariant (recorded member: %i)',
       (member) => {
         const { result } = recordScene(engine, member);
         expect(result.violations).toEqual([]);
@@ -70,7 +70,7 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s'
       },
     );
 
-    it('contains every message kind to be mutated', () => {
+    it('contains every kind of message that the mutation tests alter', () => {
       const kinds = [0, 1, 2].flatMap((member) =>
         recordScene(engine, member).recorded.map(({ message }) => message.kind),
       );
@@ -90,14 +90,14 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s'
       expect(runs.length).toBeGreaterThan(650);
     });
 
-    it('gets no forged message past verification, although other altered messages do reach the consensus engine', () => {
+    it('gets some altered messages through to the consensus engine, but never a forged one', () => {
       const forged = runs.filter(({ mutation }) => REFUSED.test(mutation));
       expect(forged.filter(({ passed }) => passed).map(nameOf)).toEqual([]);
       expect(forged.length).toBeGreaterThan(200);
       expect(runs.filter(({ passed }) => passed).length).toBeGreaterThan(100);
     });
 
-    it('produces evidence against itself if it sends both versions of a vote or proposal', () => {
+    it('is proven Byzantine if it sends both the original and the altered vote or proposal', () => {
       const proven = new Set(runs.filter((run) => run.proven && run.placing === 'beside').map(nameOf));
       expect([...proven]).toEqual(expect.arrayContaining([...PROVEN[engine]]));
       // Messages of these kinds never produce evidence, even if their content is wrong.
@@ -105,7 +105,7 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s'
     });
 
     if (engine === 'pbft')
-      it('produces evidence against itself with a single NEW-VIEW that omits an entry', () => {
+      it('is proven Byzantine by a single NEW-VIEW that omits a required entry', () => {
         const proven = runs.filter((run) => run.proven && run.placing === 'instead').map(nameOf);
         expect(proven).toContain('newView: an entry left out');
       });

@@ -6,7 +6,7 @@ import { OPERATOR_EVENTS } from './reach';
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
 
 describe('simulations in which several operators approve administrative actions', () => {
-  it('violate no invariant with PBFT or HotStuff, and trigger each operator-related event that the simulator counts at least once', () => {
+  it('violate no invariant with PBFT or HotStuff, and cover every tracked kind of operator event', () => {
     const { operators, failures } = addSwept(
       runSweep(1, 12, 'pbft', undefined, { operators: true }),
       runSweep(13, 8, 'hotstuff', undefined, { operators: true }),
@@ -19,7 +19,7 @@ describe('simulations in which several operators approve administrative actions'
     expect(runSchedule(2288, { operators: true, engine: 'hotstuff' }).violations).toEqual([]);
   });
 
-  it('are reproduced from their seed and options', () => {
+  it('are reproducible from their seed and options', () => {
     const { options, traceHash, operators } = runSchedule(4, { operators: true });
     expect(runSchedule(4, options)).toMatchObject({ traceHash, operators });
   });
@@ -29,7 +29,7 @@ describe('simulations in which several operators approve administrative actions'
     expect(drawn.filter(({ liars, f }) => f === 0 || liars.length !== f)).toEqual([]);
   });
 
-  it('run only when explicitly enabled, never as part of the options derived from a random seed', () => {
+  it('must be enabled explicitly, and are never selected at random', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).operators)).toEqual([]);
   });
 });

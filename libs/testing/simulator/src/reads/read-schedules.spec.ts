@@ -44,7 +44,7 @@ function expectNoStaleRead(scene: ReadScene): void {
 }
 
 describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus, with %s', (engine) => {
-  it('are answered by an idle swarm, also after a restart of all members, and cause no vote', () => {
+  it('are answered by an idle cluster without any voting, even after all members restart', () => {
     const scene = new ReadScene(engine);
     scene.put('old', 0, 1, 2, 3);
     scene.run(500);
@@ -65,18 +65,18 @@ describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus
     expect(scene.get(LIAR)).toBe('new');
   });
 
-  it('wait for a write that the member has voted for', () => {
+  it('return no stale value when a responding member has voted for a write but not yet executed it', () => {
     expectNoStaleRead(withUnexecutedVote(withOldValue(engine)));
   });
 
-  it('wait for a write that the member voted for before a restart', () => {
+  it('return no stale value when a responding member restarted between voting for a write and executing it', () => {
     const scene = withUnexecutedVote(withOldValue(engine));
     restart(scene, VOTER);
     expect(scene.stable(VOTER)).toBeLessThanOrEqual(scene.executed(VOTER));
     expectNoStaleRead(scene);
   });
 
-  it('wait for a write that the member voted for before it adopted a checkpoint', () => {
+  it('return no stale value when a responding member adopted a checkpoint between voting for a write and executing it', () => {
     const scene = withOldValue(engine);
     const checkpoints: NetworkRule = { to: [VOTER], kinds: ['checkpoint', 'stable'], delayMs: 'held' };
     scene.impose(checkpoints);
@@ -88,7 +88,7 @@ describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus
     expectNoStaleRead(scene);
   });
 
-  it('get no answer from members that are still in an epoch that has ended', () => {
+  it('get no answer from members that still use an outdated membership configuration', () => {
     const scene = new ReadScene(engine, {
       liars: [shunning(LIAR)],
       membership: { ...CALM.membership, observers: 2 },
@@ -142,7 +142,7 @@ describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus
   });
 });
 
-describe('the read barrier (the sequence that a PBFT member must execute before it serves a read)', () => {
+describe('the log position that a PBFT member must execute before it serves reads', () => {
   it("is not lowered when a stable checkpoint replaces the member's votes, even after a restart", () => {
     const scene = withOldValue('pbft');
     scene.impose(NO_CATCH_UP, lost({ to: [VOTER], kinds: ['commit', 'prepare'] }));
@@ -154,7 +154,7 @@ describe('the read barrier (the sequence that a PBFT member must execute before 
     expect(scene.cluster.member(VOTER).engine?.readBarrier()).toBe(4);
   });
 
-  it('blocks reads after a view change drops a proposal the member voted for, until another request fills that sequence', () => {
+  it('still counts a proposal that a view change discarded, so reads wait until another request fills that position', () => {
     const scene = new ReadScene('pbft');
     scene.impose(lost({ kinds: ['prePrepare'], view: 0 }));
     scene.startPut('new', 0);

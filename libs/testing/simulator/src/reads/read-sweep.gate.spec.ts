@@ -24,7 +24,7 @@ const EARLY_EPOCH: Partial<ScheduleOptions> = {
 };
 
 describe.each(['pbft', 'hotstuff'] as const)('simulations with quorum reads, with %s', (engine) => {
-  it('violate no invariant, and trigger each read-related event that the simulator counts at least once', () => {
+  it('violate no invariant, and cover every tracked kind of read event', () => {
     const { reads, failures } = addSwept(
       runSweep(1, SEEDS, engine, undefined, WITH_STATE),
       runSweep(1, SEEDS / 2, engine, undefined, WITH_TICKETS),

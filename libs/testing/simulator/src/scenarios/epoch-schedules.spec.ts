@@ -11,7 +11,7 @@ const CHANGING: Partial<ScheduleOptions> = {
 };
 
 describe('simulated membership changes', () => {
-  it('an observer joins and gains a vote, and a member leaves and keeps following the log', () => {
+  it('a node that joins gains voting rights, and a member that leaves keeps replicating the log', () => {
     const scene = new Scene(CHANGING);
     scene.run(50);
     expect(scene.hasVote(4)).toBe(false);
@@ -27,7 +27,7 @@ describe('simulated membership changes', () => {
   });
 
   it.each(['leaves', 'crashes'] as const)(
-    'a request known only to a member that %s is lost, but completes when resubmitted elsewhere',
+    'a request is lost if the only member that knows it %s, but completes when resubmitted to another member',
     (end) => {
       const scene = new Scene(CHANGING);
       scene.change({ kind: 'join', node: 4 });
@@ -94,7 +94,7 @@ describe('simulated membership changes', () => {
     scene.settle();
   });
 
-  it("of three concurrent requests to revoke a member's vote, only those against the two Byzantine members take effect", () => {
+  it('concurrent requests to revoke voting rights succeed against two Byzantine members, but not against an honest one', () => {
     const scene = new Scene({
       ...CHANGING,
       members: 7,

@@ -146,7 +146,7 @@ describe('proposals from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('yield evidence and no second vote if two conflict in one slot', () => {
+  it('are kept as proof of equivocation if two conflict for one view and sequence number, and the second gets no vote', () => {
     const scene = new HostileScene(0);
     const [first, second] = [scene.batch(), scene.batch()];
     scene.propose([1, 2, 3], first);
@@ -180,7 +180,7 @@ describe('proposals from a Byzantine member', () => {
 });
 
 describe('votes and certificates from a Byzantine member', () => {
-  it('repeated COMMITs count once, and conflicting COMMITs become evidence', () => {
+  it('repeated COMMITs count once, and conflicting COMMITs are kept as proof of equivocation', () => {
     const scene = new HostileScene(3);
     const twin = scene.batch().digest;
     scene.impose(lost({ kinds: ['commit'], from: [0, 1, 2] }));
@@ -245,7 +245,7 @@ describe('votes and certificates from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('votes beyond the sequence window are not stored', () => {
+  it('votes above the high water mark are not stored', () => {
     const scene = new HostileScene(3);
     for (let sequence = 1; sequence <= 1500; sequence++) {
       const slot = { view: FIRST.view, sequence: sequence as Sequence, digest: SOME_DIGEST };
@@ -274,7 +274,7 @@ describe('view changes with a Byzantine member', () => {
     scene.settle();
   });
 
-  it('members join the lowest of the views that f + 1 members request', () => {
+  it('when f + 1 members request different higher views, the other members join the lowest of those views', () => {
     const scene = new HostileScene(3);
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.tell(scene.honest, asking(1_000_000));

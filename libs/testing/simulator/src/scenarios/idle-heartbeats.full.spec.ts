@@ -17,7 +17,7 @@ describe('simulations with a long idle heartbeat interval', () => {
 });
 
 describe.each(['pbft', 'hotstuff'] as const)(
-  '%s simulations in which heartbeats slow down at every pause',
+  '%s simulations in which heartbeats slow down whenever the cluster is briefly idle',
   (engine) => {
     it('decide requests and violate no invariant', () => {
       const results = Array.from({ length: 15 }, (_, index) => {

@@ -132,16 +132,19 @@ describe('liveness scenarios', () => {
     },
     { name: "a member's incoming traffic", decides: true, rules: [lost({ to: [2] })] },
     { name: "the leader's outgoing traffic", decides: true, rules: [lost({ from: [0] })] },
-  ])('with $name cut off, only a quorum decides, and all agree after healing', ({ rules, decides }) => {
-    const scene = new Scene();
-    scene.impose(...rules);
-    scene.submit(1);
-    scene.run(4000);
-    expect(scene.cluster.agreement.length > 0).toBe(decides);
-    scene.lift(...rules);
-    scene.until(() => [0, 1, 2, 3].every((member) => scene.executed(member) >= 1), 5000);
-    scene.settle();
-  });
+  ])(
+    'during a partition, requests are decided only if a quorum stays connected, and all members agree afterwards (cut off: $name)',
+    ({ rules, decides }) => {
+      const scene = new Scene();
+      scene.impose(...rules);
+      scene.submit(1);
+      scene.run(4000);
+      expect(scene.cluster.agreement.length > 0).toBe(decides);
+      scene.lift(...rules);
+      scene.until(() => [0, 1, 2, 3].every((member) => scene.executed(member) >= 1), 5000);
+      scene.settle();
+    },
+  );
 
   it('all members agree after a flapping partition heals', () => {
     const scene = new Scene();
@@ -185,7 +188,7 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 
-  it('a request whose relay was lost is fetched and decided without a view change', () => {
+  it('a request that was lost while being forwarded to the leader is still decided without a view change', () => {
     const scene = new Scene({ replica: { ...CALM.replica, phaseTimeoutMs: 10_000 } });
     const rule = lost({ kinds: ['requests'] });
     scene.impose(rule);

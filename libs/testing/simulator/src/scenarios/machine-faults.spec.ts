@@ -99,7 +99,7 @@ describe('simulated machine faults', () => {
     settled(cluster);
   });
 
-  it('a crash that is scheduled for a given protocol step (storing a checkpoint) happens at that step', () => {
+  it('a crash that is scheduled for the moment a member stores a checkpoint happens at that moment', () => {
     const crash: Fault = { kind: 'crash', atMs: 0, member: 2, point: 'before-sync', step: 'checkpoint', downMs: 40 };
     const cluster = swarmWith([crash]);
     cluster.runUntil(300, () => !cluster.member(2).isUp);
@@ -108,7 +108,7 @@ describe('simulated machine faults', () => {
     settled(cluster);
   });
 
-  it('a flipped bit on disk keeps the member down or truncates its log, and violates no invariant', () => {
+  it("a flipped bit on a member's disk may prevent its restart, but violates no invariant", () => {
     let down = 0;
     for (let atMs = 100; atMs < 160; atMs += 3) {
       const cluster = swarmWith([{ kind: 'bit-flip', atMs, member: 3, downMs: 20 }]);

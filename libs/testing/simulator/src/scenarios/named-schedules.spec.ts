@@ -160,7 +160,7 @@ describe('PBFT fault scenarios', () => {
     scene.settle();
   });
 
-  it('a member that cannot relay a request is the only one to ask for a view change, and the request is decided later', () => {
+  it('a member that cannot forward a request asks for a view change, but no other member joins it', () => {
     const scene = new Scene();
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.submit(2);
@@ -172,7 +172,7 @@ describe('PBFT fault scenarios', () => {
     expect(scene.cluster.agreement.length).toBeGreaterThan(0);
   });
 
-  it('a NEW-VIEW that omits a prepared batch is rejected and becomes evidence', () => {
+  it("a NEW-VIEW that omits a prepared batch is rejected and kept as proof of the leader's misbehaviour", () => {
     let proofs = 0;
     for (let seed = 1; seed <= 6; seed++) {
       const scene = new Scene({ liars: [{ member: 1, strategy: 'new-view-liar' }] }, seed);
@@ -188,7 +188,7 @@ describe('PBFT fault scenarios', () => {
     expect(proofs).toBeGreaterThan(0);
   });
 
-  it('an equivocating leader yields evidence and does not break agreement', () => {
+  it('an equivocating leader is proven Byzantine and does not break agreement', () => {
     let proofs = 0;
     for (let seed = 1; seed <= 12; seed++) {
       const scene = new Scene({ liars: [{ member: 0, strategy: 'equivocating-leader' }] }, seed);
@@ -223,30 +223,33 @@ describe('PBFT fault scenarios', () => {
     { point: 'before-sync', member: 1 },
     { point: 'during-sync', member: 1 },
     { point: 'after-sync', member: 1 },
-  ] as const)('member $member never equivocates if it crashes at $point of each vote write', ({ point, member }) => {
-    for (let vote = 0; vote < 4; vote++) {
-      const scene = new Scene({ disk: { ...CALM.disk, tornRate: 0.5 } }, vote + 1);
-      scene.submit(0);
-      for (let round = 0; round <= vote; round++) {
-        const victim = scene.cluster.member(member);
-        let sprung = false;
-        const spring = (): void => {
-          sprung = true;
-          scene.cluster.crash(member, 30);
-        };
-        victim.setTrap({ point, step: undefined, spring });
-        // A member that finds a torn record in its vote log leaves its view, and then writes nothing until the next
-        // checkpoint. Decide enough requests to reach that checkpoint.
-        if (round > 0 && scene.promisedView(member) > scene.view(member))
-          for (let i = 0; i < 4; i++) scene.decide(1, 2);
-        scene.until(() => sprung);
-        scene.until(() => victim.isUp);
-        scene.submit(1);
-        scene.submit(2);
+  ] as const)(
+    'a member never equivocates despite repeated crashes while writing its votes to disk (member $member, crash point $point)',
+    ({ point, member }) => {
+      for (let vote = 0; vote < 4; vote++) {
+        const scene = new Scene({ disk: { ...CALM.disk, tornRate: 0.5 } }, vote + 1);
+        scene.submit(0);
+        for (let round = 0; round <= vote; round++) {
+          const victim = scene.cluster.member(member);
+          let sprung = false;
+          const spring = (): void => {
+            sprung = true;
+            scene.cluster.crash(member, 30);
+          };
+          victim.setTrap({ point, step: undefined, spring });
+          // A member that finds a torn record in its vote log leaves its view, and then writes nothing until the next
+          // checkpoint. Decide enough requests to reach that checkpoint.
+          if (round > 0 && scene.promisedView(member) > scene.view(member))
+            for (let i = 0; i < 4; i++) scene.decide(1, 2);
+          scene.until(() => sprung);
+          scene.until(() => victim.isUp);
+          scene.submit(1);
+          scene.submit(2);
+        }
+        scene.settle();
       }
-      scene.settle();
-    }
-  });
+    },
+  );
 
   it('a batch prepared before a long outage is decided afterwards despite its old timestamp', () => {
     const scene = new Scene();

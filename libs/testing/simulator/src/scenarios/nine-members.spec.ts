@@ -28,7 +28,7 @@ describe('nine members with f = 2 and an equivocating leader', () => {
     return runSchedule(2, SPLIT);
   };
 
-  it('decide conflicting batches if the quorum size is 5', () => {
+  it('decide conflicting batches if the quorum size is wrongly set to 2f + 1 = 5', () => {
     const { violations, stats } = run(5);
     const split = violations.find(({ rule }) => rule === 'agreement');
     expect(split?.text).toMatch(/^digest at sequence 1 is [0-9a-f]{64}, but [0-9a-f]{64} at member \d$/);

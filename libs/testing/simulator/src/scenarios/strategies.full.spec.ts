@@ -8,7 +8,7 @@ const STRATEGIES = (Object.keys(ENGINES) as EngineName[]).flatMap((engine) =>
 // The cases with one Byzantine member among four are in adversaries/conduct.full.spec.ts.
 describe('two Byzantine members of seven', () => {
   it.each(STRATEGIES)(
-    'violate no invariant of $engine with the strategies $strategy and double-voter',
+    'cannot break any invariant of $engine when one casts conflicting votes and the other runs a given attack ($strategy)',
     ({ engine, strategy }) => {
       for (let seed = 1; seed <= 3; seed++) {
         const liars = [

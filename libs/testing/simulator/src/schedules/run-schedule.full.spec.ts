@@ -27,7 +27,7 @@ describe('a seeded simulation', () => {
     expect(runs.filter(({ options }) => crashes(options.faults) > 0).length).toBeGreaterThan(10);
   });
 
-  it('covers epoch changes, state transfers and weighted voting with the membership change profile ("epochs")', () => {
+  it('covers membership changes, state transfers and weighted voting when its fault profile enables membership changes', () => {
     const runs = Array.from({ length: 40 }, (_, index) => runSchedule(3000 + index, { profile: 'epochs' }));
     expect(runs.filter(({ violations }) => violations.length > 0).map(({ report }) => report)).toEqual([]);
     expect(runs.filter(({ stats }) => stats.epochs >= 2).length).toBeGreaterThan(6);
@@ -36,7 +36,7 @@ describe('a seeded simulation', () => {
     expect(runs.filter(({ options }) => options.liars.length > 0).length).toBeGreaterThan(10);
   });
 
-  it('completes ballots in which clients vote on a question, even in runs with membership changes', () => {
+  it('completes polls among clients, even in runs with membership changes', () => {
     const ballots = { questions: 2, voters: 3, openMs: 200 };
     const runs: ScheduleResult[] = [];
     const isThroughEpochs = ({ stats }: ScheduleResult): boolean => stats.tallied > 0 && stats.epochs > 0;
@@ -47,7 +47,7 @@ describe('a seeded simulation', () => {
     expect(runs.some(isThroughEpochs)).toBe(true);
   });
 
-  it('has non-voting nodes and membership changes only in the fault profile "epochs"', () => {
+  it('includes non-voting nodes and membership changes only if the fault profile for membership changes is selected', () => {
     const still = first.map(({ options }) => options).filter(({ profile }) => profile !== 'epochs');
     expect(still.length).toBeGreaterThan(20);
     expect(still.every(({ membership }) => membership.observers === 0 && membership.changes.length === 0)).toBe(true);

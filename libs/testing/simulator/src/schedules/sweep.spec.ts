@@ -33,7 +33,7 @@ it.each([
   },
 );
 
-it('HotStuff simulations violate no invariant, and cover decisions, view changes and evidence', () => {
+it('HotStuff simulations violate no invariant, and cover decisions, view changes and proofs of misbehaviour', () => {
   const { figures, failures } = runSweep(1, 25, 'hotstuff');
   expect(failures).toEqual([]);
   expect(figures.sequences / figures.schedules).toBeGreaterThan(7);

@@ -29,7 +29,7 @@ describe('a simulation of keys, leases and locks', () => {
     expect(runSchedule(16, options)).toMatchObject({ traceHash, state });
   });
 
-  it('runs only when explicitly enabled, never as part of the options derived from a random seed', () => {
+  it('must be enabled explicitly, and is never selected at random', () => {
     const seeds = Array.from({ length: 200 }, (_, seed) => seed);
     expect(seeds.filter((seed) => optionsOf(seed).sharedState)).toEqual([]);
   });

@@ -33,17 +33,17 @@ describe('a simulation of approval tickets', () => {
     expect(runSchedule(4, options)).toMatchObject({ traceHash, tickets });
   });
 
-  it('has f Byzantine members', () => {
+  it('includes f Byzantine members, the tolerated maximum', () => {
     const drawn = SEEDS.map((seed) => optionsOf(seed, { tickets: true }));
     expect(drawn.filter(({ liars, f }) => f === 0 || liars.length !== f)).toEqual([]);
   });
 
-  it('schedules no fault after the fault period ends', () => {
+  it('injects faults only within the configured time window', () => {
     const drawn = SEEDS.map((seed) => optionsOf(seed, { tickets: true }));
     expect(drawn.filter(({ faults, durationMs }) => faults.some(({ atMs }) => atMs >= durationMs))).toEqual([]);
   });
 
-  it('runs only when explicitly enabled, never as part of the options derived from a random seed', () => {
+  it('must be enabled explicitly, and is never selected at random', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).tickets)).toEqual([]);
   });
 });

@@ -32,7 +32,7 @@ const rulesBroken = (): Set<string> =>
   new Set(sweepTwins(1).failures.flatMap(({ violations }) => violations.map(({ rule }) => rule)));
 
 describe('Twins testing (one member runs as two copies)', () => {
-  it('finds no violation in the production engine', () => {
+  it('finds no invariant violation in the unmodified consensus engine', () => {
     defect = (options, make) => make(options);
     expect([...rulesBroken()]).toEqual([]);
   });
@@ -44,7 +44,7 @@ describe('Twins testing (one member runs as two copies)', () => {
     expect(broken.has('agreement') || broken.has('halted')).toBe(true);
   });
 
-  it('detects an engine that does not report evidence', () => {
+  it('detects a defective consensus engine that fails to report equivocation', () => {
     defect = (options, make) =>
       tampered(
         make(options),
@@ -54,7 +54,7 @@ describe('Twins testing (one member runs as two copies)', () => {
     expect([...rulesBroken()]).toEqual(['unproven']);
   });
 
-  it('detects a liveness violation in an engine whose status timer never fires', () => {
+  it('detects a liveness violation in a defective consensus engine whose heartbeat timer never fires', () => {
     defect = (options, make) =>
       tampered(
         make(options),

@@ -38,7 +38,7 @@ describe('generation of network partition scenarios for Twins testing (one membe
     { rounds: 2, all: 1024, reduced: 384 },
     { rounds: 3, all: 16_384, reduced: 7168 },
   ])(
-    'reduces the $all scenarios with $rounds successive partitions to $reduced by skipping redundant ones',
+    'skips scenarios that mirror another or never separate the two copies ($rounds successive partitions: $reduced of $all remain)',
     ({ rounds, all, reduced }) => {
       expect(count(allScenarios(rounds))).toBe(all);
       expect(count(reducedScenarios(rounds))).toBe(reduced);
@@ -49,7 +49,7 @@ describe('generation of network partition scenarios for Twins testing (one membe
     },
   );
 
-  it('yields a sample that still covers every combination of duplicated member, step and partition', () => {
+  it('yields a sample in which every partition occurs in every round for each choice of duplicated member', () => {
     const places = (scenarios: readonly TwinScenario[]): Set<string> =>
       new Set(
         scenarios.flatMap(({ twin, rounds }) => rounds.map((partition, round) => [twin, round, partition].join())),
@@ -58,7 +58,7 @@ describe('generation of network partition scenarios for Twins testing (one membe
     expect(places(all.filter((_, index) => index % STRIDE === 0))).toEqual(places(all));
   });
 
-  it('keeps exactly one of any two scenarios that separate the two copies and differ only by swapping them', () => {
+  it('keeps only one of two scenarios that are identical except that the copies are swapped', () => {
     const kept = new Set([...reducedScenarios(2)].map(nameOf));
     for (const scenario of allScenarios(2)) {
       if (!isApart(scenario)) continue;
@@ -76,7 +76,7 @@ describe('Twins testing (one member runs as two copies)', () => {
     expect(broken).toEqual([]);
   }, 120_000);
 
-  it('finds no invariant violation in any scenario of two successive partitions, and symmetric scenarios give the same trace', () => {
+  it('finds no invariant violation in any scenario of two successive partitions, and gets the same trace when the copies are swapped', () => {
     const hashes = new Map<string, string>();
     let apart = 0;
     for (const scenario of allScenarios(2)) {
@@ -99,7 +99,7 @@ describe('Twins testing (one member runs as two copies)', () => {
   }, 600_000);
 
   it.each(['pbft', 'hotstuff'] as const)(
-    `finds no violation in %s over ${String(ROUNDS)} rounds, and covers view changes and equivocation`,
+    `finds no invariant violation in %s over ${String(ROUNDS)} successive partitions, and covers view changes and equivocation`,
     (engine) => {
       const counts = sweepTwins(ROUNDS, undefined, engine, STRIDE);
       expect(counts.failures).toEqual([]);

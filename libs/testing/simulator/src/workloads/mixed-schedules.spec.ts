@@ -10,7 +10,7 @@ describe('a simulation that combines several client workloads', () => {
     ['pbft', 3],
     ['hotstuff', 32],
   ] as const)(
-    'makes progress in every workload and violates no rule, with %s',
+    'makes progress in every workload and violates no invariant, with %s',
     (engine, seed) => {
       const { violations, state, tickets, operators, reads, mixed } = runSchedule(seed, { ...ALL, engine });
       expect(violations).toEqual([]);
@@ -40,12 +40,12 @@ describe('a simulation that combines several client workloads', () => {
     expect(runSchedule(350_637_323, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
   });
 
-  it('is found linearizable when many writes get no response', () => {
+  it('has a linearizable history even when many writes get no response', () => {
     expect(runSchedule(835_173_373, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
   });
 
   it.each([true, false])(
-    'has f Byzantine members and injects no fault after the fault period ends (operator workload enabled: %s)',
+    'includes f Byzantine members, and injects faults only within the configured time window (operator workload enabled: %s)',
     (operators) => {
       for (let seed = 1; seed <= 50; seed++) {
         const { liars, f, faults, durationMs } = optionsOf(seed, { ...ALL, operators });

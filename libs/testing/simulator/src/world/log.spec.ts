@@ -18,7 +18,7 @@ function segment(): SimulatedSegment {
   return file;
 }
 
-describe('a simulated vote log segment', () => {
+describe('a simulated write-ahead log segment', () => {
   it('returns the written records in order', () => {
     const file = segment();
     expect(file.records).toBe(4);
@@ -44,7 +44,7 @@ describe('a simulated vote log segment', () => {
     expect([...hit].sort()).toEqual(['1', '2', '3', '4', 'header']);
   });
 
-  it('distinguishes the written records from altered or missing ones', () => {
+  it('can tell whether a list of records matches what was written to it, or has altered or missing records', () => {
     const file = segment();
     const written = file.scan().records;
     file.flip(() => 0);

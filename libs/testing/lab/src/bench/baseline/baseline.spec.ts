@@ -59,12 +59,15 @@ describe('the minimal protocol used as benchmark baseline', () => {
     expect(answer).toHaveBeenCalledTimes(1);
   });
 
-  it.each([0, 2, 3])('does not respond until member %d has written the batch to disk', (stalled) => {
-    const [{ members, run }, answer] = [exchange([stalled]), jest.fn()];
-    members[2]!.propose(asciiBytes('1'), answer);
-    run();
-    expect(answer).not.toHaveBeenCalled();
-  });
+  it.each([0, 2, 3])(
+    'does not respond to the client while one member has not yet written the batch to disk (member %d)',
+    (stalled) => {
+      const [{ members, run }, answer] = [exchange([stalled]), jest.fn()];
+      members[2]!.propose(asciiBytes('1'), answer);
+      run();
+      expect(answer).not.toHaveBeenCalled();
+    },
+  );
 
   it('orders signed client requests in batches of up to 500', () => {
     const [{ members, sent, run }, answer] = [exchange(), jest.fn()];
@@ -83,7 +86,7 @@ describe('the minimal protocol used as benchmark baseline', () => {
   });
 });
 
-describe("the benchmark's comparison with the baseline", () => {
+describe("the benchmark's comparison of the service with a minimal baseline protocol", () => {
   const run = (decided: number, p50Ms: number) => ({
     decided,
     elapsedMs: 1000,
