@@ -19,7 +19,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        "records in the ticket that an approved call is being executed, and lets Claude Code's own permission check still apply",
+        "marks an approved call's ticket as started, without overriding Claude Code's own permission check",
       ),
     ],
   },
@@ -43,7 +43,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        'keeps the resource locked when a command times out and continues in the background',
+        'keeps blocking other calls that need the same resource if a timed-out command continues in the background',
       ),
     ],
   },
@@ -55,7 +55,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        "records the ticket's outcome as unknown if the executed input differs from the approved input and matches the same rule",
+        'records the outcome as unknown if the tool ran with input other than the approved input (the executed input matches the same rule)',
       ),
     ],
   },
@@ -65,7 +65,10 @@ export const AGENT_HOSTS = [
     rule: 'A ticket that is too large for one response can be approved only after all its parts were read.',
     patches: [patch('agent-tools/mcp/shown-ticket', 'if (offset <= shownThrough)', 'if (true)')],
     killers: [
-      test('agent-tools/mcp/served-tools', 'allow approval of an oversized ticket only after all its parts were read'),
+      test(
+        'agent-tools/mcp/served-tools',
+        'let an agent approve a ticket that spans several responses only after the agent has read every part',
+      ),
     ],
   },
   {
@@ -73,6 +76,11 @@ export const AGENT_HOSTS = [
     section: '15',
     rule: 'Right-to-left characters are escaped, so that a terminal shows signed text in the order in which it was signed.',
     patches: [patch('tooling/displayed-text', '.replace(RIGHT_TO_LEFT, escaped)', '')],
-    killers: [test('cli/output/signed-order', 'is escaped if it contains Hebrew letters')],
+    killers: [
+      test(
+        'cli/output/signed-order',
+        'is escaped on a terminal, to prevent visual reordering, if it contains Hebrew letters',
+      ),
+    ],
   },
 ];

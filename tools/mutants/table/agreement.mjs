@@ -27,7 +27,10 @@ export const AGREEMENT = [
         liars: [{ member: 0, strategy: 'equivocating-leader' }],
         tolerated: ['certificate'],
       }),
-      test('protocol/epochs/quorum', 'is unsafe for n = 6: two such sets may share no honest member'),
+      test(
+        'protocol/epochs/quorum',
+        'is unsafe when n > 3f + 1, because two quorums may share no honest member (n = 6)',
+      ),
     ],
   },
   {
@@ -41,7 +44,7 @@ export const AGREEMENT = [
       seeds(40, ['agreement', 'certificate'], liar(0, 'equivocating-leader')),
       test(
         'simulator/attack/splits.full',
-        'keeps agreement and decides all requests while member 0 runs as two copies',
+        'keeps agreement and decides all requests while a Byzantine member runs as two copies with one key (member 0)',
       ),
     ],
   },
@@ -89,7 +92,7 @@ export const AGREEMENT = [
         'if (votes.length < committee.quorumWeight) return TOO_FEW;',
       ),
     ],
-    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence')],
+    killers: [attack('repeated COMMITs count once, and conflicting COMMITs are kept as proof of equivocation')],
   },
   {
     name: 'any-member-proposes',
@@ -195,7 +198,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A member stores no message for a sequence above the window (h + L).',
     patches: [patch('pbft/agreement', '|| sequence > this.context.windowTop) {', '|| sequence > 2 ** 40) {')],
-    killers: [attack('votes beyond the sequence window are not stored')],
+    killers: [attack('votes above the high water mark are not stored')],
   },
   {
     name: 'double-vote-unpunished',
@@ -208,7 +211,7 @@ export const AGREEMENT = [
         'if (earlier.view < 0 && earlier.digest !== vote.digest) return',
       ),
     ],
-    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence')],
+    killers: [attack('repeated COMMITs count once, and conflicting COMMITs are kept as proof of equivocation')],
   },
   {
     name: 'two-proposals-unpunished',
@@ -221,7 +224,11 @@ export const AGREEMENT = [
         '',
       ),
     ],
-    killers: [attack('yield evidence and no second vote if two conflict in one slot')],
+    killers: [
+      attack(
+        'are kept as proof of equivocation if two conflict for one view and sequence number, and the second gets no vote',
+      ),
+    ],
   },
   {
     name: 'proof-of-nothing',

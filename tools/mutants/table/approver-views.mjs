@@ -16,7 +16,12 @@ export const APPROVER_VIEWS = [
     section: '15',
     rule: 'Multi-line text cannot imitate the mark of an invisible character.',
     patches: [patch('shared-state/tickets/text-blocks', 'Point}‹]', 'Point}]')],
-    killers: [test('shared-state/tickets/text-blocks', 'escapes text that looks like a control character marker')],
+    killers: [
+      test(
+        'shared-state/tickets/text-blocks',
+        'escapes the literal text "‹tab›", so that it cannot be mistaken for the marker that stands for a tab',
+      ),
+    ],
   },
   {
     name: 'value-imitates-field',
@@ -51,6 +56,8 @@ export const APPROVER_VIEWS = [
     section: '14',
     rule: '`withLock` fails if the lock was lost before the work finished.',
     patches: [patch('client/state/swarm-state', 'lock.signal.throwIfAborted();', '')],
-    killers: [test('client/state/leases', 'rejects if the lock was lost during the work')],
+    killers: [
+      test('client/state/leases', "fails with LEASE_ENDED if the lock's lease expires while the callback runs"),
+    ],
   },
 ];

@@ -55,7 +55,10 @@ export const AUDIT_LOG = [
     rule: 'Only gateways may submit log heads.',
     patches: [patch('modules/log-heads/log-heads', "if (signer.kind !== 'gateway')", 'if (signer.kind === undefined)')],
     killers: [
-      test('modules/log-heads/log-heads', 'accepts a head submitted through a member, but not directly by a client'),
+      test(
+        'modules/log-heads/log-heads',
+        'accepts a root submitted through a member, but not one submitted directly by a client',
+      ),
     ],
   },
   {
@@ -66,7 +69,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'modules/log-heads/log-heads',
-        'rejects a new log at the maximum number of logs, but lets existing logs grow',
+        'rejects an additional log when it is full, but still accepts new roots for registered logs',
       ),
     ],
   },
@@ -78,7 +81,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'modules/log-heads/log-heads',
-        'audit log heads (size and Merkle root) are stored in a deterministic order and survive a state restore',
+        'the recorded Merkle roots of audit logs are listed in a deterministic order and survive a restore of the state machine',
       ),
     ],
   },
@@ -116,7 +119,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'storage/audit-log/audit-log-files',
-        'keeps entries that members have not confirmed, and removes entries within the retention period only if the log exceeds its size limit',
+        'removes only entries that the cluster has confirmed, and only if they are old or the log is too large',
       ),
     ],
   },
@@ -134,7 +137,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'client/decisions/batch-certificate',
-        'a batch certificate is rejected if its log_heads field, which is reserved for Merkle roots of the audit log, contains ordinary requests',
+        "a batch's commit certificate is rejected if its list of audit log Merkle roots contains any other kind of request",
       ),
     ],
   },

@@ -98,7 +98,7 @@ export const BALLOT_LOG = [
     section: '9',
     rule: 'A secret ballot is complete only after f + 1 honest members have supplied their decryption shares.',
     patches: [patch('modules/ballots/ballots', 'contributed > 2 * this.keys', 'contributed > 0 * this.keys')],
-    killers: [state('lets new members sign the tally, but only members with a key share decrypt')],
+    killers: [state('lets newly added members sign the tally, but not help to decrypt it')],
   },
   {
     name: 'record-of-two-epochs',
@@ -155,7 +155,10 @@ export const BALLOT_LOG = [
     patches: [patch('modules/ballots/ballots', "return signer.kind === 'gateway'", 'return value.length > 0')],
     killers: [
       state('can be created only by a request that a member signs, not directly by a client'),
-      test('modules/ballots/module', 'a request that is replayed two days later cannot open the same ballot again'),
+      test(
+        'modules/ballots/module',
+        'a request to open a poll does not open a second poll when it is replayed two days later',
+      ),
     ],
   },
   {
@@ -163,9 +166,7 @@ export const BALLOT_LOG = [
     section: '9',
     rule: 'One gateway cannot use up the capacity for open ballots.',
     patches: [patch('modules/ballots/ballots', 'if (own.length >= freeSlots)', 'if (freeSlots <= 0)')],
-    killers: [
-      state('let each gateway use only half of the capacity for unfinished ballots that the other gateways have left'),
-    ],
+    killers: [state('let each member fill only half of the slots for open polls that other members are not using')],
   },
   {
     name: 'results-of-others-forgotten',
@@ -178,11 +179,7 @@ export const BALLOT_LOG = [
         'over.find((ballot) => held.has(creatorOf(ballot)))',
       ),
     ],
-    killers: [
-      state(
-        'evict the finished ballots of the gateway that exceeds the allowed number of ballots, not those of another gateway',
-      ),
-    ],
+    killers: [state("evict only a member's own finished polls when that member exceeds the allowed number of ballots")],
   },
   {
     name: 'ballots-unbounded',

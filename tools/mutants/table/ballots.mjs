@@ -133,14 +133,14 @@ export const BALLOTS = [
         'must(bytes.length > 0, `signatures: the signature of member ${String(sender)} is invalid for these casts`',
       ),
     ],
-    killers: [record('rejects a secret ballot with a vote left out')],
+    killers: [record('rejects the record of a secret poll with a vote left out')],
   },
   {
     name: 'record-of-few',
     section: 'F',
     rule: 'A client requires the signatures of a quorum on a ballot record.',
     patches: [patch('client/ballots/ballot-signatures', 'must(isQuorum,', 'must(claims.length > 0,')],
-    killers: [record('rejects a secret ballot with too few signatures')],
+    killers: [record('rejects the record of a secret poll with too few signatures')],
   },
   {
     name: 'vote-not-signed',
@@ -153,7 +153,7 @@ export const BALLOTS = [
         'must(vote.length > 0, `casts: the signature of voter ${String(voter)} is invalid`',
       ),
     ],
-    killers: [record('rejects a secret ballot with a vote replaced')],
+    killers: [record('rejects the record of a secret poll with a vote replaced')],
   },
   {
     name: 'result-believed',
@@ -162,7 +162,7 @@ export const BALLOTS = [
     patches: [
       patch('client/ballots/verify-ballot', 'must(sameJson(sums.result, read.result),', 'must(sums.result.length > 0,'),
     ],
-    killers: [record('rejects a secret ballot with a changed tally')],
+    killers: [record('rejects the record of a secret poll with a changed tally')],
   },
   {
     name: 'key-believed',
@@ -175,6 +175,6 @@ export const BALLOTS = [
         'if (failed?.reason === "") throw new CertificateError(failed.reason);',
       ),
     ],
-    killers: [record('rejects a paper with an encryption key that the members did not sign')],
+    killers: [record('is rejected if it contains an encryption key that the members did not sign')],
   },
 ];

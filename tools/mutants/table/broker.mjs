@@ -52,7 +52,7 @@ export const BROKER = [
     killers: [
       test(
         'nats/connection/server-choice',
-        'causes a limited number of server switches, even if the stall is intermittent',
+        'makes a member switch NATS servers only a limited number of times, even if the stall keeps stopping and resuming',
       ),
     ],
   },

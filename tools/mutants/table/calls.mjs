@@ -44,7 +44,7 @@ export const CALLS = [
     killers: [
       test(
         'client/swarm/swarm-client',
-        'reports a request as expired even if another request in its signed batch was decided',
+        'reports an expired request as expired, although another request in the same signed batch was decided',
       ),
     ],
   },
@@ -63,7 +63,7 @@ export const CALLS = [
     killers: [
       test(
         'cli/commands/membership/membership',
-        "fail after a future timestamp was used as the operator's nonce, unless --nonce-above selects a higher nonce",
+        "are rejected if the operator's last nonce is a future timestamp, and succeed once --nonce-above selects a higher nonce",
       ),
     ],
   },

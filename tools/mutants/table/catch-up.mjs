@@ -158,7 +158,7 @@ export const CATCH_UP = [
     section: '11',
     rule: 'A full pool rejects new requests.',
     patches: [patch('consensus/pool', 'if (full) {', 'if (full && members === 0) {')],
-    killers: [test('consensus/pool', "frees a member's quota when an envelope is removed")],
+    killers: [test('consensus/pool', "frees a member's quota when one of that member's bundles is removed")],
   },
   {
     name: 'batches-not-fetched',
@@ -196,7 +196,7 @@ export const CATCH_UP = [
       ),
     ],
     killers: [
-      liveness('a request whose relay was lost is fetched and decided without a view change'),
+      liveness('a request that was lost while being forwarded to the leader is still decided without a view change'),
       test(
         'consensus/member/transfer/catch-up',
         'asks the peer for client requests that the member lacks, once the peer has reported them as pending twice',

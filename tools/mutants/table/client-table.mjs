@@ -25,12 +25,7 @@ export const CLIENT_TABLE = [
     section: '9',
     rule: 'A clock that is ahead causes at most one sweep that frees nothing.',
     patches: [patch(SWEEPER, 'this.logTimeOffsetMs = logTime - monotonicMs();', '')],
-    killers: [
-      test(
-        SPEC,
-        'is not requested again and again by a member whose clock is ahead, so that records only seem expired',
-      ),
-    ],
+    killers: [test(SPEC, 'is not requested endlessly by a member whose fast clock makes records look expired')],
   },
   {
     name: 'relayed-new-client-dropped',
@@ -43,7 +38,7 @@ export const CLIENT_TABLE = [
         'this.refuseNewClient(envelope) ?? this.admit(envelope, origin);',
       ),
     ],
-    killers: [test(SPEC, 'causes no view change if it fills up while an admitted request is waiting')],
+    killers: [test(SPEC, "causes no view change if it fills up while a new client's request is waiting to be ordered")],
   },
   {
     name: 'renewal-under-a-new-key-alone',
@@ -58,7 +53,10 @@ export const CLIENT_TABLE = [
     rule: "A lease holder renews before members drop its client record, regardless of the lease's ttl.",
     patches: [patch('client/state/leases', 'this.channel.renewalMaxMs ?? Infinity', 'Infinity')],
     killers: [
-      test(HOLDER, 'keeps a lease whose TTL is longer than members remember idle clients, and can still write'),
+      test(
+        HOLDER,
+        "keeps its lease and can still write, even if the lease's TTL exceeds the timeout for evicting idle clients",
+      ),
     ],
   },
 ];

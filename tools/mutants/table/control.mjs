@@ -16,28 +16,32 @@ export const CONTROL = [
     section: '12.1',
     rule: 'Only an operator in the member table can appoint a guard.',
     patches: [patch('guards/appointment', 'toBase64Url(operator) === key', 'true')],
-    killers: [noted('rejects a note from a guard authorized by a non-operator')],
+    killers: [noted('rejects a message from a service authorized by a non-operator')],
   },
   {
     name: 'notes-said-again',
     section: '12.2',
     rule: 'A replayed note is rejected.',
     patches: [patch('guards/note', 'this.remember(key, value.at);\n', '')],
-    killers: [noted('rejects a repeated note, and one older than the last accepted note, as replays')],
+    killers: [noted("rejects a message as a replay if it is not newer than the sender's last accepted message")],
   },
   {
     name: 'any-guard-commands',
     section: '12.2',
     rule: 'A guard may send only the kinds of note that its role allows.',
     patches: [patch('guards/note', '!SPEAKERS[kind].includes(role)', 'false')],
-    killers: [noted('rejects a note from a guard whose role may not send it')],
+    killers: [noted('rejects a message from a service whose role may not send it')],
   },
   {
     name: 'views-changed-at-will',
     section: '12.4',
     rule: 'A member accepts at most one request for a view change every 30 s.',
     patches: [patch('node/control/control-handler', 'if (waitMs > 0)', 'if (waitMs > Infinity)')],
-    killers: [asked('accepts a view change only for the current view, and rejects an immediate repeat')],
+    killers: [
+      asked(
+        'accepts a view-change command only if it names the current view, and rejects a second command sent immediately afterwards',
+      ),
+    ],
   },
   {
     name: 'left-alone-on-request',
@@ -51,7 +55,11 @@ export const CONTROL = [
     section: '12.4',
     rule: "A requested rate limit for clients is never lower than the member's own minimum.",
     patches: [patch('node/control/measures', 'Math.max(perSecond, this.perSecondMin)', 'perSecond')],
-    killers: [asked("raises a requested client rate limit to the member's minimum, and exempts system requests")],
+    killers: [
+      asked(
+        "applies the member's minimum client rate limit when told to set a lower one, and does not throttle system requests",
+      ),
+    ],
   },
   {
     name: 'isolates-on-hearsay',
@@ -86,7 +94,9 @@ export const CONTROL = [
     section: '12.5',
     rule: 'The most recently chosen protection level applies, even after a restart.',
     patches: [patch('orchestrator/respond/overrides', '!isNewerThan(last.at, chosen.at, now())', 'false')],
-    killers: [test('orchestrator/orchestrator', 'stays in effect if an earlier override is replayed after a restart')],
+    killers: [
+      test('orchestrator/orchestrator', 'stays in effect if an older command is replayed after the service restarts'),
+    ],
   },
   {
     name: 'successors-deposed',
@@ -133,7 +143,7 @@ export const CONTROL = [
     killers: [
       test(
         'evidence/evaluate',
-        'evidence of misbehaviour can exclude a member from voting only until the end of the next epoch, but stays verifiable',
+        'evidence of misbehaviour from two epochs ago still verifies, but can no longer exclude the offender from voting',
       ),
     ],
   },
@@ -151,6 +161,11 @@ export const CONTROL = [
     section: '12.6',
     rule: 'A member submits only one head per log at a time.',
     patches: [patch('node/api/log-heads-api', 'this.underWay.add(log);', '')],
-    killers: [test('node/api/log-heads', 'accepts only one of several concurrent heads of the same log')],
+    killers: [
+      test(
+        'node/api/log-heads',
+        'accepts only one of several checkpoints submitted concurrently for the same audit log',
+      ),
+    ],
   },
 ];

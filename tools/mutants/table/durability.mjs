@@ -88,7 +88,9 @@ export const DURABILITY = [
       ),
     ],
     killers: [
-      schedule('member 0 never equivocates if it crashes at after-sync of each vote write'),
+      schedule(
+        'a member never equivocates despite repeated crashes while writing its votes to disk (member 0, crash point after-sync)',
+      ),
       test('consensus/pbft/recovery', 'as leader, continues after the last sequence that it proposed'),
     ],
   },
@@ -99,7 +101,10 @@ export const DURABILITY = [
     patches: [patch('records/durable-recovery', 'known.view < view', 'known.view > view')],
     killers: [
       seeds(60, ['view-change'], liar(0, 'new-view-liar')),
-      test('records/durable', 'selects the newest state, checkpoint and prepared certificates, in any log order'),
+      test(
+        'records/durable',
+        'selects the newest snapshot, checkpoint and prepared certificates, whatever the order of the records',
+      ),
     ],
   },
   {
@@ -109,7 +114,12 @@ export const DURABILITY = [
     patches: [
       patch('pbft/view-changes', "if (tornTail) this.ask((context.promisedView + 1) as View, 'torn-log');", ''),
     ],
-    killers: [test('consensus/pbft/recovery', 'leaves its view after a torn write, which may have lost votes')],
+    killers: [
+      test(
+        'consensus/pbft/recovery',
+        'requests a view change if its write-ahead log ends in a torn write, since votes may have been lost',
+      ),
+    ],
   },
   {
     name: 'corruption-taken-for-a-tear',
@@ -119,7 +129,7 @@ export const DURABILITY = [
     killers: [
       test(
         'storage/vote-log/vote-log-damage.gate',
-        'is rejected, or loses at most its last write, if any bit of file 3 flips',
+        'either fails to open or loses at most its last write, whichever bit is flipped (damaged file: 3 of 3)',
       ),
     ],
   },
@@ -150,7 +160,7 @@ export const DURABILITY = [
     killers: [
       test(
         'host/vote-registry',
-        'decides after a restart whether a member that has voted may sign a second proposal for the same slot (allowed: false)',
+        'after a restart, allows only messages consistent with those signed before it (attempt: a second proposal for the same slot; allowed: false)',
       ),
     ],
   },
@@ -165,7 +175,7 @@ export const DURABILITY = [
         'if (sequence > 0 || !this.hasOwnSignature(sequence, signatures)) return undefined;',
       ),
     ],
-    killers: [test('simulator/attack/old-copy', 'stops itself when the backup lacks 20 sequences')],
+    killers: [test('simulator/attack/old-copy', 'shuts down when the backup lacks the last 20 log entries')],
   },
   {
     name: 'proposal-vouches-for-a-copy',
@@ -175,7 +185,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/fast-path-restarts',
-        'in protocol version 2 stops itself if restored from a backup that lacks 20 log entries, even after proposing',
+        'shuts down if the cause is a restore from an outdated backup (protocol version 2, 20 log entries missing)',
       ),
     ],
   },
@@ -199,7 +209,7 @@ export const DURABILITY = [
     killers: [
       test(
         'host/halt',
-        "before processing a message that contains this member's own vote, if its write-ahead log lacks that vote",
+        "when a peer's message contains a vote by this replica that the replica has no record of casting",
       ),
     ],
   },
@@ -208,7 +218,7 @@ export const DURABILITY = [
     section: '6',
     rule: 'A member never votes again from a data directory that is known to have lost votes.',
     patches: [patch('node/identity/voting-state', 'if (renounced !== undefined)', 'if (renounced === null)')],
-    killers: [test('node/identity/voting-state', 'is revoked once the directory is known to have lost votes')],
+    killers: [test('node/identity/voting-state', 'blocks startup once the directory is marked as having lost votes')],
   },
   {
     name: 'forgetful-folder-restored-from-copy',
@@ -216,7 +226,10 @@ export const DURABILITY = [
     rule: "The record that a data directory has lost votes is also written to the copies of the directory's label.",
     patches: [patch('node/identity/voting-state', '...[this.keyFile, ...this.adopted].map(twinOf)', '')],
     killers: [
-      test('node/identity/voting-state', 'stays revoked when member.json is restored from its copy or deleted'),
+      test(
+        'node/identity/voting-state',
+        "keeps blocking startup after votes were lost, even if the directory's identity file is deleted or restored from backup",
+      ),
     ],
   },
   {
@@ -227,7 +240,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/behind-after-restart.gate',
-        'catches up even if the peers [0,1] restarted before their newest checkpoint was stable',
+        'catches up whether or not peers restarted before their newest checkpoint was stable (restarted peers: [0,1])',
       ),
     ],
   },
@@ -257,7 +270,7 @@ export const DURABILITY = [
     killers: [
       test(
         'consensus/pbft/view-changes',
-        'does not vote for an entry whose batch arrives after a stable checkpoint covers it',
+        'does not vote for a re-proposed batch that arrives after a stable checkpoint has passed its sequence number',
       ),
     ],
   },
@@ -269,7 +282,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/old-copy-under-load',
-        'a hotstuff member restored from a backup that lacks 5 sequences stops itself, also under load',
+        'a hotstuff member restored from an outdated backup shuts down, even while the cluster is under load (5 log entries missing)',
       ),
     ],
   },
@@ -369,7 +382,7 @@ export const DURABILITY = [
     killers: [
       test(
         'node/start/open-folder',
-        'is rejected at every start once everything in it is lost, even with member.json restored',
+        'is rejected at every start once everything in it is lost, even if its identity file is restored from a backup',
       ),
     ],
   },
@@ -405,7 +418,10 @@ export const DURABILITY = [
     rule: 'Evidence is persisted, so that it survives a restart.',
     patches: [patch('member/context', "this.emit({ kind: 'persist', record: { kind: 'evidence', evidence } });", '')],
     killers: [
-      test('consensus/pbft/agreement', 'accuses a leader of two proposals for one slot and keeps to the first'),
+      test(
+        'consensus/pbft/agreement',
+        'reports a leader that sends two proposals for one slot, and keeps the first proposal',
+      ),
     ],
   },
 ];

@@ -19,19 +19,28 @@ export const EPOCH_CONFIRMATION = [
     'epoch-unconfirmed',
     'A client trusts f + 1 signatures only in an epoch that it has confirmed.',
     [CHANNEL, 'await this.confirmer.confirmed(limits, own);', ''],
-    [CONFIRMER, 'cannot deceive the client even if it controls every address'],
+    [
+      CONFIRMER,
+      "makes the client's read fail rather than return a forged value, if it answers at every member's address",
+    ],
   ),
   mutant(
     'epoch-confirmed-by-few',
     'An epoch confirmation requires the signatures of a quorum.',
     ['shared-state/epoch-confirmation', 'committee.isQuorum(', 'committee.hasHonest('],
-    [CONFIRMER, 'cannot deceive the client even if it controls every address'],
+    [
+      CONFIRMER,
+      "makes the client's read fail rather than return a forged value, if it answers at every member's address",
+    ],
   ),
   mutant(
     'epoch-confirmation-replayed',
     "A confirmation covers the client's nonce.",
     ['shared-state/epoch-confirmation', ', digestBytes(nonce))', ')'],
-    [CONFIRMER, 'cannot deceive the client even if it controls every address'],
+    [
+      CONFIRMER,
+      "makes the client's read fail rather than return a forged value, if it answers at every member's address",
+    ],
   ),
   mutant(
     'epoch-confirmation-never-expires',
@@ -61,12 +70,12 @@ export const EPOCH_CONFIRMATION = [
     'member-confirms-past-boundary',
     "A member does not confirm an epoch after it has executed the epoch's boundary.",
     [MEMBER, 'executed >= boundary', 'executed > boundary'],
-    [MEMBER, "signs only until it has executed the epoch's last sequence"],
+    [MEMBER, 'refuses once it has executed the last batch of that epoch'],
   ),
   mutant(
     'member-confirms-ended-epoch',
     'A member does not confirm an epoch once it knows the next epoch.',
     [MEMBER, 'epochs.newest.epoch > committee.epoch', 'false'],
-    [MEMBER, 'does not sign an epoch that it knows has ended, even while still executing that epoch'],
+    [MEMBER, "refuses if it knows that the epoch has ended, even while it is still executing that epoch's batches"],
   ),
 ];

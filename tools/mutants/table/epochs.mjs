@@ -80,11 +80,11 @@ export const EPOCHS = [
       epochSeeds(300, ['recovery', 'halted']),
       test(
         'simulator/attack/restart',
-        'loses nothing if all members rotate logs before a checkpoint is stable, then prune and crash',
+        'loses no decision when all members crash, even if they had rotated their write-ahead logs before the latest checkpoint was stable',
       ),
       test(
         'simulator/attack/epochs.gate',
-        'a member restarts in the new epoch if its vote log was rotated just before the epoch ended',
+        'a member that voted in a new epoch restarts in that epoch, even if its write-ahead log was rotated just before the change',
       ),
     ],
   },
@@ -109,7 +109,7 @@ export const EPOCHS = [
     killers: [
       test(
         'simulator/attack/handover',
-        "is dropped if signed with a member's key that has since been rotated, even by a member that skips the epoch of the rotation",
+        'is dropped if the member key that signed it was replaced, even when the holder learns of the replacement through state transfer',
       ),
     ],
   },
@@ -238,10 +238,7 @@ export const EPOCHS = [
       ),
     ],
     killers: [
-      test(
-        'host/stable',
-        'is synced to disk only after the gap that it leaves in the log of committed batches is recorded, and before any message is sent',
-      ),
+      test('host/stable', 'durably records which batches it skipped before it syncs the snapshot or sends any message'),
     ],
   },
   {
@@ -285,7 +282,10 @@ export const EPOCHS = [
     killers: [
       // Use a unit test, because only about one simulator seed in a thousand reaches this case. The swarm must shrink,
       // and a member must restart before its log is compacted.
-      test('records/durable', 'skips the batches of an older, larger membership, and keeps those of the current epoch'),
+      test(
+        'records/durable',
+        "restores only the current epoch's batches after a reconfiguration has shrunk the cluster",
+      ),
     ],
   },
   {
@@ -296,7 +296,7 @@ export const EPOCHS = [
     killers: [
       test(
         'simulator/attack/epochs.gate',
-        'a non-voting node whose only peer with a full log crashes catches up from the other peers, even though they had reported pruned logs',
+        'a lagging non-voting node still reaches the new epoch if the only peer that advertised a complete log crashes',
       ),
     ],
   },
@@ -315,7 +315,7 @@ export const EPOCHS = [
       epochSeeds(200, ['liveness'], BAD_SUPPLIER),
       test(
         'simulator/attack/epochs.gate',
-        'an observer catches up from honest members after a Byzantine member claimed to be far ahead',
+        'a non-voting node catches up from honest members after a Byzantine member claimed to be far ahead',
       ),
     ],
   },
@@ -367,11 +367,11 @@ export const EPOCHS = [
     killers: [
       test(
         'protocol/protocol-version',
-        'older software reports a newer protocol version as unsupported only once it takes effect, which is when all members support it',
+        'an old release reports that it needs an upgrade only once the whole cluster has moved to a newer protocol version',
       ),
       test(
         'client/epochs/epoch-follower',
-        'stops before an epoch with an unsupported protocol version, and reports the failure once',
+        'does not advance to an epoch whose protocol version the client does not support, and reports this only once',
       ),
     ],
   },

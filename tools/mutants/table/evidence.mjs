@@ -75,7 +75,12 @@ export const EVIDENCE = [
     patches: [
       patch('evidence/evaluate', 'encodePayload(message)) === message.digest', 'encodePayload(message)) !== undefined'),
     ],
-    killers: [test('evidence/evaluate', 'is rejected if a message does not match its signed digest')],
+    killers: [
+      test(
+        'evidence/evaluate',
+        'is rejected if the content of an included VIEW-CHANGE does not match its signed digest',
+      ),
+    ],
   },
   {
     name: 'convicted-by-other-parts',
@@ -123,7 +128,10 @@ export const EVIDENCE = [
       ),
     ],
     killers: [
-      test('evidence/witness/witness', 'detects a conflicting vote in a certificate received in the next epoch'),
+      test(
+        'evidence/witness/witness',
+        'detects that a vote inside a certificate conflicts with an earlier vote, even if the certificate arrives an epoch later',
+      ),
     ],
   },
   {
@@ -182,10 +190,7 @@ export const EVIDENCE = [
     rule: 'Without the fast path, a VIEW-CHANGE that contains votes is not valid in evidence.',
     patches: [patch('evidence/evaluate', '!committee.hasFastPath && viewChanges', 'committee.n < 0 && viewChanges')],
     killers: [
-      test(
-        'evidence/evaluate',
-        "may include a VIEW-CHANGE that lists its sender's latest votes only from protocol version 2 on: version 1",
-      ),
+      test('evidence/evaluate', 'may include fast-path votes only in protocol version 2 or later (tested version: 1)'),
     ],
   },
 ];

@@ -47,7 +47,7 @@ export const EXECUTION = [
     killers: [
       test(
         'consensus/whole-envelopes',
-        'the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle',
+        'an expired, invalid or duplicate request does not make the other requests in its signed bundle fail',
       ),
     ],
   },
@@ -59,7 +59,7 @@ export const EXECUTION = [
     killers: [
       test(
         'consensus/whole-envelopes',
-        'the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle',
+        'an expired, invalid or duplicate request does not make the other requests in its signed bundle fail',
       ),
     ],
   },
@@ -71,7 +71,7 @@ export const EXECUTION = [
     killers: [
       test(
         'consensus/whole-envelopes',
-        'the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle',
+        'an expired, invalid or duplicate request does not make the other requests in its signed bundle fail',
       ),
     ],
   },
@@ -80,7 +80,12 @@ export const EXECUTION = [
     section: '9',
     rule: 'An envelope that is decided as a whole uses all of its nonces.',
     patches: [patch('consensus/deduplication', 'let index = 1; index < count;', 'let index = 2; index < count;')],
-    killers: [test('consensus/whole-envelopes', 'marking a range of nonces as used equals marking them one by one')],
+    killers: [
+      test(
+        'consensus/whole-envelopes',
+        'the request deduplication table reaches the same state whether nonces are recorded as a range or one by one',
+      ),
+    ],
   },
   {
     name: 'client-forgotten-too-soon',
@@ -153,14 +158,19 @@ export const EXECUTION = [
     section: '6',
     rule: "Deadlines are checked against log time if log time is later than the member's clock.",
     patches: [patch('member/admission', 'Math.max(deadlineClock, ledger.logTime)', 'deadlineClock')],
-    killers: [test('simulator/attack/clocks', 'rejects a deadline before log time, with a hint to check the clocks')],
+    killers: [
+      test(
+        'simulator/attack/clocks',
+        'rejects a request that expires before that timestamp, with a hint to check the clocks',
+      ),
+    ],
   },
   {
     name: 'waits-by-the-clock',
     section: '10',
     rule: 'Durations are measured with a monotonic clock.',
     patches: [patch('member/member-replica', 'context.at = event.at', 'context.at = event.clock')],
-    killers: [test('simulator/attack/clocks', 'lets a disconnected member catch up')],
+    killers: [test('simulator/attack/clocks', 'lets a member catch up after it reconnects')],
   },
   {
     name: 'old-batch-refused',

@@ -25,7 +25,7 @@ export const FAST_PATH = [
     ],
     killers: [
       attack(
-        'keeps a decision even if a Byzantine member presents an older certificate and claims to have voted in an earlier view',
+        'preserves a decided batch in a view change even if a Byzantine member presents an older certificate for another batch',
       ),
     ],
   },
@@ -40,7 +40,9 @@ export const FAST_PATH = [
         'candidates.set(vote.sequence, reported.find((first) => first.vote.sequence === vote.sequence && first.vote.digest === vote.digest).vote);',
       ),
     ],
-    killers: [attack('keeps a committed value when a Byzantine member claims a vote in a later view')],
+    killers: [
+      attack('does not let a Byzantine member overturn a committed batch by claiming a later vote for another batch'),
+    ],
   },
   {
     name: 'votes-of-one-view',
@@ -55,7 +57,7 @@ export const FAST_PATH = [
     ],
     killers: [
       attack(
-        'keeps a decision across two view changes even if only one follower voted for it in the view between them',
+        'preserves a decided batch across two view changes, even if only one follower received the first NEW-VIEW',
       ),
     ],
   },
@@ -78,7 +80,7 @@ export const FAST_PATH = [
     section: '3',
     rule: "Votes in VIEW-CHANGEs count by weight, and an isolated member's votes do not count.",
     patches: [patch('pbft/view-change-rules', '+ committee.weightOf([sender]);', '+ 1;')],
-    killers: [row('ignores the vote of an isolated member')],
+    killers: [row('ignores the vote of a member that is proven Byzantine')],
   },
   {
     name: 'votes-above-their-certificate',
@@ -97,7 +99,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'conformance/evidence/new-view-rule',
-        "agrees with the engine's check if VIEW-CHANGEs also carry fast-path votes",
+        "gives the same verdict as the consensus engine's own validation if VIEW-CHANGEs also report their senders' latest votes",
       ),
     ],
   },
@@ -108,7 +110,9 @@ export const FAST_PATH = [
     patches: [patch('pbft/view-changes', '...(votes.length > 0 ? { votes } : {}),', '')],
     killers: [
       fastSeeds(20, ['view-change']),
-      attack('keeps a decision after a power loss that leaves the other members only their PREPAREs'),
+      attack(
+        'preserves a batch that only one member decided, even if all other members restart right after sending their PREPAREs',
+      ),
     ],
   },
   {
@@ -117,9 +121,7 @@ export const FAST_PATH = [
     rule: "A leader's VIEW-CHANGE includes the entries of its own NEW-VIEW, even if that NEW-VIEW is not yet durable.",
     patches: [patch('pbft/own-votes', "if (draft.kind === 'newView') this.promiseEntries(draft);", '')],
     killers: [
-      row(
-        'makes a leader report the entries of its own NEW-VIEW as votes in its next VIEW-CHANGE, even before they are on disk',
-      ),
+      row('makes a former leader report its NEW-VIEW proposals as its own votes, even if they are not yet on disk'),
     ],
   },
   {
@@ -138,7 +140,9 @@ export const FAST_PATH = [
     section: '3',
     rule: 'Before it starts a view, the leader fetches each batch that is carried over because of votes alone.',
     patches: [patch('pbft/view-changes', ' || this.missingVotedIn(usable).length > 0', '')],
-    killers: [row('makes the new leader fetch a batch known only from votes before it sends NEW-VIEW')],
+    killers: [
+      row('delays NEW-VIEW until the new leader has fetched a missing batch that most VIEW-CHANGE senders voted for'),
+    ],
   },
   {
     name: 'fast-by-a-quorum',
@@ -159,7 +163,7 @@ export const FAST_PATH = [
       test('protocol/certificates/fast-path', 'is rejected with the votes of only a quorum'),
       test(
         'client/golden',
-        'the fast-path certificate is valid, but not with a vote missing or with PREPAREs given as COMMITs',
+        'a certificate of unanimous PREPARE votes is valid, but not if a vote is missing or the votes are relabelled as COMMITs',
       ),
     ],
   },
@@ -175,7 +179,7 @@ export const FAST_PATH = [
     section: '3',
     rule: 'A member recognizes its own PREPARE in a fast-path certificate.',
     patches: [patch('pbft/own-votes', '(unanimous === true ? this.accepted : this.committed)', 'this.committed')],
-    killers: [row('is accepted if the member has a record of that vote')],
+    killers: [row('reports no problem if it remembers casting that vote')],
   },
   {
     name: 'commit-held-for-ever',
@@ -196,14 +200,18 @@ export const FAST_PATH = [
     section: '3',
     rule: 'Members stop waiting for the fast path if one member is repeatedly late.',
     patches: [patch('pbft/fast-path', 'this.waits = !this.waits;', '')],
-    killers: [attack('decides without COMMITs, and adds latency to only three decisions after a member crashes')],
+    killers: [
+      attack(
+        'needs no COMMITs while all members are up, and slows only the first three decisions after a member crashes',
+      ),
+    ],
   },
   {
     name: 'waits-for-the-unheard',
     section: '3',
     rule: 'Members do not wait for the fast path while one member is unreachable.',
     patches: [patch('pbft/fast-path', 'this.touch?.isReachable(member) === true', 'member >= 0')],
-    killers: [row('is skipped while a member is silent')],
+    killers: [row('does not take place if a peer has sent no message recently')],
   },
   {
     name: 'only-the-first-holder-asked',
@@ -213,7 +221,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'in protocol version 1 makes progress if a Byzantine member reports certificates in a view change and withholds the batches',
+        'restores progress even if a Byzantine member withholds the contents of batches (protocol version 1, its VIEW-CHANGE lists certificates)',
       ),
     ],
   },
@@ -225,7 +233,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'in protocol version 2 restores an acknowledged decision that a power loss erased, while the leader stays down',
+        'rebuilds a decision from stored votes after a power loss erased it at every member (protocol version 2)',
       ),
     ],
   },
@@ -237,7 +245,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        "in protocol version 2 does not advance the agreed time to a batch's future timestamp that half of the members rejected",
+        "does not advance the cluster's agreed time to a future timestamp that half of the members rejected (protocol version 2)",
       ),
     ],
   },
@@ -247,7 +255,10 @@ export const FAST_PATH = [
     rule: 'A member votes again for a batch that it already voted for, even if its clock has changed since.',
     patches: [patch('pbft/agreement', 'if (this.ownVotes.lastVote(sequence)?.digest === digest) return false;', '')],
     killers: [
-      test('simulator/attack/votes-alone', 'keeps a decision although all clocks are set back before the next view'),
+      test(
+        'simulator/attack/votes-alone',
+        'preserves a decided batch even if all clocks were set back an hour after the decision',
+      ),
     ],
   },
 ];

@@ -22,7 +22,7 @@ export const FOUNDING_OPERATORS = [
     killers: [
       test(
         'local-swarm/members/local-operators',
-        'cannot start an administrative change with too few distinct operator keys',
+        'refuses to start a change if it has fewer distinct operator keys than the required number of approvals',
       ),
     ],
   },
@@ -32,7 +32,10 @@ export const FOUNDING_OPERATORS = [
     rule: 'A local swarm does not appoint a guard that the operators have dismissed.',
     patches: [patch('local-swarm/members/guard-listing', '!tables.some(', '!tables.slice(-1).some(')],
     killers: [
-      test('local-swarm/members/local-operators', 'do not authorize a monitoring service again after it was dismissed'),
+      test(
+        'local-swarm/members/local-operators',
+        'does not automatically authorize a monitoring service whose authorization was revoked earlier',
+      ),
     ],
   },
 ];

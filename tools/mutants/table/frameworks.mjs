@@ -9,14 +9,14 @@ export const FRAMEWORKS = [
     section: '15',
     rule: 'A deliberate repeat of a tool call gets a new ticket.',
     patches: [patch(GATE, "[id ?? '', digest]", '[digest]')],
-    killers: [test(GATE, 'has one ticket for each pair of call id and input')],
+    killers: [test(GATE, 'reuses a ticket only for a tool call with the same call id and the same input')],
   },
   {
     name: 'adapter-key-without-digest',
     section: '15',
     rule: 'Tool calls with the same id and different inputs get different tickets.',
     patches: [patch(GATE, "[id ?? '', digest]", "[id ?? '']")],
-    killers: [test(GATE, 'has one ticket for each pair of call id and input')],
+    killers: [test(GATE, 'reuses a ticket only for a tool call with the same call id and the same input')],
   },
   {
     name: 'adapter-ignores-key',
@@ -30,6 +30,8 @@ export const FRAMEWORKS = [
     section: '15',
     rule: 'A graph pauses only after the effects of parallel calls have ended.',
     patches: [patch('client/frameworks/sibling-calls', 'while (this.active.size > 0)', 'if (this.active.size > 0)')],
-    killers: [test(GATE, 'is idle only after every call has ended, including one that began during the wait')],
+    killers: [
+      test(GATE, 'lets a caller wait until all tool calls have ended, including calls that start while it waits'),
+    ],
   },
 ];

@@ -13,14 +13,14 @@ export const GUARD_AUTHORITY = [
     section: '12.1',
     rule: "Above a threshold of 1, one operator's appointment is invalid.",
     patches: [patch('guards/appointment', 'threshold > 1', 'threshold < 1')],
-    killers: [test('guards/note', 'rejects a note from a monitoring service that only one operator authorized')],
+    killers: [test('guards/note', 'rejects a command from a monitoring service that only one operator authorized')],
   },
   {
     name: 'one-operator-commands',
     section: '12.2',
     rule: "Above a threshold of 1, one operator's note is rejected.",
     patches: [patch('guards/note', 'threshold > 1', 'threshold < 1')],
-    killers: [test('guards/note', 'rejects a note signed by a single operator')],
+    killers: [test('guards/note', 'rejects a command signed by a single operator')],
   },
   {
     name: 'listed-guards-never-expire',
@@ -37,7 +37,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'modules/log-heads/log-heads',
-        "if several operators must approve changes, only an audit logger listed in the cluster configuration can record its log's Merkle root",
+        "in a cluster that requires two operators' approval, only audit loggers listed in the configuration can record Merkle roots",
       ),
     ],
   },
@@ -49,7 +49,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'cli/log/check-log',
-        'after the operator who authorized it was removed, audit log verification trusts the logging service only if the membership configuration lists that service',
+        'an audit logger that the cluster configuration does not list is no longer trusted after the operator who authorized it was removed',
       ),
     ],
   },
@@ -61,7 +61,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'cli/log/check-log',
-        'audit log verification rejects a log that is pruned beyond the checkpoint (size and root hash) that members recorded',
+        'audit log verification rejects a log pruned so far that it cannot be compared with the root hash that the cluster recorded',
       ),
     ],
   },
@@ -83,7 +83,10 @@ export const GUARD_AUTHORITY = [
     rule: 'Restored logs are numbered consecutively.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.has(previous)', 'true')],
     killers: [
-      test('modules/log-heads/log-heads', 'is rejected if its restore counter skips a number or exceeds the maximum'),
+      test(
+        'modules/log-heads/log-heads',
+        'is rejected if the number in its name is out of sequence or above the maximum',
+      ),
     ],
   },
   {
@@ -91,14 +94,24 @@ export const GUARD_AUTHORITY = [
     section: '12.7',
     rule: 'Only its own logger restores a log.',
     patches: [patch('audit-log/head', '.logger === nodeId', '.restores > 0')],
-    killers: [test('modules/log-heads/log-heads', 'cannot be started by another logger')],
+    killers: [
+      test(
+        'modules/log-heads/log-heads',
+        'cannot be registered by a logging service other than the one that wrote the original log',
+      ),
+    ],
   },
   {
     name: 'restores-in-protocol-2',
     section: '12.7',
     rule: 'An appointment covers restored logs only from protocol 3 on.',
     patches: [patch('audit-log/head', 'basis.isProtocol3 === true && ', '')],
-    killers: [test('modules/log-heads/log-heads', 'is treated as an unrelated log in protocol version 2')],
+    killers: [
+      test(
+        'modules/log-heads/log-heads',
+        'is treated as unrelated to the original log in the older protocol version 2',
+      ),
+    ],
   },
   {
     name: 'gaps-unrecorded',
@@ -168,7 +181,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'orchestrator/orchestrator',
-        'is rejected if the members report an older epoch than the threat response service saved before its restart',
+        'is rejected if the members report an older membership epoch than the service has already seen',
       ),
     ],
   },
@@ -180,7 +193,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'cli/guards/keep-guards',
-        'the step that copies authorizations of guards (monitoring services) into the member table, so that they survive a change of operators, skips a dismissed guard',
+        'before operators change, copying the authorizations of guards (monitoring services) into the cluster configuration skips a dismissed guard',
       ),
     ],
   },

@@ -60,7 +60,10 @@ export const HOST = [
     patches: [patch('host/group-commit', 'this.decisionsFirst ||= entry.kind', 'this.decisionsFirst &&= entry.kind')],
     killers: [
       seeds(10, ['durable-content']),
-      test('host/stable', 'is sent only after the decisions are flushed and then the state is synced'),
+      test(
+        'host/stable',
+        'is sent only after first the committed batches, and then the state snapshot, are synced to disk',
+      ),
     ],
   },
   {
@@ -111,7 +114,7 @@ export const HOST = [
     killers: [
       test(
         'node/member/gap-behind',
-        'resumes at the sequence number from before the transfer, and can catch up by fetching decisions',
+        'restarts at its log position from before the transfer, and can catch up by fetching decisions',
       ),
     ],
   },

@@ -8,8 +8,8 @@ function mutant(name, rule, change, title, file = 'modules/shared-state/hostile-
 /** @param {string} find @param {string} replace */
 const inHandler = (find, replace) => patch('shared-state/changes/change-handler', find, replace);
 
-const LOWERED = 'cancels earlier approvals, submitted or not, if the number is lowered';
-const LIMITED = 'is separate for each operator key, and is charged for each step of a multi-step change';
+const LOWERED = 'invalidates all previously signed approvals if the number is lowered';
+const LIMITED = 'is charged for each step of a multi-step change, and does not affect other operators when it runs out';
 
 /** Mutants of the rules that keep one party from reviving old signatures, and from crowding out the other parties. */
 export const HOSTILE_OPERATORS = [
@@ -21,7 +21,7 @@ export const HOSTILE_OPERATORS = [
       'const used = this.authorities.use(',
       'const used = this.authorities.loneOperatorRefusal(authority, this.newest) ?? this.authorities.use(',
     ),
-    'to a lower number does not let a request that was rejected for too few approvals succeed on replay',
+    'does not let a request that was rejected for too few approvals be replayed under a lower requirement',
   ),
   mutant(
     'lower-threshold-accepts-old-approvals',
@@ -39,19 +39,19 @@ export const HOSTILE_OPERATORS = [
     'operator-name-is-no-subject',
     'Adding an operator cancels the approvals of other keys for that name.',
     patch('shared-state/changes/subject', '(change.add ?? [])', '[]'),
-    'no longer counts toward adding an operator who has since been added with another key and then removed',
+    'to add a new operator stops counting once someone of the same name has been added and removed',
   ),
   mutant(
     'transaction-keys-are-no-subjects',
     'An approved write cancels the approvals of transactions that write the same key.',
     patch('shared-state/changes/subject', "op !== 'get'", 'false'),
-    'no longer counts if the change is an if/then/else transaction whose "then" branch would overwrite a newer value',
+    'stops counting if the change is a transaction that could overwrite a newer value (write in the then-branch)',
   ),
   mutant(
     'distant-approval-becomes-valid',
     'An approval that was rejected for its distant expiry never becomes valid.',
     inHandler('this.cancel(id, [signer], time);\n    return fail(', 'return fail('),
-    'stays invalid after it was rejected for expiring too far in the future',
+    'does not become valid later if it was once rejected for an expiry time too far in the future',
   ),
   mutant(
     'combined-change-counts-as-one-step',
@@ -69,7 +69,7 @@ export const HOSTILE_OPERATORS = [
     'replays-use-up-the-approval-quota',
     'A replayed approval does not count toward the quota of its signer.',
     inHandler('const earlier = ', 'this.quota.take(key, 1);\n    const earlier = '),
-    'cannot be used up by replaying the signatures of another key',
+    "cannot be used up by someone else replaying that operator's signed messages",
   ),
   mutant(
     'orchestrator-limits-operators',

@@ -21,7 +21,7 @@ export const LARGE_ARGUMENTS = [
     'digest-unchecked',
     "Uploaded arguments must match the ticket's digest.",
     inTickets('large-arguments', "salt: '' }) !== digest", "salt: '' }) === ''"),
-    spec('is refused with another digest, and the parts remain usable'),
+    spec('is refused if its request does not match the upload, which stays usable (request with another digest)'),
   ),
   mutant(
     'form-unchecked',
@@ -39,19 +39,19 @@ export const LARGE_ARGUMENTS = [
     'upload-by-anybody',
     "Only a policy's requesters upload parts.",
     inTickets('lifecycle', 'if (isFailure(permitted)) return permitted;', ''),
-    spec('requires a permitted requester that is not halted'),
+    spec('is rejected if the policy does not list the requester, or an operator has suspended the requester'),
   ),
   mutant(
     'parts-shared',
     "A requester cannot use up another requester's parts.",
     inTickets('uploads', '[requester, kind, key, part]', '[kind, key, part]'),
-    spec('cannot be used by another requester or overwritten by another anonymous caller'),
+    spec('by an anonymous client cannot be used by an authenticated client or overwritten by another anonymous client'),
   ),
   mutant(
     'parts-never-expire',
     'Abandoned parts expire.',
     inTickets('uploads', '.u64() > time', '.u64() > 0'),
-    spec('expires when it is abandoned'),
+    spec('is deleted after a timeout if no ticket request uses it'),
   ),
   mutant(
     'usage-lost-at-restart',
@@ -63,19 +63,21 @@ export const LARGE_ARGUMENTS = [
     'arguments-never-freed',
     'The arguments of ended tickets use a bounded share of the state.',
     inTickets('stored-arguments', ' * ARGUMENT_SHARES.ended', ''),
-    spec('keeps the arguments of open tickets and of the most recently ended tickets only'),
+    spec(
+      'discards the arguments of older finished tickets, but keeps those of unfinished and recently finished tickets',
+    ),
   ),
   mutant(
     'work-uncounted',
     'Verifying arguments counts towards the work limit of a batch.',
     inTickets('large-arguments', 'bytes.length / BYTES_PER_STEP.verify', '0'),
-    spec('may have exactly 1 MiB of arguments, but one batch accepts only two such tickets'),
+    spec('may have 1 MiB of arguments, but at most two tickets of that size are created per consensus batch'),
   ),
   mutant(
     'arguments-not-inherited',
     'A successor keeps the arguments of its tickets.',
     patch('shared-state/successor-state', "'arguments',", ''),
-    spec('keeps its arguments after a restore from a snapshot, which discards unused uploads'),
+    spec('keeps its arguments after a restore from a snapshot, while uploads that belong to no ticket are discarded'),
   ),
   mutant(
     'arguments-cut',
@@ -95,7 +97,7 @@ export const LARGE_ARGUMENTS = [
     patch('agent-tools/mcp/shown-ticket', 'ticket.arguments_bytes !== undefined ||', ''),
     test(
       'agent-tools/mcp/served-tools',
-      'allow approval of a ticket with uploaded arguments only after they were read in full',
+      'let an agent approve a ticket with large, separately uploaded arguments only after the agent has read them in full',
     ),
   ),
   mutant(

@@ -264,7 +264,11 @@ export const LINEAR = [
       ),
       patch('hotstuff/chain', 'return !beyond && sequence', 'return sequence'),
     ],
-    killers: [linear('votes from the next epoch on, and the old epoch executes nothing beyond its last sequence')],
+    killers: [
+      linear(
+        'ends the current membership epoch exactly at its agreed last sequence number, and lets the node vote in the next epoch',
+      ),
+    ],
   },
   {
     name: 'linear-blocks-not-fetched',
@@ -292,7 +296,10 @@ export const LINEAR = [
       ),
     ],
     killers: [
-      test('crypto/execution-verifier', 'is valid for two conflicting vote messages in one view, at any height'),
+      test(
+        'crypto/execution-verifier',
+        'is valid if one member signed two conflicting vote messages in one view, even for different block heights',
+      ),
     ],
   },
   {
@@ -356,7 +363,11 @@ export const LINEAR = [
     section: '4',
     rule: 'After a torn vote log, a member still sends timeouts.',
     patches: [patch('hotstuff/views', 'safety.voted(through);', 'this.markTimedOut(through);')],
-    killers: [linear('HotStuff decides without waiting for a timeout after all members restart with torn vote logs')],
+    killers: [
+      linear(
+        'HotStuff decides without waiting for a timeout after all members restart with a torn write in their write-ahead logs',
+      ),
+    ],
   },
   {
     name: 'linear-abstains-in-silence',
@@ -365,7 +376,11 @@ export const LINEAR = [
     patches: [
       patch('hotstuff/hotstuff-engine', 'if (this.context.view <= this.abstained)', 'if (this.context.view < 0)'),
     ],
-    killers: [linear('HotStuff decides without waiting for a timeout after all members restart with torn vote logs')],
+    killers: [
+      linear(
+        'HotStuff decides without waiting for a timeout after all members restart with a torn write in their write-ahead logs',
+      ),
+    ],
   },
   {
     name: 'linear-abstention-forgotten',

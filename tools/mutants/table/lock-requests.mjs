@@ -25,7 +25,7 @@ export const LOCK_REQUESTS = [
     'repeated-lock-not-renewed',
     'A repeated lock request restarts the ttl of its lease.',
     [LOCKS, 'leases.renew(caller, [earlier.lease]);', ''],
-    [LOCKS, 'renews and returns the same lease when it is repeated'],
+    [LOCKS, 'that is retried renews and returns the lease that the first attempt created'],
   ),
   mutant(
     'lock-call-of-other-client',
@@ -43,18 +43,18 @@ export const LOCK_REQUESTS = [
     'lock-after-cancellation',
     'A lock request fails if its cancellation was ordered first.',
     [LOCKS, 'this.cancelled.add(caller, callId);', ''],
-    [LOCKS, 'leaves no lease, whether its cancellation is ordered before or after it'],
+    [LOCKS, 'that is cancelled leaves no lease behind, even if the cancellation is executed before the request'],
   ),
   mutant(
     'lock-counts-from-response',
     'A holder measures the ttl from the time before it sent the lock request.',
     [REQUEST, 'ttlMs, askedMs)', 'ttlMs, performance.now())'],
-    [REQUEST, 'counts the TTL from the time it sent the request'],
+    [REQUEST, "counts the lock's TTL from when the request was sent, not from when the response arrived"],
   ),
   mutant(
     'lock-retry-without-cancellation',
     'A client cancels a lock request with an unknown outcome before it tries again.',
     ['client/state/locks', '(options) => sent.cancel(options)', 'undefined'],
-    [REQUEST, 'retries the cancellation of an unanswered request before it requests another lease'],
+    [REQUEST, 'does not leak a lease if both its first request and the cancellation of that request go unanswered'],
   ),
 ];

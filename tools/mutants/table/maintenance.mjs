@@ -42,7 +42,7 @@ export const MAINTENANCE = [
     rule: 'Pruning keeps the newest complete file of decisions.',
     patches: [patch('storage/prune', ' && sizeOf(name) > GROUP_HEADER_BYTES', '')],
     killers: [
-      test('storage/prune', 'keeps the newest file with decisions even if a full disk left a newer, empty file'),
+      test('storage/prune', 'keeps the newest non-empty log file, even if an empty file left by a full disk is newer'),
     ],
   },
   {
@@ -51,7 +51,10 @@ export const MAINTENANCE = [
     rule: 'An unsigned report of another genesis never makes a member unready.',
     patches: [patch('node/member/unready', 'causes = member.swarm().reachesQuorum', 'causes = false')],
     killers: [
-      test('node/member/genesis-watch', 'keeps a member with a quorum ready when one peer reports a different genesis'),
+      test(
+        'node/member/genesis-watch',
+        'stays ready when one peer reports a different file, as long as a quorum is reachable',
+      ),
     ],
   },
   {
@@ -62,7 +65,7 @@ export const MAINTENANCE = [
     killers: [
       test(
         'node/member/genesis-watch',
-        'ignores a genesis mismatch reported for a peer whose signed heartbeats arrive',
+        "ignores a report that a peer's file differs while it receives validly signed heartbeats from that peer",
       ),
     ],
   },

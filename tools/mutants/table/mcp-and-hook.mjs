@@ -7,7 +7,12 @@ export const MCP_AND_HOOK = [
     section: '15',
     rule: 'A repeated tool call with the same idempotency key does not write again.',
     patches: [patch('agent-tools/mcp/markers', '{ key, version: 0 }, ', '')],
-    killers: [test('agent-tools/mcp/state-tools', 'a repeated put does not undo the write of another agent')],
+    killers: [
+      test(
+        'agent-tools/mcp/state-tools',
+        'a retried put does not overwrite a value that another agent wrote after the first attempt',
+      ),
+    ],
   },
   {
     name: 'mcp-key-for-two-calls',
@@ -29,7 +34,7 @@ export const MCP_AND_HOOK = [
     killers: [
       test(
         'agent-tools/mcp/state-tools',
-        'the "decide" tool does not resend a value that a crashed MCP server may have proposed',
+        'a retried proposal fails with UNKNOWN_OUTCOME, and is not sent again, if a crashed MCP server may have sent it',
       ),
     ],
   },
@@ -42,7 +47,10 @@ export const MCP_AND_HOOK = [
       patch('agent-tools/mcp/state-tools', 'acquire(claimed, lease,', 'acquire(claimed, granted,'),
     ],
     killers: [
-      test('agent-tools/mcp/state-tools', 'a claim that is retried after its release does not acquire the lock again'),
+      test(
+        'agent-tools/mcp/state-tools',
+        'a lock request that is retried after the lock was released does not acquire the lock again',
+      ),
     ],
   },
   {
@@ -50,7 +58,12 @@ export const MCP_AND_HOOK = [
     section: '15',
     rule: 'A release ends only the claim that was made with the same idempotency key.',
     patches: [patch('agent-tools/mcp/state-tools', ' && claim.value === key', '')],
-    killers: [test('agent-tools/mcp/state-tools', 'a repeated release does not release the lock of a later claim')],
+    killers: [
+      test(
+        'agent-tools/mcp/state-tools',
+        'a retried release does not free a lock that the agent has since acquired again',
+      ),
+    ],
   },
   {
     name: 'hook-allows-twice',
@@ -81,7 +94,7 @@ export const MCP_AND_HOOK = [
     killers: [
       test(
         'agent-tools/hook/gate',
-        "denies a call if the members' signed permission to execute it has expired by the time it arrives",
+        "denies an approved call if the cluster's time-limited permission to run it expires before reaching the hook",
       ),
     ],
   },
@@ -93,7 +106,7 @@ export const MCP_AND_HOOK = [
     killers: [
       test(
         'agent-tools/hook/gate',
-        'in protocol version 2, previews the start and end of a large input, but binds the approval to all of it',
+        'shows approvers a shortened large input under protocol version 2, but needs a new approval if the omitted part changes',
       ),
     ],
   },

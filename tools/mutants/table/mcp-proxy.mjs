@@ -21,7 +21,12 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'One message reaches the server as one line.',
     patches: [patch('agent-tools/proxy/lines', '/[\\r\\n]/g', '/\\n/g')],
-    killers: [test('agent-tools/proxy/relay', 'does not let a carriage return split a message')],
+    killers: [
+      test(
+        'agent-tools/proxy/relay',
+        'does not let a client smuggle a tool call between carriage returns inside another message',
+      ),
+    ],
   },
   {
     name: 'mcp-proxy-rounded-number',
@@ -52,7 +57,7 @@ export const MCP_PROXY = [
     killers: [
       test(
         'agent-tools/proxy/relay',
-        'rejects calls if the configuration protects a tool that the server does not have',
+        'rejects even a call to an existing tool if the list of protected tools names one that the server lacks',
       ),
     ],
   },
@@ -62,7 +67,10 @@ export const MCP_PROXY = [
     rule: 'An approval is valid for one server.',
     patches: [patch('agent-tools/proxy/call-records', 'keyedHash(serverIdentity)', "keyedHash('')")],
     killers: [
-      test('agent-tools/proxy/protected-calls', 'reuses its ticket on a retry, but not for a different MCP server'),
+      test(
+        'agent-tools/proxy/protected-calls',
+        'reuses its ticket when retried, but needs a separate approval when sent to a different MCP server',
+      ),
     ],
   },
   {
@@ -70,7 +78,7 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'An approval for a server without a name is valid for one environment.',
     patches: [patch('agent-tools/proxy/call-records', 'call + this.environment', 'call')],
-    killers: [test('agent-tools/proxy/environments', 'do not share an approval')],
+    killers: [test('agent-tools/proxy/environments', 'each need their own approval for the same tool call')],
   },
   {
     name: 'mcp-proxy-restart-runs-again',
@@ -80,7 +88,7 @@ export const MCP_PROXY = [
     killers: [
       test(
         'agent-tools/proxy/environments',
-        'both block the retry of a tool call with an unknown outcome until the outcome is recorded manually',
+        "do not repeat each other's interrupted tool call until its outcome is recorded manually",
       ),
     ],
   },
@@ -104,7 +112,7 @@ export const MCP_PROXY = [
     killers: [
       test(
         'agent-tools/proxy/protected-calls',
-        'returns the stored result on a retry if a cancellation arrived just after the response',
+        'returns its stored result when retried, if the client cancelled the first attempt just after the response was sent',
       ),
     ],
   },
@@ -128,7 +136,7 @@ export const MCP_PROXY = [
     killers: [
       test(
         'agent-tools/proxy/protected-calls',
-        'resumes after asking for user input only if the client returns the continuation token (requestState) that the proxy issued',
+        "resumes after a prompt for user input only if the client sends back the proxy's continuation token",
       ),
     ],
   },
@@ -140,7 +148,7 @@ export const MCP_PROXY = [
     killers: [
       test(
         'agent-tools/proxy/http-upstream',
-        'after a gateway timeout from the server, records the outcome of the approved tool call as "unsure"',
+        'sends an approved tool call only once if the server responds with a gateway timeout (resulting ticket state: "unsure")',
       ),
     ],
   },

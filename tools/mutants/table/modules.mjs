@@ -16,14 +16,14 @@ export const MODULES = [
     section: '9',
     rule: 'At most one module executes the requests of a category.',
     patches: [patch(STATES, 'invariant(other === undefined,', 'invariant(other !== null,')],
-    killers: [engine('is rejected if two modules claim one category')],
+    killers: [engine('cannot be created if two modules claim one category')],
   },
   {
     name: 'two-modules-with-pages',
     section: '9',
     rule: 'At most one module has pages, because the state digest covers only one page tree.',
     patches: [patch(STATES, 'paged.length <= 1', 'paged.length >= 0')],
-    killers: [engine('is rejected if two modules use the Merkle tree store')],
+    killers: [engine('cannot be created if two modules use the Merkle tree store')],
   },
   {
     name: 'unclaimed-request-decided',
@@ -32,7 +32,7 @@ export const MODULES = [
     patches: [patch('consensus/ledger', 'ORDINARY.has(request.category)', 'ORDINARY.size > 0')],
     killers: [
       engine(
-        'the state machine accepts an application request that no module handles, but marks an unhandled request of a built-in category, such as a ballot, as invalid',
+        "if no state machine module handles a request's category, application requests still succeed, but requests for built-in features are invalid",
       ),
     ],
   },
@@ -41,7 +41,9 @@ export const MODULES = [
     section: '9',
     rule: 'A request that its module rejects has the outcome `invalid`.',
     patches: [patch('consensus/ledger', 'return OUTCOMES[outcome];', 'return OUTCOMES.decided;')],
-    killers: [engine('can mark a request as invalid, which still consumes the nonce')],
+    killers: [
+      engine('can mark a request as invalid, and a later request with the same nonce then counts as a duplicate'),
+    ],
   },
   {
     name: 'results-of-another-module',
@@ -55,7 +57,7 @@ export const MODULES = [
     section: '9',
     rule: "A state with bytes after those of the member's last module is not restored.",
     patches: [patch(STATES, 'reader.left > 0', 'reader.left < 0')],
-    killers: [engine('is rejected if it was written with one more module, and the current state is unchanged')],
+    killers: [engine('fails to load, changing nothing, if the state machine that wrote it had one more module')],
   },
   {
     name: 'modules-not-restored',
@@ -65,7 +67,7 @@ export const MODULES = [
     killers: [
       test(
         'simulator/examples/counter',
-        'keeps its count through a crash, a state transfer and an epoch change, as the only module',
+        'keeps its count through a crash, a state transfer and a membership change, as the only module',
       ),
     ],
   },
@@ -75,9 +77,7 @@ export const MODULES = [
     rule: 'Every module begins the next epoch when the final state of an epoch is restored.',
     patches: [patch('consensus/ledger', 'modules.beginEpoch(this.contextOf(this.committee));', '')],
     killers: [
-      engine(
-        'is first restored in the old epoch during an epoch change (reconfiguration), and then notified that the new epoch begins',
-      ),
+      engine('has its state restored before it is notified of the new epoch, when the cluster is reconfigured'),
     ],
   },
   {
@@ -111,7 +111,7 @@ export const MODULES = [
     rule: 'Witnessed heads carry over into the next epoch.',
     patches: [patch('modules/log-heads/module', 'logHeadsOf(next, heads.all)', 'logHeadsOf(next, [])')],
     killers: [
-      test('modules/log-heads/log-heads', 'audit log heads (size and Merkle root) carry over into the next epoch'),
+      test('modules/log-heads/log-heads', 'the recorded Merkle roots of audit logs survive a cluster reconfiguration'),
     ],
   },
   {
@@ -119,7 +119,12 @@ export const MODULES = [
     section: '14',
     rule: 'Expiry votes of different epochs do not add up.',
     patches: [patch('modules/shared-state/module', 'state.beginEpoch(next)', 'undefined')],
-    killers: [test('modules/shared-state/module', 'counts only the lease expiry votes of the current epoch')],
+    killers: [
+      test(
+        'modules/shared-state/module',
+        "ignores members' votes to expire a lease if they were cast before the last reconfiguration",
+      ),
+    ],
   },
   {
     name: 'work-limit-per-request',

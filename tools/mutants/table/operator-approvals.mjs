@@ -10,7 +10,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is applied only once enough operators approve, and until then lists the operators that have not approved',
+        'stays pending, with a list of the missing approvers, until enough operators have approved it',
       ),
     ],
   },
@@ -19,14 +19,16 @@ export const OPERATOR_APPROVALS = [
     section: '16',
     rule: 'An operator counts once.',
     patches: [patch('shared-state/changes/change-handler', 'earlier.filter((each) => each !== own)', 'earlier')],
-    killers: [test('modules/shared-state/approvals', 'counts once for each operator')],
+    killers: [
+      test('modules/shared-state/approvals', 'counts only once, even if the operator submits or signs it again'),
+    ],
   },
   {
     name: 'approval-unverified',
     section: '16',
     rule: 'An approval needs a valid signature.',
     patches: [patch('shared-state/changes/change-handler', '!basis.verify(fromBase64Url(key), bytes, raw)', 'false')],
-    killers: [test('modules/shared-state/approvals', 'needs the signature of an operator')],
+    killers: [test('modules/shared-state/approvals', "is rejected unless it is signed with that operator's key")],
   },
   {
     name: 'approval-of-any-swarm',
@@ -95,14 +97,21 @@ export const OPERATOR_APPROVALS = [
     section: '16',
     rule: 'Dropping the record of a change does not revive its approvals.',
     patches: [patch('shared-state/changes/closed-changes', 'this.oldestIfFull()?.[1].revision ?? ', '')],
-    killers: [test('modules/shared-state/approvals', 'cannot be replayed after the record of its change was dropped')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'cannot be replayed even after the change has been evicted from the history of applied changes',
+      ),
+    ],
   },
   {
     name: 'approval-replayed-after-failure',
     section: '16',
     rule: 'The approvals of a failed change are cancelled.',
     patches: [patch('shared-state/changes/change-handler', 'this.closed.cancel(key, id);', ';')],
-    killers: [test('modules/shared-state/approvals', 'cannot be replayed after its change failed')],
+    killers: [
+      test('modules/shared-state/approvals', 'cannot be replayed after the fully approved change failed to execute'),
+    ],
   },
   {
     name: 'approval-of-future-revision',
@@ -159,7 +168,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        "is rejected at the operator's limit of pending approvals, unless it completes a change",
+        'is rejected if the operator has too many pending approvals, unless it is the last approval that the change needs',
       ),
     ],
   },
@@ -169,7 +178,10 @@ export const OPERATOR_APPROVALS = [
     rule: 'A withdrawn approval stops counting.',
     patches: [patch('shared-state/changes/change-handler', '!keys.has(key)', 'true')],
     killers: [
-      test('modules/shared-state/approvals', 'cancels the approval permanently, but lets the operator approve again'),
+      test(
+        'modules/shared-state/approvals',
+        'makes that signed approval unusable, but lets the operator sign a new one',
+      ),
     ],
   },
   {
@@ -194,7 +206,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        "cannot be replayed, used in another swarm or applied to another operator's approval",
+        "cannot be replayed, used in another cluster or used to cancel another operator's approval",
       ),
     ],
   },
@@ -206,7 +218,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        "cannot be replayed, used in another swarm or applied to another operator's approval",
+        "cannot be replayed, used in another cluster or used to cancel another operator's approval",
       ),
     ],
   },
@@ -218,7 +230,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is an unknown operation in protocol 2, with the error text of release 0.2.0',
+        'is rejected as an unknown operation by a cluster that still runs protocol version 2',
       ),
     ],
   },

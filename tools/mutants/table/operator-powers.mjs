@@ -28,7 +28,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/table-changes',
-        'are bound by a removal or a higher threshold at once, before the next epoch starts',
+        'lose the right to act alone as soon as they are removed or m is raised above 1',
       ),
     ],
   },
@@ -37,14 +37,24 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'A removed key stops counting at once.',
     patches: [patch('shared-state/callers', 'tableAccess?.newest() ?? ', '')],
-    killers: [test('modules/shared-state/table-changes', 'lose their pending approvals as soon as they are removed')],
+    killers: [
+      test(
+        'modules/shared-state/table-changes',
+        'have their pending approvals discarded as soon as they are removed as operators',
+      ),
+    ],
   },
   {
     name: 'removed-member-approves',
     section: '16',
     rule: 'A removed member cannot approve before the epoch ends.',
     patches: [patch('shared-state/changes/signers', 'remaining.has(key) && ', '')],
-    killers: [test('modules/shared-state/table-changes', 'lose their pending approvals as soon as they are removed')],
+    killers: [
+      test(
+        'modules/shared-state/table-changes',
+        'have their pending approvals discarded as soon as they are removed from the cluster',
+      ),
+    ],
   },
   {
     name: 'removed-operator-returns',
@@ -52,7 +62,10 @@ export const OPERATOR_POWERS = [
     rule: 'A removed operator key cannot be added again.',
     patches: [patch('consensus/membership/change-rules', 'used !== undefined', 'false')],
     killers: [
-      test('modules/shared-state/table-changes', 'cannot add a removed key again, as an operator or as a member'),
+      test(
+        'modules/shared-state/table-changes',
+        "cannot reuse a removed operator's public key for a new operator or member",
+      ),
     ],
   },
   {
@@ -79,7 +92,10 @@ export const OPERATOR_POWERS = [
     rule: 'Members approve only changes of the members.',
     patches: [patch('shared-state/changes/change-handler', '!isMemberChange(change)', 'false')],
     killers: [
-      test('modules/shared-state/table-changes', 'may not approve a change of the operator-only kind "operators"'),
+      test(
+        'modules/shared-state/table-changes',
+        'are refused if that kind of change is reserved for operators (kind: operators)',
+      ),
     ],
   },
   {
@@ -90,7 +106,10 @@ export const OPERATOR_POWERS = [
       patch('shared-state/changes/signers', "approvers.filter(({ role }) => role === 'operator')", 'approvers'),
     ],
     killers: [
-      test('modules/shared-state/table-changes', 'need a quorum of members, to which operator approvals do not count'),
+      test(
+        'modules/shared-state/table-changes',
+        'must reach a quorum among themselves, without counting approvals from operators',
+      ),
     ],
   },
   {
@@ -113,7 +132,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/table-changes',
-        'rejects, at the last approval, the exclusion of a member if the evidence of misbehaviour is invalid',
+        'does not exclude a member on invalid evidence of misbehaviour, even if enough operators approve',
       ),
     ],
   },
@@ -125,7 +144,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/table-changes',
-        'whose request arrives when the cluster already tracks its maximum number of clients get, in protocol version 3, the status "ok"',
+        'are exempt from the limit on the number of clients only from protocol version 3 (version 3: ok)',
       ),
     ],
   },
@@ -142,7 +161,10 @@ export const OPERATOR_POWERS = [
     rule: 'One operator cannot resume.',
     patches: [patch('shared-state/changes/lone-operators', ' && this.halts.get(request) === undefined', '')],
     killers: [
-      test('modules/shared-state/lone-operators', 'can impose an emergency halt on tickets, but cannot lift the halt'),
+      test(
+        'modules/shared-state/lone-operators',
+        'can suspend all tickets alone, but cannot lift the suspension alone',
+      ),
     ],
   },
   {
@@ -153,7 +175,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/lone-operators',
-        'cannot impose another emergency halt on tickets for a day after their last halt was lifted, while other operators can',
+        'cannot suspend tickets again until a day after their own previous suspension was lifted',
       ),
     ],
   },
@@ -165,7 +187,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/lone-operators',
-        'can impose only a limited number of emergency halts on individual ticket kinds, but can still impose one on all tickets',
+        'can suspend only a limited number of ticket kinds one by one, but can still suspend all tickets at once',
       ),
     ],
   },
@@ -177,7 +199,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/lone-operators',
-        'cannot lift a halt with an approval that was signed before the halt',
+        "cannot lift a suspension of tickets by using a second operator's approval that predates the suspension",
       ),
     ],
   },

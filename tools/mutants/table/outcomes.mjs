@@ -82,7 +82,7 @@ export const OUTCOMES = [
     patches: [patch('ballots/weights', 'rest -= group;', '')],
     killers: [
       outcome('prevent the agents of one AI model provider from deciding alone, even with 900 of 902 voters'),
-      outcome("reduce a group's weight to the allowed percentage of the total weight after the reduction"),
+      outcome('scale down a group that exceeds its cap until its share of the new total weight equals the cap'),
     ],
   },
   {
@@ -90,7 +90,7 @@ export const OUTCOMES = [
     section: '9',
     rule: 'If several caps apply to a voter, the strictest cap counts.',
     patches: [patch('ballots/weights', 'const under = caps.map(', 'const under = caps.slice(0, 1).map(')],
-    killers: [outcome('give a voter the lower weight when two caps apply')],
+    killers: [outcome('give a voter who is in two capped groups the lower of the two reduced weights')],
   },
   {
     name: 'open-vote-for-nothing',
@@ -123,7 +123,7 @@ export const OUTCOMES = [
     killers: [
       test(
         'modules/ballots/ballots',
-        'that approves a proposed value must list as voters exactly the members that are not excluded for misbehaviour',
+        'on accepting a proposed value is rejected unless its voters are exactly the members that have voting rights',
       ),
     ],
   },

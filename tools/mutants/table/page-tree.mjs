@@ -36,6 +36,6 @@ export const PAGE_TREE = [
         'const bytesBefore = child.digest === undefined ? sizeOf(child) : 0;',
       ),
     ],
-    killers: [test('page-tree/page-tree', 'has the same digest regardless of how often it is committed and reloaded')],
+    killers: [test('page-tree/page-tree', 'has the same root hash however often it is saved and reloaded')],
   },
 ];

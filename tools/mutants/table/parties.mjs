@@ -20,13 +20,13 @@ export const PARTIES = [
     'file-order',
     'The genesis does not depend on the order of the files.',
     ['found-party', '(a.name < b.name ? -1 : 1)', '0'],
-    'gives the same genesis for any order of the files',
+    'produces the same genesis configuration for any order of the files',
   ),
   mutant(
     'fingerprint-of-names',
     'The swarm id covers the whole of each public file.',
     ['found-party', 'sha256(parties.map(partyDigest)', 'sha256(parties.map(({ name }) => name)'],
-    'gives another genesis if only an address differs',
+    "produces a different genesis configuration even if only one party's network address changes",
   ),
   mutant(
     'own-file-substituted',
@@ -38,7 +38,7 @@ export const PARTIES = [
     'founded-twice',
     'The genesis of a member that has run never changes.',
     ['found-party', "existsSync(folder.path('member', 'key.json.voting-state'))", 'false'],
-    'can be repeated only until the local member has run for the first time',
+    "can be redone before this party's member has first started, but not afterwards",
   ),
   mutant(
     'any-host',
@@ -74,19 +74,19 @@ export const PARTIES = [
     'authority-exchanged',
     "A file cannot take over a trusted party's name.",
     ['peers', 'authorityKeyOf(earlier) !== authorityKeyOf(party)', 'false'],
-    'accepts a different CA for a peer only after the old CA is distrusted',
+    "accepts a different CA for another organisation only after removing that organisation's old CA from its trust list",
   ),
   mutant(
     'all-authorities-trusted',
     "A member trusts only its own party's authority.",
     ['configure-party', "NATS_TLS_CA_FILE: '../ca.pem'", "NATS_TLS_CA_FILE: '../broker/parties-ca.pem'"],
-    "trusts other parties' CAs only for routes between NATS servers",
+    "trusts the other organisations' CAs for connections between NATS servers, but not for client connections",
   ),
   mutant(
     'renewed-by-new-authority',
     'A renewal never creates an authority.',
     ['init-party', '!hasAuthorityKey(folder, before)', 'false'],
-    'needs its own CA to renew TLS certificates',
+    'cannot renew its expiring TLS certificates while the files of its own CA are missing',
   ),
   mutant(
     'guards-stay',
@@ -104,6 +104,6 @@ export const PARTIES = [
     'change-without-quorum',
     'The healthy members are a quorum after a change of parties.',
     ['party-change', 'votes < needed', 'false'],
-    'requires a quorum of healthy members without counting the new party',
+    'is refused unless the healthy existing members alone would form a quorum after the change',
   ),
 ];

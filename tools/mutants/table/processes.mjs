@@ -52,7 +52,7 @@ export const PROCESSES = [
     patches: [
       patch('storage/node-file-system', '!SYNC_UNSUPPORTED.includes((error as NodeJS.ErrnoException).code)', 'false'),
     ],
-    killers: [test('storage/platforms', 'fails after EIO')],
+    killers: [test('storage/platforms', 'throws if the operating system returns the error EIO')],
   },
   {
     name: 'reservation-stays-in-drive-cache',

@@ -22,7 +22,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/approvals/require-approval',
-        'runs once for concurrent and later identical calls, and prints that it returns a stored result',
+        'runs only once for identical calls, whether concurrent or sequential, and prints a notice when its stored result is reused',
       ),
     ],
   },
@@ -52,7 +52,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/approvals/require-approval',
-        'refuses to record executions in a transactional store, because a rollback would let the approved function run twice',
+        'rejects a transactional database as its result store, because a rollback would let the approved function run twice',
       ),
     ],
   },

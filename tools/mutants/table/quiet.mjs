@@ -12,7 +12,7 @@ export const QUIET = [
     killers: [
       test(
         SWARM,
-        'does not delay detecting the crash of a member that announced it while the other members were not idle',
+        "does not delay detecting a member's crash if that member alone announced the mode while the cluster was busy",
       ),
     ],
   },

@@ -21,7 +21,12 @@ export const RECOVERY = [
     section: '7.12',
     rule: 'A state without a certificate matches the genesis.',
     patches: [patch('recovery/snapshot-verifier', '=== this.head.genesis.predecessor?.initialState', "!== ''")],
-    killers: [test('recovery/snapshot', 'rejects a snapshot whose initial state does not match the genesis')],
+    killers: [
+      test(
+        'recovery/snapshot',
+        'has its own snapshots rejected if the initial state in them does not match its genesis configuration',
+      ),
+    ],
   },
   {
     name: 'snapshot-of-any-decision',
@@ -59,7 +64,7 @@ export const RECOVERY = [
     killers: [
       test(
         'recovery/snapshot',
-        'is restored by replaying its log with the same eviction of old client records at checkpoints as on running members',
+        'is replayed on restore under the same limit on tracked clients that the running members enforced',
       ),
     ],
   },
@@ -69,7 +74,10 @@ export const RECOVERY = [
     rule: 'The swarm id covers the initial state.',
     patches: [patch('protocol/epochs/predecessor', '.digest(initialState)', '')],
     killers: [
-      test('recovery/snapshot', 'has an id that depends on every genesis field that describes the old cluster'),
+      test(
+        'recovery/snapshot',
+        'gets a different cluster id if any detail about the old cluster in its genesis configuration changes',
+      ),
     ],
   },
   {
@@ -77,14 +85,24 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'The initial state matches the genesis.',
     patches: [patch('recovery/successor', '=== predecessor.initialState', "!== ''")],
-    killers: [test('recovery/snapshot', 'starts only from the state that its genesis names')],
+    killers: [
+      test(
+        'recovery/snapshot',
+        "refuses to start if the snapshot's log position or state hash differs from the one in its genesis configuration",
+      ),
+    ],
   },
   {
     name: 'successor-before-snapshot',
     section: '7.13',
     rule: "A successor's revision exceeds the snapshot's.",
     patches: [patch('recovery/successor', ' && revisionAfter(stoppedAt) > state.revision', '')],
-    killers: [test('recovery/snapshot', 'cannot start at a time before the snapshot')],
+    killers: [
+      test(
+        'recovery/snapshot',
+        "cannot be created with a recovery timestamp that is earlier than the snapshot's timestamp",
+      ),
+    ],
   },
   {
     name: 'successor-in-the-future',
@@ -104,7 +122,10 @@ export const RECOVERY = [
     rule: 'Revisions exceed those of every earlier swarm.',
     patches: [patch('shared-state/successor-state', 'stoppedAt * 1000', '2 ** 40')],
     killers: [
-      test('shared-state/successor-state', 'uses higher revisions than an earlier restore of the same snapshot'),
+      test(
+        'shared-state/successor-state',
+        'issues higher store revisions than a cluster that was restored from the same snapshot earlier',
+      ),
     ],
   },
   {
@@ -115,7 +136,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'keeps keys, namespaces and limits, but drops leases with their keys and locks',
+        'keeps permanent keys, access rules and limits, but drops all leases and the keys and locks attached to them',
       ),
     ],
   },
@@ -127,7 +148,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'keeps keys, namespaces and limits, but drops leases with their keys and locks',
+        'keeps permanent keys, access rules and limits, but drops all leases and the keys and locks attached to them',
       ),
     ],
   },
@@ -139,7 +160,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'returns the existing ticket when the request for a ticket that finished before the snapshot is repeated',
+        'answers a retried ticket request with the original ticket if that ticket finished before the snapshot',
       ),
     ],
   },
@@ -148,7 +169,7 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'A watcher of the old swarm reads the state again.',
     patches: [patch('shared-state/successor-state', 'history.compacted = store.revision;', '')],
-    killers: [test('shared-state/successor-state', 'has no change history for watchers of the old swarm')],
+    killers: [test('shared-state/successor-state', 'cannot resume a watch from a revision of the old cluster')],
   },
   {
     name: 'successor-keeps-grants',
@@ -158,7 +179,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'lets only operators record the outcome of a ticket that had the state "granted" in the snapshot',
+        'leaves it to an operator to record the outcome of a ticket that was unfinished in the snapshot (ticket state: granted)',
       ),
     ],
   },
@@ -170,7 +191,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'lets only operators record the outcome of a ticket that had the state "asked" in the snapshot',
+        'leaves it to an operator to record the outcome of a ticket that was unfinished in the snapshot (ticket state: asked)',
       ),
     ],
   },
@@ -182,7 +203,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'lets only operators record the outcome of a ticket that had the state "granted" in the snapshot',
+        'leaves it to an operator to record the outcome of a ticket that was unfinished in the snapshot (ticket state: granted)',
       ),
     ],
   },
@@ -194,7 +215,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'blocks all ticket requests with a warning that actions may repeat, and keeps earlier emergency halts when that block is lifted',
+        'rejects ticket requests at first, with a warning that actions requested after the snapshot could run twice',
       ),
     ],
   },
@@ -218,7 +239,7 @@ export const RECOVERY = [
     killers: [
       test(
         'node/member/initial-state',
-        'keeps its own newer state instead of the snapshot, even without a stable checkpoint',
+        'restarts from its own newer saved state rather than from the snapshot, even before its first stable checkpoint',
       ),
     ],
   },
@@ -230,7 +251,7 @@ export const RECOVERY = [
     killers: [
       test(
         'cli/snapshot/recovery',
-        "is valid in the single-signature format only if one operator's approval suffices (approvals required: 2)",
+        "is valid with a single signature only if the lost cluster required just one operator's approval (approvals required: 2)",
       ),
     ],
   },
@@ -249,7 +270,7 @@ export const RECOVERY = [
     killers: [
       test(
         'cli/snapshot/recovery',
-        'cannot be verified or signed if the lost cluster is known to have reached a later epoch than the approval states',
+        "is rejected if it is based on a membership epoch known not to be the lost cluster's last",
       ),
     ],
   },
@@ -261,7 +282,7 @@ export const RECOVERY = [
     killers: [
       test(
         'cli/snapshot/recovery',
-        "is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster",
+        "cannot be signed if the new cluster's initial state mismatches the snapshot, or an earlier signer approved a different cluster",
       ),
     ],
   },
@@ -273,7 +294,7 @@ export const RECOVERY = [
     killers: [
       test(
         'cli/snapshot/recovery',
-        "is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster",
+        "cannot be signed if the new cluster's initial state mismatches the snapshot, or an earlier signer approved a different cluster",
       ),
     ],
   },
@@ -282,7 +303,12 @@ export const RECOVERY = [
     section: '7.11',
     rule: 'An operator signs for no snapshot that continues an epoch after its known end.',
     patches: [patch('cli/commands/membership/sign-succession', 'epoch <= chain.changes.length', 'true')],
-    killers: [test('cli/snapshot/recovery', 'is not signed for a snapshot forged with the keys of an ended epoch')],
+    killers: [
+      test(
+        'cli/snapshot/recovery',
+        'cannot be signed if the new cluster starts from a snapshot forged with member keys of a past epoch',
+      ),
+    ],
   },
   {
     name: 'snapshot-replaces-newer',
@@ -310,7 +336,7 @@ export const RECOVERY = [
     killers: [
       test(
         'cli/snapshot/recovery',
-        "is not signed if the new cluster's initial state is wrong, or if the approval already names a different new cluster",
+        "cannot be signed if the new cluster's initial state mismatches the snapshot, or an earlier signer approved a different cluster",
       ),
     ],
   },

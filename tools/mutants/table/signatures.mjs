@@ -20,21 +20,29 @@ export const SIGNATURES = [
     section: '0.4',
     rule: 'The scalar S of an Ed25519 signature must be below the group order.',
     patches: [patch('crypto/ed25519/rule', 'isBelowL(signature) &&', '')],
-    killers: [row('verify returns false for S + 1L')],
+    killers: [row('accepts a signature only if it passes strict verification (case: S + 1L, accepted: false)')],
   },
   {
     name: 'small-order-commitment',
     section: '0.4',
     rule: 'The point R of an Ed25519 signature must not have small order.',
     patches: [patch('crypto/ed25519/rule', '&& !isSmallOrder(signature)', '')],
-    killers: [row('verify returns false for R of small order, encoding 0')],
+    killers: [
+      row(
+        'accepts a signature only if it passes strict verification (case: R of small order, encoding 0, accepted: false)',
+      ),
+    ],
   },
   {
     name: 'key-of-any-order',
     section: '0.4',
     rule: 'An Ed25519 public key must be a point of prime order.',
     patches: [patch('crypto/ed25519/backend', '|| !raw.isPrimeOrderPoint(publicKey)', '')],
-    killers: [row('verify returns false for a key of mixed order, torsion 1')],
+    killers: [
+      row(
+        'accepts a signature only if it passes strict verification (case: a key of mixed order, torsion 1, accepted: false)',
+      ),
+    ],
   },
   {
     name: 'portable-key-unproven',
@@ -66,6 +74,6 @@ export const SIGNATURES = [
     section: '2.3',
     rule: '`concordat attack` runs only against a local swarm.',
     patches: [patch('lab/attack/local-attack', 'if (genesis.local !== true) {', 'if (genesis.swarm === undefined) {')],
-    killers: [test('cli/commands/lab/attack', 'rejects a swarm that is not local')],
+    killers: [test('cli/commands/lab/attack', 'refuses to run when given a swarm that is not local')],
   },
 ];

@@ -6,8 +6,10 @@ const scripted = (title) => test('simulator/reads/read-schedules', title);
 const readSeeds = (rule, options = {}) =>
   seeds(60, [rule], { protocol: 3, sharedState: true, unorderedReads: true, ...options });
 
-const AFTER_RESTART = 'wait for a write that the member voted for before a restart';
-const AFTER_CHECKPOINT = 'wait for a write that the member voted for before it adopted a checkpoint';
+const AFTER_RESTART =
+  'return no stale value when a responding member restarted between voting for a write and executing it';
+const AFTER_CHECKPOINT =
+  'return no stale value when a responding member adopted a checkpoint between voting for a write and executing it';
 
 /** Mutants of unordered reads, which random or scripted schedules of the simulator detect. */
 export const SIMULATED_READS = [
@@ -37,7 +39,7 @@ export const SIMULATED_READS = [
     section: '14.11',
     rule: 'A member answers a read only after it has executed what it voted for.',
     patches: [patch('shared-state/reads/read-gate', '>= barrier', '>= 0')],
-    killers: [scripted('wait for a write that the member has voted for')],
+    killers: [scripted('return no stale value when a responding member has voted for a write but not yet executed it')],
   },
   {
     name: 'barrier-omits-block-votes',
@@ -86,6 +88,6 @@ export const SIMULATED_READS = [
     section: '14.11',
     rule: 'A member that knows the boundary of its epoch answers no read.',
     patches: [patch('member/member-replica', 'context.boundary > 0 || ', '')],
-    killers: [scripted('get no answer from members that are still in an epoch that has ended')],
+    killers: [scripted('get no answer from members that still use an outdated membership configuration')],
   },
 ];

@@ -17,7 +17,10 @@ export const SLOW_SUPPLIERS = [
     rule: 'A supplier whose response was lost is asked again.',
     patches: [patch(REQUESTS, 'pace.onLost();', 'source.availableAt = Infinity;')],
     killers: [
-      test(SPEC, 'retries honest peers although the Byzantine peer sends one valid piece of the state per request'),
+      test(
+        SPEC,
+        'returns to honest peers after temporary message loss, even though the Byzantine peer keeps slowly sending valid state chunks',
+      ),
     ],
   },
   {

@@ -35,7 +35,7 @@ export const STATE_CLIENT = [
     [SIGNED, 'result === null && !isReading', 'false'],
     [
       SIGNED,
-      'retries a read, but fails a write with UNKNOWN_OUTCOME, if the signed response contains no result for them',
+      'retries a read whose result is missing from the signed response, but fails such a write with UNKNOWN_OUTCOME',
     ],
   ),
   mutant(
@@ -118,7 +118,7 @@ export const STATE_CLIENT = [
     'lock-with-lost-lease',
     'A client does not return a lock whose lease has been lost.',
     ['state/locks', 'lease.signal.throwIfAborted();', ''],
-    [LEASES, 'never resolves with a lock whose lease is lost'],
+    [LEASES, "fails a lock() call with LEASE_ENDED if the lock's lease expires before the grant arrives"],
   ),
   mutant(
     'waiter-takes-others-turn',
@@ -126,7 +126,7 @@ export const STATE_CLIENT = [
     ['state/lock-queue', 'this.waiters.get(change.lease)', 'this.head'],
     [
       'state/lock-waiters',
-      'need a constant number of requests each: a semaphore, with version 0.2.0 members over NATS',
+      'send fewer than 7 requests each on average, even with 40 callers in the queue (case: a semaphore, with version 0.2.0 members over NATS)',
     ],
   ),
 ];

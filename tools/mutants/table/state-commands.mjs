@@ -25,7 +25,7 @@ export const STATE_COMMANDS = [
     section: '14',
     rule: 'A command that runs under a lock is killed before any member can report its lease as expired.',
     patches: [patch('cli/lock/run-held', '- Math.min(ttlMs / 20, MARGIN_MS_MAX)', '+ ttlMs / 5')],
-    killers: [test('cli/lock/supervisor', 'come before a lease of 10000 ms expires')],
+    killers: [test('cli/lock/supervisor', "fall before the expiry of the lock's lease (lease duration: 10000 ms)")],
   },
   {
     name: 'export-of-several-revisions',

@@ -8,7 +8,10 @@ export const STATE_FRAMES = [
     rule: 'A WebSocket frame for the shared state requires the role that the table of operations specifies.',
     patches: [patch('node/live/state-calls', '!hasRole(caller, role)', "!hasRole(caller, 'reader')")],
     killers: [
-      test('node/live/live-server', "enforces the required role for put_key, and responds in the HTTP API's format"),
+      test(
+        'node/live/live-server',
+        "check the caller's role, and respond in the same format as the HTTP API (operation: put_key)",
+      ),
     ],
   },
   {

@@ -7,7 +7,12 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A write with `if_revision` succeeds only if the key has that revision.',
     patches: [patch('shared-state/keys', 'wanted !== undefined && wanted !== found', 'false')],
-    killers: [test('shared-state/keys', 'leaves the state unchanged: update with a wrong revision')],
+    killers: [
+      test(
+        'shared-state/keys',
+        'leaves the store unchanged if it fails or has nothing to write (case: update with a wrong revision)',
+      ),
+    ],
   },
   {
     name: 'transaction-in-part',
@@ -16,7 +21,7 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/transaction', 'keys.refusal(caller, writes)', 'keys.refusal(caller, writes.slice(0, 1))'),
     ],
-    killers: [test('shared-state/keys', 'writes nothing when a later step fails with NOT_PERMITTED')],
+    killers: [test('shared-state/keys', 'applies none of its writes if one of its steps fails (error: NOT_PERMITTED)')],
   },
   {
     name: 'state-without-limit',
@@ -26,7 +31,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'shared-state/keys',
-        'must have "keys" set to at least 4, or the store rejects the request {"op":"put","key":"c","value":"v"}',
+        'allow a request that exactly reaches a limit, and reject one that exceeds it (keys, 4 needed by {"op":"put","key":"c","value":"v"})',
       ),
     ],
   },
@@ -139,7 +144,12 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A watch response contains either all changes of a revision or none.',
     patches: [patch('shared-state/history', 'revision > reached && (resultBytes', '(resultBytes')],
-    killers: [test('shared-state/history', 'splits a large response only between revisions')],
+    killers: [
+      test(
+        'shared-state/history',
+        'keeps all changes of one revision on the same page when it paginates a large response',
+      ),
+    ],
   },
   {
     name: 'work-without-a-budget',
@@ -147,7 +157,7 @@ export const STATE_RULES = [
     rule: 'The work of executing one envelope is bounded.',
     patches: [patch('shared-state/work-limit', ' && spent.steps <= max.steps', '')],
     killers: [
-      test('shared-state/work-limit', 'stops long scans at the same request whether or not the member has restarted'),
+      test('shared-state/work-limit', 'runs out at the same request on a restarted member as on one that kept running'),
     ],
   },
   {
@@ -157,7 +167,12 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/work-limit', "request.op === 'renew' || request.op === 'expire'", "request.op === 'renew'"),
     ],
-    killers: [test('shared-state/work-limit', 'never rejects lease renewals or expiry votes')],
+    killers: [
+      test(
+        'shared-state/work-limit',
+        "does not block lease renewals or members' votes to expire leases, even when it is used up",
+      ),
+    ],
   },
   {
     name: 'answer-of-one-believed',
@@ -193,7 +208,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'modules/shared-state/module',
-        'cannot be restored if the Merkle tree nodes are missing or belong to another state',
+        "cannot be restored from saved state if the store's Merkle tree is missing or outdated",
       ),
     ],
   },
@@ -203,7 +218,10 @@ export const STATE_RULES = [
     rule: 'The state digest covers the root of the page tree.',
     patches: [patch('protocol/messages/state-chunks', ', ...beside);', ');')],
     killers: [
-      test('protocol/log/shared-state', 'rejects a state offer that differs from its certificate: another root'),
+      test(
+        'protocol/log/shared-state',
+        'rejects an offered snapshot that does not match its checkpoint certificate (the offer has another root)',
+      ),
     ],
   },
   {
@@ -220,7 +238,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'protocol/log/shared-state',
-        'are accepted only from protocol version 2 on (version 1, validation error: malformed)',
+        'are rejected in protocol version 1 and accepted in version 2 (version 1, error: malformed)',
       ),
     ],
   },
@@ -272,7 +290,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'node/api/state',
-        'serves the read /key?key=a without consensus, and uses 1 consensus round(s) when too few members give matching responses',
+        'uses consensus for a read only if it must be up to date and too few members agree (read /key?key=a, fallback rounds: 1)',
       ),
     ],
   },
@@ -324,7 +342,7 @@ export const STATE_RULES = [
     killers: [
       test(
         'node/api/attested',
-        "returns early with no changes, before writes to other keys push the watch's start revision out of the retained history",
+        'returns an empty response early if writes outside the prefix are about to push its start revision out of the history',
       ),
     ],
   },

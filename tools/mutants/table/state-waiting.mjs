@@ -25,13 +25,19 @@ export const STATE_WAITING = [
       "const question = { of: 'locks', prefix: this.name, after: fence - 1 } as const;",
       "this.grant(head, fence); const question = { of: 'locks', prefix: this.name, after: fence - 1 } as const;",
     ],
-    [WAITERS, 'get the lock, and only in their turn, when a member falsely reports the waiter as the holder'],
+    [
+      WAITERS,
+      'get the lock when their turn comes and no earlier, even if a faulty member falsely reports the waiter as the holder',
+    ],
   ),
   mutant(
     'waiter-asks-one-member',
     'A lock waiter asks more than one member whether it has acquired the lock.',
     ['client/state/lock-queue', 'void this.crossCheck(head, signal, asked.leave);', ''],
-    [WAITERS, 'get the lock, and only in their turn, when a member hides that the waiter got the lock'],
+    [
+      WAITERS,
+      'get the lock when their turn comes and no earlier, even if a faulty member hides that the waiter got the lock',
+    ],
   ),
   mutant(
     'saved-time-of-other-renewal',
@@ -39,7 +45,7 @@ export const STATE_WAITING = [
     ['shared-state/lease-clock', 'savedRenewals === renewals ? elapsedMs : 0', 'elapsedMs'],
     [
       'shared-state/lease-clock',
-      "resumes from the elapsed time saved before a restart only if the lease's renewal count is the same",
+      'resumes from the saved elapsed time after a restart, unless that time was saved for a different renewal of the lease',
     ],
   ),
   mutant(
@@ -56,7 +62,7 @@ export const STATE_WAITING = [
     'saved-time-unchecked',
     'A member loads saved lease times only from an intact file of its own swarm.',
     ['storage/counters/lease-times', '`${FORMAT} ${this.swarmId}`', 'FORMAT'],
-    ['storage/counters/lease-times', 'is rejected if it was copied from another swarm'],
+    ['storage/counters/lease-times', 'is rejected if it was copied from another cluster'],
   ),
   mutant(
     'ttl-lease-revoked-in-use',
@@ -80,7 +86,7 @@ export const STATE_WAITING = [
     ],
     [
       'client/state/reached',
-      'a watch of an existing revision keeps retrying while all members falsely claim that it is not reached (FUTURE_REVISION)',
+      'a watch keeps retrying while all members falsely claim that its start revision does not exist yet',
     ],
   ),
   mutant(
@@ -95,7 +101,7 @@ export const STATE_WAITING = [
     ['node/api/reached', 'let sinceMs = Infinity;', 'let sinceMs = startMs;'],
     [
       'node/api/reached',
-      'is accepted even if heartbeats show that no peer has reached it, while a broker backlog may make those heartbeats stale',
+      'is accepted while a message backlog prevents the member from knowing how far its peers have advanced',
     ],
   ),
 ];

@@ -41,7 +41,7 @@ export const SWARM_KEY = [
     section: '9',
     rule: 'Each member may submit only one key claim.',
     patches: [patch('modules/swarm-key/key-agreement', 'if (this.claims.has(sender))', 'if (sender < 0)')],
-    killers: [agreement('do not form a quorum if they differ, and a member cannot replace its first statement')],
+    killers: [agreement('do not add up to a quorum if they disagree, and cannot be changed once cast')],
   },
   {
     name: 'claim-unsigned',

@@ -121,6 +121,11 @@ export const THREATS = [
     section: '12.3',
     rule: 'A threat is critical only if it is proven or stops the swarm.',
     patches: [patch('threats/threat-tracker', "return ratio >= 2 ? 'high'", "return ratio >= 2 ? 'critical'")],
-    killers: [test('threats/threat-tracker', 'rates a threat as critical only if it is proven or stops the swarm')],
+    killers: [
+      test(
+        'threats/threat-tracker',
+        'rates a threat as critical only if it is proven or prevents the cluster from making progress',
+      ),
+    ],
   },
 ];

@@ -142,7 +142,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/swarm-tickets',
-        'reports an unsigned WRONG_STATE error response as a plain rejection, not as a verified error (StateError)',
+        "fails with an error type that marks the members' error as unverified, if that error is unsigned (code: WRONG_STATE)",
       ),
     ],
   },
@@ -177,7 +177,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/ticket-store',
-        'does not run a ticket whose fencing token is below the highest one of its resource',
+        "does not run a ticket's action if it has already seen a higher fencing token for the same resource",
       ),
     ],
   },
@@ -189,7 +189,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/ticket-store',
-        "keeps one store id, and runs a ticket's action only once, even if the store is opened several times",
+        "has the same id in every opened instance, and runs a ticket's action only once across all instances",
       ),
     ],
   },
@@ -225,7 +225,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/ticket-store',
-        'does not run a ticket whose fencing token is below the highest one of its resource',
+        "does not run a ticket's action if it has already seen a higher fencing token for the same resource",
       ),
     ],
   },
@@ -237,7 +237,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'skips the action in a stalled call after a later ticket has used the same exclusive resource',
+        'does not run the action if, while the call was stalled, a newer ticket used the same exclusive resource',
       ),
     ],
   },
@@ -264,7 +264,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        "detects an expired approval by elapsed time if the local clock is behind the cluster's clock",
+        "does not run the action after its approval has expired, even if the local clock is behind the cluster's clock",
       ),
     ],
   },
@@ -282,7 +282,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'skips the action in a stalled call after a second call closed the ticket as not executed because of an emergency stop',
+        'does not run the action if, while the call was stalled, its ticket was closed because of an emergency stop',
       ),
     ],
   },
@@ -294,7 +294,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'rejects a ticket whose execution another call began with a different result store',
+        'fails if another call is already executing the same ticket with a different result store',
       ),
     ],
   },

@@ -25,7 +25,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/transaction-store',
-        'rejects a lower fencing token while a call with a higher one is running',
+        'rejects a call while another call with a higher fencing token is running on the same resource',
       ),
     ],
   },
@@ -35,7 +35,10 @@ export const TICKET_EXECUTORS = [
     rule: 'Two calls never use one connection at the same time.',
     patches: [patch('client/tickets/shared-connection', 'this.holders.set(connection, call)', 'held.add(connection)')],
     killers: [
-      test('client/tickets/transaction-store', 'isolates concurrent calls if the database merges a second BEGIN'),
+      test(
+        'client/tickets/transaction-store',
+        'keeps the transactions of concurrent calls separate, even on a database that merges nested transactions',
+      ),
     ],
   },
   {
@@ -48,7 +51,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/transaction-store',
-        'fails with UNSURE (outcome unknown) if the action hides the rollback and returns normally',
+        'is reported as having an unknown outcome, and is not repeated, if it returns normally despite the rollback',
       ),
     ],
   },
@@ -67,7 +70,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/transaction-store',
-        'rolls back if a concurrent call bypassed the lock and committed the same ticket',
+        "rolls back an action's writes if another writer ignored the database lock and first committed a result for the same ticket",
       ),
     ],
   },
@@ -98,7 +101,10 @@ export const TICKET_EXECUTORS = [
     rule: 'A caller never gets the result of a run that was rolled back.',
     patches: [patch('client/tickets/with-ticket', 'isOwn || !this.config.store.rollsBack', 'true')],
     killers: [
-      test('client/tickets/transaction-store', 'returns the result of the call that committed meanwhile, not its own'),
+      test(
+        'client/tickets/transaction-store',
+        'returns the result of a concurrent call that committed the same ticket first',
+      ),
     ],
   },
   {
@@ -115,7 +121,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/overlapping-calls',
-        'tells whether that process is suspended or dead from the socket it listens on, not from its process id',
+        'treats that process as alive while its Unix socket is open, even if suspended, and as dead once it is killed',
       ),
     ],
   },
@@ -133,7 +139,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/outcomes',
-        'reaches the first caller unchanged, but is stored in converted form with a warning, if it contains values that JSON lacks: Date',
+        'is returned unchanged to the first caller, but converted for storage with a warning, if JSON cannot represent it (types: Date)',
       ),
     ],
   },

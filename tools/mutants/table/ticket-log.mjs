@@ -23,7 +23,7 @@ export const TICKET_LOG = [
     killers: [
       test(
         FEED,
-        'the audit logger logs the history gap that f + 1 members confirm, although one member claims a larger gap',
+        'the audit logger records as missing only the ticket changes that f + 1 members report as compacted, although one member claims a larger gap',
       ),
     ],
   },
@@ -49,7 +49,7 @@ export const TICKET_LOG = [
     killers: [
       test(
         PLACE,
-        'the audit logger resumes ticket logging after the last ticket entry or the saved revision, whichever is later',
+        'a restarted audit logger resumes reading ticket changes from its last logged change or its saved position, whichever is later',
       ),
     ],
   },

@@ -13,7 +13,7 @@ export const TICKET_PAGE = [
     killers: [
       test(
         'dashboard/voter',
-        "signs the action and cost that the user saw, not the digest from the server, when the server has altered the action's arguments",
+        'is signed over the action shown to the user, so a lying server cannot get another action approved (falsified field: arguments)',
       ),
     ],
   },

@@ -10,7 +10,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "started" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: started)',
       ),
     ],
   },
@@ -22,7 +22,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'can be retried only by the client that started it, and only while the ticket is in the state "started"',
+        'can be retried only by the same client, and only until an outcome is reported',
       ),
     ],
   },
@@ -38,7 +38,10 @@ export const TICKET_RULES = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in the state "asked" allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'allows only the state transitions that are defined for its current state (state: asked)',
+      ),
     ],
   },
   {
@@ -55,7 +58,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "revoked" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: revoked)',
       ),
     ],
   },
@@ -73,7 +76,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "lapsed" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: lapsed)',
       ),
     ],
   },
@@ -83,7 +86,10 @@ export const TICKET_RULES = [
     rule: 'A ticket does not start after `expires_at`, even before members report it as expired.',
     patches: [patch('shared-state/tickets/lifecycle', 'time < until ?', 'time <= until ?')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'rejects a start at the deadline, even before members vote for expiry'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'blocks use of a ticket from its deadline on, even before members have voted to expire it (attempt: a start)',
+      ),
     ],
   },
   {
@@ -119,7 +125,10 @@ export const TICKET_RULES = [
     rule: 'A ticket key gets a new ticket only if the previous ticket ended without an effect.',
     patches: [patch('shared-state/tickets/lifecycle', ' && WITHOUT_EFFECT.includes(known.state)', '')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'in the state "done" allows only the transitions defined for that state'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'allows only the state transitions that are defined for its current state (state: done)',
+      ),
     ],
   },
   {
@@ -148,7 +157,12 @@ export const TICKET_RULES = [
     section: '15',
     rule: "A ticket's lifetime is at most the `life_ms` of its policy.",
     patches: [patch('shared-state/tickets/lifecycle', 'Math.min(lifeMs, policy.life_ms)', 'lifeMs')],
-    killers: [test('shared-state/tickets/lifecycle', "gets a lifetime of at most the policy's life_ms")],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        'has its requested ticket lifetime capped at the maximum that the approval policy allows',
+      ),
+    ],
   },
   {
     name: 'ticket-resource-shared',
@@ -158,7 +172,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'is locked per resource name: while a "deploy" ticket runs on "web", starting a "pay" ticket on "web" returns RESOURCE_BUSY',
+        'blocks a second ticket only if both use it and either needs exclusive access (deploy on web, then pay on web: RESOURCE_BUSY)',
       ),
     ],
   },
@@ -172,7 +186,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        "stays busy while a ticket's outcome is unknown, then gives the next ticket a higher fencing token",
+        "stays locked until the outcome of an expired ticket's action is reported, then gives the next ticket a higher fencing token",
       ),
     ],
   },
@@ -184,7 +198,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        "stays busy while a ticket's outcome is unknown, then gives the next ticket a higher fencing token",
+        "stays locked until the outcome of an expired ticket's action is reported, then gives the next ticket a higher fencing token",
       ),
     ],
   },
@@ -202,7 +216,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "failed" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: failed)',
       ),
     ],
   },
@@ -214,7 +228,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "revoked" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: revoked)',
       ),
     ],
   },
@@ -232,7 +246,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "started" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: started)',
       ),
     ],
   },
@@ -266,7 +280,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "started" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: started)',
       ),
     ],
   },
@@ -278,7 +292,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        "is allowed for an operator only after the executing client's signed permission to act has expired",
+        "is allowed for an operator only after the client's time limit for running the action has passed",
       ),
     ],
   },
@@ -290,7 +304,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'in the state "started" allows only the transitions defined for that state',
+        'allows only the state transitions that are defined for its current state (state: started)',
       ),
     ],
   },
@@ -299,7 +313,12 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'A ticket expires only after f + 1 members have reported it as expired.',
     patches: [patch('shared-state/tickets/lifecycle', '!hasEnoughExpiryVotes(committee, votes)', 'false')],
-    killers: [test('shared-state/tickets/lifecycle', 'is not triggered by expiry votes from only one member')],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        'does not happen until f + 1 different members vote for it (insufficient votes from: one member)',
+      ),
+    ],
   },
   {
     name: 'ticket-expired-by-old-word',
@@ -315,7 +334,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        "ignores votes that the deadline for starting the ticket's action has passed, once that action has started",
+        "ignores members' votes to expire a ticket as unused once the ticket's action has started",
       ),
     ],
   },
@@ -327,7 +346,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        "ignores votes that the deadline for starting the ticket's action has passed, once that action has started",
+        "ignores members' votes to expire a ticket as unused once the ticket's action has started",
       ),
     ],
   },
@@ -336,7 +355,12 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'The expiry votes for a ticket must all come from one epoch.',
     patches: [patch('shared-state/expiry', 'votes.epoch === epoch ? votes.expiredBy : []', 'votes.expiredBy')],
-    killers: [test('shared-state/tickets/lifecycle', 'ignores expiry votes from an earlier epoch')],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        "ignores members' votes to expire a ticket if they were cast before the last reconfiguration",
+      ),
+    ],
   },
   {
     name: 'ticket-never-called-expired',
@@ -346,7 +370,10 @@ export const TICKET_RULES = [
       patch('node/state/member-state', 'leases.size > 0 || tickets.registry.timed.size > 0', 'leases.size > 0'),
     ],
     killers: [
-      test('node/state/ticket-time', 'submits an expiry vote at expires_at, and repeats it until the vote is executed'),
+      test(
+        'node/state/ticket-time',
+        'makes the member vote to expire the ticket at its deadline, and resend that vote until the cluster executes it',
+      ),
     ],
   },
   {
@@ -354,7 +381,12 @@ export const TICKET_RULES = [
     section: '15',
     rule: "A member's restart does not extend a ticket's time limit.",
     patches: [patch('shared-state/lease-clock', 'Math.min(ttlMs - elapsedMs, endsAt - clockMs)', 'ttlMs - elapsedMs')],
-    killers: [test('node/state/ticket-time', 'counts only the remaining time of an older ticket, as after a restart')],
+    killers: [
+      test(
+        'node/state/ticket-time',
+        'waits only for the remaining lifetime if the ticket was created before the timer started',
+      ),
+    ],
   },
   {
     name: 'ticket-words-too-many',
@@ -371,7 +403,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/ticket-registry',
-        'exempt emergency halts and expiry votes from the processing quota of a signed group of requests',
+        'do not block a request to suspend or expire tickets, even if earlier requests have used up the processing quota',
       ),
     ],
   },
@@ -383,7 +415,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        "still counts a member's expiry vote after the ticket changes from pending to approved",
+        "counts a member's vote to expire a ticket even if the ticket was approved after that vote",
       ),
     ],
   },
@@ -392,7 +424,12 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'Results do not depend on the order of tickets in memory, which a restart may change.',
     patches: [patch('shared-state/tickets/ticket-registry', 'Math.min(oldest ?? other, other)', 'oldest ?? other')],
-    killers: [test('shared-state/tickets/lifecycle', 'names the oldest blocking ticket in the error when it is busy')],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        'refuses an exclusive ticket while other tickets use it, with an error that names the oldest of them',
+      ),
+    ],
   },
   {
     name: 'ticket-without-log-time',
@@ -438,7 +475,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/ticket-registry',
-        'bound the open tickets per requester and in total, until a ticket ends',
+        'reject a new ticket while the requester or the whole cluster has too many unfinished tickets',
       ),
     ],
   },
@@ -447,14 +484,24 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'A request to list tickets scans a bounded number of tickets.',
     patches: [patch('shared-state/tickets/ticket-registry', ' || steps >= TICKET_BOUNDS.scanSteps', '')],
-    killers: [test('shared-state/tickets/ticket-registry', 'ends a page at the scan limit, even if the page is empty')],
+    killers: [
+      test(
+        'shared-state/tickets/ticket-registry',
+        'returns an empty page with a cursor if it scans the maximum number of tickets without a match',
+      ),
+    ],
   },
   {
     name: 'ticket-outgrows-entry',
     section: '15',
     rule: 'A vote cannot make a ticket too large for the page tree.',
     patches: [patch('shared-state/tickets/lifecycle', 'keptReason(policy, reason)', 'reason')],
-    killers: [test('shared-state/tickets/bounds', 'fits the largest ticket with all its votes in one state entry')],
+    killers: [
+      test(
+        'shared-state/tickets/bounds',
+        'keeps the largest possible ticket, with all its votes, within the size limit of one stored record',
+      ),
+    ],
   },
   {
     name: 'ticket-arguments-in-two-writings',

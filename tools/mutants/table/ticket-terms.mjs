@@ -12,7 +12,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for all tickets blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
+        "blocks requesting or starting a ticket only if the halt's scope covers that operation (scope: all tickets)",
       ),
     ],
   },
@@ -24,7 +24,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for the requester blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
+        "blocks requesting or starting a ticket only if the halt's scope covers that operation (scope: the requester)",
       ),
     ],
   },
@@ -36,7 +36,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'for the executor blocks ticket requests and the start of approved actions in that scope only, until the halt is lifted',
+        "blocks requesting or starting a ticket only if the halt's scope covers that operation (scope: the executor)",
       ),
     ],
   },
@@ -45,7 +45,12 @@ export const TICKET_TERMS = [
     section: '15',
     rule: 'A halted approver cannot vote.',
     patches: [patch('shared-state/tickets/lifecycle', "halts.has({ scope: 'agent', name: voter })", 'false')],
-    killers: [test('shared-state/tickets/halts', "for one approver blocks only that approver's votes")],
+    killers: [
+      test(
+        'shared-state/tickets/halts',
+        "that targets one approver blocks that approver's votes, but not the votes of other approvers",
+      ),
+    ],
   },
   {
     name: 'halt-ended-by-anybody',
@@ -60,10 +65,7 @@ export const TICKET_TERMS = [
     rule: '`halt_after` counts tickets that become unsure.',
     patches: [patch('shared-state/tickets/halts', "(state !== 'failed' && state !== 'unsure')", "state !== 'failed'")],
     killers: [
-      test(
-        'shared-state/tickets/halts',
-        'counts a ticket that expires while its action runs as a failure, and blocks only tickets for that kind of action',
-      ),
+      test('shared-state/tickets/halts', 'counts it as a failure when a ticket expires while its action is running'),
     ],
   },
   {
@@ -74,7 +76,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/halts',
-        'can be set by an operator even if automatic halts have reached the maximum number',
+        'can be set by an operator even if halts triggered by failed tickets have reached the limit on active halts',
       ),
     ],
   },
@@ -83,7 +85,9 @@ export const TICKET_TERMS = [
     section: '15',
     rule: 'Policies, budgets and halts are listed by name, so that a restart does not change the order.',
     patches: [patch('shared-state/tickets/named-store', '.sort(([a], [b]) => (a < b ? -1 : 1))', '')],
-    killers: [test('shared-state/tickets/halts', 'is listed in sorted order, not in creation order')],
+    killers: [
+      test('shared-state/tickets/halts', 'appears in the list of active halts sorted by scope, not by creation time'),
+    ],
   },
   {
     name: 'budget-ignores-reserved',
@@ -111,7 +115,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/budgets',
-        'causes a ticket to be refused at its final approval if other tickets have meanwhile reserved too much of the budget',
+        "is checked again at a ticket's final approval, and the ticket is refused if too little is left",
       ),
     ],
   },
@@ -151,7 +155,12 @@ export const TICKET_TERMS = [
         'spent: 0, reserved: 0, window_start: time -',
       ),
     ],
-    killers: [test('shared-state/tickets/budgets', 'resets the spent amount when it ends, but keeps reservations')],
+    killers: [
+      test(
+        'shared-state/tickets/budgets',
+        'resets the spent amount at the end of each period, but keeps the amounts reserved for unfinished tickets',
+      ),
+    ],
   },
   {
     name: 'reservation-ends-twice',
@@ -167,7 +176,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/budgets',
-        'releases a reservation only once when the resolution of an unknown outcome is repeated',
+        'releases the amount reserved for a ticket only once, even if the resolution of an unknown outcome is submitted twice',
       ),
     ],
   },
@@ -176,7 +185,12 @@ export const TICKET_TERMS = [
     section: '15',
     rule: 'The budget reservation of a granted ticket is released even if the ticket never starts.',
     patches: [patch('shared-state/tickets/lifecycle', "['granted', 'started', 'unsure']", "['started', 'unsure']")],
-    killers: [test('shared-state/tickets/budgets', 'releases a reservation only once when an expiry is repeated')],
+    killers: [
+      test(
+        'shared-state/tickets/budgets',
+        'releases the amount reserved for a ticket only once, even if an expiry is submitted twice',
+      ),
+    ],
   },
   {
     name: 'reservation-ends-unmade',
@@ -186,7 +200,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/budgets',
-        'counts a ticket of cost 100 in the state "refused" as 0 spent and 0 reserved',
+        "counts a ticket's cost as spent, reserved or neither, depending on the ticket's state (refused: 0 spent, 0 reserved)",
       ),
     ],
   },
@@ -219,7 +233,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/tally',
-        'must carry some weight, so a policy whose caps on voting weight reduce every approver to 0 is rejected',
+        'cannot all have weight 0: a policy whose weight caps would cause this is rejected',
       ),
     ],
   },
@@ -269,10 +283,7 @@ export const TICKET_TERMS = [
       ),
     ],
     killers: [
-      test(
-        'shared-state/tickets/policies',
-        'needs the number of votes that the policy required when the ticket was requested',
-      ),
+      test('shared-state/tickets/policies', 'still needs the number of approvals that the old policy required'),
     ],
   },
   {
@@ -302,7 +313,10 @@ export const TICKET_TERMS = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/policies', 'can be started only by executors that are in both policy versions'),
+      test(
+        'shared-state/tickets/policies',
+        'can be started only by clients that both the old and the new policy allow to run the action',
+      ),
     ],
   },
   {
@@ -311,7 +325,10 @@ export const TICKET_TERMS = [
     rule: 'Only an executor of the policy version that is recorded in the ticket may start the ticket.',
     patches: [patch('shared-state/tickets/lifecycle', '!policy.executors.includes(caller.id) || ', '')],
     killers: [
-      test('shared-state/tickets/policies', 'can be started only by executors that are in both policy versions'),
+      test(
+        'shared-state/tickets/policies',
+        'can be started only by clients that both the old and the new policy allow to run the action',
+      ),
     ],
   },
   {
@@ -325,7 +342,12 @@ export const TICKET_TERMS = [
         'false',
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', "is accepted only from the policy's requesters")],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        'is accepted only from clients that the approval policy lists as requesters',
+      ),
+    ],
   },
   {
     name: 'policy-set-by-anybody',
@@ -342,7 +364,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/policies',
-        'cannot apply to a kind of action while another policy applies to that kind',
+        'is rejected if it covers a kind of action that another policy already covers',
       ),
     ],
   },
@@ -354,7 +376,7 @@ export const TICKET_TERMS = [
     killers: [
       test(
         'shared-state/tickets/policies',
-        'cannot apply to a kind of action while another policy applies to that kind',
+        'is rejected if it covers a kind of action that another policy already covers',
       ),
     ],
   },
@@ -363,6 +385,6 @@ export const TICKET_TERMS = [
     section: '15',
     rule: 'A policy that is too large for the page tree is rejected.',
     patches: [patch('shared-state/tickets/policies', 'bytes > TICKET_BOUNDS.policyBytes', 'false')],
-    killers: [test('shared-state/tickets/bounds', 'rejects a policy above 64 KiB')],
+    killers: [test('shared-state/tickets/bounds', 'rejects an approval policy that is larger than 64 KiB')],
   },
 ];

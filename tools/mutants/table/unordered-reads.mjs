@@ -20,9 +20,9 @@ const QUEUE = 'client/state/read-queue';
 const ONE_AHEAD =
   'fails if exactly a quorum responds and one of those members reports a higher revision than the others';
 const TRUE_RANGE =
-  'matches a read through consensus at every revision for which the result is reported as valid (restarts: false)';
+  'reports a result as valid only for revisions at which a read through consensus gives that result (with restarts: false)';
 const AFTER_RESTART =
-  'matches a read through consensus at every revision for which the result is reported as valid (restarts: true)';
+  'reports a result as valid only for revisions at which a read through consensus gives that result (with restarts: true)';
 
 /** Mutants of the rules for the revision of an unordered read, and of the member's and the client's checks. */
 export const UNORDERED_READS = [
@@ -42,19 +42,25 @@ export const UNORDERED_READS = [
     'read-revision-between-changes',
     "A witness's results held at the revision of the read.",
     [ACCEPTANCE, 'since <= revision && ', ''],
-    [ACCEPTANCE, 'does not accept a key as absent at a revision between its creation and deletion'],
+    [ACCEPTANCE, "rejects a Byzantine member's claim that a key was absent at a revision at which the key existed"],
   ),
   mutant(
     'read-statement-of-any-epoch',
     'A statement covers the member table.',
     [STATEMENT, 'digestBytes(committee.hash),', ''],
-    [ACCEPTANCE, 'ignores a signed statement with another member table'],
+    [
+      ACCEPTANCE,
+      'does not count an invalid or mismatched answer toward the quorum (an answer with another member table)',
+    ],
   ),
   mutant(
     'read-revision-unsigned',
     "A statement covers the member's revision.",
     [STATEMENT, 'canonicalJson({ answers, revision })', 'canonicalJson({ answers })'],
-    [ACCEPTANCE, 'ignores a signed statement with a changed revision'],
+    [
+      ACCEPTANCE,
+      'does not count an invalid or mismatched answer toward the quorum (an answer with a changed revision)',
+    ],
   ),
   mutant(
     'read-range-ignores-deletions',
@@ -108,6 +114,9 @@ export const UNORDERED_READS = [
     'read-epoch-unconfirmed',
     'A client accepts an unordered read only in a confirmed epoch.',
     [READER, 'await confirmer.confirmed(limits);', ''],
-    [QUEUE, 'reject a quorum of an old epoch when a member reveals a newer epoch'],
+    [
+      QUEUE,
+      'fall back to consensus if the response was signed in an old membership epoch and a member proves a newer one',
+    ],
   ),
 ];

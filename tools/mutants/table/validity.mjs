@@ -52,14 +52,24 @@ export const VALIDITY = [
     section: '6',
     rule: 'A signature is valid only in its swarm.',
     patches: [unsigned('.digest(domain.swarmId)', '.digest(domain.tableHash)')],
-    killers: [test('crypto/message-verifier', 'rejects a signature for another swarm: bad_signature')],
+    killers: [
+      test(
+        'crypto/message-verifier',
+        'rejects an invalid message (a signature for another swarm) with the error code bad_signature',
+      ),
+    ],
   },
   {
     name: 'table-not-signed',
     section: '6',
     rule: "A signature is valid only under its epoch's member table.",
     patches: [unsigned('.digest(domain.tableHash)', '.digest(domain.swarmId)')],
-    killers: [test('crypto/message-verifier', 'rejects a signature under another epoch table: bad_signature')],
+    killers: [
+      test(
+        'crypto/message-verifier',
+        'rejects an invalid message (a signature under another epoch table) with the error code bad_signature',
+      ),
+    ],
   },
   {
     name: 'strangers-admitted',
@@ -141,7 +151,7 @@ export const VALIDITY = [
     killers: [
       test(
         'crypto/message-verifier-certificates',
-        'does not match a vote with another digest, sequence, signature or sender',
+        'does not let a forged vote pass that differs from a cached vote in digest, sequence number, signature or sender',
       ),
     ],
   },
@@ -157,7 +167,10 @@ export const VALIDITY = [
       ),
     ],
     killers: [
-      test('crypto/message-verifier', "rejects an envelope signed in another member's name: inauthentic_request"),
+      test(
+        'crypto/message-verifier',
+        "rejects an invalid envelope (an envelope signed in another member's name) with the error code inauthentic_request",
+      ),
     ],
   },
   {

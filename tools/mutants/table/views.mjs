@@ -15,7 +15,7 @@ export const VIEWS = [
     patches: [patch('pbft/view-changes', 'if (!followsPlan(message.entries, plan)) {', 'if (plan.lowest < 0) {')],
     killers: [
       seeds(40, ['new-view'], liar(1, 'new-view-liar')),
-      schedule('a NEW-VIEW that omits a prepared batch is rejected and becomes evidence'),
+      schedule("a NEW-VIEW that omits a prepared batch is rejected and kept as proof of the leader's misbehaviour"),
     ],
   },
   {
@@ -29,7 +29,9 @@ export const VIEWS = [
         '',
       ),
     ],
-    killers: [schedule('a NEW-VIEW that omits a prepared batch is rejected and becomes evidence')],
+    killers: [
+      schedule("a NEW-VIEW that omits a prepared batch is rejected and kept as proof of the leader's misbehaviour"),
+    ],
   },
   {
     name: 'second-new-view-unpunished',
@@ -43,7 +45,10 @@ export const VIEWS = [
       ),
     ],
     killers: [
-      test('simulator/attack/views', "treats a leader's second NEW-VIEW as evidence, even after the view has started"),
+      test(
+        'simulator/attack/views',
+        "treats a leader's second, conflicting NEW-VIEW as proof of equivocation, even after the view has started",
+      ),
     ],
   },
   {
@@ -56,7 +61,7 @@ export const VIEWS = [
     killers: [
       test(
         'simulator/attack/requested-views.gate',
-        'moves all members to a new view if only the leader receives the request',
+        'moves all members to a new view even if only the leader receives the request',
       ),
     ],
   },
@@ -65,7 +70,7 @@ export const VIEWS = [
     section: '3',
     rule: 'A leader steps down for a member that left the view alone, but only while no request is waiting.',
     patches: [patch('node/member/hand-on', 'poolEnvelopes === 0', 'poolEnvelopes >= 0')],
-    killers: [test('node/member/hand-on', 'does not step down if a request is pending')],
+    killers: [test('node/member/hand-on', 'does not happen if a client request is pending')],
   },
   {
     name: 'lowest-view-wins',
@@ -188,7 +193,9 @@ export const VIEWS = [
     section: '3',
     rule: 'If f + 1 members request different higher views, a member joins the smallest of these views.',
     patches: [patch('pbft/view-changes', 'Math.min(...above.map', 'Math.max(...above.map')],
-    killers: [attack('members join the lowest of the views that f + 1 members request')],
+    killers: [
+      attack('when f + 1 members request different higher views, the other members join the lowest of those views'),
+    ],
   },
   {
     name: 'request-not-relayed',
@@ -264,7 +271,10 @@ export const VIEWS = [
       patch('protocol/epochs/leader-schedule', '(reputation * (TURNS_MAX - 1)) / REPUTATION_ONE', 'TURNS_MAX - 1'),
     ],
     killers: [
-      test('simulator/attack/slow-leader', 'is replaced, and leads fewer views, once its reputation is lowered'),
+      test(
+        'simulator/attack/slow-leader',
+        'is replaced, and is elected less often, once its reputation score is lowered under reputation-based election',
+      ),
     ],
   },
   {
@@ -352,7 +362,7 @@ export const VIEWS = [
     killers: [
       test(
         'consensus/pbft/view-changes',
-        'accuses a member of two VIEW-CHANGEs, and a leader of two NEW-VIEWs, for one view',
+        'reports a peer as Byzantine for sending two different VIEW-CHANGEs, or two different NEW-VIEWs, for one view',
       ),
     ],
   },
@@ -364,7 +374,7 @@ export const VIEWS = [
     killers: [
       test(
         'consensus/pbft/view-changes',
-        'a new leader requests a missing batch from f + 1 members, not counting members excluded as Byzantine',
+        'a new PBFT leader that lacks a batch requests it from enough peers to include f + 1 not proven Byzantine',
       ),
     ],
   },
@@ -388,7 +398,7 @@ export const VIEWS = [
     killers: [
       test(
         'simulator/attack/clocks',
-        'gets the vote of a member that crashed just before voting, if its timestamp is valid',
+        "is decided in the new view once a member that crashed just before voting restarts, provided the batch's timestamp is valid",
       ),
     ],
   },

@@ -17,14 +17,14 @@ export const WITNESS = [
     section: '8',
     rule: "A message that an outsider forges in a member's name is not evidence.",
     patches: [patch('evidence/witness/epoch-witness', '|| !this.isValid(second)) return', ') return')],
-    killers: [hears('produce no evidence if either message is forged')],
+    killers: [hears('are not reported as equivocation if either message is forged')],
   },
   {
     name: 'stranger-keeps-the-truth-out',
     section: '8',
     rule: 'An earlier forged message does not displace a message that the member really signed.',
     patches: [patch('evidence/witness/epoch-witness', '      replace();\n', '')],
-    killers: [hears('produce evidence even if forged messages arrive first')],
+    killers: [hears('are reported as equivocation even if forged messages arrive first')],
   },
   {
     name: 'liar-moves-the-window',
@@ -47,7 +47,10 @@ export const WITNESS = [
     patches: [patch('evidence/witness/witness', '.flatMap((signed) => this.observe(signed))', '.flatMap(() => [])')],
     killers: [
       seeds(1000, ['watchdog-owed'], liar(0, 'equivocating-leader')),
-      test('evidence/witness/new-views', 'reports a vote inside a VIEW-CHANGE that conflicts with an earlier vote'),
+      test(
+        'evidence/witness/new-views',
+        'reports a member whose PREPARE, embedded in a VIEW-CHANGE, conflicts with a PREPARE seen from it earlier',
+      ),
     ],
   },
   {
@@ -103,7 +106,7 @@ export const WITNESS = [
     killers: [
       test(
         'evidence/witness/new-views',
-        'accepts a NEW-VIEW with the prepared batch, received before its VIEW-CHANGEs',
+        'accepts a NEW-VIEW with the prepared batch, when the VIEW-CHANGEs arrive later',
       ),
     ],
   },
