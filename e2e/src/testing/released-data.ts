@@ -54,7 +54,10 @@ function lockKeys(folder: string): void {
 
 /** Defines the tests that run the current build on each recording. */
 export function describeRecordings(recordings: readonly Recording[]): void {
-  describe.each(recordings)('a swarm started on data that release $release wrote with $engine', defineTests);
+  describe.each(recordings)(
+    'a cluster upgraded from an older release (release $release, protocol $engine)',
+    defineTests,
+  );
 }
 
 function defineTests({ release, engine }: Recording): void {
@@ -118,7 +121,7 @@ function defineTests({ release, engine }: Recording): void {
     }
   });
 
-  it('orders a new proposal from each member after the old decisions', async () => {
+  it('decides new proposals sent to any member, with higher sequence numbers than the decisions from before the upgrade', async () => {
     const [last] = known.slice(-1);
     let before = sequenceOf(await decisionAt(urls[0] ?? '', last?.id));
     for (const url of urls) {

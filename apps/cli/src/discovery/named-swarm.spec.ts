@@ -166,7 +166,7 @@ describe.each(NAMINGS)('swarm selection by %s', (_, namingOf) => {
   });
 });
 
-describe('the CLI with CONCORDAT_URL set to a production swarm', () => {
+describe('the CLI with CONCORDAT_URL set to a remote cluster', () => {
   it.each([
     'override level enhanced',
     'override release --node-id node-0',
@@ -176,13 +176,16 @@ describe('the CLI with CONCORDAT_URL set to a production swarm', () => {
     'replace-node --node-id node-0',
     'add-node --detach',
     'req subject',
-  ])('`%s` fails without contacting the local swarm', async (line) => {
-    const { exitCode, err } = await run(line.split(' '), { ...env, CONCORDAT_URL: production.server.url });
-    expect([exitCode, err]).toEqual([EXIT.usage, expect.stringContaining('--swarm')]);
-    expect([local.server.requests, local.control?.stopping.aborted]).toEqual([[], false]);
-  });
+  ])(
+    'exits with a usage error instead of falling back to a cluster on the local machine (command: `%s`)',
+    async (line) => {
+      const { exitCode, err } = await run(line.split(' '), { ...env, CONCORDAT_URL: production.server.url });
+      expect([exitCode, err]).toEqual([EXIT.usage, expect.stringContaining('--swarm')]);
+      expect([local.server.requests, local.control?.stopping.aborted]).toEqual([[], false]);
+    },
+  );
 
-  it('--swarm still chooses a local swarm', async () => {
+  it('uses a local cluster instead if the --swarm option names one', async () => {
     const found = await partsFound({ CONCORDAT_URL: production.server.url, swarm: 'blue' });
     expect([...found].filter(([, where]) => !isOf(blue, where))).toEqual([]);
   });

@@ -8,32 +8,54 @@ const action = { kind: 'deploy', resource: 'web', arguments: { amount: 90 } };
 const open = ticketOf({ arguments: '{"amount":90}', digest: actionDigest(action) });
 const hidden = ticketOf({ arguments: null, digest: actionDigest({ ...action, salt }) });
 
-describe("an approver's vote on a ticket for an action with public or private (hashed) arguments", () => {
+describe('an approver who reviews a requested action', () => {
   it.each([
-    ['on public arguments', open, {}, true, undefined],
-    ['on matching private arguments', hidden, { arguments: { amount: 90 }, salt }, true, '{"amount":90}'],
-    ['on a matching digest', hidden, { digest: hidden.digest }, true, undefined],
-    ['as a rejection without seeing the private arguments', hidden, {}, false, undefined],
-  ])('is allowed %s', (_, ticket, shown, approve, text) => expect(checkShown(ticket, shown, approve)).toBe(text));
+    ['approve it if its arguments are public', open, {}, true, undefined],
+    [
+      'approve it by supplying a matching copy of its private arguments',
+      hidden,
+      { arguments: { amount: 90 }, salt },
+      true,
+      '{"amount":90}',
+    ],
+    [
+      "approve it without seeing its private arguments, by supplying the action's correct hash",
+      hidden,
+      { digest: hidden.digest },
+      true,
+      undefined,
+    ],
+    ['reject it without seeing its private arguments', hidden, {}, false, undefined],
+  ])('can %s', (_, ticket, shown, approve, text) => expect(checkShown(ticket, shown, approve)).toBe(text));
 
   it.each([
-    ['private arguments without seeing them', hidden, {}, 'are private'],
+    ['without supplying either its private arguments or its hash', hidden, {}, 'are private'],
     [
-      'mismatched private arguments',
+      'by supplying values that differ from its private arguments',
       hidden,
       { arguments: { amount: 9000 }, salt },
       'differ from those that you passed',
     ],
     [
-      'mismatched arguments even with the correct digest',
+      'by supplying the wrong arguments, even with the correct hash',
       hidden,
       { arguments: null, salt, digest: hidden.digest },
       'differ from those',
     ],
-    ['arguments without their salt', hidden, { arguments: { amount: 90 } }, 'a different salt'],
-    ['mismatched public arguments', open, { arguments: { amount: 9 } }, 'differ from those that you passed'],
-    ['a mismatched digest', hidden, { digest: open.digest }, 'differs from --digest'],
-  ])('cannot approve %s', (_, ticket, shown, says) => expect(() => checkShown(ticket, shown, true)).toThrow(says));
+    [
+      'by supplying its private arguments without the salt used to hash them',
+      hidden,
+      { arguments: { amount: 90 } },
+      'a different salt',
+    ],
+    [
+      'by supplying values that differ from its public arguments',
+      open,
+      { arguments: { amount: 9 } },
+      'differ from those that you passed',
+    ],
+    ['by supplying the wrong hash of the action', hidden, { digest: open.digest }, 'differs from --digest'],
+  ])('cannot approve it %s', (_, ticket, shown, says) => expect(() => checkShown(ticket, shown, true)).toThrow(says));
 });
 
 it('the terminal display of a ticket shows control and invisible characters from a requester as escape codes', () => {

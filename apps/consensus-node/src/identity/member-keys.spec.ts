@@ -25,7 +25,7 @@ describe('a member that rotates its signing key', () => {
   const naming = (node: string, publicKey: Uint8Array): Committee =>
     new Committee(createEpochTable({ members: [{ nodeId: nodeId(node), publicKey }] }), nativeHash);
 
-  it("signs with the new key only after the key is listed in the membership and bound to the member's data directory", () => {
+  it("signs with the new key only after the key is listed in the membership and registered in the member's data directory", () => {
     const both = keys();
     both.useWith(adopt);
     const next = createKeyFile(nextFile, 'ed25519');
@@ -38,13 +38,13 @@ describe('a member that rotates its signing key', () => {
     expect(both.in(naming('n2', key.publicKey))).toBeUndefined();
   });
 
-  it('binds the new key to its data directory at startup if the key file already exists', () => {
+  it('registers the new key in its data directory at startup if the key file already exists', () => {
     createKeyFile(nextFile, 'ed25519');
     keys().useWith(adopt);
     expect(adopted).toHaveLength(1);
   });
 
-  it('does not use the new key if binding that key to its data directory fails', () => {
+  it('does not sign with the new key if it cannot register that key as the owner of its data directory', () => {
     const next = createKeyFile(nextFile, 'ed25519');
     const both = keys();
     expect(() =>

@@ -139,7 +139,7 @@ describe("a membership change that needs the members' approval", () => {
     }
   });
 
-  it('collects new approvals if another membership change has used the nonce', async () => {
+  it('succeeds with newly collected approvals after its first submission fails with "nonce already used"', async () => {
     const first = [0, 1, 2, 3].map((member) => answerOf(member, 1));
     const { changes, handedIn } = changesOf([first, first.map((_, member) => answerOf(member, 2))], ['NONCE_USED']);
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });

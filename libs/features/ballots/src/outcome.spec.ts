@@ -106,7 +106,7 @@ describe('caps on the voting weight of a group of voters', () => {
     expect(counted(voters, provider(25))).toEqual([1000, 1000, 1000, 1000]);
   });
 
-  it('give a voter who is in two capped groups the lower of the two reduced weights', () => {
+  it("reduce a voter's weight only by the stricter cap if the voter belongs to two groups that exceed their caps", () => {
     const both = { tags: { provider: 'a', host: 'h' } };
     const voters = [voterOf(0, both), of('a'), voterOf(2), voterOf(3)];
     expect(counted(voters, provider(20), { tag: 'host', percent: 10 })).toEqual([250, 250, 1000, 1000]);

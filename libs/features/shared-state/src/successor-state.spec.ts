@@ -60,7 +60,7 @@ describe("a new cluster restored from an old cluster's snapshot", () => {
     expect(bench.state.tickets.halts.all[0]?.reason).toMatch(/^[^;]*can repeat; \S+ had halted it: audit$/);
   });
 
-  it('answers a retried ticket request with the original ticket if that ticket finished before the snapshot', () => {
+  it('returns the existing ticket, instead of a new one, when a client repeats a request that the old cluster completed', () => {
     const bench = new TicketBench();
     const ticket = bench.get(bench.ticketIn('done', { key: 'invoice-17' }));
     resumed(bench);

@@ -30,7 +30,7 @@ describe('the processing quota for a group of requests sent in one message', () 
     expect(bench.written).toBe(before);
   });
 
-  it("does not block lease renewals or members' votes to expire leases, even when it is used up", () => {
+  it('does not apply to requests that renew or expire leases', () => {
     const bench = withLargeValue();
     const flood = [GET, GET, CONFLICTING, CONFLICTING];
     const expire = { op: 'expire', leases: [[1, 1]] } as const;

@@ -110,7 +110,7 @@ describe("a snapshot (verifiable backup of the cluster's state)", () => {
   });
 });
 
-describe("a new cluster recovered from an old cluster's snapshot", () => {
+describe('a cluster restored from a snapshot', () => {
   const first = new RecordedSwarm().put(6);
   const saved = read(first.snapshot(4));
   const second = new RecordedSwarm({}, saved).put(1);
@@ -128,7 +128,7 @@ describe("a new cluster recovered from an old cluster's snapshot", () => {
     expect(state.revision).toBeGreaterThan(read(second.snapshot()).state.revision);
   });
 
-  it('has its own snapshots rejected if the initial state in them does not match its genesis configuration', () => {
+  it('cannot be restored again from a later snapshot whose copy of the initial state is corrupted', () => {
     expect(() => read(flipped(second.snapshot(), 0, 39))).toThrow('does not match the genesis');
   });
 

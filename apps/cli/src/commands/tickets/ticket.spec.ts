@@ -81,11 +81,14 @@ describe('local input validation of `concordat ticket`', () => {
     expect([readFileSync(at('salt'), 'utf8'), statSync(at('salt')).mode & 0o777]).toEqual([first, 0o600]);
   });
 
-  it.each(['ftp://127.0.0.1/secret', 'secret'])('rejects the webhook URL %s without printing it', async (url) => {
-    const { exitCode, err } = await run(['ticket', 'watch', '--webhook', url]);
-    expect(exitCode).toBe(EXIT.usage);
-    expect(err).toMatch(/^concordat: the webhook must be an address that begins with http:\/\/ or https:\/\/\.\n$/);
-  });
+  it.each(['ftp://127.0.0.1/secret', 'secret'])(
+    'rejects a webhook address that is not an HTTP(S) URL, and omits the address from the error (input: "%s")',
+    async (url) => {
+      const { exitCode, err } = await run(['ticket', 'watch', '--webhook', url]);
+      expect(exitCode).toBe(EXIT.usage);
+      expect(err).toMatch(/^concordat: the webhook must be an address that begins with http:\/\/ or https:\/\/\.\n$/);
+    },
+  );
 });
 
 describe('concordat ticket whoami', () => {

@@ -265,7 +265,7 @@ describe('HotStuff commit certificate encoding', () => {
   };
 
   it.each([[[6, 7]], [[8, 9, 10]], [Array.from({ length: UNDECIDED_MAX }, (_, i) => 6 + i)]])(
-    'round-trips a certificate together with the descendants of its committed block (their views: %s)',
+    'preserves a certificate and its chain of block headers through encoding and decoding (case %s)',
     (above) => {
       const certificate = forge({ above });
       expect(read(bytesOf(certificate))).toEqual(certificate);

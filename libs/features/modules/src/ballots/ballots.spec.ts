@@ -107,7 +107,7 @@ describe('a non-secret poll', () => {
     expect(bench.ballot(id).casts.map(({ vote }) => vote)).toEqual([0, 1, 2].map(() => Uint8Array.of(0, 115, 111)));
   });
 
-  it('on accepting a proposed value is rejected unless its voters are exactly the members that have voting rights', () => {
+  it("cannot be opened to approve a proposal unless its voter list equals the cluster's list of voting members", () => {
     const table = tableOf(4);
     const members = table.members.map((member, at) => ({ ...member, isolated: at === 2 }));
     const bench = new BallotBench({ ...table, members });

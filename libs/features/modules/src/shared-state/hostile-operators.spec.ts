@@ -58,8 +58,8 @@ describe('changing the number of required operator approvals', () => {
   });
 });
 
-describe("an operator's old, unused approval of an administrative change", () => {
-  it('to add a new operator stops counting once someone of the same name has been added and removed', () => {
+describe("an operator's approval", () => {
+  it('of adding a new operator stops counting once someone of the same name has been added and removed', () => {
     swarm.approve(add('dan', 'first key'), 'ann');
     swarm.approve(add('dan', 'second key'), 'ann', 'ben');
     swarm.approve({ kind: 'operators', remove: [publicOf('second key')] }, 'ann', 'ben');
@@ -67,7 +67,7 @@ describe("an operator's old, unused approval of an administrative change", () =>
   });
 
   it.each(['then', 'else'])(
-    'stops counting if the change is a transaction that could overwrite a newer value (write in the %s-branch)',
+    'of a pending transaction stops counting once operators update a key that its "%s" branch would overwrite',
     (branch) => {
       const old: OperatorChange = { kind: 'state', request: { op: 'txn', [branch]: [write('old')] } };
       swarm.approve(old, 'ann');

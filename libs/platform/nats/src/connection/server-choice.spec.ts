@@ -64,23 +64,23 @@ it.each<[string, readonly Phase[], string]>([
   ],
   ['does not switch if no other server responds', [{ ...CUT_OFF, scores: { a: 0 }, isUnexplained: true }], ''],
   ['does not try a worse server', [{ ...CUT_OFF, scores: { a: 2, b: 1 }, isUnexplained: true }], ''],
-  ['switches to the best server while the preferred one is worse', [CUT_OFF], 'c'],
-  ['does not return while the preferred server is down', [CUT_OFF, { ms: HOUR_MS, scores: {} }], 'c'],
-  ['returns to the preferred server after it recovers', [CUT_OFF, { ms: 10_000, scores: EQUAL }], 'ca'],
+  ['switches to the best server while its default one is worse', [CUT_OFF], 'c'],
+  ['stays on a fallback server while its default server is down', [CUT_OFF, { ms: HOUR_MS, scores: {} }], 'c'],
+  ['returns to its default server after it recovers', [CUT_OFF, { ms: 10_000, scores: EQUAL }], 'ca'],
   [
-    'chooses the preferred server among equally good ones',
+    'fails over to its default server if that ties with another for the best connectivity',
     [CUT_OFF, { ms: 3_000, trouble: { c: 'stalled' }, scores: { a: 2, b: 2, c: 1 } }],
     'ca',
   ],
-])('NATS server selection %s', (_, phases, route) => {
+])('a member choosing among NATS servers %s', (_, phases, route) => {
   expect(run(phases).route).toBe(route);
 });
 
-it('does not probe other NATS servers while the preferred server works', () => {
+it('does not probe other NATS servers while the default server works', () => {
   expect(run([{ ms: HOUR_MS, scores: EQUAL }]).surveys).toBe(0);
 });
 
-it('a member switches back to its preferred NATS server if a reconnect left it on another, equally healthy server', () => {
+it('a member switches back to its default NATS server if a reconnect left it on another, equally healthy server', () => {
   expect(run([{ ms: 10_000, scores: EQUAL }], 0.5, 'b').route).toBe('a');
 });
 
@@ -109,7 +109,7 @@ describe('a consensus stall while all NATS servers appear equally healthy', () =
     expect(run([long, { ms: CALM_MS + 1_000, scores: {} }, long]).switches).toHaveLength(2 * GUESSES_MAX);
   });
 
-  it("doubles a member's wait before it retries its preferred server, each time the stall recurs on that server", () => {
+  it("doubles a member's wait before it retries its default server, each time the stall recurs on that server", () => {
     const { switches } = run([{ ...stall, ms: 900_000, trouble: { a: 'stalled' } }], 0);
     const away = switches.flatMap(({ atMs, to }, index) =>
       to === 'a' ? [atMs - (switches[index - 1]?.atMs ?? 0)] : [],

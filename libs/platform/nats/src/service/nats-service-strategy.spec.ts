@@ -309,7 +309,7 @@ describe("a member's NATS service with a readiness state", () => {
 });
 
 describe('a NATS service during broker failures', () => {
-  it('responds after a reconnect if it became ready while disconnected', async () => {
+  it('answers requests once the broker is back, even if the service was marked ready during the outage', async () => {
     const other = await ServiceSwarm.start();
     const { strategy, bus } = await other.member(named('a'), { ready: false });
     await other.broker.stop('SIGKILL');

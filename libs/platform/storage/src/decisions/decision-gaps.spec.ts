@@ -75,37 +75,34 @@ async function again(
   return open(options);
 }
 
-describe('a gap of skipped sequence numbers in the on-disk log of decisions', () => {
-  it.each(WAYS)(
-    'makes reads of those sequence numbers return nothing instead of failing (store state: %s)',
-    async (way) => {
-      let store = await open();
-      append(store, 1, 3);
-      store.appendGap({ from: 4, through: 9 });
-      append(store, 10, 12);
-      store = await again(store, way);
-      expect(store.gaps).toEqual([{ from: 4, through: 9 }]);
-      expect([store.lastSequence, store.oldestSequence]).toEqual([12, 10]);
-      expect(sequencesOf(await store.read(1, 12, ALL))).toEqual([1, 2, 3]);
-      expect(await store.read(4, 12, ALL)).toEqual([]);
-      expect(await store.read(9, 12, ALL)).toEqual([]);
-      expect(sequencesOf(await store.read(10, 12, ALL))).toEqual([10, 11, 12]);
-      expect(await store.get(5)).toBeUndefined();
-      expect([3, 4, 9, 10, 13].map((at) => store.lacks(at))).toEqual([false, true, true, false, false]);
-      expect(await newest(store)).toEqual([12, 11, 10, 3, 2, 1]);
-      expect(await newest(store, 4)).toEqual([12, 11, 10, 3]);
-      expect(await newest(store, 2, 8)).toEqual([3, 2]);
-      expect(await newest(store, 2, 11)).toEqual([10, 3]);
-      expect(store.statistics.requests.decided).toBe(6);
-      expect(await store.find('g:gateway', nonceOf(11))).toMatchObject({ sequence: 11 });
-      expect(await store.find('g:gateway', nonceOf(5))).toBeUndefined();
-      append(store, 13);
-      expect(await newest(store, 2)).toEqual([13, 12]);
-    },
-  );
+describe('a range of sequence numbers marked as skipped in the on-disk decision log', () => {
+  it.each(WAYS)('returns no decisions, and no error, when it is read (with the database %s)', async (way) => {
+    let store = await open();
+    append(store, 1, 3);
+    store.appendGap({ from: 4, through: 9 });
+    append(store, 10, 12);
+    store = await again(store, way);
+    expect(store.gaps).toEqual([{ from: 4, through: 9 }]);
+    expect([store.lastSequence, store.oldestSequence]).toEqual([12, 10]);
+    expect(sequencesOf(await store.read(1, 12, ALL))).toEqual([1, 2, 3]);
+    expect(await store.read(4, 12, ALL)).toEqual([]);
+    expect(await store.read(9, 12, ALL)).toEqual([]);
+    expect(sequencesOf(await store.read(10, 12, ALL))).toEqual([10, 11, 12]);
+    expect(await store.get(5)).toBeUndefined();
+    expect([3, 4, 9, 10, 13].map((at) => store.lacks(at))).toEqual([false, true, true, false, false]);
+    expect(await newest(store)).toEqual([12, 11, 10, 3, 2, 1]);
+    expect(await newest(store, 4)).toEqual([12, 11, 10, 3]);
+    expect(await newest(store, 2, 8)).toEqual([3, 2]);
+    expect(await newest(store, 2, 11)).toEqual([10, 3]);
+    expect(store.statistics.requests.decided).toBe(6);
+    expect(await store.find('g:gateway', nonceOf(11))).toMatchObject({ sequence: 11 });
+    expect(await store.find('g:gateway', nonceOf(5))).toBeUndefined();
+    append(store, 13);
+    expect(await newest(store, 2)).toEqual([13, 12]);
+  });
 
   it.each(WAYS)(
-    'can be filled in with the missing decisions if nothing is stored after the gap (store state: %s)',
+    'can still receive its missing decisions if it is at the end of the log (with the database %s)',
     async (way) => {
       let store = await open();
       append(store, 1, 3);
@@ -123,7 +120,7 @@ describe('a gap of skipped sequence numbers in the on-disk log of decisions', ()
   );
 
   it.each(WAYS)(
-    'can be enlarged while nothing is stored after it, and does not prevent a second gap later (store state: %s)',
+    'can be extended while it is at the end of the log, and does not prevent later skips (with the database %s)',
     async (way) => {
       let store = await open();
       store.appendGap({ from: 1, through: 8 });

@@ -5,7 +5,7 @@ import { changeRequest } from './change-request';
 const approvals = [{ publicKey: new Uint8Array(32), signature: new Uint8Array(64).fill(1) }];
 
 it.each(OPERATION_KINDS)(
-  'changeRequest encodes the administrative operation "%s" and its operator signatures as an API request',
+  "the client puts an administrative operation in the request body and the operators' signatures in a header (operation type: %s)",
   (kind) => {
     const operation = { kind, nonce: 7, node_id: 'n1', behavior_score: 1 } as Operation;
     const { path, verb, body, headers } = changeRequest(operation, approvals);
@@ -17,7 +17,7 @@ it.each(OPERATION_KINDS)(
   },
 );
 
-it('changeRequest builds an API request body that parses back to the original administrative operation', () => {
+it('the client builds an API request body that parses back to the original administrative operation', () => {
   const { body } = changeRequest({ kind: 'leave', nonce: 1, node_id: 'n1', f: 0 }, approvals);
   expect(parseOperation({ kind: 'leave', ...body })).toEqual({ kind: 'leave', nonce: 1, node_id: 'n1', f: 0 });
 });

@@ -10,7 +10,7 @@ import { createStateClient, type StateClient } from './state-client';
 const { genesis } = HISTORY;
 const ROUTES = ['state.submit', 'state.read', 'list_epochs'].map((name) => routeOf(name));
 
-describe('the client for keys, leases and locks only', () => {
+describe('the lightweight key-value client', () => {
   let members: StateLink;
   let client: StateClient | undefined;
 
@@ -45,7 +45,7 @@ describe('the client for keys, leases and locks only', () => {
     server.close();
   });
 
-  it('writes and reads a key', async () => {
+  it('reads back the value that it stored under a key', async () => {
     await client?.state.put('color', 'blue');
     expect(await client?.state.get('color')).toMatchObject({ entry: { value: 'blue' } });
   });

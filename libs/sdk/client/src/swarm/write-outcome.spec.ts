@@ -109,9 +109,9 @@ describe("a client's signed proposal", () => {
 
 describe.each<[string, (client: SwarmClient) => Promise<unknown>]>([
   ['proposal', (client) => client.propose(1)],
-  ['put', (client) => client.state.put('a', '1')],
-  ['ballot', (client) => client.call('open_ballot', { question: 'q', voters: [] })],
-])('an unsigned %s', (_, write) => {
+  ['key-value write', (client) => client.state.put('a', '1')],
+  ['request to open a poll', (client) => client.call('open_ballot', { question: 'q', voters: [] })],
+])('a client that sends an unsigned %s', (_, write) => {
   const DONE = answers(200, { proposal_id: 'id', revision: 1 });
   const run = (...members: Conduct[]): Promise<unknown> => settled(write(new SwarmClient({ link: over(...members) })));
 
@@ -122,7 +122,7 @@ describe.each<[string, (client: SwarmClient) => Promise<unknown>]>([
     ['a connect timeout', { code: 'UND_ERR_CONNECT_TIMEOUT' }],
     ['a certificate that is not trusted', { code: 'DEPTH_ZERO_SELF_SIGNED_CERT' }],
     ['two addresses that are down', { errors: [{ syscall: 'connect' }, { code: 'ECONNREFUSED' }] }],
-  ])('goes to the next member after %s', async (_, cause) => {
+  ])('tries the next member after %s', async (_, cause) => {
     await run(fails(cause), DONE);
     expect(posted).toEqual([0, 1]);
   });
@@ -130,11 +130,11 @@ describe.each<[string, (client: SwarmClient) => Promise<unknown>]>([
   it.each<[string, Conduct]>([
     ['a lost connection', HANGS_UP],
     ['a route that is lost while it waits', fails({ code: 'EHOSTUNREACH', syscall: 'read' })],
-    ["a proxy's 502", answers(502, 'Bad Gateway')],
-    ["a proxy's 408", answers(408, 'Request Timeout')],
+    ['an HTTP 502 response from a proxy', answers(502, 'Bad Gateway')],
+    ['an HTTP 408 response from a proxy', answers(408, 'Request Timeout')],
     ['a member that stops', refuses(503, 'STOPPING')],
     ['a null response', answers(200, null)],
-  ])('has an unknown outcome, and is not sent again, after %s', async (_, conduct) => {
+  ])('reports "outcome unknown" and does not retry after %s', async (_, conduct) => {
     await expect(run(conduct, DONE)).rejects.toMatchObject(UNKNOWN);
     expect(posted).toEqual([0]);
   });

@@ -8,7 +8,7 @@ import { temporaryFolder } from '@concordat/tooling/testing';
 import { AttackObserver, watchersOf, type Observation } from './attack-observer';
 import { AttackedSwarm } from './attacked-swarm';
 
-describe('the recorder of how monitoring services react to a test attack', () => {
+describe('the tool that records security alerts during a simulated attack', () => {
   const folder = temporaryFolder();
   const { genesis } = openSwarmState({ folder: join(folder.path, 'swarm'), swarm: 'local' });
   const remarks: Observation[] = [];
@@ -103,7 +103,7 @@ describe('the recorder of how monitoring services react to a test attack', () =>
   });
 
   it.each<[string, object]>([
-    ['another member', { members: ['node-1'] }],
+    ['a member that is not involved in the attack', { members: ['node-1'] }],
     ['another attack', { kind: 'replay' }],
     ['a threat that has ended', { over: true }],
     ['a threat from before the attack', { since: 1, seen: 1 }],

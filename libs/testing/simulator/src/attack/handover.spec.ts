@@ -51,7 +51,7 @@ const swarm = (): Cluster =>
   new Cluster(4, { committee: testCommittee(4, { operators: [OPERATOR] }), config: { snapshotGap: 4 } });
 
 describe('a pending request at a membership change', () => {
-  it('is dropped if the member key that signed it was replaced, even when the holder learns of the replacement through state transfer', () => {
+  it("is dropped by a lagging member when a state transfer shows that the request's signing key was replaced", () => {
     const cluster = swarm();
     cluster.run(20);
     cluster.filter = (from, to) => from !== 3 && to !== 3;
