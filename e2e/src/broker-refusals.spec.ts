@@ -30,7 +30,7 @@ function configOf({ limit = DOCUMENTED_LIMIT, without = '' }): string {
   return `accounts { SWARM { limits { max_subscriptions: ${limit} }, users: ${all} } }`;
 }
 
-describe('a swarm whose NATS broker has the permissions of release 0.2.0', () => {
+describe('a swarm whose NATS broker still uses the access rules of the older release 0.2.0', () => {
   let server: ReloadableServer;
   let swarm: Swarm;
   let guards: MemberProcess[];
@@ -56,12 +56,12 @@ describe('a swarm whose NATS broker has the permissions of release 0.2.0', () =>
   });
   afterAll(() => swarm.stop());
 
-  it('reports the member and all monitoring services as ready', async () => {
+  it('passes the readiness checks of a member and of all monitoring services', async () => {
     for (const process of [swarm.member(0), ...guards]) expect(await readiness(process, 200)).toEqual([]);
   });
 
   it.each([50, 100])(
-    'has a member fail its readiness check, with the reason, if the broker allows only %d subscriptions',
+    'reports a member as not ready, with advice to raise the limit, if the broker allows only %d subscriptions',
     async (limit) => {
       const member = swarm.member(0);
       await member.end('SIGKILL');
@@ -75,14 +75,14 @@ describe('a swarm whose NATS broker has the permissions of release 0.2.0', () =>
     },
   );
 
-  it('becomes ready again when the subscription limit is raised', async () => {
+  it("reports a member as ready again once the broker's subscription limit is no longer too low", async () => {
     await server.reload(configOf({}));
     await readiness(swarm.member(0), 200);
     const asked = await concordat('req', 'bft.e2e.api.cluster.status', '--nats', urlOf('client'));
     expect(asked.exitCode).toBe(0);
   });
 
-  it('reports the monitoring services as not ready while a subscribe permission is missing', async () => {
+  it('reports its monitoring services as not ready while the broker forbids them to subscribe to threat reports', async () => {
     await server.reload(configOf({ without: 'bft.e2e.threat.>' }));
     for (const guard of guards) {
       await readiness(guard, 503, 'bft.e2e.threat.>');

@@ -20,7 +20,7 @@ describe('a swarm with PBFT on three NATS servers', () => {
       onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn),
     );
 
-  it('moves members and monitoring services off a server that is partitioned while idle, and keeps deciding', async () => {
+  it('moves its connections to other servers and decides requests after one server is cut off during an idle period', async () => {
     await untilOnFirst(true);
     await untilQuiet(cluster.first, cluster.swarm.genesis);
     await cluster.drop({ routed: ['bft.>', '_INBOX.>'] });
@@ -29,7 +29,7 @@ describe('a swarm with PBFT on three NATS servers', () => {
     await cluster.swarm.healthy();
   });
 
-  it('responds to a client and the CLI that first connect to the partitioned server', async () => {
+  it('answers the SDK and the CLI even if they first connect to a NATS server that is cut off from the others', async () => {
     const client = await connect({ servers: cluster.first, genesis: genesisToJson(cluster.swarm.genesis) });
     try {
       expect((await client.decide('through another server')).value).toBe('through another server');
@@ -40,19 +40,19 @@ describe('a swarm with PBFT on three NATS servers', () => {
     expect(asked).toMatchObject({ exitCode: 0, body: { total_nodes: 4 } });
   });
 
-  it('reconnects to the preferred server after the partition heals', async () => {
+  it('reconnects to its first-choice NATS server once that server is no longer cut off from the others', async () => {
     await cluster.drop({});
     await untilOnFirst(true);
     expect((await cluster.swarm.member(0).decide(2))['status']).toBe('decided');
   });
 
-  it('switches servers and decides when a server forwards heartbeats but drops votes', async () => {
+  it('switches to another NATS server and keeps deciding if its current server forwards heartbeats but drops votes', async () => {
     await cluster.drop({ local: VOTES });
     expect([await cluster.decides(), cluster.isFirstLeft]).toEqual(['decided', true]);
   });
 });
 
-it('a HotStuff swarm switches NATS servers and decides when a server forwards heartbeats but drops votes', async () => {
+it('a HotStuff swarm switches to another NATS server and keeps deciding if its current server forwards heartbeats but drops votes', async () => {
   const cluster = await BrokerCluster.start('hotstuff');
   try {
     await cluster.drop({ local: VOTES });

@@ -116,7 +116,7 @@ describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', 
     await swarm.stop();
   });
 
-  it('keeps deciding, and stores evidence at every honest member, which survives a restart', async () => {
+  it('keeps deciding, and every honest member records evidence against the sender that is not lost in a restart', async () => {
     const proofs: string[] = [];
     bus.subscribe(subjects.allThreats, (_, subject) => proofs.push(subject));
     await bus.flush();

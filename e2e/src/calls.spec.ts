@@ -116,7 +116,7 @@ describe('API operations through the TypeScript and Python clients', () => {
   );
 
   it.each(callable.filter((each) => !hasExample(each)))(
-    '$name rejects an invalid, unsigned request with the same error in every client',
+    'every client gets the same error for an invalid, unsigned request (operation: $name)',
     async (operation) => {
       const request = operation.raw === 'envelope' ? { envelope: 'AAAA' } : { ballot: 'node-0:0:1', kind: 'message' };
       const [first, ...others] = await outcomesOf(operation, request);

@@ -44,7 +44,7 @@ describe.each(ENGINES)('a swarm under random faults, with %s', (engine) => {
   });
 
   it(
-    'keeps all acknowledged decisions in one order, resumes after healing, and accuses no member',
+    'keeps all acknowledged decisions in one order, resumes when the faults end, and reports no member as Byzantine',
     async () => {
       try {
         await survive();

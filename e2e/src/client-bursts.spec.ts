@@ -4,7 +4,7 @@ import { genesisToJson } from '@concordat/protocol';
 import { Swarm } from './testing/swarm';
 
 describe.each(['pbft', 'hotstuff'] as const)(
-  "a burst of proposals above a client's in-flight limit, with %s",
+  'a client that submits more proposals at once than its in-flight limit, with %s',
   (engine) => {
     let swarm: Swarm;
     beforeAll(async () => {

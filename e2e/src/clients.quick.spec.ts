@@ -34,39 +34,42 @@ describe('clients of a running swarm', () => {
   it.each([
     ['HTTP', () => urls()],
     ['NATS', () => [swarm.nats.url]],
-  ])('get each proposal decided once, and watch it over %s, while the leader is killed', async (way, servers) => {
-    const [agent, watcher] = [await client(servers()), await client(servers())];
-    const ended = new AbortController();
-    const seen: WatchedBatch[] = [];
-    const values = new Set<unknown>();
-    const watching = (async () => {
-      for await (const batch of watcher.watch({ after: 0, signal: ended.signal })) {
-        seen.push(batch);
-        for (const { value } of batch.decisions) values.add(value);
-        if (Array.from({ length: PROPOSALS }, (_, n) => `${way} ${String(n)}`).every((value) => values.has(value)))
-          break;
-      }
-    })();
-    const { current_view: view, current_leader: leader } = await agent.status();
-    const leading = swarm.members.find(({ name }) => name === leader) ?? swarm.member(view % 4);
-    const decisions = Array.from({ length: PROPOSALS }, async (_, n) => {
-      if (n === PROPOSALS / 2) await leading.end('SIGKILL');
-      const decision = await agent.decide(`${way} ${String(n)}`);
-      expect(decision.committedBy?.length).toBeGreaterThanOrEqual(3);
-      return decision.sequence;
-    });
-    await Promise.all(decisions);
-    await watching;
-    leading.start();
-    await leading.serving();
-    expect(seen.map(({ cursor }) => cursor)).toEqual(seen.map((_, index) => index + 1));
-    const told = seen
-      .flatMap(({ decisions: all }) => all.map(({ value }) => value))
-      .filter((value) => String(value).startsWith(way));
-    expect(told).toHaveLength(PROPOSALS);
-  });
+  ])(
+    'see each proposal exactly once in the stream of decisions, even if the leader is killed (transport: %s)',
+    async (way, servers) => {
+      const [agent, watcher] = [await client(servers()), await client(servers())];
+      const ended = new AbortController();
+      const seen: WatchedBatch[] = [];
+      const values = new Set<unknown>();
+      const watching = (async () => {
+        for await (const batch of watcher.watch({ after: 0, signal: ended.signal })) {
+          seen.push(batch);
+          for (const { value } of batch.decisions) values.add(value);
+          if (Array.from({ length: PROPOSALS }, (_, n) => `${way} ${String(n)}`).every((value) => values.has(value)))
+            break;
+        }
+      })();
+      const { current_view: view, current_leader: leader } = await agent.status();
+      const leading = swarm.members.find(({ name }) => name === leader) ?? swarm.member(view % 4);
+      const decisions = Array.from({ length: PROPOSALS }, async (_, n) => {
+        if (n === PROPOSALS / 2) await leading.end('SIGKILL');
+        const decision = await agent.decide(`${way} ${String(n)}`);
+        expect(decision.committedBy?.length).toBeGreaterThanOrEqual(3);
+        return decision.sequence;
+      });
+      await Promise.all(decisions);
+      await watching;
+      leading.start();
+      await leading.serving();
+      expect(seen.map(({ cursor }) => cursor)).toEqual(seen.map((_, index) => index + 1));
+      const told = seen
+        .flatMap(({ decisions: all }) => all.map(({ value }) => value))
+        .filter((value) => String(value).startsWith(way));
+      expect(told).toHaveLength(PROPOSALS);
+    },
+  );
 
-  it('get a decision over NATS although another queue-group subscriber drops requests', async () => {
+  it("get a decision even if a rogue subscriber joins the members' NATS queue group and discards the requests it receives", async () => {
     const thief = await connectBus({ url: swarm.nats.url, name: 'thief' });
     for (let times = 0; times < 1_000; times++)
       for (const verb of ['submit', 'consensus'])
@@ -108,7 +111,7 @@ describe('clients of a running swarm', () => {
     expect(stdout).toMatch(/^[\w-]{43}:\d+: \{"from":"Python","é":\[1\]\}\n$/);
   });
 
-  it('work in forked Python processes, and bypass http_proxy for a local member', async () => {
+  it('get decisions from forked Python processes, and ignore http_proxy when they connect to a member on localhost', async () => {
     const environment = {
       ...process.env,
       PYTHONPATH: join(ROOT, 'docs/examples'),
@@ -122,7 +125,7 @@ describe('clients of a running swarm', () => {
     expect(JSON.parse(stdout)).toEqual({ ended: [0, 0, 0], decided: ['first', 'last'] });
   });
 
-  it('get NONCE_USED with an explanation when two clients sign with the same key', async () => {
+  it('get a NONCE_USED error that suggests the cause, after a newer client has signed with the same key', async () => {
     const privateKey = new Uint8Array(32).fill(7);
     const process = async (): Promise<SwarmClient> => {
       const connected = await connect({ servers: urls(), genesis, privateKey });

@@ -58,7 +58,7 @@ describe('clock skew', () => {
     await swarm.member(2).decide('after a restart');
   });
 
-  it("a client whose clock is behind the members' agreed time gets a decision, and a client whose clock is ahead gets an error", async () => {
+  it("a proposal is decided if the client's clock is behind the members' time, but rejected if it is three hours ahead", async () => {
     const [server, genesis] = [swarm.member(0).url, join(swarm.folder, 'genesis.json')];
     expect((await run('python3', [IN_PYTHON, server, genesis, '"behind"'])).stdout).toMatch(/: "behind"\n$/);
     const told = /clock is \d+ s ahead of the members': correct it/;

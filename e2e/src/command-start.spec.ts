@@ -83,7 +83,7 @@ describe('the code that the CLI loads at startup', () => {
 });
 
 describe('the CLI started through a symbolic link', () => {
-  it('runs the command once with --preserve-symlinks-main', async () => {
+  it('runs the requested command exactly once when Node.js has the option --preserve-symlinks-main', async () => {
     const link = join(home, 'link');
     symlinkSync(chunks, link);
     const lock = start(['--preserve-symlinks-main', join(link, 'main.cjs'), 'lock', 'job', '--', 'echo', 'ran']);
@@ -94,7 +94,7 @@ describe('the CLI started through a symbolic link', () => {
 describe('a running CLI process whose JavaScript files are deleted from disk', () => {
   beforeEach(install);
 
-  it('`lock` still runs the wrapped command to completion', async () => {
+  it('`concordat lock` still finishes the shell command that it runs under the lock', async () => {
     const lock = start([main, 'lock', 'job', '--', 'sh', '-c', 'echo held; cat']);
     await once(lock.stdout, 'data');
     deleteChunks();

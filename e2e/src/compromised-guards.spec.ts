@@ -102,7 +102,7 @@ describe('a compromised guard (a non-voting monitoring service)', () => {
   });
 
   it.each<GuardRole>(['security-monitor', 'memory-logger'])(
-    'false threat reports from a %s exclude no member from voting, even at the strictest security setting',
+    'cannot get a member excluded from voting with false threat reports, even at the strictest security setting (guard: %s)',
     async (role) => {
       const thief = await thiefOf(role);
       for (const [index, kind] of THREAT_KINDS.entries()) {

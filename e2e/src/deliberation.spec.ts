@@ -21,7 +21,7 @@ const AGENTS = [
   { name: 'gus', choice: 2, reason: 'I wrote it' },
 ].map((agent) => ({ ...agent, key: suite.generate() }));
 
-describe('open ballots (polls with public votes)', () => {
+describe('polls with public votes', () => {
   let swarm: Swarm;
   const file = (name: string): string => join(swarm.folder, name);
 
@@ -38,7 +38,7 @@ describe('open ballots (polls with public votes)', () => {
   };
   const at = (member: number): readonly string[] => ['--server', swarm.member(member).url];
 
-  it('cap the combined vote weight of agents with the same provider tag, and give one outcome that verifies offline', async () => {
+  it('limit the combined weight of voters tagged with the same AI provider, and produce an outcome that verifies offline', async () => {
     const ada = suite.generate();
     const texts = { public_key: toBase64Url(ada.publicKey), private_key: toBase64Url(ada.privateKey) };
     const stored = { format: 'concordat.key.v1', scheme: 'ed25519', ...texts };
@@ -102,7 +102,7 @@ describe('open ballots (polls with public votes)', () => {
     expect(verify(text.replace('"rejected"', '"approved"')).holds).toBe(false);
   });
 
-  it('decide a `require_unanimous` proposal if all members approve, and reject it if one is down', async () => {
+  it('accept a proposal that requires unanimity if all members approve, and reject it if one member is down', async () => {
     const propose = (more: object) =>
       swarm.member(0).post('/api/v1/propose?wait=true', { value: { go: true }, require_unanimous: true, ...more });
     const decided = (await propose({})).body;

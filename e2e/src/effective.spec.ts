@@ -6,7 +6,7 @@ import { settledSequence } from './testing/swarm-checks';
 
 const CHANGES = 7;
 
-describe('an idle swarm of four', () => {
+describe('an idle swarm of four members', () => {
   let swarm: Swarm;
 
   beforeAll(async () => {

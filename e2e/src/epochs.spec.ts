@@ -94,7 +94,7 @@ describe('membership changes across epochs', () => {
     expect(body).toMatchObject({ epoch: 0, epoch_ends_at: null, next_epoch: null, total_nodes: 4 });
   });
 
-  it("an update of a member's reputation score takes effect in the next epoch, and a replay is rejected", async () => {
+  it("a request to update a member's reputation score takes effect in the next epoch, and is rejected if sent again", async () => {
     const operation = changes.next({ kind: 'reputation', node_id: 'node-2', behavior_score: 0, reason: 'late' });
     const { path, body, headers } = changes.request(operation);
     expect(await swarm.member(1).post(`${path}?wait=epoch`, body, headers)).toMatchObject({
@@ -156,7 +156,7 @@ describe('membership changes across epochs', () => {
     await commits(swarm, 'node-5');
   });
 
-  it('members resume in the current epoch after one misses two epochs, and after all are killed', async () => {
+  it('a restarted member votes in the current epoch, whether it missed two epochs or all members were killed together', async () => {
     await swarm.member(2).end('SIGKILL');
     for (const score of [0.5, 1])
       expect(
@@ -176,7 +176,7 @@ describe('membership changes across epochs', () => {
     await commits(swarm, 'node-1');
   });
 
-  it('a member votes with its new key after a rotation, and restarts without the old key', async () => {
+  it('after a key rotation, a member votes with its new key, and can restart with the old key file deleted', async () => {
     const member = swarm.member(1);
     const own = join(swarm.folder, member.name);
     createKeyFile(join(own, 'next-key.json'), 'ed25519');

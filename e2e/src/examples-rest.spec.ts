@@ -106,7 +106,7 @@ describe('the documented examples on a default local swarm', () => {
     },
   );
 
-  it('two concurrent calls to the demo endpoint succeed, and the member stays healthy', async () => {
+  it('a member answers two concurrent HTTP requests to run the demo simulation, and stays healthy', async () => {
     const path = '/api/v1/demo/multi-agent?num_agents=7&byzantine_count=3&seed=1';
     const answers = await Promise.all([fetch(`${url.origin}${path}`), fetch(`${url.origin}${path}`)]);
     expect(answers.map(({ status }) => status)).toEqual([200, 200]);

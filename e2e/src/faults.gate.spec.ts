@@ -71,7 +71,7 @@ describe('member crashes', () => {
     expect(lost).toMatchObject({ consensus_possible: true, can_tolerate_more_failures: false });
   });
 
-  it("HotStuff resumes after each member's crash, loses no decision, and the member votes again", async () => {
+  it('HotStuff keeps deciding and loses no decision as members are killed one at a time, and each votes again once restarted', async () => {
     swarm = await Swarm.start({ timeouts: 'production', engine: 'hotstuff' });
     const load = propose(swarm.members, 1);
     for (const [index, member] of swarm.members.entries()) {

@@ -73,7 +73,7 @@ describe('a member whose disk is full', () => {
     expect(member.log()).not.toContain('has lost');
   }
 
-  it('warns, exits with advice to run `concordat prune`, and restarts after that command', async () => {
+  it('exits with advice to run `concordat prune`, and can start again once that command has freed space', async () => {
     const member = swarm.member(3);
     const disk = await moveToSmallDisk(member);
     expect(await member.healthy()).toMatchObject({ problems: [{ code: 'disk_nearly_full' }] });

@@ -64,7 +64,7 @@ beforeAll(async () => {
 });
 afterAll(() => swarm.stop());
 
-it('monitoring services that one operator authorized stay authorized after two operator approvals become required', async () => {
+it('a monitoring service authorized by a single operator stays authorized when the number of required operator approvals rises to two', async () => {
   expect(await runAs('operator', 'operator', 'add', 'second', newKey('second'), '--threshold', '2')).toMatchObject({
     exitCode: 0,
   });
@@ -86,7 +86,7 @@ it('members and the incident-response service reject a command from one operator
   ).toMatchObject(refused);
 });
 
-it('the incident-response service executes a manual command once after two operators approve, even if the service was down', async () => {
+it('the incident-response service executes a command approved by two operators exactly once, even if it was down when they approved', async () => {
   await approveTwice('override', 'level', 'enhanced', '--orchestrator', orchestrator.url);
   expect((await orchestrator.get('/health')).body['protection_level']).toBe('enhanced');
   await orchestrator.end('SIGKILL');
@@ -111,7 +111,7 @@ it('the audit log names the operators that approved an admin change', async () =
   });
 });
 
-it('operators grant, renew and revoke the authorization of a running monitoring service that started without one', async () => {
+it('operators can authorize a monitoring service that is already running, and later renew and revoke that authorization', async () => {
   const settings = { APPOINTMENT_FILE: '', NODE_ID: 'late', HEAD_INTERVAL_MS: '500' };
   const { process: late, identity } = await swarm.createGuard('memory-logger', settings, 'late');
   rmSync(file('late/appointment.json'));
@@ -129,7 +129,7 @@ it('operators grant, renew and revoke the authorization of a running monitoring 
   await healthHas(late, 'status', 'unappointed');
 });
 
-it('the audit log continues after rotation of the operator key that authorized the logging service', async () => {
+it('the audit logger keeps working after the operator who authorized it changes to a new signing key', async () => {
   await approveTwice('operator', 'rotate', 'operator-1', newKey('rotated'));
   await logger.end('SIGTERM');
   logger.start();

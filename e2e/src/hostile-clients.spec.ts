@@ -151,7 +151,7 @@ describe('a member with misbehaving clients', () => {
     await servesOthers();
   });
 
-  it('delays or rejects floods, tolerates stalled connections, and keeps its memory bounded', async () => {
+  it('keeps serving other clients with bounded memory during request floods and stalled connections', async () => {
     const before = residentMb();
     // Open two kinds of connections: some never finish sending their request, and the others never read their
     // responses.

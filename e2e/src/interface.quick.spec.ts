@@ -91,7 +91,7 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
       expect(metrics).toContain(name);
   });
 
-  it('serves NATS requests addressed to any member or to a specific member', async () => {
+  it('answers both NATS requests that name a specific member and those that name none', async () => {
     const subjects = subjectsOf('e2e');
     const proposed = await ask(subjects.api('propose'), { value: 7, wait: true });
     expect(proposed).toMatchObject({ status: 'decided', decided_value: 7 });
@@ -119,14 +119,17 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
     ['GET', '/api/v1/consensus/node-0:0:999999999', undefined, 404],
     ['GET', '/api/v1/nowhere', undefined, 404],
     ['GET', '/api/v1/history?limit=minus', undefined, 400],
-  ])('rejects %s %s %s with status %i and an error message', async (method, path, body, status) => {
-    const init = body === undefined ? { method } : { method, body, headers: { 'content-type': 'application/json' } };
-    const response = await fetch(`${swarm.member(0).url}${path}`, init);
-    expect(response.status).toBe(status);
-    const { error } = (await response.json()) as { error: { code: string; message: string } };
-    expect(error.code).toMatch(/^[A-Z_]+$/);
-    expect(error.message.length).toBeGreaterThan(5);
-  });
+  ])(
+    'answers a bad HTTP request with an error code and message (%s %s, body: %s, status: %i)',
+    async (method, path, body, status) => {
+      const init = body === undefined ? { method } : { method, body, headers: { 'content-type': 'application/json' } };
+      const response = await fetch(`${swarm.member(0).url}${path}`, init);
+      expect(response.status).toBe(status);
+      const { error } = (await response.json()) as { error: { code: string; message: string } };
+      expect(error.code).toMatch(/^[A-Z_]+$/);
+      expect(error.message.length).toBeGreaterThan(5);
+    },
+  );
 
   it('counts and drops malformed messages on every consensus subject', async () => {
     const subjects = [

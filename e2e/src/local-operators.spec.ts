@@ -28,7 +28,7 @@ describe('a local swarm in which two of three operators must approve admin chang
     STEP_MS,
   );
 
-  it("rejects an update of a member's reputation score from a local caller without two operator approvals", async () => {
+  it("refuses to update a member's reputation score without two operator approvals, even for a request from localhost", async () => {
     const response = await fetch(`${up.urlOf('node-0')}/api/v1/reputation/update`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
@@ -38,7 +38,7 @@ describe('a local swarm in which two of three operators must approve admin chang
   });
 
   it(
-    'adds a member only if the key files of two operators are present, not counting a key that was rotated out',
+    "lets `concordat add-node` add a member only if the swarm's directory contains the current keys of two operators",
     async () => {
       const rotate = ['operator', 'rotate', 'operator-1', await newKeyOption(file('new.json')), '--swarm', up.folder];
       expect(await exitCodesWith([file('operator-2.json'), file('operator-3.json')], ...rotate)).toEqual([PENDING, 0]);
@@ -52,7 +52,7 @@ describe('a local swarm in which two of three operators must approve admin chang
   );
 
   it(
-    'restarts, and replaces the damaged keys of a monitoring service and of a member',
+    'can be restarted and repaired after the key files of a monitoring service and of a member are corrupted',
     async () => {
       up = await up.restart(() => {
         for (const owner of ['guards/security-monitor', 'node-1']) writeFileSync(file(`${owner}/key.json`), '{');
@@ -68,7 +68,7 @@ describe('a local swarm in which two of three operators must approve admin chang
   );
 
   it(
-    "detects an attack and takes a countermeasure after the security monitor's key was replaced",
+    'still detects and responds to a malformed-message attack after its intrusion-detection service got a new signing key',
     async () => {
       expect(await run('attack', 'malformed', '--duration', '120', '--until-answered')).toMatchObject({
         exitCode: 0,

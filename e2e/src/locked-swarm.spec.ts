@@ -59,7 +59,7 @@ describe('a swarm with TLS and broker authentication', () => {
     });
   });
 
-  it('writes to its JetStream streams, and logs no permission error', async () => {
+  it('stores decisions and security events in NATS JetStream without any permission error', async () => {
     const operator = await swarm.provisioned.connect('operator');
     const { streams } = await operator.connection.jetstreamManager();
     for (const name of [`decisions_${SWARM}`, `security_${SWARM}`])

@@ -113,7 +113,7 @@ describe('the Model Context Protocol server `concordat mcp`', () => {
     expect(tooLong).toMatchObject({ isError: true, content: [{ text: expect.stringContaining('wait_ms') as string }] });
   });
 
-  it('applies each tool call once when the call is repeated, even after kill -9', async () => {
+  it('does not apply a repeated tool call twice, even if the server was killed and restarted in between', async () => {
     const agent = agentNamed('twice');
     const kind = 'twice';
     await operator.tickets.setPolicy({
@@ -192,7 +192,7 @@ describe('the Model Context Protocol server `concordat mcp`', () => {
     expect(await server.call('state_get', { key: 'early' })).toMatchObject({ value: null });
   });
 
-  it('omits advanced JSON Schema keywords from its tool list, accepts "false" as a boolean argument, and limits the response size for a long value', async () => {
+  it('supports limited MCP clients: uses only basic JSON Schema, accepts the string "false" as a boolean, and keeps responses small', async () => {
     const { client, call } = await serverOf(agentNamed('host'), CURRENT);
     await person.state.put('long', '7,'.repeat(30_000));
     const listed = JSON.stringify((await client.listTools()).tools);
@@ -215,7 +215,7 @@ describe('the Model Context Protocol server `concordat mcp`', () => {
 });
 
 describe("`concordat hook`, which checks an AI agent's tool calls for approval", () => {
-  it('denies a tool call without a swarm or an approval, and allows an approved call once', async () => {
+  it('denies a tool call while it is unapproved or the swarm is unreachable, and allows an approved call only once', async () => {
     const hook = agentNamed('hook');
     const rules = join(swarm.folder, 'rules.json');
     writeFileSync(rules, /^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(PAGE)![1]!);

@@ -93,7 +93,7 @@ describe('a swarm that grows and shrinks', () => {
     expect((await swarm.member(6).get('/api/v1/health')).body).toMatchObject({ epoch: 6, votes: false });
   });
 
-  it('applies joins and leaves when idle', async () => {
+  it('adds and removes members even when there is no client traffic', async () => {
     const expectApplied = async (act: () => Promise<Answer>): Promise<void> => {
       await settledSequence(swarm);
       expect(await act()).toMatchObject({ status: 200, body: { status: 'effective' } });
@@ -112,7 +112,7 @@ describe('a swarm that grows and shrinks', () => {
       await expectApplied(() => changes.leave(swarm.member(0), `node-${String(index)}`, f));
   });
 
-  it('ends with the same log at all members, and no unexpected process exit', async () => {
+  it('has the same log at all members after the membership changes, and no member has crashed', async () => {
     await settledSequence(swarm);
     expect(swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
     await Promise.all(swarm.members.map((member) => member.end('SIGTERM')));

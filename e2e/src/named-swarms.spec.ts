@@ -93,7 +93,7 @@ describe('CLI discovery of local swarms', () => {
     expect(first.child.exitCode).toBe(0);
   });
 
-  it('finds a swarm whose directory was moved, and prints commands that run unchanged', async () => {
+  it('finds a swarm restarted from a moved directory, and the commands suggested at startup work as printed', async () => {
     renameSync(join(project, '.concordat/blue'), moved);
     const { said } = await up(project, '--data', moved, '--no-guards');
     await expectLine('concordat history --swarm blue --json', 0, 'before-the-move');

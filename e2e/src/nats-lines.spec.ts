@@ -88,7 +88,7 @@ describe('the commands in docs/nats.md, on a broker with the documented permissi
       expect(message.json()).toMatchObject({ sequence: expect.any(Number) as number });
   });
 
-  it('refer to a JetStream stream of decisions that exists and contains messages', async () => {
+  it('name an existing, non-empty JetStream stream in the example that views decisions', async () => {
     const [line] = LINES.filter(({ verb }) => verb === 'stream view');
     const manager = await admin.jetstreamManager();
     const held = await until('decisions are kept', async () => {

@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(() => swarm.stop());
 
-it("an operator can pause all tickets and remove a member even when the members' client table is full and new clients cannot write", async () => {
+it('an operator can still pause all tickets and remove a member when the swarm has reached its maximum number of clients', async () => {
   const options = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
   const [unsigned, agent, operator] = await Promise.all([
     connect({ servers: options.servers }),

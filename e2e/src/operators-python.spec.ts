@@ -38,7 +38,7 @@ describe('the Python client when two of three operators must approve each admin 
     });
   });
 
-  it('completes pending changes that the TypeScript client began', async () => {
+  it('can give the second approval to changes that another operator first approved with the TypeScript client', async () => {
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const client = await connect({ servers: up.urlOf('node-1'), genesis, keyFile: join(up.folder, 'operator.json') });
     const id = client.tickets.id!;
@@ -58,7 +58,7 @@ describe('the Python client when two of three operators must approve each admin 
     expect(await seen('after_typescript')).toMatchObject([{ name: 'payments' }, { name: 'hourly' }]);
   });
 
-  it('withdraws an approval, submits an approval signed offline, and rejects its replay', async () => {
+  it('can withdraw an approval or submit one signed offline, and gets ALREADY_APPLIED if it resubmits an applied change', async () => {
     expect(await seen('offline')).toMatchObject({
       withdrawn: [true, false],
       submitted: { status: 'pending', approvals: [{ name: 'operator-3' }] },

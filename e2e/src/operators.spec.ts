@@ -48,7 +48,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     expect(await pending()).toEqual([]);
   });
 
-  it('shows a pending change in full with control characters escaped, and approves it by id', async () => {
+  it('prints a change that awaits approval untruncated and with control characters escaped, and lets a second operator approve it by id', async () => {
     const genesis: unknown = JSON.parse(readFileSync(at('genesis.json'), 'utf8'));
     const swarm = await connect({ servers: up.urlOf('node-1'), genesis, keyFile: at('operator.json') });
     try {
@@ -76,13 +76,13 @@ describe('the CLI when two of three operators must approve each admin change', (
     }
   });
 
-  it('lets a single operator pause all tickets in an emergency, but requires a second approval to pause again after two operators resumed them', async () => {
+  it('lets one operator alone pause all tickets in an emergency, but not again right after two operators ended that pause', async () => {
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject({ exitCode: 0 });
     expect(await byTwo('ticket', 'resume', '--all')).toMatchObject({ body: { resumed: true } });
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject(failure(PENDING, 'nothing is halted yet'));
   });
 
-  it('applies a change file signed offline once, and rejects an edited file', async () => {
+  it('applies a change from a file signed offline exactly once, and rejects the file if it was edited after signing', async () => {
     const file = at('budget.json');
     const sign = (operator: string) => offline('change', 'sign', file, '--operator-key', at(`${operator}.json`));
     expect(await run('ticket', 'budget', 'set', 'all', '12345', '--out', file)).toMatchObject({ exitCode: 0 });
@@ -103,7 +103,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     expect(await run('change', 'submit', file)).toMatchObject({ body: { code: 'ALREADY_APPLIED' } });
   });
 
-  it('adds a member that proves possession of its private key, and removes that member when a quorum of members, instead of operators, approves', async () => {
+  it('adds a member with two operator approvals, and can remove it with approvals from a quorum of members instead', async () => {
     await newKey('new-member');
     const node = ['--node-id', 'node-4'];
     await offline('prove-key', ...node, '--key', at('new-member.json'), '--out', at('proof.json'));

@@ -10,7 +10,7 @@ import { type Answer, type MemberProcess, Swarm } from './testing/swarm';
 
 const suite = signatureSuite('ed25519');
 
-describe('the orchestrator (incident-response service) of a running swarm', () => {
+describe('the incident-response service of a running swarm', () => {
   let swarm: Swarm;
   let orchestrator: MemberProcess;
   let bus: NatsBus;

@@ -114,7 +114,7 @@ describe('network partitions between member processes', () => {
     await health(2, 'healthy');
   });
 
-  it('without a quorum, the `why` diagnosis of a pending proposal names the missing members, and the proposal is decided after healing', async () => {
+  it('a proposal that lacks a quorum gets a diagnostic report naming the unreachable members, and is decided once they reconnect', async () => {
     for (const index of [2, 3]) link(index).swallow(['in', 'out']);
     const id = await propose(1, 'half');
     const answer = await until('member 1 has both votes, and misses both other members', async () => {
@@ -150,7 +150,7 @@ describe('network partitions between member processes', () => {
     expect(answer.reasons[0]).toContain('The proposal was ordered after its deadline');
   });
 
-  it('the `why` diagnosis of a pending proposal names an unreachable leader, the remaining timeout and the next leader', async () => {
+  it("if the leader is unreachable, a pending proposal's diagnostic report names that leader, its successor and the time until the view change", async () => {
     const leader = await swarm.leader(1);
     const witness = (leader + 1) % 4;
     const name = `node-${String(leader)}`;

@@ -40,7 +40,7 @@ it('`concordat --version` works without native modules', () => {
   expect(concordat('without-natives', '--version')).toMatchObject({ status: 0, stderr: '' });
 });
 
-it('a swarm decides on Windows, and `verify` checks its BLS certificate without native modules', async () => {
+it("a swarm decides a proposal on simulated Windows, and the CLI verifies the decision's BLS certificate without native Node.js modules", async () => {
   const how = { command: process.execPath, args: [CLI], cwd: folder, env: environmentOf('windows') };
   up = await LocalUp.launch(how, data, ['--no-guards', '--nodes', '1', '--certificates', 'bls-aggregate']);
   // This test only simulates Windows. On Linux, listening on a Windows pipe name creates a file with that name in the

@@ -23,14 +23,14 @@ async function expectProblem(member: MemberProcess, code: string, pattern: RegEx
   );
 }
 
-describe('a mismatch of the genesis file (initial configuration) at one member', () => {
+describe('a member started with a different genesis file than its peers', () => {
   let swarm: Swarm;
   beforeAll(async () => {
     swarm = await Swarm.start();
   });
   afterAll(() => swarm.stop());
 
-  it('is reported by that member and a peer until it is fixed, and the peer stays ready', async () => {
+  it('reports the mismatch, as does a peer, which stays ready and clears its report once the file is corrected', async () => {
     const peer = swarm.member(0);
     const member = swarm.member(3);
     const file = (name: string): string => join(swarm.folder, name);
@@ -59,7 +59,7 @@ describe('a mismatch of the genesis file (initial configuration) at one member',
   });
 });
 
-describe('a member of a provisioned swarm', () => {
+describe('a member that connects to its NATS broker over TLS', () => {
   let provisioned: Provisioned;
   let member: MemberProcess;
   const expiryMs = (name: string): number =>
@@ -85,7 +85,7 @@ describe('a member of a provisioned swarm', () => {
     await provisioned.stop();
   });
 
-  it("reports the expiry of the broker's TLS certificate and of the CA certificate", async () => {
+  it("reports that the broker's certificate has expired and that the CA certificate expires soon", async () => {
     await expectProblem(member, 'certificate_expired', /the NATS server's TLS certificate expired at 2/);
     await expectProblem(member, 'certificate_expiring', /NATS_TLS_CA_FILE expires at 2/);
     expect(await metric(member, 'tls_certificate_end_timestamp_seconds{use="broker"}')).toBe(
@@ -102,7 +102,7 @@ describe('a member of a provisioned swarm', () => {
     await expectProblem(member, 'reconnect_failed', /cannot reconnect to the NATS server .*CONNECTION_REFUSED/);
   });
 
-  it('logs that its TLS certificate has expired if it cannot connect at startup', async () => {
+  it('names its own expired TLS certificate in the log when the connection fails at startup', async () => {
     await member.end('SIGKILL');
     member.start({
       NATS_WAIT_MS: '0',

@@ -25,7 +25,7 @@ describe('a NATS broker provisioned with the JetStream domain "hub"', () => {
   }
 
   it.each(['hub', ''])(
-    'provides a JetStream stream to a member whose NATS_JETSTREAM_DOMAIN is "%s"',
+    'provides a stream to a member whose domain setting matches or is empty (setting: "%s")',
     async (domain) => {
       expect(await keep(domain)).toBe(domain.length);
     },
@@ -35,7 +35,7 @@ describe('a NATS broker provisioned with the JetStream domain "hub"', () => {
     await expect(keep('elsewhere')).rejects.toThrow('$JS.elsewhere.API');
   });
 
-  it("cannot be impersonated with a member's TLS certificate for the same address", async () => {
+  it('is rejected by a client if it presents a TLS certificate issued to a member, even one for the same address', async () => {
     await broker.stopBroker();
     for (const name of ['tls.pem', 'tls-key.pem'])
       copyFileSync(broker.file('node-0', name), broker.file('broker', name));

@@ -53,22 +53,25 @@ describe('Python threads that share a client', () => {
     urls = swarm.members.map(({ url }) => url);
   });
 
-  it('get each valid proposal decided once, in shared signed batches, despite invalid proposals from other threads', async () => {
+  it('get each valid proposal decided exactly once, even though their proposals are batched together and some are invalid', async () => {
     const told = await printed('python3', join(__dirname, 'testing/threaded-agents.py'), genesis, ...urls);
     const refused = { 20: 'MALFORMED_ENVELOPE', 40: 'INVALID_FIELD', 60: 'INVALID_FIELD' };
     expect(JSON.parse(told)).toEqual({ refused, total: 198, shared: true });
   });
 
-  it.each(['--threads=8', '--unsigned'])('run the benchmark without failures with %s', async (option) => {
-    const told = await printed(
-      process.execPath,
-      join(ROOT, 'tools/bench/main.mjs'),
-      'python',
-      urls.join(),
-      genesis,
-      '--seconds=1',
-      option,
-    );
-    expect(told).toMatch(/decisions\/s: [1-9]\d* decided, 0 failed/);
-  });
+  it.each(['--threads=8', '--unsigned'])(
+    'complete the throughput benchmark with no failed proposal (benchmark option: %s)',
+    async (option) => {
+      const told = await printed(
+        process.execPath,
+        join(ROOT, 'tools/bench/main.mjs'),
+        'python',
+        urls.join(),
+        genesis,
+        '--seconds=1',
+        option,
+      );
+      expect(told).toMatch(/decisions\/s: [1-9]\d* decided, 0 failed/);
+    },
+  );
 });

@@ -22,7 +22,7 @@ print(pay(int(ticket), "invoice-17")["result"])
 describe.each([
   { engine: 'pbft', protocol: 2 },
   { engine: 'hotstuff', protocol: 3 },
-] as const)('disaster recovery of a $engine swarm in protocol $protocol', (form) => {
+] as const)('disaster recovery of a $engine swarm (protocol version $protocol)', (form) => {
   const { privateKey } = signatureSuite('ed25519').generate();
   const payments: string[] = [];
   const clients: SwarmClient[] = [];
@@ -103,7 +103,7 @@ describe.each([
     }
   });
 
-  it('saves a snapshot with the last write from the only surviving member', async () => {
+  it('can take a snapshot from the only surviving member, and the snapshot includes the latest write', async () => {
     const survivor = old.member(0);
     await survivor.end('SIGTERM');
     survivor.start();
@@ -130,7 +130,7 @@ describe.each([
     expect(await inOld('verify', at('last'))).toEqual(saved);
   });
 
-  it('starts a new swarm from an older backup, and can save a snapshot before the first checkpoint', async () => {
+  it('starts a new swarm from a backup, and the new swarm can itself be backed up before its first checkpoint', async () => {
     next = await LocalUp.start(
       '--from-snapshot',
       at('backup'),
@@ -146,7 +146,7 @@ describe.each([
     });
   });
 
-  it('repeats no payment, keeps fencing tokens increasing, and preserves namespace permissions', async () => {
+  it('does not repeat payments already made with tickets, keeps fencing tokens increasing, and preserves write permissions on keys', async () => {
     const agent = await clientOf(next.folder, next.urlOf('node-0'));
     await expect(request(agent, 'invoice-20')).rejects.toThrow('can repeat');
     expect(await inNext('ticket', 'resume', '--all')).toMatchObject({ exitCode: 0 });
@@ -175,7 +175,7 @@ describe.each([
     expect(stdout.trim()).toBe('paid');
   });
 
-  it('gives the restored keys to a new member, and to a member restarted without the snapshot file', async () => {
+  it('makes the restored key-value data available at a newly added member, and at a member restarted without the backup file', async () => {
     const hasKeys = (url: string): Promise<true> =>
       until(`${url} has the inherited keys`, async () =>
         (await (await fetch(`${url}/api/v1/state`)).text()).includes('"keys":12'),

@@ -80,7 +80,7 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
   );
 
   it(
-    `starts with a random file damaged, or explains how to replace the member (CONCORDAT_SEED=${SEED})`,
+    `either starts despite one randomly chosen corrupt file, or explains how to replace the affected member (CONCORDAT_SEED=${SEED})`,
     async () => {
       const random = new Random(SEED);
       const whole = join(temporary, 'whole');
@@ -105,29 +105,35 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
     RUN_MS,
   );
 
-  it.each(ATTACKS)('reports which members are excluded from voting after the %s attack', async (attack) => {
-    const folder = join(temporary, attack);
-    const isolated = ['equivocate', 'collude'].includes(attack) ? ['node-3'] : [];
-    const { nodes, guards } = await start(folder);
-    // `up` waits only for the members, and an attack that no guard sees has no consequences.
-    for (const { name, url } of guards)
-      await until(
-        `the ${name} is ready`,
-        async () => (await fetch(`${url}/health`).catch(() => undefined))?.ok === true,
-      );
-    const duration = isolated.length > 0 ? ['120', '--until-answered'] : ['5'];
-    await concordat('attack', attack, '--data', folder, '--duration', ...duration);
-    for (const { node_id: node, url } of nodes.filter(({ node_id: id }) => !isolated.includes(id)))
-      await until(`${node} has applied the isolation`, async () => (await isolatedAt(url)).length === isolated.length);
-    await up?.stop();
-    const { missing } = await start(folder);
-    expect(missing.map(({ node_id: node }) => node)).toEqual(expect.arrayContaining(isolated));
-    await untilReady(missing.filter(({ node_id: node }) => !isolated.includes(node)));
-    for (const node of isolated)
-      expect(await concordat('replace-node', '--node-id', node, '--data', folder)).toMatchObject({ exitCode: 0 });
-  });
+  it.each(ATTACKS)(
+    'reports at startup any member that lost its voting rights in an attack before the restart (attack: %s)',
+    async (attack) => {
+      const folder = join(temporary, attack);
+      const isolated = ['equivocate', 'collude'].includes(attack) ? ['node-3'] : [];
+      const { nodes, guards } = await start(folder);
+      // `up` waits only for the members, and an attack that no guard sees has no consequences.
+      for (const { name, url } of guards)
+        await until(
+          `the ${name} is ready`,
+          async () => (await fetch(`${url}/health`).catch(() => undefined))?.ok === true,
+        );
+      const duration = isolated.length > 0 ? ['120', '--until-answered'] : ['5'];
+      await concordat('attack', attack, '--data', folder, '--duration', ...duration);
+      for (const { node_id: node, url } of nodes.filter(({ node_id: id }) => !isolated.includes(id)))
+        await until(
+          `${node} has applied the isolation`,
+          async () => (await isolatedAt(url)).length === isolated.length,
+        );
+      await up?.stop();
+      const { missing } = await start(folder);
+      expect(missing.map(({ node_id: node }) => node)).toEqual(expect.arrayContaining(isolated));
+      await untilReady(missing.filter(({ node_id: node }) => !isolated.includes(node)));
+      for (const node of isolated)
+        expect(await concordat('replace-node', '--node-id', node, '--data', folder)).toMatchObject({ exitCode: 0 });
+    },
+  );
 
-  it('keeps running an added member, even after that member was killed', async () => {
+  it("also starts a member that was added with `add-node`, even if that member's process was once killed", async () => {
     const folder = join(temporary, 'added');
     await start(folder, '--no-guards');
     const added = await concordat('add-node', '--detach', '--data', folder);

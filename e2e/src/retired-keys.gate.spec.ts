@@ -20,7 +20,7 @@ const BRIEF_MS = 700;
 const TRUTH = ['true', 'LOCK_TIMEOUT', 'UNKNOWN_TICKET'];
 const NO_ANSWER: unknown = expect.stringMatching(/^(UNREACHABLE|UNKNOWN_OUTCOME)$/);
 
-describe("a Byzantine member that forges responses with its own key and another member's retired key", () => {
+describe("when a Byzantine member forges responses with its own key and another member's former key", () => {
   let swarm: Swarm;
   let liar: OldMemberProxy;
   let oldMember: OldMemberProxy;
@@ -90,17 +90,17 @@ describe("a Byzantine member that forges responses with its own key and another 
     ['TypeScript', inTypeScript],
     ['Python', inPython],
   ])('a new %s client', (_, outcomes) => {
-    it('gets correct results from honest members listed after the Byzantine member', async () => {
+    it('gets correct results if its server list has the Byzantine member first and honest members after it', async () => {
       const before = liar.forged;
       expect(await outcomes([liar.url, swarm.member(0).url, swarm.member(1).url], PATIENT_MS)).toEqual(TRUTH);
       expect(liar.forged).toBeGreaterThan(before);
     });
 
-    it('gets correct results even if the honest member runs a release too old to confirm the current membership', async () => {
+    it('gets correct results even if the only honest member it knows runs a release too old to confirm the current membership', async () => {
       expect(await outcomes([liar.url, oldMember.url], PATIENT_MS)).toEqual(TRUTH);
     });
 
-    it("accepts no response if it has only the Byzantine member's address", async () => {
+    it('accepts none of the forged responses, even if the Byzantine member is the only server it knows', async () => {
       // A call that times out before the forged response arrives proves nothing, so a slow machine gets more time.
       for (let timeoutMs = BRIEF_MS; ; timeoutMs *= 2) {
         const before = liar.forged;
@@ -111,7 +111,7 @@ describe("a Byzantine member that forges responses with its own key and another 
     });
   });
 
-  it("a NATS client configured to distrust epochs before the key rotation reads the correct value, even while one member's process is paused", async () => {
+  it('a NATS client configured to trust only current member keys reads the correct value, even while one member is unresponsive', async () => {
     swarm.member(1).freeze();
     const client = await clientOf([swarm.nats.url], { pin: { epoch: 1 } });
     try {

@@ -85,7 +85,7 @@ describe('a swarm set up as in the operations runbook, with TLS, NATS credential
     expect((await shell.run(`coproc concordat mcp; ${requests.join('; ')}`)).out).toContain('blue');
   });
 
-  it('serves a CLI command while the first member in the connection profile is suspended', async () => {
+  it("answers `concordat status` even if the first member in the CLI's server list is frozen by SIGSTOP", async () => {
     process.kill(incidents.process('node-0').pid!, 'SIGSTOP');
     expect(await incidents.shell.json('concordat status')).toMatchObject({ total_nodes: 4 });
   });

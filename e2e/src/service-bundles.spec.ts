@@ -22,24 +22,24 @@ function filesLoadedBy(service: string): string[] {
   return (JSON.parse(stdout) as string[]).filter((path) => dirname(path) === directory).map((path) => basename(path));
 }
 
-describe.each(SERVICES)('the bundle of %s', (service) => {
+describe.each(SERVICES)('the JavaScript bundle of the service %s', (service) => {
   it('contains only ASCII characters, which V8 stores in one byte each', () => {
     expect(filesOf(service, '.cjs').filter((file) => !isAscii(read(service, file)))).toEqual([]);
   });
 
-  it('loads all files at startup, except those for tracing and worker threads', () => {
+  it('loads all of its files at startup, except any for tracing or worker threads', () => {
     const loaded = filesLoadedBy(service);
     const optional = service === 'consensus-node' ? ['demo.cjs', 'tracing.cjs', 'worker.cjs'] : [];
     expect(filesOf(service, '.cjs').filter((file) => !loaded.includes(file))).toEqual(optional);
   });
 });
 
-it("in a member's bundle, only the worker thread of the demo contains the simulator's code", () => {
+it("a member's JavaScript bundle contains the fault simulator only in the file that serves the demo endpoint", () => {
   const hasSimulator = (file: string): boolean => read('consensus-node', file).includes('SimulatedMember');
   expect(filesOf('consensus-node', '.cjs').filter(hasSimulator)).toEqual(['demo.cjs']);
 });
 
-it("the validator's bundle contains no consensus, gateway or storage code", () => {
+it("the auditing service's JavaScript bundle contains no consensus, API gateway or storage code", () => {
   const sources = filesOf('validator', '.map').flatMap(
     (file) => (JSON.parse(read('validator', file).toString()) as { readonly sources: readonly string[] }).sources,
   );

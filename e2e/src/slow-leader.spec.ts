@@ -5,7 +5,7 @@ import { Link } from './testing/link';
 import { Load } from './testing/load';
 import { Swarm } from './testing/swarm';
 
-it('the incident-response service replaces a leader with a 300 ms delay, and marks no member as Byzantine', async () => {
+it("the incident-response service triggers a view change when the leader's network is delayed by 300 ms, and marks no member as Byzantine", async () => {
   const broker = await Broker.start();
   const link = await Link.open(broker.port);
   // Use a long timeout, so that the members do not replace the leader without the orchestrator. The monitor keeps

@@ -37,7 +37,7 @@ afterAll(async () => {
   await swarm.stop();
 });
 
-describe('concordat lock', () => {
+describe('`concordat lock`, which runs a shell command under a distributed lock', () => {
   /** A shell script in which both the shell and its child process survive SIGTERM. */
   const STUBBORN = 'trap "" TERM; sleep 600 & trap "echo asked" TERM; echo "holds $FENCE $$ $!"; wait; wait';
   const HOLDS = /holds (\d+) (\d+) (\d+)/;
@@ -84,7 +84,7 @@ describe('concordat lock', () => {
   });
 
   it.each(['SIGKILL', 'SIGSTOP'] as const)(
-    'stops the command of a holder that gets %s before the next waiter acquires the lock',
+    'has its command terminated before the next waiter gets the lock, if the lock-holding CLI process receives %s',
     async (signal) => {
       const holder = lock(0, [signal, '--ttl', TTL], STUBBORN);
       const [fence = NaN, ...pids] = await holder.prints(HOLDS);
@@ -103,7 +103,7 @@ describe('concordat lock', () => {
     },
   );
 
-  it('removes a waiter from the queue on SIGINT, and stops the command if its lease is revoked', async () => {
+  it("leaves the lock's queue on SIGINT while waiting, and terminates the command if the lease is revoked while holding the lock", async () => {
     const holder = lock(0, ['revoked', '--ttl', TTL], `echo lease $CONCORDAT_LEASE; ${STUBBORN}`);
     const [lease] = await holder.prints(/lease (\d+)\nholds/);
     const waiter = lock(1, ['revoked'], 'echo ran');
@@ -157,7 +157,7 @@ describe('the key-value command `concordat state`', () => {
     ]);
   });
 
-  it('keeps one lease for a key that is rewritten with --ttl, and none after the key is deleted', async () => {
+  it('uses a single lease for repeated writes of a key with --ttl, and removes that lease when the key is deleted', async () => {
     const ofDay = async (): Promise<unknown[]> => {
       const { leases } = (await json('leases')) as { readonly leases: readonly { readonly ttl_ms: number }[] };
       return leases.filter(({ ttl_ms: ttlMs }) => ttlMs === 86_400_000);
@@ -169,7 +169,7 @@ describe('the key-value command `concordat state`', () => {
     expect(await ofDay()).toEqual([]);
   });
 
-  it('fails to read or watch from a future revision, as the HTTP API fails to list decisions from a future sequence', async () => {
+  it('fails when asked to read or watch from a revision that the store has not reached yet', async () => {
     const failed = { exitCode: 1, err: containing('has not reached revision 99999999') };
     expect(
       await Promise.all([state('watch', '--after', '99999999'), state('get', 'a', '--at-least', '99999999')]),
@@ -215,7 +215,7 @@ describe('the key-value command `concordat state`', () => {
     expect((await state('list', 'many/')).out).toBe(entries.map(({ key, value }) => `${key}\t${value}\n`).join(''));
   });
 
-  it("sets limits and namespaces with the operator's key", async () => {
+  it('lets an operator limit the value size and restrict who may write under a key prefix', async () => {
     const [id, limits] = await Promise.all([state('id'), json('limits', '--value-bytes', '8')]);
     expect(limits).toMatchObject({ limits: { value_bytes: 8 } });
     await Promise.all([

@@ -89,7 +89,7 @@ describe('the key-value and lock store of a running swarm', () => {
     });
   });
 
-  it('lets two clients with the same signing key write under one lease, which is renewed until the client that created it closes', async () => {
+  it("lets two clients with the same identity attach entries to one lease, and deletes the entries when the lease's creator closes", async () => {
     const { privateKey } = swarm.operator;
     const [one, other, stranger] = [await stateOf({ privateKey }), await stateOf({ privateKey }), await stateOf()];
     await one.setNamespace('ours/', []);
@@ -108,7 +108,7 @@ describe('the key-value and lock store of a running swarm', () => {
     expect((await stranger.list('ours/')).entries).toEqual([]);
   });
 
-  it("rejects a Byzantine member's forged proof of a value or of absence", async () => {
+  it("has clients reject a Byzantine member's forged proof that a key has another value or does not exist", async () => {
     const liar = await LyingProxy.before(swarm.member(1).url);
     try {
       const honest = await stateOf();

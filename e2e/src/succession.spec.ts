@@ -21,7 +21,7 @@ describe('a swarm that has permanently lost its quorum', () => {
     await old.stop();
   });
 
-  it('names a successor swarm in a signed record that verifies against the original genesis', async () => {
+  it("can be linked to a replacement swarm by an operator-signed record, which verifies against the old swarm's genesis file", async () => {
     const survivor = old.member(0);
     const decided = [];
     for (let value = 0; value <= CHECKPOINT_INTERVAL; value++) decided.push(await survivor.decide(value));

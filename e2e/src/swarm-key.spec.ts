@@ -85,7 +85,7 @@ describe('a swarm with a threshold signing key from distributed key generation',
   }
 
   it(
-    'generates the key despite a dealer crash, signs across restarts, and has a new key in the next epoch',
+    'generates the key and signs with it despite member crashes, and generates a new key after a member joins',
     async () => {
       const [first, second, third] = [0, 1, 2].map((index) => swarm.member(index)) as [
         MemberProcess,

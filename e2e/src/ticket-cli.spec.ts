@@ -77,7 +77,7 @@ it('the commands in docs/ticket-commands.md print the documented output', async 
   for (const text of [stdout, stderr]) expect(text).toMatch(/http:\/\/127\.0\.0\.1:\d+\/#ticket=\d+$/m);
 });
 
-it('the CLI shows large ticket arguments to the approver, and verifies them against the receipt', async () => {
+it("the CLI shows an approver a ticket's large arguments in full, and detects whether a copy matches the ticket's signed receipt", async () => {
   await setPolicy('large', byBob());
   const text = JSON.stringify({ content: `${'a line\n'.repeat(20_000)}the last line` });
   writeFileSync(at('large.json'), text);
@@ -104,7 +104,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     expect(await run('long', [], script).finish()).toMatchObject({ exitCode: 0, out: '40000\n' });
   });
 
-  it('waits while another ticket uses the same resource, and runs the command once when two executors use the same ticket', async () => {
+  it('waits until another ticket frees an exclusive resource, then runs the command only once although two processes share the ticket', async () => {
     await setPolicy('turns', { exclusive: true });
     const turn = (key: string, ...more: string[]): Shell =>
       run(
@@ -126,7 +126,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     expect(readFileSync(at('turns'), 'utf8')).toBe(`${fence}\n${b?.fence ?? 0}\n`);
   });
 
-  it("waits for another process that is still running the same ticket's command, even after the deadline to report an outcome", async () => {
+  it('waits instead of rerunning the command while another process still runs it for the same ticket, even after the ticket times out', async () => {
     await setPolicy('long', { settle_ms: 10_000 });
     const script = `echo runs; until [ -e '${at('may-end')}' ]; do sleep 0.1; done`;
     const first = run('long', ['--once', 'a'], script);
@@ -140,7 +140,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     ]);
   });
 
-  it('records the outcome `no_effect` if the command is not found, and requests a new ticket with --again', async () => {
+  it('records that the ticket had no effect if the command does not exist, and allows another attempt with --again', async () => {
     await setPolicy('missing');
     const args = ['--kind', 'missing', '--once', 'a'];
     expect(await ticket('run', ...args, '--', at('none'))).toMatchObject({ exitCode: 127 });
@@ -151,7 +151,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     });
   });
 
-  it('revokes its unapproved ticket on Ctrl-C if the ticket has no idempotency key, but leaves a ticket with such a key pending when the wait times out', async () => {
+  it('while awaiting approval, revokes an unnamed ticket on Ctrl-C, but leaves a ticket named with --once pending on a timeout', async () => {
     await setPolicy('waits', byBob());
     const script = `touch ${at('waits')}`;
     const [unnamed, named] = [run('waits', [], script), run('waits', ['--once', 'a', '--wait', '100ms'], script)];
@@ -166,7 +166,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     expect(existsSync(at('waits'))).toBe(false);
   });
 
-  it('forwards SIGTERM to the command, and does not rerun the command after kill -9', async () => {
+  it('forwards SIGTERM to the command, and does not rerun a command whose earlier run was ended by SIGKILL', async () => {
     await setPolicy('cut', { settle_ms: 600_000 });
     const script = 'echo runs $$; exec sleep 600';
     const [asked, killed] = [run('cut', ['--once', 'a'], script), run('cut', ['--once', 'b'], script)];
@@ -188,7 +188,7 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
   });
 });
 
-it("an approver is notified by a webhook, and must supply a ticket's private arguments to approve", async () => {
+it('an approver learns of a ticket by webhook, and can approve a ticket with hidden arguments only by supplying those arguments', async () => {
   const posted: { readonly ticket: Ticket }[] = [];
   const signatures: unknown[] = [];
   const server = createServer((request, answer) => {

@@ -64,7 +64,7 @@ const standing = async (ticket: Ticket): Promise<[TicketState, number]> => [
 const reached = (ticket: Ticket, state: TicketState): Promise<Ticket> =>
   agent.tickets.wait(ticket.id, { until: [state], waitMs: 60_000 });
 
-describe('a client that executes a ticket (steps: report the start, mark the attempt on disk, run the effect, store the result, report the finish) and restarts before the ticket times out', () => {
+describe("a client that is killed while executing a ticket's action, and restarts before the ticket times out", () => {
   it.each<[Point, [TicketState, number], object, [TicketState, number]]>([
     ['before the start', ['granted', 0], { repeated: false }, ['done', 1]],
     ['before the mark', ['started', 0], { repeated: false }, ['done', 1]],
@@ -72,7 +72,7 @@ describe('a client that executes a ticket (steps: report the start, mark the att
     ['before the result', ['started', 1], { code: 'UNSURE' }, ['started', 1]],
     ['before the finish', ['started', 1], { repeated: true }, ['done', 1]],
   ])(
-    "when killed %s, leaves the ticket's state and the number of executions at %j, and returns %j on a retry",
+    'never runs the action twice (killed %s; ticket state and run count after the kill: %j; retry result: %j)',
     async (point, left, answer, end) => {
       const ticket = await granted('patient');
       await executors.killAt(ticket, point);
@@ -82,7 +82,7 @@ describe('a client that executes a ticket (steps: report the start, mark the att
     },
   );
 
-  it('does not repeat the action if it restarts with an empty store', async () => {
+  it('does not repeat the action, even if its local record of executions was lost', async () => {
     const ticket = await granted('patient');
     await executors.killAt(ticket, 'before the result');
     expect(await executors.execute(ticket, { store: 'new-disk' })).toEqual({ code: 'WRONG_STATE' });
@@ -90,7 +90,7 @@ describe('a client that executes a ticket (steps: report the start, mark the att
   });
 });
 
-describe('a client that executes a ticket (steps: mark the attempt on disk, run the effect, store the result, report the finish) and restarts after the ticket has timed out', () => {
+describe("a client that is killed while executing a ticket's action, and restarts after the ticket has timed out", () => {
   const tickets = new Map<Point, Ticket>();
   beforeAll(async () => {
     for (const point of ['before the mark', 'before the effect', 'before the result', 'before the finish'] as const) {
@@ -104,7 +104,7 @@ describe('a client that executes a ticket (steps: mark the attempt on disk, run 
     ['before the mark', 0, { code: 'NO_EFFECT' }, 'no_effect'],
     ['before the finish', 1, { repeated: true }, 'done'],
   ])(
-    'when killed %s, learns from its local store that the effect ran %i time(s), and reports that outcome',
+    'reports the outcome itself if its local records show whether the action ran (killed %s; runs: %i)',
     async (point, effects, answer, end) => {
       const ticket = tickets.get(point)!;
       expect(await standing(ticket)).toEqual(['unsure', effects]);
@@ -117,7 +117,7 @@ describe('a client that executes a ticket (steps: mark the attempt on disk, run 
     ['before the effect', 0, 'no_effect'],
     ['before the result', 1, 'done'],
   ])(
-    'when killed %s, cannot tell that the effect ran %i time(s), so an operator must record the outcome',
+    'leaves the outcome to an operator if its local records do not show whether the action ran (killed %s; runs: %i)',
     async (point, effects, outcome) => {
       const ticket = tickets.get(point)!;
       expect(await executors.execute(ticket)).toEqual({ code: 'UNSURE' });
@@ -181,7 +181,7 @@ describe('tickets in the audit log', () => {
     expect(JSON.stringify(await entries())).not.toContain('DE00-private');
   });
 
-  it('changes pruned while the logger was down are recorded as one gap, and the log stays valid', async () => {
+  it('ticket changes that the swarm discarded while the audit logger was down are logged as missing, and the log still verifies', async () => {
     await logger.end('SIGKILL');
     const { revision: missed } = await asked('patient');
     await operator.state.setLimits({ history_bytes: 0 });

@@ -86,7 +86,7 @@ describe('the built-in PostgreSQL store that records ticket executions', () => {
     ['Python', 'psycopg', [CONFLICT]],
     ['Python', 'psycopg2', [CONFLICT]],
   ] as const)(
-    'in %s with the driver %s, retries aborted transactions, and keeps a failed execution from affecting concurrent ones',
+    'retries aborted transactions, and keeps a failed execution from affecting concurrent ones (language: %s, driver: %s)',
     async (language, driver, faults) => {
       const executor = start(language, driver);
       for (const fault of faults) {
@@ -102,7 +102,7 @@ describe('the built-in PostgreSQL store that records ticket executions', () => {
     },
   );
 
-  it('isolates concurrent calls that share one pg client', async () => {
+  it("keeps one execution's error or rollback from affecting concurrent executions on the same database connection", async () => {
     const client = new Client(postgres.url);
     await client.connect();
     const store = await postgresStore(client);
@@ -146,7 +146,7 @@ it.each([
   ['TypeScript', 'Python'],
   ['Python', 'TypeScript'],
 ] as const)(
-  'while a %s client executes a ticket, a %s client with the same file store gets STILL_RUNNING for that ticket, and UNSURE (outcome unknown) after the first client is killed',
+  'while a %s client executes a ticket, a %s client sharing its execution records gets STILL_RUNNING, then "outcome unknown" once the first is killed',
   async (one, two) => {
     const running = start(one, 'files', join(swarm.folder, 'files'));
     const asking = start(two, 'files', join(swarm.folder, 'files'));

@@ -83,20 +83,23 @@ describe('tickets in the Python client', () => {
     ]);
   });
 
-  it.each(['signed', 'unsigned'])('accept arguments of up to 1 MiB, with %s requests', async (manner) => {
-    const kind = `large-${manner}`;
-    await allow(kind);
-    expect(await seen('large', { kind }, manner)).toEqual({
-      bytes: 1024 * 1024,
-      repeated: true,
-      verified: true,
-      read: true,
-      larger: 'INVALID_FIELD',
-    });
-  });
+  it.each(['signed', 'unsigned'])(
+    'can carry action arguments of 1 MiB, but no more (client requests are %s)',
+    async (manner) => {
+      const kind = `large-${manner}`;
+      await allow(kind);
+      expect(await seen('large', { kind }, manner)).toEqual({
+        bytes: 1024 * 1024,
+        repeated: true,
+        verified: true,
+        read: true,
+        larger: 'INVALID_FIELD',
+      });
+    },
+  );
 
   it.each(['signed', 'unsigned'])(
-    'support the full life cycle, with policies, budgets and emergency stops, with %s requests',
+    'go from request through approval to completion, subject to policies, budgets and emergency stops (client requests are %s)',
     async (kind) => {
       expect(await seen('walk', { kind }, kind)).toEqual({
         ...{ life_ms: 60_000, unheard: 'asked', waiting: true, receipt: true, absent: null, policy: true },
@@ -122,7 +125,7 @@ describe('tickets in the Python client', () => {
     ['unsigned', undefined],
     ['signed', SALT],
   ])(
-    'can be requested in Python and run in TypeScript, with %s requests (salt for private arguments: %s)',
+    'can be requested in Python and then executed in TypeScript (client requests are %s; salt that hides the arguments: %s)',
     async (manner, salt) => {
       const kind = `to-typescript-${manner}-${salt?.length ?? 0}`;
       await allow(kind);
@@ -198,7 +201,7 @@ describe('tickets in the Python client', () => {
       }
     }
 
-    it('creates its own approval policy, reuses its pending ticket after kill -9, and does not run again when TypeScript repeats the call', async () => {
+    it('reuses its pending ticket after its process is killed, and runs only once even if a TypeScript client repeats the call', async () => {
       const printed = await project.stopped('SIGKILL', 'is waiting', 'refund', '1');
       expect(printed).toContain('created the policy refund');
       const { id } = await approve(await project.stopped('SIGINT', 'is waiting', 'refund', '1'));
@@ -223,14 +226,14 @@ describe('tickets in the Python client', () => {
       },
     );
 
-    it('requests approval again after a rejection only if it is called with different arguments', async () => {
+    it('stays rejected when a rejected call is repeated, but requests a new approval when called with different arguments', async () => {
       const told = (await project.result('corrected')) as string[];
       const rejected = /^REJECTED.* by user: "limit: 50.00"/;
       expect(told).toEqual(matching(rejected, rejected, /in cents/, /^1999 EUR$/, /^1999 EUR$/, /^KEY_REUSED/));
       expect(told[1]).toBe(told[0]);
     });
 
-    it('fails with NO_POLICY, and does not create its missing approval policy automatically, if the policy name is taken or the caller supplies its own client object', async () => {
+    it('raises NO_POLICY instead of auto-creating an approval policy, if the policy name is taken or the caller supplies its own client', async () => {
       await allow('taken', { kinds: ['something-else'] });
       expect(await project.result('unlisted')).toEqual(matching(/^NO_POLICY/, /^NO_POLICY.*policy set absent/));
     });
@@ -239,12 +242,12 @@ describe('tickets in the Python client', () => {
       expect(await project.result('nested')).toBe(true);
     });
 
-    it('waits while another ticket uses the same resource', async () => {
+    it('waits to run while another ticket has exclusive use of the resource that it needs', async () => {
       expect(await project.result('busy')).toEqual(['RESOURCE_BUSY', 2]);
     });
   });
 
-  describe("a client that reports the start of a ticket's execution, pays (the effect) and reports the finish", () => {
+  describe('a client that is killed while executing a payment ticket', () => {
     const haltOf = (child: ChildProcess) => new Promise((resolve) => child.stdout?.once('data', resolve));
 
     /**
@@ -271,7 +274,7 @@ describe('tickets in the Python client', () => {
       ['after the effect', '.db', 'started', 0],
       ['before the finish', '.db', 'started', 1],
     ])(
-      'pays exactly once in total if it is killed %s and then retries, with a %s store',
+      'has paid exactly once after a retry (killed %s; type of execution store: %s)',
       async (point, ending, state, paid) => {
         const call = await killed(point, ending);
         expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual([state, paid]);
@@ -280,7 +283,7 @@ describe('tickets in the Python client', () => {
       },
     );
 
-    it('does not pay on a retry if it was killed just before or after the effect with a file store, and the ticket becomes `unsure` (outcome unknown)', async () => {
+    it('reports an unknown outcome on a retry, and does not pay, if its local files do not show whether it already paid', async () => {
       // The executor must get from the start of the ticket to its effect within this time.
       const terms = { settle_ms: 8_000 };
       const cases = [
@@ -300,7 +303,7 @@ describe('tickets in the Python client', () => {
     });
   });
 
-  it('make the example tools for mocked CrewAI and LangGraph pay once, after approval', async () => {
+  it('ensure that the example payment tools for the agent frameworks CrewAI and LangGraph (both mocked) pay only after approval, and only once', async () => {
     await allow('pay', { rule: 1, approvers: [{ id: approver.tickets.id ?? '' }] });
     const told = [/^Ticket \d+ waits for votes/, /^Paid: transfer$/, /^Paid: transfer$/, /^KEY_REUSED/].map(
       (pattern): unknown => expect.stringMatching(pattern),

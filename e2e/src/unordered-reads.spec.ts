@@ -49,7 +49,9 @@ describe.each(['pbft', 'hotstuff'] as const)('reads that bypass consensus in a %
     ['HTTP', () => ({})],
     ['NATS', () => ({ servers: swarm.nats.url })],
     ['HTTP without a genesis', () => ({ genesis: undefined })],
-  ])('add nothing to the log over %s', (_, options) => expectUnordered(options()));
+  ])('succeed without adding an entry to the replicated log (transport: %s)', (_, options) =>
+    expectUnordered(options()),
+  );
 
   it('return the latest write at a member that was paused during that write', async () => {
     const paused = swarm.member(3);
@@ -63,7 +65,7 @@ describe.each(['pbft', 'hotstuff'] as const)('reads that bypass consensus in a %
     expect(await reading).toMatchObject([{ revision, entry: { value: 'new' } }, { revision }]);
   });
 
-  it('add nothing to the log while one member is dead', async () => {
+  it('succeed without adding an entry to the replicated log, even while one member is down', async () => {
     await swarm.member(3).end('SIGKILL');
     await expectUnordered({});
   });

@@ -39,7 +39,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     return Math.min(...(body['node_statuses'] as { protocol: number }[]).map(({ protocol }) => protocol));
   };
 
-  it("keeps deciding with the old protocol while one member's upgrade is not yet recorded in the log", async () => {
+  it("keeps deciding with the old protocol as long as the last member's upgrade has not been announced to the swarm", async () => {
     load = new DirectLoad(swarm.members, 2);
     const last = swarm.member(3);
     for (const member of swarm.members) {
@@ -59,7 +59,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
   });
 
-  it('stops a member whose release lacks the new protocol, and the member rejoins once upgraded', async () => {
+  it('makes a member that still runs the old release exit when the new protocol takes effect, and readmits it once upgraded', async () => {
     const [first, last] = [swarm.member(0), swarm.member(3)];
     const validator = await swarm.startValidator();
     // Simulate an operator's mistake: announce an upgrade for a member that still runs the old release.

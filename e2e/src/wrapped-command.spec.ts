@@ -54,13 +54,13 @@ afterAll(async () => {
 });
 
 describe('signal handling of `concordat lock` and `concordat ticket run`, which wrap a shell command', () => {
-  it("a signal to the wrapper reaches the command, but not the command's child", async () => {
+  it("a signal sent only to the CLI process reaches the wrapped command, but not that command's child process", async () => {
     const expected = SIGNALS.map((signal) => `command ${signal}`).sort();
     const seen = await sideBySide(['none', 'lock', 'ticket run'], 'deliveries', 'wrapper', SIGNALS);
     expect(seen).toEqual([expected, expected, expected]);
   });
 
-  it('a signal to the process group reaches the command and its child once each', async () => {
+  it('a signal sent to the whole process group reaches the wrapped command and its child process exactly once each', async () => {
     const signals = ['SIGPIPE', 'SIGCONT', 'SIGTSTP', 'SIGTTIN', 'SIGTTOU', ...SIGNALS];
     const expected = signals.flatMap((signal) => [`command ${signal}`, `worker ${signal}`]).sort();
     const seen = await sideBySide(['flock', 'lock', 'ticket run'], 'deliveries', 'group', signals);
@@ -75,7 +75,7 @@ describe('signal handling of `concordat lock` and `concordat ticket run`, which 
     ['SIGINT', 'command', 'lock', 130],
     ['SIGRTMIN', 'command', 'lock', 162],
   ])(
-    'sending %s to the %s makes `%s` exit with the same status as flock(1) does',
+    "the CLI's exit status after a signal matches that of flock(1) (signal: %s, sent to: %s, subcommand: `%s`)",
     async (signal, target, wrapper, status) => {
       expect(await sideBySide(['flock', wrapper], 'ending', target, signal)).toEqual([status, status]);
     },
@@ -85,7 +85,7 @@ describe('signal handling of `concordat lock` and `concordat ticket run`, which 
     ['nohup', 'exec 2>&1; nohup "$@"', 'lock', '0000000000000001'],
     ['a trap', `trap '' HUP INT QUIT USR2; "$@"; exit`, 'ticket run', '0000000000000807'],
   ])(
-    'signals that the calling shell ignores through %s stay ignored in the wrapped command',
+    'signals that the calling shell ignores are also ignored by the wrapped command (ignored using %s)',
     async (_, caller, wrapper, mask) => {
       const [reference, seen] = await sideBySide(['flock', wrapper], 'ignored', caller);
       expect(reference).toEqual([`SigIgn:\t${mask}`, 'survived']);
@@ -105,7 +105,7 @@ describe('signal handling of `concordat lock` and `concordat ticket run`, which 
   });
 });
 
-it('Ctrl-C during `concordat lock` also stops the calling script, and does not reset terminal settings made by the wrapped command, as with flock(1)', async () => {
+it('Ctrl-C during `concordat lock` also stops the calling shell script, and leaves the terminal settings as the command under the lock set them', async () => {
   const expected = { echoes: false, script: -2 };
   expect(await sideBySide(['flock', 'lock'], 'terminal')).toEqual([expected, expected]);
 });
@@ -119,7 +119,7 @@ it('a command inherits the same process state under `lock` and `ticket run` as u
   expect(seen).toEqual([reference, reference]);
 });
 
-it('on SIGTERM, `concordat lock` kills an orphan process, even one that has cleared its environment', async () => {
+it('on SIGTERM, `concordat lock` also kills a background process orphaned by the command it runs, even one with no environment variables', async () => {
   const script = '(exec 64<&-; env -i sleep 600 >/dev/null 2>&1 & echo orphan $!); cat';
   const holder = concordat('lock', 'orphan', ...SWARM, '--', 'bash', '-c', script);
   const [orphan = NaN] = await holder.prints(/orphan (\d+)/);

@@ -16,7 +16,7 @@ describe('random fault simulations in which clients only propose opaque values',
     expect(missing).toEqual([]);
   });
 
-  it('violate no invariant with HotStuff, and cover every fault and every protocol step', async () => {
+  it('violate no invariant with HotStuff, inject every kind of fault, and hit every protocol step with some fault', async () => {
     const missing = await search({ hotstuff: 1_500 }, [], SEED, (reports) => {
       expectNoImpossibleFault(reports);
       return unusedFaultsAndSteps(reports);

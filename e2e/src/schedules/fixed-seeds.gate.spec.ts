@@ -19,14 +19,14 @@ describe('fault simulations of PBFT and HotStuff with fixed seeds', () => {
     }
   });
 
-  it('violate no invariant with tickets and Byzantine members, and execute an approved action in most runs', async () => {
+  it('violate no invariant when clients use tickets and some members are Byzantine, and average over one executed ticket per two runs', async () => {
     for (const { mean, tickets, schedules } of await withBothEngines(['--tickets'], 25, 15)) {
       expect(mean['liars']).toBeGreaterThanOrEqual(1);
       expect(tickets?.['effect_applied']).toBeGreaterThan(schedules / 2);
     }
   });
 
-  it('violate no invariant when clients use all features at once, and trigger each predefined cross-feature scenario', async () => {
+  it('violate no invariant when clients use all features at once, and reach every feature interaction on the coverage checklist', async () => {
     expect(unreached(await withBothEngines(MIX, 25, 15), 'mixed')).toEqual([]);
   });
 });

@@ -11,7 +11,7 @@ describe('the event trace of a seeded fault simulation', () => {
     expect(new Set(reports.map((report) => report.trace_hash)).size).toBe(1);
   });
 
-  it('is the same whether its seed runs alone or in a range, also with real signatures', async () => {
+  it('is the same whether the simulation runs alone or in one process with the simulation of another seed', async () => {
     const [alone, counted, next, both] = await Promise.all([
       simulate(['--seed', 800]),
       simulate(['--seed', 800, '--count', 1]),

@@ -12,7 +12,7 @@ const CASES = WORKLOADS.map(({ flag, field, writes }) => ({
 
 describe('random fault simulations of PBFT and HotStuff', () => {
   it.each(CASES)(
-    'violate no invariant while clients use the feature "$field", and trigger each scenario predefined for that feature',
+    'violate no invariant while clients use one feature, and reach every case on its coverage checklist (feature: $field)',
     async ({ field, flags }) => {
       expect(await search({ pbft: 100, hotstuff: 100 }, flags, SEED, (reports) => unreached(reports, field))).toEqual(
         [],

@@ -16,7 +16,7 @@ describe('the generator of fault plans for chaos tests', () => {
     }
   });
 
-  it('includes every kind of fault in each cycle of the plan', () => {
+  it('produces a plan in rounds, each of which includes every kind of fault', () => {
     for (const seed of SEEDS) {
       for (const first of [0, ROUND, 2 * ROUND]) {
         const steps = plan(seed, first + ROUND).slice(first);
@@ -39,7 +39,7 @@ describe('the generator of fault plans for chaos tests', () => {
     }
   });
 
-  it('targets the leader and every member, and schedules long faults only after the first cycle of the plan', () => {
+  it("aims faults at the leader and at each member, and allows faults longer than 3 s only after the plan's first round", () => {
     const first = SEEDS.flatMap((seed) => plan(seed, ROUND));
     const targets = first.flatMap(({ faults }) => faults.map(({ target }) => target));
     expect(new Set(targets)).toEqual(new Set(['leader', 0, 1, 2, 3]));

@@ -24,7 +24,7 @@ class End {
   }
 }
 
-describe('Link, the fault-injecting TCP proxy', () => {
+describe('the fault-injecting TCP proxy for tests', () => {
   let server: Server;
   let link: Link;
   const sockets: Socket[] = [];
@@ -85,7 +85,7 @@ describe('Link, the fault-injecting TCP proxy', () => {
   });
 
   it.each(['reset', 'end'] as const)(
-    "cut('%s') closes both sides, and rejects new connections until healed",
+    'closes both ends of a connection when told to cut it, and refuses new connections until the fault ends (mode: %s)',
     async (style) => {
       const { member, broker } = await join();
       link.cut(style);
@@ -102,19 +102,22 @@ describe('Link, the fault-injecting TCP proxy', () => {
   it.each([
     ['out', 'member', 'broker'],
     ['in', 'broker', 'member'],
-  ] as const)('blocks only the direction `%s`, and delivers the blocked bytes once healed', async (way, from, to) => {
-    const ends = await join();
-    link.swallow([way]);
-    ends[from].socket.write('late');
-    ends[to].socket.write('!');
-    await ends[from].receives('hello!');
-    expect(ends[to].text).toBe('hello');
-    expect(link.forwarded[way]).toBe(5);
-    link.heal();
-    await ends[to].receives('hellolate');
-  });
+  ] as const)(
+    'can hold back traffic in only one direction, and delivers the held bytes when the fault ends (direction: %s)',
+    async (way, from, to) => {
+      const ends = await join();
+      link.swallow([way]);
+      ends[from].socket.write('late');
+      ends[to].socket.write('!');
+      await ends[from].receives('hello!');
+      expect(ends[to].text).toBe('hello');
+      expect(link.forwarded[way]).toBe(5);
+      link.heal();
+      await ends[to].receives('hellolate');
+    },
+  );
 
-  it('blocks traffic on new connections too, until healed', async () => {
+  it('also holds back the data of connections opened while traffic is blocked, and delivers it when the block ends', async () => {
     link.swallow(['in', 'out']);
     const accepted = once(server, 'connection') as Promise<[Socket]>;
     const member = dial();
@@ -131,7 +134,7 @@ describe('Link, the fault-injecting TCP proxy', () => {
     await Promise.all([member.receives('b'), broker.receives('a')]);
   });
 
-  it("discards blocked bytes and resets the connection on heal('reset')", async () => {
+  it('can end a traffic block by resetting the connection and discarding the held bytes', async () => {
     const { member, broker } = await join();
     link.swallow(['out']);
     member.socket.write('lost');

@@ -47,7 +47,7 @@ describe('the Helm chart', () => {
     };
   }
 
-  it('mounts the recovery snapshot in the provisioning Job and in the members', () => {
+  it('mounts a configured disaster-recovery snapshot read-only in the setup Job and in the member pods', () => {
     const pods = podTemplates(renderChart([join(VALUES, 'successor.yaml')]).objects);
     const readers = pods
       .flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers])
@@ -68,9 +68,12 @@ describe('the Helm chart', () => {
     });
   });
 
-  it.each(['prod-concordat', 'prod-concordat-memory-logger'])('sets NATS_JETSTREAM_DOMAIN for %s', (name) => {
-    expect(podOf(name, '{ nats: { jetstreamDomain: hub } }').env['NATS_JETSTREAM_DOMAIN']).toBe('hub');
-  });
+  it.each(['prod-concordat', 'prod-concordat-memory-logger'])(
+    'passes the configured JetStream domain to a pod as NATS_JETSTREAM_DOMAIN (workload: %s)',
+    (name) => {
+      expect(podOf(name, '{ nats: { jetstreamDomain: hub } }').env['NATS_JETSTREAM_DOMAIN']).toBe('hub');
+    },
+  );
 
   it.each([
     ['prod-concordat', '{}', '5000', 60],
@@ -78,12 +81,15 @@ describe('the Helm chart', () => {
     ['prod-concordat', "{ members: { settings: { DRAIN_TIMEOUT_MS: '100000' } } }", '5000', 107],
     ['prod-concordat-validator', '{}', '5000', 30],
     ['prod-concordat-validator', '{ guards: { validator: { settings: { SHUTDOWN_DELAY_MS: 40000 } } } }', '40000', 44],
-  ])('gives %s a grace period that covers its shutdown, with values %s', (name, values, delay, graceSeconds) => {
-    const pod = podOf(name, values);
-    expect([pod.env['SHUTDOWN_DELAY_MS'], pod.graceSeconds]).toEqual([delay, graceSeconds]);
-  });
+  ])(
+    'gives a pod a termination grace period longer than its configured shutdown time (workload: %s, Helm values: %s)',
+    (name, values, delay, graceSeconds) => {
+      const pod = podOf(name, values);
+      expect([pod.env['SHUTDOWN_DELAY_MS'], pod.graceSeconds]).toEqual([delay, graceSeconds]);
+    },
+  );
 
-  it('provisions several operators, and rejects a threshold above the number of operators', () => {
+  it('can set up keys for several administrators, and refuses to require more approvals than there are administrators', () => {
     const { objects, notes } = renderChart([join(VALUES, 'everything.yaml')]);
     const job = podTemplates(objects).find(({ owner }) => owner.endsWith('-provision'));
     expect(job?.spec.initContainers?.[0]?.args).toEqual(

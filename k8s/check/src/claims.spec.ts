@@ -84,11 +84,14 @@ describe('a Helm upgrade with existing volume claims', () => {
     ['members.storage.size=20Gi', '(10240Mi ReadWriteOncePod), but the values specify (20Gi ReadWriteOncePod)'],
     ['members.storage.className=fast', 'the values specify (10Gi fast ReadWriteOncePod)'],
     ['storageAccessMode=ReadWriteOnce', 'the values specify (10Gi ReadWriteOnce)'],
-  ])('fails with %s, and prints the commands to change the claims', async (value, says) => {
-    const refused = await upgrade(value);
-    expect(refused.code).toBe(1);
-    expect(refused.says).toContain(says);
-    expect(refused.says).toContain('for n in 0 1 2 3; do kubectl -n swarms patch pvc data-prod-concordat-$n');
-    expect(refused.says).toContain('kubectl -n swarms delete statefulset prod-concordat --cascade=orphan');
-  });
+  ])(
+    'fails if a storage setting differs from the claims, and prints the kubectl commands to update them (setting: %s)',
+    async (value, says) => {
+      const refused = await upgrade(value);
+      expect(refused.code).toBe(1);
+      expect(refused.says).toContain(says);
+      expect(refused.says).toContain('for n in 0 1 2 3; do kubectl -n swarms patch pvc data-prod-concordat-$n');
+      expect(refused.says).toContain('kubectl -n swarms delete statefulset prod-concordat --cascade=orphan');
+    },
+  );
 });

@@ -6,7 +6,7 @@ import { CHART } from './objects';
 
 const SCRIPT = join(CHART, 'files', 'take-identity.cjs');
 
-describe("the script that copies a pod's identity from its Secret to its volume", () => {
+describe("the script that copies a pod's keys and certificates from its Secret to its volume", () => {
   let folder: string;
   const at = (name: string): string => join(folder, name);
   const put = (name: string, text: string): void => writeFileSync(at(name), text, { mode: 0o660 });
@@ -44,7 +44,7 @@ describe("the script that copies a pod's identity from its Secret to its volume"
     expect(readFileSync(at('to/tls.pem'), 'utf8')).toBe('renewed');
   });
 
-  it('uses the key on the volume if the Secret has none, and fails if a required key is in neither', () => {
+  it('keeps the signing key on the volume if the Secret has none, and fails if a required key is missing from both', () => {
     take();
     rmSync(at('from/key.json'));
     expect(take().status).toBe(0);
@@ -53,7 +53,7 @@ describe("the script that copies a pod's identity from its Secret to its volume"
     expect(take(false).status).toBe(0);
   });
 
-  it('rejects the genesis of another swarm', () => {
+  it('fails if the genesis file in the Secret differs from the one already on the volume', () => {
     take();
     put('from/genesis.json', 'another');
     expect(take()).toMatchObject({ status: 1, stderr: expect.stringContaining('different swarms') as string });

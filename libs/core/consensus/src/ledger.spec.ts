@@ -115,7 +115,7 @@ describe('the state of the replicated state machine', () => {
     expect(one.checkpoint().content.stateDigest).not.toBe(two.checkpoint().content.stateDigest);
   });
 
-  it('yields the same checkpoint after a restore, even as new clients appear and expired clients are evicted', () => {
+  it('yields an identical checkpoint when restored from a snapshot, both before and after inactive clients are forgotten', () => {
     const ledger = newLedger();
     const later = (time: number): EnvelopeOptions => ({ expiresAt: time + 1000 });
     for (const [time, name] of [
@@ -131,7 +131,7 @@ describe('the state of the replicated state machine', () => {
     }
   });
 
-  it('evicts a client at a checkpoint after its requests expire, and still rejects replays', () => {
+  it('forgets a client at the first checkpoint after its requests can no longer be valid, yet still rejects replays of them', () => {
     const ledger = newLedger();
     outcomes(
       ledger,

@@ -62,7 +62,7 @@ const status = (executed: number) =>
   }) as const;
 
 describe('a member under a denial-of-service attack', () => {
-  it('sends a batch once when one FETCH requests it 64 times', () => {
+  it('sends a batch only once if a peer lists that batch 64 times in one FETCH request', () => {
     const member = new Driver(1);
     member.prePrepare('A');
     const effects = emitted(member, () =>
@@ -118,7 +118,7 @@ describe('a member under a denial-of-service attack', () => {
     expect(sent.length).toBeLessThanOrEqual(4 * asking.length);
   });
 
-  it('counts decisions sent to a non-voting observer against the rate limit that all observers share', () => {
+  it('applies the shared rate limit for non-voting observers when one of them fetches past decisions', () => {
     const member = new Driver(1);
     member.prePrepare('A').prepare(2, 'A').prepare(3, 'A');
     for (const sender of [0, 2, 3]) member.commit(sender, 'A');
@@ -131,7 +131,7 @@ describe('a member under a denial-of-service attack', () => {
     expect(effects).toContainEqual({ kind: 'supply', to: 'me', from: 1, through: 1, isObserver: true });
   });
 
-  it('serves a lagging observer after many requests from up-to-date observers', () => {
+  it('still sends missed decisions to a lagging non-voting node after many requests from non-voting nodes that lack nothing', () => {
     const member = new Driver(1);
     member.prePrepare('A').prepare(2, 'A').prepare(3, 'A');
     for (const sender of [0, 2, 3]) member.commit(sender, 'A');
@@ -169,7 +169,7 @@ describe('a member under a denial-of-service attack', () => {
     expect(effects.filter((effect) => effect.kind === 'send')).toHaveLength(1);
   });
 
-  it('limits the proposals resent to a member that repeats the same heartbeat', () => {
+  it('rate-limits the PRE-PREPAREs that it resends to a peer whose heartbeats keep reporting no progress', () => {
     const member = new Driver(0, {
       committee: testCommittee(4, { checkpointInterval: 64, windowSize: 128 }),
       config: { pipelineDepth: 64, batchSize: 1 },
@@ -202,7 +202,7 @@ describe('a member under a denial-of-service attack', () => {
     expect(member.replica.state().slots).toBeLessThanOrEqual(4 * 8);
   });
 
-  it('requests missed decisions from each peer that is ahead, even while it still waits for a batch named in a NEW-VIEW', () => {
+  it('still requests missed decisions from every peer that is ahead, even if a batch listed in a NEW-VIEW never arrives', () => {
     const member = new Driver(0);
     const views = [1, 2, 3].map((sender) => member.viewChange(sender, 1, [member.certificate('A')]));
     member.receive(views[0]!).receive(views[1]!).receive(views[2]!);
@@ -240,7 +240,7 @@ describe('a member under a denial-of-service attack', () => {
     ).length;
   }
 
-  it('falls back to state transfer if a reachable peer ignores its FETCH requests, but not if it hears from no peer', () => {
+  it('requests a snapshot if a live peer ignores its requests for missed decisions, but not if all peers are silent', () => {
     expect(offersAsked(false)).toBe(0);
     expect(offersAsked(true)).toBeGreaterThan(0);
   });

@@ -44,7 +44,7 @@ describe('HotStuff block tree', () => {
       misfit: 'view-not-above-parent',
     },
     { what: 'a height that is committed', block: { ...a, sequence: 0 as Sequence }, misfit: 'below-committed' },
-  ])('rejects a block with $what, and returns the reason $misfit', ({ block, misfit }) => {
+  ])('rejects a block with $what (error code: $misfit)', ({ block, misfit }) => {
     const tree = createTree();
     expect(tree.add(block)).toBe(misfit);
     expect(tree.size).toBe(0);
@@ -77,12 +77,15 @@ describe('HotStuff commit rule', () => {
     { views: [1, 3, 4], decided: 0 },
     { views: [1, 3, 4, 5], decided: 2 },
     { views: [1, 2, 3, 5, 6, 7], decided: 4 },
-  ])('decides $decided blocks of a certified chain with views $views', ({ views, decided }) => {
-    const row = rowOf(...views);
-    const last = row.at(-1);
-    if (last === undefined) throw new Error('no block');
-    expect(treeOf(...row).decidedBy(last.digest)).toEqual(row.slice(0, decided));
-  });
+  ])(
+    'commits a block and its ancestors only once it starts three certified blocks in consecutive views (views: $views, blocks committed: $decided)',
+    ({ views, decided }) => {
+      const row = rowOf(...views);
+      const last = row.at(-1);
+      if (last === undefined) throw new Error('no block');
+      expect(treeOf(...row).decidedBy(last.digest)).toEqual(row.slice(0, decided));
+    },
+  );
 
   it('decides nothing for a certificate of an unknown block', () => {
     expect(createTree().decidedBy(blockOn(undefined, 1).digest)).toEqual([]);
@@ -103,7 +106,7 @@ describe('HotStuff block tree pruning', () => {
   const rival = blockOn(row[0], 5);
   const upper = blockOn(rival, 6);
 
-  it('keeps only the descendants of the committed block', () => {
+  it('drops the blocks that do not descend from a block when that block is committed', () => {
     const tree = treeOf(...row, rival, upper);
     tree.commit(row[1].digest);
     expect(tree.committed).toEqual({ view: 2, digest: row[1].digest, sequence: 2 });
@@ -112,7 +115,7 @@ describe('HotStuff block tree pruning', () => {
     expect(tree.add(rival)).toBe('below-committed');
   });
 
-  it('keeps only the blocks that the caller lists, and their ancestors', () => {
+  it('drops all blocks except those that the caller asks to retain and their ancestors', () => {
     const tree = treeOf(...row, rival, upper);
     tree.retain([row[1].digest, rival.digest]);
     expect(tree.size).toBe(3);

@@ -362,7 +362,7 @@ describe('a restarted HotStuff member', () => {
       expect(member.takeEffects()).toEqual(['persist evidence', 'accuse 1']);
     });
 
-    it('rejects a block that conflicts with its restored lock', () => {
+    it('rejects a block that conflicts with the block it had locked before the restart', () => {
       const member = restarted(before((m) => m.row(1, 2, 3), rotated));
       member.takeEffects();
       member.receive(member.proposal(member.block('X', 5), member.root, 2));
@@ -378,7 +378,7 @@ describe('a restarted HotStuff member', () => {
   });
 
   it.each([false, true])(
-    'rejects a block that conflicts with its locked block, even if no stored blocks were recovered (write-ahead log rotated: %s)',
+    'rejects a block that conflicts with its locked block, even if the blocks it had stored are lost (write-ahead log rotated: %s)',
     (rotated) => {
       const recovered = before((m) => m.row(1, 2, 3), rotated);
       const member = restarted({ ...recovered, proposals: [] });
@@ -388,14 +388,14 @@ describe('a restarted HotStuff member', () => {
     },
   );
 
-  it('votes for a stored block if it crashed before voting', () => {
+  it('votes for a proposed block that it had written to disk but not yet voted for when it crashed', () => {
     const recovered = before((m) => m.row(1, 2), false);
     const member = restarted({ ...recovered, votes: recovered.votes.slice(0, -1) });
     expect(member.takeEffects()).toEqual(['persist proposal', expect.stringMatching(/^vote 2\/2 \w+ to 1$/)]);
   });
 
   it.each([false, true])(
-    'does not vote in views for which a torn write may have lost its votes, even after a second restart (write-ahead log rotated: %s)',
+    'still abstains after a second restart from views in which a torn write may have erased its vote (write-ahead log rotated: %s)',
     (rotated) => {
       const recovered = before((m) => m.row(1, 2), false);
       const torn = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
@@ -411,7 +411,7 @@ describe('a restarted HotStuff member', () => {
     },
   );
 
-  it('abstains in every view for which a torn write may have lost a vote', () => {
+  it('does not vote in any view in which it may already have voted, if its write-ahead log ends in an incomplete record', () => {
     const recovered = before((m) => m.row(1, 2), false);
     const member = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
     member.start();
@@ -428,7 +428,7 @@ describe('a restarted HotStuff member', () => {
     expect(member.signed.filter(({ kind }) => kind === 'vote').map(({ view }) => view)).toEqual([7]);
   });
 
-  describe('as a leader whose proposals may be lost in a crash', () => {
+  describe('acting as leader', () => {
     /**
      * Starts member 0 from the recovered state. With four members and two views per leader, it leads views 1, 8 and 9.
      */
@@ -439,7 +439,7 @@ describe('a restarted HotStuff member', () => {
       return member;
     };
 
-    it('reserves on disk all views through its next turn as leader when it proposes, so that it cannot propose twice in a view', () => {
+    it('records on disk in advance the views in which it may propose, so that a crash cannot make it propose twice', () => {
       const member = new LinearDriver(0);
       member.submit(envelopeOf('one')).drained();
       const reserved = member.records.flatMap((record) => (record.kind === 'reservation' ? record.through : []));
@@ -457,7 +457,7 @@ describe('a restarted HotStuff member', () => {
       ]);
     });
 
-    it('proposes nothing in its next leader view after a torn write', () => {
+    it('proposes no block in its next turn if its write-ahead log ended in an incomplete record', () => {
       const member = leader({ tornTail: true });
       const row = member.row(1, 2, 3, 4, 5, 6, 7);
       member.propose(...row);
@@ -468,7 +468,7 @@ describe('a restarted HotStuff member', () => {
       expect(member.replica.base().records).toContainEqual({ kind: 'reservation', epoch: 0, through: 9 });
     });
 
-    it('persists its own block received from a peer before voting for it', () => {
+    it('writes a block that it proposed before the crash to disk before voting for it, when a peer sends that block back', () => {
       const member = leader({ reserved: 9 as View });
       member.propose(member.block('A', 1));
       expect(member.takeEffects()).toEqual(['persist proposal', 'vote 1/1 A to 1']);

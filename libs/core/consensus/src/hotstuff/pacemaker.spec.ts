@@ -40,7 +40,7 @@ describe('the HotStuff pacemaker', () => {
     expect(pacemaker.lengthMs).toBe(100);
   });
 
-  it('counts skipped views as failed when it computes the timeout', () => {
+  it('doubles the view timeout for each view that a timeout certificate makes it skip', () => {
     const pacemaker = createPacemaker();
     pacemaker.onTimeoutCertificate(2 as View);
     expect(pacemaker.lengthMs).toBe(400);
@@ -86,20 +86,20 @@ describe('TIMEOUT counting in the HotStuff pacemaker', () => {
   });
 });
 
-describe('a HotStuff member that times out a view because other members did', () => {
-  it('requires TIMEOUTs from f + 1 members', () => {
+describe('a HotStuff member that receives TIMEOUT messages from its peers', () => {
+  it('sends its own TIMEOUT early only once f + 1 members have sent theirs', () => {
     const pacemaker = createPacemaker();
     expect(after(pacemaker, [1, 9]).join).toBeUndefined();
     expect(after(pacemaker, [2, 5]).join).toBe(5);
   });
 
-  it('times out the highest view v for which f + 1 members sent a TIMEOUT for v or a later view', () => {
+  it('sends its own TIMEOUT for the highest view v such that f + 1 members timed out in v or later', () => {
     const pacemaker = createPacemaker(7);
     expect(after(pacemaker, [1, 9], [2, 5], [3, 7]).join).toBe(5);
     expect(after(pacemaker, [4, 8]).join).toBe(7);
   });
 
-  it('does not join a view in which the local member has already timed out', () => {
+  it('does not respond with a second TIMEOUT for a view in which it has already timed out', () => {
     const pacemaker = createPacemaker();
     pacemaker.timeOut(5 as View);
     expect(after(pacemaker, [1, 5], [2, 5]).join).toBeUndefined();

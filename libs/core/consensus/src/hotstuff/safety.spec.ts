@@ -43,7 +43,7 @@ describe('HotStuff voting rule', () => {
   });
 });
 
-describe('HotStuff locked block', () => {
+describe("a HotStuff member's locked block", () => {
   const [a, b, c] = rowOf(1, 2, 3) as [Block, Block, Block];
 
   it('advances to a block once both that block and its child have a quorum certificate', () => {
@@ -65,7 +65,7 @@ describe('HotStuff locked block', () => {
     expect(safety.state).toEqual(before);
   });
 
-  it('prevents a vote for a conflicting block, unless that block has a newer certificate', () => {
+  it("prevents a vote for a conflicting block, unless that block's parent was certified in a later view than the locked block", () => {
     const { safety, add } = memberWith(a, b, c);
     const old = add(blockOn(undefined, 4, 'old parent'));
     expect(safety.refusalOf(old)).toBe('against-the-lock');
@@ -88,7 +88,7 @@ describe('HotStuff locked block', () => {
     expect(restarted.refusalOf(c)).toBe('voted-already');
   });
 
-  it('moves to a newer committed block on another fork', () => {
+  it('is replaced by a newer block on another fork when the member learns that the newer block was committed', () => {
     const tree = createTree();
     const safety = new Safety(tree, ROOT_REFERENCE);
     const lost = rowOf(1, 2, 3) as [Block, Block, Block];

@@ -73,7 +73,7 @@ it('without BLS aggregation, a member builds a certificate that lists the signat
 it('the certificate builder throws if BLS aggregate certificates are configured without an aggregation function', () =>
   expect(() => new Certifier(summing, undefined)).toThrow('addShares must be provided'));
 
-describe('BLS share aggregation', () => {
+describe('aggregation of BLS signature shares', () => {
   it.each([
     ['does not run with less than a quorum of shares', '1111---', 'none spoiled ', []],
     ['combines a quorum of valid shares', '11111--', '01234 spoiled ', ['01234']],
@@ -84,7 +84,7 @@ describe('BLS share aggregation', () => {
     expect(asked).toEqual(sums);
   });
 
-  it('verifies a share separately if its sender sent an invalid share before', () => {
+  it('verifies a share apart from the others if its sender has sent an invalid share before', () => {
     const made = certifier();
     told(made, '110111-');
     asked = [];
@@ -95,7 +95,7 @@ describe('BLS share aggregation', () => {
     expect(asked).toEqual(['2', '012345']);
   });
 
-  it('verifies the shares of members that once sent an invalid share in one extra combined check, not one by one', () => {
+  it('needs only one extra batch verification for valid shares from several members that previously sent invalid ones', () => {
     const made = certifier();
     told(made, '000000-');
     asked = [];
@@ -103,7 +103,7 @@ describe('BLS share aggregation', () => {
     expect(asked).toEqual(['012345', '012345']);
   });
 
-  it('terminates when colluding members send shares that are valid only in combination', () => {
+  it('does not loop forever when colluding members send invalid shares whose errors cancel out in pairs', () => {
     const made = certifier();
     // Exactly two shares with value 2 give a valid aggregate. Three such shares give an invalid one, and all three
     // senders are reported.

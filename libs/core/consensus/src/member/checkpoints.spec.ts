@@ -71,7 +71,7 @@ describe('checkpointing at a member', () => {
     expect(member.prePrepare('A', { sequence: 5 }).takeEffects()).toEqual([]);
   });
 
-  it('lets a lagging member vote on sequences after a stable checkpoint, but execute them only after it has caught up', () => {
+  it('lets a member that lags behind the stable checkpoint vote on newer batches, but execute them only after catching up', () => {
     const ahead = new Driver(2);
     for (let sequence = 1; sequence <= 4; sequence++) {
       ahead.prePrepare(`X${String(sequence)}`, { sequence });

@@ -73,8 +73,8 @@ class Beating {
   }
 }
 
-describe('heartbeats', () => {
-  it('are sent on every tick when no idle interval is set', () => {
+describe("a member's heartbeats", () => {
+  it('are sent at a constant interval if no separate interval is configured for idle periods', () => {
     const beating = new Beating({ statusIntervalMs: 100 }).until(500);
     expect(beating.spoke).toEqual([0, 100, 200, 300, 400, 500]);
   });
@@ -84,7 +84,7 @@ describe('heartbeats', () => {
     [2, [], [0, 200, 400, 500, 600]],
     [2, ['passed over'], [0, 200, 300, 400, 500, 600]],
   ])(
-    'follow the schedule of protocol version %d for a member that commits batches for 400 ms (pending requests: %j, send times: %j ms)',
+    'are sent less often while batches commit, except in protocol version 1 (version: %d, pending requests: %j, sent at: %j ms)',
     (protocol, waiting, spoke) => {
       const beating = new Beating({ statusIntervalMs: 100 }, 1, testCommittee(4, { protocol }));
       for (const name of waiting) beating.member.submit(envelopeOf(name)).drained();
@@ -98,20 +98,20 @@ describe('heartbeats', () => {
     },
   );
 
-  it('slow down to the idle interval while the member is idle', () => {
+  it('are sent less often while the member is idle, if an interval for idle periods is configured', () => {
     const beating = new Beating().until(5_000);
     expect(beating.spoke.slice(0, 4)).toEqual([0, 500, 1000, 1500]);
     expect(beating.ticks).toBeLessThanOrEqual(11);
   });
 
-  it('return to the short interval when a request is pending', () => {
+  it('return from the slow idle rate to the normal rate when a client request is pending', () => {
     const beating = new Beating().until(1_030);
     beating.member.submit(envelopeOf('A'));
     beating.until(1_400);
     expect(beating.spoke.filter((at) => at > 1_000)).toEqual([1_130, 1_230, 1_330]);
   });
 
-  it('return to the short interval when another member is ahead', () => {
+  it('return from the slow idle rate to the normal rate when a peer is further ahead in the log', () => {
     const beating = new Beating().until(1_030);
     beating.member.from(2, status(3));
     beating.until(1_400);
@@ -125,14 +125,14 @@ describe('heartbeats', () => {
       'a view change that this member joins',
       (member: Driver) => member.receive(member.viewChange(2, 2)).receive(member.viewChange(3, 2)),
     ],
-  ])('return to the short interval on %s', (_, happen) => {
+  ])('return from the slow idle rate to the normal rate on %s', (_, happen) => {
     const beating = new Beating().until(1_030);
     happen(beating.member);
     beating.until(1_300);
     expect(beating.spoke.filter((at) => at > 1_000)).toEqual([1_130, 1_230]);
   });
 
-  it('are skipped while the member makes progress, for at most the idle interval', () => {
+  it('are sent only at the slow rate configured for idle periods while the member keeps committing batches', () => {
     const beating = new Beating();
     for (let sequence = 1; sequence <= 8; sequence++) {
       const name = `batch ${String(sequence)}`;
@@ -148,7 +148,7 @@ describe('heartbeats', () => {
     expect(beating.spoke).toEqual([0, 500]);
   });
 
-  it('slow down again after the pending batch is decided', () => {
+  it('return to the slow idle rate once no batch is waiting to be decided', () => {
     const beating = new Beating();
     beating.member.prePrepare('A').prepare(2, 'A').prepare(3, 'A');
     beating.until(300);
@@ -167,13 +167,13 @@ describe('heartbeats', () => {
     expect(spoke.length).toBe(before + 1);
   });
 
-  it('may be missing for ten times their longest configured interval before a peer counts as unresponsive', () => {
+  it('can be absent for ten times the longest configured heartbeat interval before peers consider the member unresponsive', () => {
     expect(heartbeatMaxMs(EDGE)).toBe(500);
     expect([silenceMaxMs(EDGE), silenceMaxMs({ statusIntervalMs: 100 })]).toEqual([5_000, 1_000]);
     expect(heartbeatMaxMs({ statusIntervalMs: 100, idleStatusIntervalMs: 50 })).toBe(100);
   });
 
-  it('from peers are required for a timed-out member to start a view change, and the slower rate of idle peers is enough', () => {
+  it('count as a sign of life even at the slow idle rate, so a timed-out peer may start a view change', () => {
     const config = { ...EDGE, phaseTimeoutMs: 2_000 };
     const { member } = new Beating(config).until(0);
     member.submit(envelopeOf('A'));
@@ -204,7 +204,7 @@ describe('heartbeat intervals, which scale with the cluster size', () => {
     engine: EngineName = 'pbft',
   ): ReplicaConfig => pacedFor(testCommittee(members, { engine }).table, { ...DEFAULT_REPLICA_CONFIG, ...config });
 
-  it.each([1, 4, 7])('stay as configured with %i members', (members) => {
+  it.each([1, 4, 7])('are not lengthened in a small cluster (members: %i)', (members) => {
     const config = { ...DEFAULT_REPLICA_CONFIG, statusIntervalMs: 10, phaseTimeoutMs: 20 };
     expect(pacedFor(testCommittee(members).table, config)).toBe(config);
   });
@@ -230,7 +230,7 @@ describe('heartbeat intervals, which scale with the cluster size', () => {
     expect(heartbeatMaxMs(inSwarmOf(64, { ...config, viewChangeTimeoutMaxMs: 16_000 }))).toBe(1_050);
   });
 
-  it('are 500 ms for a running member in a swarm of 31', () => {
+  it('are lengthened to 500 ms in a cluster of 31 members with default settings', () => {
     const beating = new Beating({}, 1, testCommittee(31)).until(2_000);
     expect(beating.spoke).toEqual([0, 500, 1000, 1500, 2000]);
   });

@@ -22,11 +22,11 @@ describe('a client request accepted by a member', () => {
     expect(relays(submit(member({ protocol: 1 }), 'A'))).toEqual([TO_ALL]);
   });
 
-  it('is forwarded only to the leader in protocol version 2, immediately and without starting a timer', () => {
+  it('is forwarded immediately, and only to the leader, in protocol version 2', () => {
     expect(relays(submit(member(), 'A'))).toEqual([TO_LEADER]);
   });
 
-  it('is batched with other requests that arrive within 5 ms of the last relay', () => {
+  it('is delayed and forwarded to the leader together with others, if the member forwarded another request less than 5 ms ago', () => {
     const m = submit(member(), 'A');
     expect(relays(submit(submit(after(m, 2), 'B'), 'C'))).toEqual([TO_LEADER, 'start relay 3']);
     expect(relays(after(m, 3).timer('relay'))).toEqual([TO_LEADER, 'start relay 95']);
@@ -58,12 +58,12 @@ describe('a client request accepted by a member', () => {
     expect(relays(m)).toEqual(told);
   });
 
-  it('is broadcast if the leader has not proposed it after a quarter of the leader timeout, even with a long heartbeat interval', () => {
+  it('is broadcast to all members if the leader has not proposed it within a quarter of the view-change timeout', () => {
     const m = submit(member({ config: { statusIntervalMs: 5000 } }), 'A');
     expect(relays(after(m, 125).timer('relay'))).toEqual([TO_LEADER, 'start relay 125', TO_ALL]);
   });
 
-  it('is broadcast in one message with others that arrive within 5 ms, if that member is the leader and cannot propose them yet', () => {
+  it('is broadcast in one message with other requests from the same 5 ms, if the member is a leader with a full pipeline', () => {
     const m = submit(member({ self: 0, config: { eagerDepth: 1 } }), 'A');
     for (const name of ['B', 'C', 'D']) submit(after(m, 1), name);
     expect(relays(tick(m, 99))).toEqual(['start relay 3']);
@@ -89,13 +89,13 @@ describe('a client request accepted by a member', () => {
     expect(happen(m).takeEffects(['start '])).toContain('start progress 500');
   });
 
-  it('does not, when it is broadcast, take over a view-change timer that already runs for another request', () => {
+  it('leaves a view-change timer that runs for another request unchanged when the member broadcasts it', () => {
     const m = tick(submit(member(), 'A').prePrepare('B'), 100);
     expect(m.replica.state().timer?.envelope).toBe(envelopeOf('B').id);
   });
 
   it.each([1, 2])(
-    'starts the view-change timer, and is not forwarded, if that member leads and proposes it at once, in protocol version %d',
+    'starts the view-change timer and is not forwarded, if the member is the leader and proposes it immediately (protocol version %d)',
     (protocol) => {
       const m = submit(member({ self: 0, protocol }), 'A');
       expect(relays(tick(m, 100))).toEqual([]);

@@ -122,7 +122,7 @@ const rows: readonly Row[] = [
   },
 ];
 
-describe('equivocation check between a direct vote and a vote in a certificate', () => {
+describe('equivocation detection between a vote received from its signer and a vote inside a certificate', () => {
   it.each(rows)('$name', ({ alone, certified, accused }) => {
     expect(certified(alone(new Listener())).accused).toEqual(accused);
     expect(alone(certified(new Listener())).accused).toEqual(accused);
@@ -135,7 +135,7 @@ it('the equivocation check accuses every member that signed two conflicting cert
   expect(member.accused).toEqual(['accuse 0', 'accuse 1', 'accuse 2']);
 });
 
-it('the equivocation check keeps a bounded number of votes per member, and drops those up to the stable checkpoint', () => {
+it('the equivocation detector stores a bounded number of votes per member, and discards votes at or below the stable checkpoint', () => {
   const committee = testCommittee();
   const epochs = new Epochs(portableHash, committee.table);
   const pool = new Pool({ envelopesMax: 1, bytesMax: 1, members: 4 });
@@ -158,7 +158,7 @@ it('the equivocation check keeps a bounded number of votes per member, and drops
 describe('equivocation check in HotStuff', () => {
   const accused = (member: LinearDriver): string[] => member.takeEffects().filter((text) => text.startsWith('accuse'));
 
-  it('accuses a member whose TIMEOUT conflicts with one in a certificate, even after the view ends', () => {
+  it("accuses a member that sent one TIMEOUT but signed a different one in that view's timeout certificate, even after the view ends", () => {
     const member = new LinearDriver(3);
     const [block] = member.row(1);
     member.propose(block!).timeoutOf(1, 2, member.root).timeoutOf(0, 2, block).timeoutOf(2, 2, block).takeEffects();
@@ -168,7 +168,7 @@ describe('equivocation check in HotStuff', () => {
     expect(accused(member)).toEqual(['accuse 1']);
   });
 
-  it('accuses a member whose direct VOTE conflicts with its vote in a certificate', () => {
+  it('accuses a member that sent one VOTE but signed a conflicting vote found in a certificate', () => {
     const member = new LinearDriver(1);
     const [block] = member.row(1);
     const rival = member.block('B', 1);

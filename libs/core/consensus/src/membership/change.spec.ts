@@ -134,7 +134,7 @@ describe('applying membership operations', () => {
     ],
   ])('%s', (_, table, operations, expected) => expect(after(table, ...operations)).toBe(expected));
 
-  it('selects the highest protocol version that all members support after upgrades, and keeps that version when a member joins', () => {
+  it("sets the cluster's protocol version to the highest that all members support, and does not lower it when a member joins", () => {
     const protocols = (...operations: readonly Operation[]): number[] => {
       const table = operations.reduce((now, operation) => changedTable(now, operation) as EpochTable, four());
       return [protocolOf(table), ...table.members.map(({ protocol }) => protocol)];
@@ -146,7 +146,7 @@ describe('applying membership operations', () => {
     expect(protocols(...most, leaveOf(1, 'n3', 0))).toEqual([3, 3, 3, 3]);
   });
 
-  it('stores the public key and capabilities of a joining member, and changes only the key on a key rotation', () => {
+  it("records a joining member's public key and capabilities, and a later key rotation changes only the key", () => {
     const changed = changedTable(four(), joinOf(1, 'a', { capabilities: ['gpu'] })) as EpochTable;
     expect(changed.members[4]).toMatchObject({ publicKey: keyOf('a'), capabilities: ['gpu'] });
     const rotated = changedTable(changed, rotateOf(1, 'a', 'a anew')) as EpochTable;
@@ -250,8 +250,11 @@ describe('fault tolerance f after a change of the member count n', () => {
     [4, 0, 5, 1, 1],
     [4, 0, 5, 2, '5 members cannot tolerate f = 2: n >= 3f + 1'],
   ];
-  it.each(cases)('from n = %d, f = %d to n = %d with requested f = %s returns: %s', (now, f, n, wanted, expected) => {
-    const found = faultsAfter(tableOf(now, { f }), n, wanted);
-    expect(isRefusal(found) ? found.refused : found.f).toBe(expected);
-  });
+  it.each(cases)(
+    'is computed, or the change is refused with a reason (old n: %d, old f: %d, new n: %d, requested f: %s, result: %s)',
+    (now, f, n, wanted, expected) => {
+      const found = faultsAfter(tableOf(now, { f }), n, wanted);
+      expect(isRefusal(found) ? found.refused : found.f).toBe(expected);
+    },
+  );
 });

@@ -32,7 +32,7 @@ const namesOf = (table: EpochTable | undefined): string[] | undefined =>
   table?.members.map(({ nodeId, isolated }) => `${nodeId}${isolated ? '!' : ''}`);
 const UNAUTHORISED = 'approved neither by one operator nor by a quorum of the members';
 
-describe('the check of who signed a membership change', () => {
+describe('authorization of a membership change', () => {
   const weightedTable = tableOf(6, {
     weightedVoting: true,
     members: [5, 5, 2, 2, 2, 2].map((weight, index) => ({
@@ -73,7 +73,7 @@ describe('the check of who signed a membership change', () => {
     if (verdict !== 'accepted') expect(writtenBy(membership).join()).toBe(before);
   });
 
-  it('rejects an approval whose operation or key was altered', () => {
+  it("fails if the change or the signer's public key was altered after signing", () => {
     const value = (text: string): Uint8Array => asciiBytes(text);
     const textOf = (bytes: Uint8Array): string => String.fromCharCode(...bytes);
     const approved = textOf(approvedBy(scoreOf(1, 'n1', 0.5), 'root'));
@@ -92,7 +92,7 @@ describe('the check of who signed a membership change', () => {
     expect(verdictOf(membership.execute(1 as Sequence, value(approved)))).toBe('accepted');
   });
 
-  it('counts approvals by the current membership, not by that of the next epoch', () => {
+  it('counts approvals from the current members, not from the members planned for the next epoch', () => {
     const membership = membershipOf(tableOf(5));
     expect(verdictOf(run(membership, 1, leaveOf(1, 'n0')))).toBe('accepted');
     expect(verdictOf(run(membership, 2, joinOf(2, 'a')))).toBe('accepted');
@@ -102,7 +102,7 @@ describe('the check of who signed a membership change', () => {
 });
 
 describe('nonces of membership requests', () => {
-  it('must increase, with one counter per operator and one shared by the members', () => {
+  it('must increase, counted separately for each operator and jointly for all requests that a quorum of members signs', () => {
     const membership = membershipOf(tableOf(4));
     const quorum = ['n0', 'n1', 'n2'];
     const said = [
@@ -138,7 +138,7 @@ describe('nonces of membership requests', () => {
     expect(namesOf(membership.next)).toEqual(['n0', 'n1!', 'n2', 'n3']);
   });
 
-  it('carry over to the next epoch, together with the list of used keys', () => {
+  it('cannot be reused in the next epoch, and neither can the signing keys of former members', () => {
     const membership = membershipOf(tableOf(4));
     run(membership, 1, joinOf(7, 'a'), 'deputy');
     run(membership, 1, scoreOf(9, 'a', 0.5), 'n0', 'n1', 'n2');
@@ -161,7 +161,7 @@ describe('nonces of membership requests', () => {
   });
 });
 
-describe('the signing keys of joining members and of key rotations', () => {
+describe('new signing keys, submitted when a member joins or rotates its key', () => {
   const AT = JOIN_PROOF_AGE_MAX + 50;
   const stood = 'the key has been used by a member of this swarm before: generate a new key';
   const broken = 'the proof of possession is invalid';
@@ -189,7 +189,7 @@ describe('the signing keys of joining members and of key rotations', () => {
     ['for another key (rejected)', { stable: AT, claim: { publicKey: keyOf('b') } }, broken],
     ['for another sequence (rejected)', { stable: AT, claim: { stableSequence: 60 as Sequence } }, broken],
   ])(
-    'are accepted only with a valid proof of possession of the private key: a proof that is %s',
+    'are accepted only with a valid proof of possession of the private key; case: the proof is %s',
     (_, options, verdict) => {
       const joining = membershipOf(tableOf(4));
       expect(verdictOf(run(joining, AT, joinOf(1, 'a', options)))).toBe(verdict);
@@ -262,7 +262,7 @@ describe('exclusion of a Byzantine member from voting', () => {
     expect(namesOf(membership.next)).toEqual(['n0', 'n1!', 'n2', 'n3']);
   });
 
-  it('rejects evidence against an old key after a key rotation or reuse of the node id', () => {
+  it("is refused if the evidence was signed with a key that no longer belongs to the accused member's id", () => {
     const membership = membershipOf(tableOf(5));
     run(membership, 1, rotateOf(1, 'n1', 'next'));
     expect(verdictOf(run(membership, 2, isolateOf(2, 'n1')))).toBe('the proof is not valid evidence against n1');
@@ -272,7 +272,7 @@ describe('exclusion of a Byzantine member from voting', () => {
   });
 });
 
-describe('the last sequence of an epoch, after which membership changes take effect', () => {
+describe('the end of an epoch, where membership changes take effect', () => {
   // The checkpoint interval is 8 and the window size is 16.
   it.each([
     [1, 24],
@@ -282,7 +282,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     [1000, 1016],
     [1001, 1024],
   ])(
-    'is the first checkpoint at least one watermark window after the change: a change at sequence %d ends the epoch at %d',
+    'is the first checkpoint at least one watermark window after a change (change at sequence %d, end at sequence %d)',
     (sequence, boundary) => {
       const membership = membershipOf(tableOf(4));
       expect(membership.boundary).toBe(0);
@@ -300,7 +300,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     },
   );
 
-  it('is fixed by the first change, and later changes take effect at the same point', () => {
+  it("is set by the epoch's first membership change, and is not postponed by later changes", () => {
     const membership = membershipOf(tableOf(4));
     run(membership, 3, joinOf(1, 'a'));
     expect(run(membership, 24, joinOf(2, 'b', { stable: 24 }))).toMatchObject({
@@ -320,7 +320,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     expect(membership.next).toEqual({ ...table, epoch: 1, baseSequence: 24 });
   });
 
-  it('is scheduled separately for the next epoch when a membership change is made in that epoch', () => {
+  it('is scheduled anew in each epoch, based on the first membership change in that epoch', () => {
     let membership = membershipOf(tableOf(4));
     run(membership, 1, joinOf(1, 'a'));
     membership = membership.forNextEpoch();
@@ -328,7 +328,7 @@ describe('the last sequence of an epoch, after which membership changes take eff
     expect(run(membership, 25, leaveOf(2, 'a'))).toMatchObject({ accepted: true, boundary: 48, epoch: 2 });
   });
 
-  it('is not scheduled by a rejected membership request, so the result reports the current epoch instead of the next', () => {
+  it('is not scheduled when a membership request is rejected', () => {
     const membership = membershipOf(tableOf(4));
     const about = { accepted: false, boundary: 0, epoch: 0 };
     expect(run(membership, 1, leaveOf(1, 'x'))).toEqual({

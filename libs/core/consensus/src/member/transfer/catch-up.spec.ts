@@ -55,7 +55,7 @@ function stuck(member: Driver, sender: number, standing: Standing): void {
 }
 
 describe("a member's response to a peer's STATUS (a heartbeat that reports progress)", () => {
-  it("repeats the member's own PRE-PREPARE and COMMIT, if the member is the leader and the peer has not decided that sequence", () => {
+  it("resends the leader's PRE-PREPARE and COMMIT for a batch that the peer has not decided, if the responding member is the leader", () => {
     const leader = new Driver(0);
     leader.submit(envelopeOf('A')).drained();
     leader.batch('A');
@@ -121,7 +121,7 @@ describe("a member's response to a peer's STATUS (a heartbeat that reports progr
     );
   });
 
-  it('asks the peer for client requests that the member lacks, once the peer has reported them as pending twice', () => {
+  it('asks the peer for a client request that the member lacks, once two heartbeats have listed that request as pending', () => {
     const member = new Driver(1);
     stuck(member, 2, { waiting: [envelopeOf('A').id] });
     expect(member.takeEffects()).toEqual(['send fetch to 2']);

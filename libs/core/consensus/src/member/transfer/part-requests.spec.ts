@@ -15,7 +15,7 @@ describe('state transfer requests', () => {
     expect([...requestsFor(100, 5).assign(nodes(15), 0).keys()]).toEqual(nodes(6));
   });
 
-  it('reach an honest peer after a delay of two timer ticks for each Byzantine peer that stalls', () => {
+  it('move on to the next peer every two timer ticks while Byzantine peers stall, until they reach an honest peer', () => {
     const requests = requestsFor(1, 3);
     const askedAt = new Map<NodeId, number>();
     for (let tick = 0; tick <= 6; tick++) {

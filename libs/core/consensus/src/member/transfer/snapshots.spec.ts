@@ -104,7 +104,7 @@ describe('a member that serves state snapshots to lagging peers', () => {
     expect(server.ask(4, 0, 1)).toEqual(['snapshot 12']);
   });
 
-  it('keeps at most two older states for a limited time after their last request', () => {
+  it('keeps up to two outdated snapshots while peers still request them, and discards them some time after the last request', () => {
     const server = new Server();
     server.at(1000).pass(4);
     expect(server.ask(4, 0, 1)).toEqual(['chunk 0 of 4']);
@@ -129,7 +129,7 @@ describe('a member that serves state snapshots to lagging peers', () => {
     ]);
   });
 
-  it('keeps only as many snapshots of not yet stable checkpoints as fit between the low and high watermarks', () => {
+  it('discards the oldest snapshot when more checkpoints are waiting to become stable than fit between the low and high watermarks', () => {
     const server = new Server();
     for (const sequence of [4, 8, 12])
       server.snapshots.keep(sequence as Sequence, { tree: treeOf(sequence), pages: undefined });

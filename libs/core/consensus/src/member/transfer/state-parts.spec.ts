@@ -45,8 +45,8 @@ function supply(parts: StateParts, most = Infinity): number[] {
 
 const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
 
-describe('an incoming state transfer, made of snapshot chunks and pages (Merkle tree nodes)', () => {
-  it('fetches the chunks first, then each Merkle tree page once', () => {
+describe('a state transfer that downloads snapshot chunks and Merkle tree nodes', () => {
+  it('fetches the chunks first, then each tree node exactly once', () => {
     const parts = begun();
     const counts = supply(parts);
     expect([counts[0], Math.max(...counts), sum(counts)]).toEqual([0, FETCH_PAGES_MAX, version.nodes.length]);
@@ -58,13 +58,13 @@ describe('an incoming state transfer, made of snapshot chunks and pages (Merkle 
     );
   });
 
-  it('is incomplete while pages are missing', () => {
+  it('is incomplete while tree nodes are missing', () => {
     const parts = begun();
     supply(parts, 1);
     expect(parts.isWhole).toBe(false);
   });
 
-  it('reuses local pages and the pages of an abandoned transfer', () => {
+  it('skips tree nodes that the receiver already has from its own state or from an earlier, unfinished transfer', () => {
     expect([sum(supply(begun(before))), sum(supply(begun(version)))]).toEqual([version.pagesBeyond(before).length, 0]);
     const earlier = begun();
     const came = sum(supply(earlier, 4));
@@ -86,14 +86,14 @@ describe('an incoming state transfer, made of snapshot chunks and pages (Merkle 
     expect([parts.take(chunk), parts.progress.chunks]).toEqual([undefined, 0]);
   });
 
-  it('ignores a duplicate page, and rejects a page if the transferred state consists only of chunks', () => {
+  it('ignores a tree node received twice, and rejects any tree node if the snapshot consists only of chunks', () => {
     const [parts, [root]] = [begun(), packed(version, [0])];
     expect([parts.take(root!), parts.take(root!)]).toEqual([[3], []]);
     const plain = new StateParts(hash, new StateTree(hash, tree.state).shape, undefined, undefined);
     expect(plain.take(root!)).toBeUndefined();
   });
 
-  it('receives nothing for a page that the sending peer does not have', () => {
+  it('gets an empty result when it requests a tree node that the sending peer does not have', () => {
     expect([packed(version, [version.nodes.length]), [...packPages(undefined, [0])]]).toEqual([[], []]);
   });
 });
