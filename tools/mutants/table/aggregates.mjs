@@ -106,7 +106,10 @@ export const AGGREGATES = [
     rule: 'Shares from a member that once sent an invalid share are verified separately from the others.',
     patches: [patch('member/certifier', 'this.suspects.has(sender)', 'this.suspects.has(-1 as typeof sender)')],
     killers: [
-      test('consensus/member/certifier', 'verifies a share separately if its sender sent an invalid share before'),
+      test(
+        'consensus/member/certifier',
+        'verifies a share apart from the others if its sender has sent an invalid share before',
+      ),
     ],
   },
   {

@@ -40,7 +40,7 @@ export const CATCH_UP = [
       ),
       test(
         'consensus/attack/bounds',
-        'requests missed decisions from each peer that is ahead, even while it still waits for a batch named in a NEW-VIEW',
+        'still requests missed decisions from every peer that is ahead, even if a batch listed in a NEW-VIEW never arrives',
       ),
     ],
   },
@@ -52,7 +52,7 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/attack/bounds',
-        'requests missed decisions from each peer that is ahead, even while it still waits for a batch named in a NEW-VIEW',
+        'still requests missed decisions from every peer that is ahead, even if a batch listed in a NEW-VIEW never arrives',
       ),
     ],
   },
@@ -98,7 +98,7 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/attack/bounds',
-        'falls back to state transfer if a reachable peer ignores its FETCH requests, but not if it hears from no peer',
+        'requests a snapshot if a live peer ignores its requests for missed decisions, but not if all peers are silent',
       ),
     ],
   },
@@ -180,7 +180,7 @@ export const CATCH_UP = [
       liveness('lost COMMITs are resent, and the batch is decided without a view change'),
       test(
         'consensus/member/transfer/catch-up',
-        "repeats the member's own PRE-PREPARE and COMMIT, if the member is the leader and the peer has not decided that sequence",
+        "resends the leader's PRE-PREPARE and COMMIT for a batch that the peer has not decided, if the responding member is the leader",
       ),
     ],
   },
@@ -199,7 +199,7 @@ export const CATCH_UP = [
       liveness('a request that was lost while being forwarded to the leader is still decided without a view change'),
       test(
         'consensus/member/transfer/catch-up',
-        'asks the peer for client requests that the member lacks, once the peer has reported them as pending twice',
+        'asks the peer for a client request that the member lacks, once two heartbeats have listed that request as pending',
       ),
     ],
   },

@@ -109,7 +109,7 @@ export const EPOCHS = [
     killers: [
       test(
         'simulator/attack/handover',
-        'is dropped if the member key that signed it was replaced, even when the holder learns of the replacement through state transfer',
+        "is dropped by a lagging member when a state transfer shows that the request's signing key was replaced",
       ),
     ],
   },
@@ -183,7 +183,7 @@ export const EPOCHS = [
     killers: [
       test(
         'consensus/membership/membership',
-        'is fixed by the first change, and later changes take effect at the same point',
+        "is set by the epoch's first membership change, and is not postponed by later changes",
       ),
     ],
   },
@@ -349,7 +349,7 @@ export const EPOCHS = [
     killers: [
       test(
         'consensus/membership/change',
-        'selects the highest protocol version that all members support after upgrades, and keeps that version when a member joins',
+        "sets the cluster's protocol version to the highest that all members support, and does not lower it when a member joins",
       ),
     ],
   },

@@ -141,7 +141,7 @@ export const EVIDENCE = [
     patches: [patch('member/signed-votes', ' && sequence <= stable + 2 * committee.table.windowSize', '')],
     killers: [
       told(
-        'the equivocation check keeps a bounded number of votes per member, and drops those up to the stable checkpoint',
+        'the equivocation detector stores a bounded number of votes per member, and discards votes at or below the stable checkpoint',
       ),
     ],
   },

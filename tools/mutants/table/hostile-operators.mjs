@@ -39,13 +39,13 @@ export const HOSTILE_OPERATORS = [
     'operator-name-is-no-subject',
     'Adding an operator cancels the approvals of other keys for that name.',
     patch('shared-state/changes/subject', '(change.add ?? [])', '[]'),
-    'to add a new operator stops counting once someone of the same name has been added and removed',
+    'of adding a new operator stops counting once someone of the same name has been added and removed',
   ),
   mutant(
     'transaction-keys-are-no-subjects',
     'An approved write cancels the approvals of transactions that write the same key.',
     patch('shared-state/changes/subject', "op !== 'get'", 'false'),
-    'stops counting if the change is a transaction that could overwrite a newer value (write in the then-branch)',
+    'of a pending transaction stops counting once operators update a key that its "then" branch would overwrite',
   ),
   mutant(
     'distant-approval-becomes-valid',

@@ -93,7 +93,9 @@ export const LINEAR = [
         'this.timedOutMembers(view, (theirs) => theirs >= view).length > 0',
       ),
     ],
-    killers: [test('consensus/hotstuff/pacemaker', 'requires TIMEOUTs from f + 1 members')],
+    killers: [
+      test('consensus/hotstuff/pacemaker', 'sends its own TIMEOUT early only once f + 1 members have sent theirs'),
+    ],
   },
   {
     name: 'linear-timeouts-of-other-views',
@@ -148,7 +150,7 @@ export const LINEAR = [
     killers: [
       engine('persists a lock on the first of two consecutive certified blocks before it votes'),
       engine(
-        'rejects a block that conflicts with its locked block, even if no stored blocks were recovered (write-ahead log rotated: false)',
+        'rejects a block that conflicts with its locked block, even if the blocks it had stored are lost (write-ahead log rotated: false)',
       ),
     ],
   },
@@ -178,7 +180,7 @@ export const LINEAR = [
     ],
     killers: [
       engine(
-        'rejects a block that conflicts with its locked block, even if no stored blocks were recovered (write-ahead log rotated: false)',
+        'rejects a block that conflicts with its locked block, even if the blocks it had stored are lost (write-ahead log rotated: false)',
       ),
     ],
   },
@@ -193,7 +195,11 @@ export const LINEAR = [
         'if (recovered.tornTail && !this.context.votes) {',
       ),
     ],
-    killers: [engine('abstains in every view for which a torn write may have lost a vote')],
+    killers: [
+      engine(
+        'does not vote in any view in which it may already have voted, if its write-ahead log ends in an incomplete record',
+      ),
+    ],
   },
   {
     name: 'linear-votes-after-a-timeout',
@@ -395,7 +401,7 @@ export const LINEAR = [
     ],
     killers: [
       engine(
-        'does not vote in views for which a torn write may have lost its votes, even after a second restart (write-ahead log rotated: false)',
+        'still abstains after a second restart from views in which a torn write may have erased its vote (write-ahead log rotated: false)',
       ),
     ],
   },
@@ -404,7 +410,11 @@ export const LINEAR = [
     section: '4.7',
     rule: 'A leader that receives its own lost block from a peer makes the block durable before voting for it.',
     patches: [patch('hotstuff/voter', 'if (!this.isOwnProposal(digest))', 'if (proposal.sender !== context.self)')],
-    killers: [engine('persists its own block received from a peer before voting for it')],
+    killers: [
+      engine(
+        'writes a block that it proposed before the crash to disk before voting for it, when a peer sends that block back',
+      ),
+    ],
   },
   {
     name: 'linear-proposes-unreserved',
@@ -413,7 +423,7 @@ export const LINEAR = [
     patches: [patch('hotstuff/proposer', 'if (view <= this.reserved) return;', 'if (view > ROOT_VIEW) return;')],
     killers: [
       engine(
-        'reserves on disk all views through its next turn as leader when it proposes, so that it cannot propose twice in a view',
+        'records on disk in advance the views in which it may propose, so that a crash cannot make it propose twice',
       ),
       seeds(100, ['durable-first'], { engine: 'hotstuff' }),
     ],
@@ -439,7 +449,7 @@ export const LINEAR = [
         'this.proposer.restore(ROOT_VIEW, this.abstained);',
       ),
     ],
-    killers: [engine('proposes nothing in its next leader view after a torn write')],
+    killers: [engine('proposes no block in its next turn if its write-ahead log ended in an incomplete record')],
   },
   {
     name: 'linear-waits-for-who-gave-up',

@@ -90,7 +90,11 @@ export const OUTCOMES = [
     section: '9',
     rule: 'If several caps apply to a voter, the strictest cap counts.',
     patches: [patch('ballots/weights', 'const under = caps.map(', 'const under = caps.slice(0, 1).map(')],
-    killers: [outcome('give a voter who is in two capped groups the lower of the two reduced weights')],
+    killers: [
+      outcome(
+        "reduce a voter's weight only by the stricter cap if the voter belongs to two groups that exceed their caps",
+      ),
+    ],
   },
   {
     name: 'open-vote-for-nothing',
@@ -123,7 +127,7 @@ export const OUTCOMES = [
     killers: [
       test(
         'modules/ballots/ballots',
-        'on accepting a proposed value is rejected unless its voters are exactly the members that have voting rights',
+        "cannot be opened to approve a proposal unless its voter list equals the cluster's list of voting members",
       ),
     ],
   },

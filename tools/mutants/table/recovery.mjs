@@ -24,7 +24,7 @@ export const RECOVERY = [
     killers: [
       test(
         'recovery/snapshot',
-        'has its own snapshots rejected if the initial state in them does not match its genesis configuration',
+        'cannot be restored again from a later snapshot whose copy of the initial state is corrupted',
       ),
     ],
   },
@@ -160,7 +160,7 @@ export const RECOVERY = [
     killers: [
       test(
         'shared-state/successor-state',
-        'answers a retried ticket request with the original ticket if that ticket finished before the snapshot',
+        'returns the existing ticket, instead of a new one, when a client repeats a request that the old cluster completed',
       ),
     ],
   },

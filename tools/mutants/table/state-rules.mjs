@@ -167,12 +167,7 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/work-limit', "request.op === 'renew' || request.op === 'expire'", "request.op === 'renew'"),
     ],
-    killers: [
-      test(
-        'shared-state/work-limit',
-        "does not block lease renewals or members' votes to expire leases, even when it is used up",
-      ),
-    ],
+    killers: [test('shared-state/work-limit', 'does not apply to requests that renew or expire leases')],
   },
   {
     name: 'answer-of-one-believed',
@@ -247,7 +242,7 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A transferred state is installed only after all its pages have arrived.',
     patches: [patch('member/transfer/state-parts', ' && this.tree?.isWhole !== false', '')],
-    killers: [test('member/transfer/state-parts', 'is incomplete while pages are missing')],
+    killers: [test('member/transfer/state-parts', 'is incomplete while tree nodes are missing')],
   },
   {
     name: 'pages-not-synced',

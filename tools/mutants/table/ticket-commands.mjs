@@ -7,14 +7,18 @@ export const TICKET_COMMANDS = [
     section: '15',
     rule: 'The command line approves private arguments only if the approver supplies the arguments or their digest.',
     patches: [patch('cli/ticket/voting', 'approve && ticket.arguments === null', "approve && ticket.arguments === ''")],
-    killers: [test('cli/ticket/voting', 'cannot approve private arguments without seeing them')],
+    killers: [
+      test('cli/ticket/voting', 'cannot approve it without supplying either its private arguments or its hash'),
+    ],
   },
   {
     name: 'shown-arguments-unchecked',
     section: '15',
     rule: "The arguments that an approver was shown must match the ticket's digest.",
     patches: [patch('cli/ticket/voting', 'salt: shown.salt }) === digest', "salt: shown.salt }) !== ''")],
-    killers: [test('cli/ticket/voting', 'cannot approve mismatched private arguments')],
+    killers: [
+      test('cli/ticket/voting', 'cannot approve it by supplying values that differ from its private arguments'),
+    ],
   },
   {
     name: 'failed-command-without-effect',

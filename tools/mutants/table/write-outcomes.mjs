@@ -40,13 +40,13 @@ export const WRITE_OUTCOMES = [
     'proxy-error-is-refusal',
     "An HTTP error without a member's error code is not treated as a rejection.",
     [OUTCOME, "thrown.code !== '' &&", ''],
-    [OUTCOME, "has an unknown outcome, and is not sent again, after a proxy's 408"],
+    [OUTCOME, 'reports "outcome unknown" and does not retry after an HTTP 408 response from a proxy'],
   ),
   mutant(
     'lost-connection-never-left',
     'Only a failure before the connection was established proves that a request was not sent.',
     ['client/swarm/links/fetch-failure', "syscall === 'connect' ||", 'syscall !== undefined ||'],
-    [OUTCOME, 'has an unknown outcome, and is not sent again, after a lost connection'],
+    [OUTCOME, 'reports "outcome unknown" and does not retry after a lost connection'],
   ),
   mutant(
     'client-follows-redirect',
