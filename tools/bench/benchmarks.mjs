@@ -14,7 +14,7 @@ export const BENCHMARKS = {
   'state-peers': {
     file: 'swarm/state-peers.ts',
     about: 'the shared state compared with NATS KV and etcd',
-    args: '[ETCD_BINARY]',
+    args: '[ETCD_BINARY] [small|bulk|both]',
     processes: true,
   },
   reads: {

@@ -1,10 +1,11 @@
 import { connect } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { Swarm } from '../../../e2e/src/testing/swarm';
+import { bulkRound, writeListedKeys } from './bulk-calls';
 import { VALUE } from './measured-swarm';
 import { startEtcd } from './stores/etcd';
 import { startNatsKv } from './stores/nats-kv';
-import type { Store } from './stores/store';
+import type { BulkClient, Store } from './stores/store';
 import { type Figures, medianMs, mediansOf, spreadOf } from './timing';
 
 const ROUNDS = 5;
@@ -23,6 +24,18 @@ async function startConcordat(): Promise<Store> {
     put: (key, value) => state.put(key, value),
     get: (key) => state.get(key),
     lock: async (name) => (await state.lock(name)).release(),
+    bulk: {
+      put: (key, value) => state.put(key, value),
+      async list(prefix) {
+        let page = await state.list(prefix);
+        const entries = [...page.entries];
+        while (page.more) {
+          page = await state.list(prefix, { after: entries.at(-1)?.key ?? prefix });
+          entries.push(...page.entries);
+        }
+        return entries;
+      },
+    },
     stop: () => client.close().finally(() => swarm.stop()),
   };
 }
@@ -44,33 +57,63 @@ async function round(store: Store): Promise<Figures> {
   };
 }
 
-/** Returns ratios of latencies. Both sides of a ratio are from the same round. */
+/** Returns a ratio of latencies. Both sides of the ratio are from the same round. */
+const ratioOf = (own: readonly Figures[], call: string, base: readonly Figures[], baseCall = call): Figures =>
+  spreadOf(own.map((each, index) => (each[`${call}, ms`] ?? NaN) / (base[index]?.[`${baseCall}, ms`] ?? NaN)));
+
 function ratiosOf(own: readonly Figures[], etcd?: readonly Figures[]): Readonly<Record<string, Figures>> {
-  const ratio = (call: string, base: readonly Figures[], baseCall: string): Figures =>
-    spreadOf(own.map((each, index) => (each[`${call}, ms`] ?? NaN) / (base[index]?.[`${baseCall}, ms`] ?? NaN)));
   return {
-    'get / put': ratio('get', own, 'put'),
-    'lock and release / put': ratio('lock and release', own, 'put'),
-    ...(etcd && { "get / etcd's get": ratio('get', etcd, 'get'), "put / etcd's put": ratio('put', etcd, 'put') }),
+    'get / put': ratioOf(own, 'get', own, 'put'),
+    'lock and release / put': ratioOf(own, 'lock and release', own, 'put'),
+    ...(etcd && { "get / etcd's get": ratioOf(own, 'get', etcd), "put / etcd's put": ratioOf(own, 'put', etcd) }),
   };
+}
+
+/** Measures the clients in alternating rounds, and prints their medians. Returns the rounds after the warm-up. */
+async function alternate<Client>(
+  clients: ReadonlyMap<string, Client>,
+  measure: (client: Client) => Promise<Figures>,
+): Promise<ReadonlyMap<string, readonly Figures[]>> {
+  const rounds = new Map<string, Figures[]>();
+  for (let count = 0; count < WARM_UP_ROUNDS + ROUNDS; count++)
+    for (const [name, client] of clients)
+      rounds.set(name, [...(rounds.get(name) ?? []), await measure(client)].slice(-ROUNDS));
+  console.table(Object.fromEntries([...rounds].map(([name, all]) => [name, mediansOf(all)])));
+  return rounds;
+}
+
+async function compareSmallCalls(stores: ReadonlyMap<string, Store>): Promise<void> {
+  const rounds = await alternate(stores, round);
+  console.table(ratiosOf(rounds.get('Concordat') ?? [], rounds.get('etcd')));
+}
+
+async function compareBulkCalls(stores: ReadonlyMap<string, Store>): Promise<void> {
+  const clients = new Map<string, BulkClient>();
+  for (const [name, { bulk }] of stores) if (bulk !== undefined) clients.set(name, bulk);
+  for (const client of clients.values()) await writeListedKeys(client);
+  const rounds = await alternate(clients, bulkRound);
+  const own = rounds.get('Concordat') ?? [];
+  const etcd = rounds.get('etcd');
+  if (etcd === undefined) return;
+  const calls = Object.keys(own[0] ?? {}).map((name) => name.replace(', ms', ''));
+  console.table(Object.fromEntries(calls.map((call) => [`${call} / etcd's`, ratioOf(own, call, etcd)])));
 }
 
 /**
  * Benchmarks the shared state against NATS KV in alternating rounds, and against etcd if the path of its binary is
- * given.
+ * given. `part` selects the calls with small values, or the lists and large values.
  */
-export async function main(etcd?: string): Promise<void> {
+export async function main(etcd?: string, part = 'both'): Promise<void> {
+  if (!['small', 'bulk', 'both'].includes(part))
+    throw new Error(`there is no part "${part}". Pass small, bulk or both.`);
   const stores = new Map<string, Store>();
-  const rounds = new Map<string, Figures[]>();
   try {
-    stores.set('Concordat', await startConcordat()).set('NATS KV', await startNatsKv());
+    stores.set('Concordat', await startConcordat());
+    if (part !== 'bulk') stores.set('NATS KV', await startNatsKv());
     if (etcd !== undefined) stores.set('etcd', await startEtcd(etcd));
-    for (let count = 0; count < WARM_UP_ROUNDS + ROUNDS; count++)
-      for (const [name, store] of stores)
-        rounds.set(name, [...(rounds.get(name) ?? []), await round(store)].slice(-ROUNDS));
+    if (part !== 'bulk') await compareSmallCalls(stores);
+    if (part !== 'small') await compareBulkCalls(stores);
   } finally {
     for (const store of stores.values()) await store.stop();
   }
-  console.table(Object.fromEntries([...rounds].map(([name, all]) => [name, mediansOf(all)])));
-  console.table(ratiosOf(rounds.get('Concordat') ?? [], rounds.get('etcd')));
 }

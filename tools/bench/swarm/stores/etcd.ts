@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { freePort } from '../../../../e2e/src/testing/free-port';
+import { etcdGateway } from './etcd-gateway';
 import type { Store } from './store';
 
 function varint(value: number): number[] {
@@ -88,6 +89,7 @@ export async function startEtcd(binary: string): Promise<Store> {
       await ask('v3lockpb.Lock/Lock', name, lease);
       await ask('etcdserverpb.Lease/LeaseRevoke', lease);
     },
+    bulk: etcdGateway(nodes.map(({ client }) => client)),
     stop,
   };
 }
