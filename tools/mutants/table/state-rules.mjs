@@ -341,4 +341,18 @@ export const STATE_RULES = [
       ),
     ],
   },
+  {
+    name: 'byte-order-mark-removed',
+    section: '14.3',
+    rule: 'Decoding a request, key or value keeps a leading U+FEFF.',
+    patches: [patch('protocol/utf8', 'ignoreBOM: true', 'ignoreBOM: false')],
+    killers: [test('protocol/utf8', 'keeps a byte order mark at the start of a text')],
+  },
+  {
+    name: 'unpaired-surrogate-counts-three-bytes',
+    section: '14.3',
+    rule: 'All releases compute the same size for an invalid text, and so sign the same error.',
+    patches: [patch('protocol/utf8', ' && !LONE_SURROGATE.test(text)', '')],
+    killers: [test('protocol/utf8', 'counts an unpaired surrogate as two bytes')],
+  },
 ];

@@ -1,16 +1,5 @@
 import * as fc from 'fast-check';
-import {
-  asciiBytes,
-  asciiText,
-  concatBytes,
-  equalBytes,
-  fromBase64Url,
-  fromHex,
-  toBase64Url,
-  toHex,
-  utf8Bytes,
-  utf8Text,
-} from './bytes';
+import { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
@@ -136,77 +125,4 @@ it('equalBytes detects any difference in content or length', () => {
       expect(equalBytes(a, a.subarray(1))).toBe(false);
     }),
   );
-});
-
-describe('the UTF-8 codec', () => {
-  it('matches the Node.js encoding for any text, and round-trips', () => {
-    fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), (text) => {
-        const bytes = utf8Bytes(text);
-        expect(toHex(bytes)).toBe(Buffer.from(text, 'utf8').toString('hex'));
-        expect(utf8Text(bytes)).toBe(text);
-      }),
-    );
-  });
-
-  it('rejects the same random bytes as TextDecoder', () => {
-    const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-    const mixed = fc.array(
-      fc.constantFrom(0x41, 0x80, 0xbf, 0xc0, 0xc3, 0xe2, 0x82, 0xac, 0xed, 0xa0, 0xf0, 0x9f, 0xf5),
-    );
-    fc.assert(
-      fc.property(mixed, (list) => {
-        const bytes = Uint8Array.from(list);
-        let expected: string | undefined;
-        try {
-          expected = strict.decode(bytes);
-        } catch {
-          expect(() => utf8Text(bytes)).toThrow(RangeError);
-          return;
-        }
-        expect(utf8Text(bytes)).toBe(expected);
-      }),
-      { numRuns: 3000 },
-    );
-  });
-
-  it.each(['c080', 'e080af', 'eda080', 'f4908080', 'e282', 'ff'])('rejects the malformed byte sequence %s', (hex) =>
-    expect(() => utf8Text(fromHex(hex))).toThrow('not UTF-8'),
-  );
-
-  it('rejects an unpaired surrogate', () => expect(() => utf8Bytes('a\ud800')).toThrow(RangeError));
-});
-
-describe('the UTF-8 codec on boundary values', () => {
-  const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  const outcomeOf = (read: () => string): string | undefined => {
-    try {
-      return read();
-    } catch {
-      return undefined;
-    }
-  };
-
-  it('round-trips the first and last code point of every block of 128', () => {
-    const codes = Array.from({ length: 0x11_0000 / 64 }, (_, n) => 64 * n + (n % 2) * 63).filter(
-      (code) => code >> 11 !== 0x1b,
-    );
-    const text = codes.map((code) => String.fromCodePoint(code)).join('');
-    const bytes = utf8Bytes(text);
-    expect([Buffer.from(text).equals(bytes), utf8Text(bytes) === text]).toEqual([true, true]);
-  });
-
-  it('agrees with TextDecoder at the boundaries of each multi-byte form', () => {
-    const firsts = [0x7f, 0x80, 0xbf, 0xc0, 0xc1, 0xc2, 0xdf, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xf5, 0xf8, 0xfc, 0xff];
-    const seconds = [0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0];
-    const tails = [[], [0x7f], [0x80], [0xbf], [0xc0], [0x80, 0x7f], [0x80, 0x80], [0xbf, 0xbf], [0x80, 0x80, 0x80]];
-    const all = firsts.flatMap((first) => [
-      [first],
-      ...seconds.flatMap((second) => tails.map((tail) => [first, second, ...tail])),
-    ]);
-    const differing = all
-      .map((bytes) => Uint8Array.from(bytes))
-      .filter((bytes) => outcomeOf(() => utf8Text(bytes)) !== outcomeOf(() => strict.decode(bytes)));
-    expect(differing).toEqual([]);
-  });
 });

@@ -1,17 +1,6 @@
 export { bareToken, bearerProtocol, tokenOfProtocol } from './transport/bearer-protocol';
-export {
-  asciiBytes,
-  asciiText,
-  concatBytes,
-  equalBytes,
-  fromBase64Url,
-  fromHex,
-  toBase64Url,
-  toHex,
-  utf8Bytes,
-  utf8Length,
-  utf8Text,
-} from './bytes';
+export { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
+export { utf8Bytes, utf8Length, utf8Text } from './utf8';
 export {
   blockDigest,
   blockOf,

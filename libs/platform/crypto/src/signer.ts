@@ -52,8 +52,9 @@ export interface ClientSigner {
 
 function signBody(sign: SignFunction, hash: Hash, swarmId: Digest, body: EnvelopeBody): Authentic {
   const bytes = encodeEnvelopeBody(body);
-  const signature = sign(envelopeSigningBytes(swarmId, envelopeBodyHash(hash, bytes)));
-  return assembleEnvelope(hash, body, bytes, signature) as Authentic;
+  const bodyHash = envelopeBodyHash(hash, bytes);
+  const signature = sign(envelopeSigningBytes(swarmId, bodyHash));
+  return assembleEnvelope(hash, body, bytes, signature, bodyHash) as Authentic;
 }
 
 /**

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { canonicalJson } from './canonical-json';
-import { toHex, utf8Bytes } from '../bytes';
+import { toHex } from '../bytes';
+import { utf8Bytes } from '../utf8';
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
@@ -81,6 +82,16 @@ it.each([
   ['an unpaired surrogate', ['\ud83d']],
   ['an unpaired surrogate in a key', { '\ude00': 1 }],
 ])('canonicalJson rejects %s', (_, value) => expect(() => canonicalJson(value)).toThrow(RangeError));
+
+it('canonicalJson writes all fields of each list item when the items have different keys', () => {
+  const items = [{ b: 1, a: 2 }, { b: 3, a: 4 }, { b: 5 }, { b: 6, c: 7 }, { b: 8, d: 9 }, {}, [], null];
+  expect(canonicalJson(items)).toBe('[{"a":2,"b":1},{"a":4,"b":3},{"b":5},{"b":6,"c":7},{"b":8,"d":9},{},[],null]');
+});
+
+it('canonicalJson treats empty and numeric keys, __proto__ and toJSON as ordinary keys', () => {
+  const item = '{"":0,"10":1,"9":2,"__proto__":3,"toJSON":4}';
+  expect(canonicalJson(JSON.parse(`[${item},${item}]`))).toBe(`[${item},${item}]`);
+});
 
 it('canonicalJson round-trips, and returns the same text for any key order', () => {
   const json = fc.jsonValue({ stringUnit: 'binary' });

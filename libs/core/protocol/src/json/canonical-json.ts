@@ -1,5 +1,12 @@
-/** Matches an unpaired surrogate, which has no UTF-8 encoding. */
-const LONE_SURROGATE = /[\ud800-\udfff]/u;
+import { checkUnicode } from '../utf8';
+
+/** The keys of an object, prepared for serializing all objects that have the same keys. */
+interface Layout {
+  /** The keys in the order of `Object.keys`. */
+  readonly keys: readonly string[];
+  /** The keys in canonical order, each with the text that precedes its value. */
+  readonly fields: readonly { readonly key: string; readonly prefix: string }[];
+}
 
 /**
  * Serializes a value as canonical JSON (RFC 8785): no white space, keys sorted by UTF-16 code units, and numbers and
@@ -10,19 +17,49 @@ export function canonicalJson(value: unknown): string {
   if (typeof value === 'string') return canonicalText(value);
   if (typeof value === 'number') {
     if (!Number.isFinite(value)) throw new RangeError(`JSON cannot represent the number ${String(value)}`);
-    return JSON.stringify(value);
+    return String(value);
   }
-  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
+  if (Array.isArray(value)) return canonicalArray(value);
   if (typeof value !== 'object') throw new RangeError(`JSON cannot represent a value of type ${typeof value}`);
-  // By default, sort() compares UTF-16 code units, as RFC 8785 requires.
-  const members = Object.keys(value)
-    .sort()
-    .map((key) => `${canonicalText(key)}:${canonicalJson((value as Readonly<Record<string, unknown>>)[key])}`);
-  return `{${members.join(',')}}`;
+  return canonicalObject(value, layoutOf(value));
 }
 
 function canonicalText(text: string): string {
-  if (LONE_SURROGATE.test(text))
-    throw new RangeError('the text is not valid Unicode: it contains an unpaired surrogate');
-  return JSON.stringify(text);
+  const written = JSON.stringify(text);
+  // `JSON.stringify` escapes an unpaired surrogate, so a text without escapes has none.
+  if (written.length > text.length + 2) checkUnicode(text);
+  return written;
+}
+
+/** Returns the layout of an object. Reuses `previous` if it has the same keys, as the items of a list usually do. */
+function layoutOf(value: object, previous?: Layout): Layout {
+  const keys = Object.keys(value);
+  if (previous?.keys.length === keys.length && keys.every((key, index) => key === previous.keys[index]))
+    return previous;
+  // By default, sort() compares UTF-16 code units, as RFC 8785 requires.
+  const sorted = [...keys].sort();
+  return {
+    keys,
+    fields: sorted.map((key, index) => ({ key, prefix: `${index > 0 ? ',' : ''}${canonicalText(key)}:` })),
+  };
+}
+
+function canonicalObject(value: object, { fields }: Layout): string {
+  let text = '{';
+  for (const { key, prefix } of fields)
+    text += prefix + canonicalJson((value as Readonly<Record<string, unknown>>)[key]);
+  return `${text}}`;
+}
+
+function canonicalArray(items: readonly unknown[]): string {
+  let text = '';
+  let layout: Layout | undefined;
+  for (const item of items) {
+    if (text !== '') text += ',';
+    if (typeof item === 'object' && item !== null && !Array.isArray(item)) {
+      layout = layoutOf(item, layout);
+      text += canonicalObject(item, layout);
+    } else text += canonicalJson(item);
+  }
+  return `[${text}]`;
 }

@@ -99,12 +99,13 @@ export function encodeEnvelopeBody(body: EnvelopeBody): Uint8Array {
  */
 export const envelopeBodyHash = (hash: Hash, body: Uint8Array): Uint8Array => purposeHash(hash, 'envelope-body', body);
 
-/** Combines a body and its signature into an Envelope. */
+/** Combines a body and its signature into an Envelope. A signer passes the `bodyHash` that it has just signed. */
 export function assembleEnvelope(
   hash: Hash,
   body: EnvelopeBody,
   bodyBytes: Uint8Array,
   signature: Uint8Array,
+  bodyHash: Uint8Array = envelopeBodyHash(hash, bodyBytes),
 ): Envelope {
   const bytes = new Writer(bodyBytes.length + signature.length + 2).raw(bodyBytes).short(signature).bytes();
   const summary = new RequestSummary();
@@ -116,7 +117,7 @@ export function assembleEnvelope(
     signature,
     bytes,
     id: purposeDigest(hash, 'envelope', bytes),
-    bodyHash: envelopeBodyHash(hash, bodyBytes),
+    bodyHash,
     signerKey: signerKey(hash, body.signer),
   };
   return new Envelope(fields, body.requests);

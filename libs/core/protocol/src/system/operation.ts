@@ -1,5 +1,6 @@
 import { CAPABILITIES_MAX, type Member, MEMBERS_MAX, PROTOCOL_MAX, REASON_LENGTH_MAX } from '../epochs/epoch-table';
-import { fromBase64Url, utf8Bytes } from '../bytes';
+import { fromBase64Url } from '../bytes';
+import { utf8Bytes } from '../utf8';
 import { isId } from '../ids';
 import { isRefusal, refuse, type Refusal } from './refusal';
 

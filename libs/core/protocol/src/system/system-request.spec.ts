@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
-import { asciiBytes, toBase64Url, toHex, utf8Bytes, utf8Text } from '../bytes';
+import { asciiBytes, toBase64Url, toHex } from '../bytes';
+import { utf8Bytes, utf8Text } from '../utf8';
 import { canonicalJson } from '../json/canonical-json';
 import { VALUE_BYTES_MAX } from '../log/request';
 import {

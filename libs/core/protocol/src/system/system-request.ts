@@ -1,4 +1,5 @@
-import { asciiBytes, concatBytes, fromBase64Url, toBase64Url, utf8Bytes, utf8Text } from '../bytes';
+import { asciiBytes, concatBytes, fromBase64Url, toBase64Url } from '../bytes';
+import { utf8Bytes, utf8Text } from '../utf8';
 import { canonicalJson } from '../json/canonical-json';
 import { digestBytes } from '../hash';
 import { MEMBERS_MAX, type BlsKey } from '../epochs/epoch-table';

@@ -1,4 +1,5 @@
-import { fromBase64Url, toBase64Url, utf8Bytes, utf8Text } from '../bytes';
+import { fromBase64Url, toBase64Url } from '../bytes';
+import { utf8Bytes, utf8Text } from '../utf8';
 
 /** The characters allowed in a WebSocket subprotocol name (a `token` in RFC 9110). */
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/;

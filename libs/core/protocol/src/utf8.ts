@@ -1,0 +1,61 @@
+// Node.js and browsers have these two classes of the WHATWG Encoding Standard. They are deterministic and do no I/O, but
+// are not part of ECMAScript, so a pure library has no types for them.
+declare const TextEncoder: new () => {
+  encode(text: string): Uint8Array;
+  encodeInto(text: string, bytes: Uint8Array): { readonly written: number };
+};
+declare const TextDecoder: new (
+  encoding: 'utf-8',
+  options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string };
+
+const encoder = new TextEncoder();
+/** Without `ignoreBOM`, the decoder would remove U+FEFF from the start of a key or value. */
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** Texts of up to this many code units are encoded in `scratch`, because `encode` allocates outside the heap. */
+const SCRATCH_UNITS = 64 * 1024;
+/** A code unit needs at most three bytes. */
+const scratch = new Uint8Array(3 * SCRATCH_UNITS);
+/** Below this many code units, a loop counts the bytes faster than a call to the encoder. */
+const SHORT_UNITS = 32;
+
+const LONE_SURROGATE = /[\ud800-\udfff]/u;
+const isSurrogate = (unit: number): boolean => unit >= 0xd800 && unit < 0xe000;
+
+/** Throws a RangeError if the text contains an unpaired surrogate, which has no UTF-8 encoding. */
+export function checkUnicode(text: string): void {
+  if (LONE_SURROGATE.test(text))
+    throw new RangeError('the text is not valid Unicode: it contains an unpaired surrogate');
+}
+
+/**
+ * Returns the length of a text in UTF-8 bytes. An unpaired surrogate counts as two bytes, where the encoder would write
+ * three. The count decides which error members sign for an invalid request, so it must not change.
+ */
+export function utf8Length(text: string): number {
+  if (text.length >= SHORT_UNITS && text.length <= SCRATCH_UNITS && !LONE_SURROGATE.test(text))
+    return encoder.encodeInto(text, scratch).written;
+  let bytes = text.length;
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    if (unit >= 0x80) bytes += unit < 0x800 || isSurrogate(unit) ? 1 : 2;
+  }
+  return bytes;
+}
+
+/** Encodes text as UTF-8. Throws a RangeError for an unpaired surrogate. */
+export function utf8Bytes(text: string): Uint8Array {
+  checkUnicode(text);
+  if (text.length > SCRATCH_UNITS) return encoder.encode(text);
+  return scratch.slice(0, encoder.encodeInto(text, scratch).written);
+}
+
+/** Decodes UTF-8. Throws a RangeError for invalid input, including overlong forms and surrogates. */
+export function utf8Text(bytes: Uint8Array): string {
+  try {
+    return decoder.decode(bytes);
+  } catch (cause) {
+    throw new RangeError('not UTF-8', { cause });
+  }
+}
