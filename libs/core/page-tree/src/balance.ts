@@ -1,7 +1,7 @@
 import { branchBytes, childBytes, type Branch } from './branch';
-import { joinLeaves, splitLeaf } from './leaf';
+import { EMPTY_LEAF, firstKeyIn, joinLeaves, leafWith, separatorOf, splitLeaf } from './leaf';
 import { branchNode, childAt, leafNode, type Node } from './node';
-import { PAGE_BYTES, PAGE_BYTES_MIN } from './page';
+import { compareKey, PAGE_BYTES, PAGE_BYTES_MIN } from './page';
 
 // The shape of the tree must depend only on the entries and the order of changes, and never on when versions were
 // committed. Otherwise a member that received the state by state transfer would later compute different digests than
@@ -40,13 +40,42 @@ function splitChild(parent: Branch<Node>, index: number): boolean {
   return true;
 }
 
+/**
+ * Adds a new key in its own leaf, if the child is a leaf that exceeds the page size and therefore has only one entry.
+ * Adding the key to the child and splitting it would give the same two pages, but would copy and hash the large value
+ * again. Returns false, and changes nothing, for any other child or if the key is not new.
+ */
+export function addBesideLargeLeaf(
+  parent: Branch<Node>,
+  index: number,
+  key: Uint8Array,
+  parts: readonly Uint8Array[],
+): boolean {
+  const { branch, bytes } = childAt(parent, index);
+  if (branch !== undefined || bytes.length <= PAGE_BYTES) return false;
+  const order = compareKey(firstKeyIn(bytes), key);
+  if (order === 0) return false;
+  const added = leafWith(EMPTY_LEAF, key, parts);
+  const [left, right] = order < 0 ? [bytes, added] : [added, bytes];
+  parent.children.splice(order < 0 ? index + 1 : index, 0, leafNode(added));
+  parent.separators.splice(index, 0, separatorOf(firstKeyIn(left), firstKeyIn(right)));
+  return true;
+}
+
+/** Merges two adjacent leaves. If one is empty, the other keeps its bytes and its digest. */
+function joinLeafNodes(left: Node, right: Node): Node {
+  if (left.bytes.length === EMPTY_LEAF.length) return right;
+  if (right.bytes.length === EMPTY_LEAF.length) return left;
+  return leafNode(joinLeaves(left.bytes, right.bytes));
+}
+
 /** Merges a child with its right sibling. */
 function joinChildren(parent: Branch<Node>, index: number): void {
   const [left, right] = [childAt(parent, index), childAt(parent, index + 1)];
   const between = parent.separators.splice(index, 1);
   const joined =
     left.branch === undefined || right.branch === undefined
-      ? leafNode(joinLeaves(left.bytes, right.bytes))
+      ? joinLeafNodes(left, right)
       : branchNode({
           separators: [...left.branch.separators, ...between, ...right.branch.separators],
           children: [...left.branch.children, ...right.branch.children],

@@ -4,3 +4,4 @@ export { ENTRY_BYTES_MAX, isLeaf, KEY_BYTES_MAX, PAGE_BYTES, pageDigest, type Pa
 export { PageTree } from './page-tree';
 export { verifyProof, type ProofVerdict } from './proof';
 export { type ReadPage, Version, versionLoader } from './version';
+export { lengthOf } from './leaf';

@@ -44,31 +44,45 @@ export function* entriesIn(leaf: Uint8Array, from: Uint8Array): Generator<readon
     yield [keyAt(leaf, at), valueAt(leaf, at)];
 }
 
+/** Returns the size of a value that is given in parts. */
+export const lengthOf = (parts: readonly Uint8Array[]): number => parts.reduce((sum, { length }) => sum + length, 0);
+
 /**
- * Returns a copy of the leaf with the key set, or removed if `value` is undefined. The copy may exceed the page size.
+ * Returns a copy of the leaf with the key set to the concatenated parts, or removed if `parts` is undefined. The copy may
+ * exceed the page size.
  */
-export function leafWith(leaf: Uint8Array, key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
+export function leafWith(leaf: Uint8Array, key: Uint8Array, parts: readonly Uint8Array[] | undefined): Uint8Array {
   const { start, end } = find(leaf, key);
-  const added = value === undefined ? 0 : ENTRY_HEAD_BYTES + key.length + value.length;
-  const writer = new Writer(leaf.length - (end - start) + added).raw(leaf.subarray(0, start));
-  if (value !== undefined) writer.u16(key.length).u32(value.length).raw(key).raw(value);
+  if (parts === undefined) return concatBytes(leaf.subarray(0, start), leaf.subarray(end));
+  const length = lengthOf(parts);
+  const writer = new Writer(leaf.length - (end - start) + ENTRY_HEAD_BYTES + key.length + length);
+  writer.raw(leaf.subarray(0, start)).u16(key.length).u32(length).raw(key);
+  for (const part of parts) writer.raw(part);
   return writer.raw(leaf.subarray(end)).bytes();
+}
+
+/** Returns a view of the lowest key of a leaf that is not empty. */
+export const firstKeyIn = (leaf: Uint8Array): Uint8Array => keyAt(leaf, FIRST);
+
+/** Returns the shortest key that is greater than `below` and not greater than `above`. */
+export function separatorOf(below: Uint8Array, above: Uint8Array): Uint8Array {
+  let shared = 0;
+  while (shared < below.length && below[shared] === above[shared]) shared++;
+  return above.slice(0, shared + 1);
 }
 
 /** Merges two adjacent leaves. */
 export const joinLeaves = (left: Uint8Array, right: Uint8Array): Uint8Array => concatBytes(left, right.subarray(FIRST));
 
 /**
- * Splits a leaf into two of about equal size. The separator between them is the shortest key that is greater than all
- * left keys and not greater than any right key. Returns undefined if the leaf fits into a page or has only one entry.
+ * Splits a leaf into two of about equal size, with the separator between them. Returns undefined if the leaf fits into a
+ * page or has only one entry.
  */
 export function splitLeaf(leaf: Uint8Array): readonly [Uint8Array, Uint8Array, Uint8Array] | undefined {
   if (leaf.length <= PAGE_BYTES) return undefined;
   let [last, cut] = [FIRST, entryEnd(leaf, FIRST)];
   if (cut === leaf.length) return undefined;
   while (entryEnd(leaf, cut) <= leaf.length / 2) [last, cut] = [cut, entryEnd(leaf, cut)];
-  const [below, above] = [keyAt(leaf, last), keyAt(leaf, cut)];
-  let shared = 0;
-  while (shared < below.length && below[shared] === above[shared]) shared++;
-  return [leaf.slice(0, cut), above.slice(0, shared + 1), concatBytes(EMPTY_LEAF, leaf.subarray(cut))];
+  const separator = separatorOf(keyAt(leaf, last), keyAt(leaf, cut));
+  return [leaf.slice(0, cut), separator, concatBytes(EMPTY_LEAF, leaf.subarray(cut))];
 }

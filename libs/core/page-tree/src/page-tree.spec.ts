@@ -126,6 +126,41 @@ describe('a Merkle B-tree stored in pages', () => {
     expect(pages).toHaveLength(3);
   });
 
+  it('does not write a large value again when a key beside it is added or deleted', () => {
+    const tree = new PageTree(hash);
+    for (const n of [1, 5]) tree.put(keyOf(n), valueOf(n, 30_000));
+    const first = tree.commit();
+    const newLargePages = () =>
+      tree
+        .commit()
+        .pagesBeyond(first)
+        .filter(({ bytes }) => bytes.length > PAGE_BYTES);
+    for (const n of [0, 2, 6]) tree.put(keyOf(n), valueOf(n));
+    expect(newLargePages().length).toBe(0);
+    for (const n of [0, 2, 6]) tree.delete(keyOf(n));
+    expect(newLargePages().length).toBe(0);
+  });
+
+  it('has the same root hash as in release 0.3.0 after puts and deletes of values around the page size', () => {
+    const draw = numbers(4);
+    const sizes = [0, 100, 3982, 3983, 3984, 9000];
+    const tree = new PageTree(hash);
+    for (let n = 0; n < 3000; n++) {
+      const key = keyOf(7 * draw(400));
+      if (draw(3) === 0) tree.delete(key);
+      else tree.put(key, valueOf(n, sizes[draw(sizes.length)]));
+    }
+    expect(tree.commit().digest).toBe('51488bfc9d9e062231c3570ebe50500ab0d69e4167f0284c2defa79db171e998');
+  });
+
+  it('concatenates the parts of a value, and applies the size limit to their sum', () => {
+    const tree = new PageTree(hash);
+    tree.put(keyOf(1), ...['ab', '', 'c'].map(asciiBytes));
+    const half = new Uint8Array(ENTRY_BYTES_MAX / 2);
+    expect(() => tree.put(keyOf(1), half, half)).toThrow(RangeError);
+    expect(text(tree.get(keyOf(1))!)).toBe('abc');
+  });
+
   it('lists entries from a start key, whether or not that key exists', () => {
     const tree = filled(500, 2);
     for (const from of [399, 400])

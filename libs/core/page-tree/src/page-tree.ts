@@ -1,8 +1,8 @@
 import { type Digest, type Hash } from '@concordat/protocol';
-import { balanceChild, balanceRoot, sizeOf } from './balance';
+import { addBesideLargeLeaf, balanceChild, balanceRoot, sizeOf } from './balance';
 import { childIndex, encodeBranch, withChildren } from './branch';
-import { EMPTY_LEAF, leafWith } from './leaf';
-import { childAt, entriesBelow, leafNode, valueBelow, type Node } from './node';
+import { EMPTY_LEAF, leafWith, lengthOf } from './leaf';
+import { branchNode, childAt, entriesBelow, leafNode, valueBelow, type Node } from './node';
 import { ENTRY_BYTES_MAX, KEY_BYTES_MAX, pageDigest } from './page';
 import { Version } from './version';
 
@@ -35,15 +35,17 @@ export class PageTree {
     return entriesBelow(this.root, from);
   }
 
-  /** Stores a copy of the key and the value. Throws a RangeError, without changing the tree, if they are too long. */
-  put(key: Uint8Array, value: Uint8Array): void {
+  /**
+   * Stores a copy of the key and the value, which is the concatenation of `parts`. Throws a RangeError, without changing
+   * the tree, if they are too long.
+   */
+  put(key: Uint8Array, ...parts: readonly Uint8Array[]): void {
     if (key.length > KEY_BYTES_MAX)
       throw new RangeError(`the key has ${key.length} bytes, but the maximum is ${KEY_BYTES_MAX}`);
-    if (key.length + value.length > ENTRY_BYTES_MAX)
-      throw new RangeError(
-        `key and value have ${key.length + value.length} bytes together, but the maximum is ${ENTRY_BYTES_MAX}`,
-      );
-    this.root = balanceRoot(changed(this.root, key, value));
+    const entryBytes = key.length + lengthOf(parts);
+    if (entryBytes > ENTRY_BYTES_MAX)
+      throw new RangeError(`key and value have ${entryBytes} bytes together, but the maximum is ${ENTRY_BYTES_MAX}`);
+    this.root = balanceRoot(changed(this.root, key, parts));
   }
 
   /** Deletes a key. Returns false if the key was absent. */
@@ -79,14 +81,15 @@ export class PageTree {
  * Sets or removes a key below a node, and returns the updated node. An uncommitted branch is updated in place; any
  * other node is copied. The result may need rebalancing.
  */
-function changed(node: Node, key: Uint8Array, value: Uint8Array | undefined): Node {
-  if (node.branch === undefined) return leafNode(leafWith(node.bytes, key, value));
+function changed(node: Node, key: Uint8Array, parts: readonly Uint8Array[] | undefined): Node {
+  if (node.branch === undefined) return leafNode(leafWith(node.bytes, key, parts));
   const { separators, children } = node.branch;
   const branch = node.digest === undefined ? node.branch : { separators: [...separators], children: [...children] };
   const index = childIndex(branch, key);
+  if (parts !== undefined && addBesideLargeLeaf(branch, index, key, parts)) return branchNode(branch);
   const child = childAt(branch, index);
   const bytesBefore = sizeOf(child);
-  branch.children[index] = changed(child, key, value);
+  branch.children[index] = changed(child, key, parts);
   const own: Node =
     branch === node.branch ? node : { digest: undefined, bytes: node.bytes, replaced: new Set(), branch };
   if (balanceChild(branch, index, bytesBefore)) own.replaced = undefined;

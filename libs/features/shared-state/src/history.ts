@@ -1,4 +1,5 @@
-import { concatBytes, Reader, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
+import { lengthOf } from '@concordat/page-tree';
+import { Reader, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
 import { decodeEntry, inSpace, startsWith } from './layout';
 import { BOUNDS } from './limits';
 import { ANSWER_ITEM_BYTES, type Change } from './results';
@@ -82,19 +83,16 @@ export class History {
 
   /**
    * Records a change at the current revision. `body` is the entry for a put, the holder for a lock, or the JSON of a
-   * ticket, policy, budget, halt or applied change.
+   * ticket, policy, budget, halt or applied change. Its parts are copied only by `flush`, and must not change until then.
    */
-  record(kind: Kind, name: Uint8Array, body: Uint8Array = NOTHING): void {
+  record(kind: Kind, name: Uint8Array, ...body: readonly Uint8Array[]): void {
     const { revision } = this.store;
-    const change = new Writer(15 + name.length + body.length)
-      .u64(revision)
-      .u8(KINDS.indexOf(kind))
-      .short(name)
-      .long(body)
-      .bytes();
-    if (this.groupBytes + change.length > GROUP_BYTES) this.flush();
-    this.group.push(change);
-    this.groupBytes += change.length;
+    const bodyBytes = lengthOf(body);
+    const head = new Writer(15 + name.length).u64(revision).u8(KINDS.indexOf(kind)).short(name).u32(bodyBytes).bytes();
+    const changeBytes = head.length + bodyBytes;
+    if (this.groupBytes + changeBytes > GROUP_BYTES) this.flush();
+    this.group.push(head, ...body);
+    this.groupBytes += changeBytes;
     this.groupRevision = revision;
   }
 
@@ -105,7 +103,7 @@ export class History {
   flush(): void {
     const { tree, limits } = this.store;
     if (this.group.length > 0)
-      tree.put(inSpace('history').u64(this.groupRevision).u64(this.groups++).bytes(), concatBytes(...this.group));
+      tree.put(inSpace('history').u64(this.groupRevision).u64(this.groups++).bytes(), ...this.group);
     this.bytes += this.groupBytes;
     [this.group, this.groupBytes] = [[], 0];
     while (this.bytes > limits.history_bytes) {

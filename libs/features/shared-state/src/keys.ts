@@ -2,7 +2,7 @@ import { utf8Bytes, utf8Text } from '@concordat/protocol';
 import {
   decodeEntry,
   decodeEntryHead,
-  encodeEntry,
+  encodeEntryHead,
   ENTRY_HEAD_BYTES,
   later,
   storageKeyOf,
@@ -148,12 +148,14 @@ export class Keys {
       return;
     }
     const { revision } = store;
-    const entry = encodeEntry(
-      { revision, created: before?.created ?? revision, version: (before?.version ?? 0) + 1, lease },
-      value,
-    );
-    store.set(storageKey, entry, stored);
-    history.record('put', storageKey.subarray(1), entry);
+    const head = encodeEntryHead({
+      revision,
+      created: before?.created ?? revision,
+      version: (before?.version ?? 0) + 1,
+      lease,
+    });
+    store.setParts(storageKey, [head, value], stored);
+    history.record('put', storageKey.subarray(1), head, value);
   }
 }
 

@@ -56,14 +56,13 @@ export const ENTRY_HEAD_BYTES = 32;
 /** The metadata of an entry, without its key and value. */
 export type EntryHead = Omit<Entry, 'key' | 'value'>;
 
-/** Encodes the metadata and value of a user's key for storage in the tree. */
-export const encodeEntry = ({ revision, created, version, lease }: EntryHead, value: Uint8Array): Uint8Array =>
-  new Writer(ENTRY_HEAD_BYTES + value.length)
+/** Encodes the metadata of a user's key. In the tree, the value follows it. */
+export const encodeEntryHead = ({ revision, created, version, lease }: EntryHead): Uint8Array =>
+  new Writer(ENTRY_HEAD_BYTES)
     .u64(revision)
     .u64(created)
     .u64(version)
     .u64(lease ?? 0)
-    .raw(value)
     .bytes();
 
 export function decodeEntryHead(stored: Uint8Array): EntryHead {
@@ -72,12 +71,11 @@ export function decodeEntryHead(stored: Uint8Array): EntryHead {
   return { revision, created, version, lease: lease === 0 ? null : lease };
 }
 
-/** Decodes the output of `encodeEntry`. */
-export const decodeEntry = (key: string, stored: Uint8Array): Entry => ({
-  key,
-  value: utf8Text(stored.subarray(ENTRY_HEAD_BYTES)),
-  ...decodeEntryHead(stored),
-});
+/** Decodes the stored metadata and value of a user's key. */
+export function decodeEntry(key: string, stored: Uint8Array): Entry {
+  const { revision, created, version, lease } = decodeEntryHead(stored);
+  return { key, value: utf8Text(stored.subarray(ENTRY_HEAD_BYTES)), revision, created, version, lease };
+}
 
 /** Encodes a ticket, policy, budget or halt for storage in the tree. */
 export const encodeJson = (value: unknown): Uint8Array => utf8Bytes(canonicalJson(value));

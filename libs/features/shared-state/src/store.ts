@@ -1,4 +1,4 @@
-import { PageTree, type Version } from '@concordat/page-tree';
+import { lengthOf, PageTree, type Version } from '@concordat/page-tree';
 import type { Hash, Reader, Writer } from '@concordat/protocol';
 import { startsWith } from './layout';
 import { DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
@@ -33,9 +33,14 @@ export class Store {
 
   /** Writes an entry. A caller that has already read the previous value can pass it as `before`. */
   set(storageKey: Uint8Array, value: Uint8Array, before = this.tree.get(storageKey)): void {
-    this.bytes += growth(storageKey, before, value.length);
+    this.setParts(storageKey, [value], before);
+  }
+
+  /** Like `set`, for a value that is the concatenation of `parts`. */
+  setParts(storageKey: Uint8Array, parts: readonly Uint8Array[], before: Uint8Array | undefined): void {
+    this.bytes += growth(storageKey, before, lengthOf(parts));
     this.steps += WRITE_STEPS;
-    this.tree.put(storageKey, value);
+    this.tree.put(storageKey, ...parts);
   }
 
   remove(storageKey: Uint8Array): void {

@@ -25,10 +25,9 @@ export function answerBytes(value: unknown): number {
   if (typeof value === 'string') return utf8Length(value);
   if (typeof value !== 'object' || value === null) return 0;
   const least = Array.isArray(value) ? NUMBER_BYTES : 0;
-  return Object.values(value).reduce(
-    (sum: number, each) => sum + Math.max(least, answerBytes(each)),
-    ANSWER_ITEM_BYTES,
-  );
+  let bytes = ANSWER_ITEM_BYTES;
+  for (const each of Object.values(value)) bytes += Math.max(least, answerBytes(each));
+  return bytes;
 }
 
 /**
