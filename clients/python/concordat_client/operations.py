@@ -52,6 +52,8 @@ OPERATIONS = {
     "attest_state": Route("POST /api/v1/state/attest", idempotent=True),
     "read_state": Route("POST /api/v1/state/read/{nonce}", idempotent=True),
     "attest_reads": Route("POST /api/v1/state/attest/{epoch}", idempotent=True),
+    "keep_alive": Route("POST /api/v1/state/renew/{counter}", idempotent=True),
+    "attest_renewals": Route("POST /api/v1/state/attest/renewals/{table_hash}", idempotent=True),
     "ask_ticket": Route("POST /api/v1/tickets/ask", idempotent=True, waits=True),
     "upload_arguments": Route("POST /api/v1/tickets/upload", idempotent=True, waits=True),
     "revoke_ticket": Route("POST /api/v1/tickets/revoke", idempotent=True, waits=True),

@@ -14,13 +14,17 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
   lines({
     title: 'State requests by result',
     description:
-      'Writes and linearizable reads. no_quorum: a read had to be ordered. CONFLICT: a client lost a race. LEASE_ENDED: a client renewed its lease too late. STATE_FULL: see the alert StateNearlyFull.',
+      'Writes and linearizable reads. no_quorum: a read or renewal had to be ordered. CONFLICT: a client lost a race. LEASE_ENDED: a client renewed its lease too late. STATE_FULL: see the alert StateNearlyFull.',
     unit: RequestsPerSecond,
     queries: [
       { expr: `max by (result) (rate(state_requests_total{${members}}[$__rate_interval]))`, legend: '{{result}}' },
       {
         expr: `sum by (result) (rate(state_unordered_reads_total{${members}}[$__rate_interval]))`,
         legend: 'unordered reads: {{result}}',
+      },
+      {
+        expr: `sum by (result) (rate(state_keep_alives_total{${members}}[$__rate_interval]))`,
+        legend: 'keep-alives: {{result}}',
       },
       { expr: `max(deriv(state_revision{${members}}[$__rate_interval]))`, legend: 'new revisions' },
     ],

@@ -226,7 +226,7 @@ export const OPERATOR_APPROVALS = [
     name: 'changes-in-protocol-2',
     section: '16',
     rule: 'Protocol 2 has no pending changes.',
-    patches: [patch('shared-state/shared-state', 'readStateRequest(value, hasChanges)', 'readStateRequest(value)')],
+    patches: [patch('shared-state/shared-state', 'readStateRequest(value, protocol)', 'readStateRequest(value)')],
     killers: [
       test(
         'modules/shared-state/approvals',

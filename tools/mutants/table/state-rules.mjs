@@ -293,7 +293,7 @@ export const STATE_RULES = [
     name: 'lease-by-time-of-day',
     section: '14',
     rule: 'A member measures a ttl with a monotonic clock.',
-    patches: [patch('node/state/member-state', 'committee().epoch, monotonicMs())', 'committee().epoch, Date.now())')],
+    patches: [patch('node/state/member-state', 'nowMs: this.ports.monotonicMs()', 'nowMs: Date.now()')],
     killers: [
       test('node/state/member-state', "measures a lease's TTL with the monotonic clock, ignoring wall clock changes"),
     ],

@@ -53,8 +53,8 @@ export const STATE_WAITING = [
     "After a restart, a member resumes a lease's ttl instead of starting it again.",
     [
       'node/state/member-state',
-      'this.clock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored)',
-      'this.clock = new LeaseClock(ports.identity.nodeId)',
+      'new LeaseVoter(ports.identity.nodeId, randomUUID(), ports.savedTimes.restored)',
+      'new LeaseVoter(ports.identity.nodeId, randomUUID())',
     ],
     ['node/state/member-state', "resumes a lease's TTL countdown after a crash, without counting the downtime"],
   ),

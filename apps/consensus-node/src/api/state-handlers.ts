@@ -2,6 +2,7 @@ import { type OPERATIONS, type OperationName } from '@concordat/api';
 import { type Handlers } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
+import { KeepAliveApi } from './keep-alive-api';
 import { type NodeApi } from './node-api';
 import { ReadsApi } from './reads-api';
 import { StateApi } from './state-api';
@@ -19,6 +20,7 @@ export type StateCallName = {
 export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'submit'>): Handlers<StateCallName> {
   const [state, views, attested] = [new StateApi(member), new StateViews(member), new AttestedApi(member, proposals)];
   const reads = new ReadsApi(member);
+  const keepAlives = new KeepAliveApi(member);
   const tickets = new TicketsApi(member, state);
   return {
     get_key: (request, call) => state.get(request, call),
@@ -30,6 +32,8 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     watch_state: (request) => attested.watch(request),
     grant_lease: (request) => state.order('grant', request),
     renew_leases: (request) => state.order('renew', request),
+    keep_alive: (request) => keepAlives.renew(request),
+    attest_renewals: (request) => keepAlives.attest(request),
     revoke_lease: (request) => state.order('revoke', request),
     acquire_lock: (request) => state.acquire(request),
     release_lock: (request) => state.release(request),

@@ -37,6 +37,7 @@ import { type AskValidator, askValidator } from '../requests/ask-validator';
 import { createOrder } from '../requests/order-request';
 import { askAttester } from '../state/attesters';
 import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';
+import { askToAcknowledge, KeepAlives } from '../state/keep-alives';
 import { MemberState } from '../state/member-state';
 import { askReader, UnorderedReads } from '../state/unordered-reads';
 import { SavedTimes } from '../state/saved-times';
@@ -82,6 +83,7 @@ export class ConsensusMember implements MemberPort {
   readonly ballots: MemberBallots;
   readonly shared: MemberState;
   readonly reads: UnorderedReads;
+  readonly keepAlives: KeepAlives;
   readonly confirmations: EpochConfirmations;
   readonly control: Control;
   readonly live: MemberPort['live'];
@@ -180,6 +182,16 @@ export class ConsensusMember implements MemberPort {
       sign: (bytes) => this.shared.attesters.sign(bytes),
       ask: askReader(bus, genesis.swarm),
       counts: metrics.state.unorderedReads,
+    });
+    this.keepAlives = new KeepAlives({
+      swarmId,
+      committee: () => this.committee,
+      self: () => this.self,
+      barrier: this.reads.signer,
+      accept: (keepAlive) => this.shared.acceptKeepAlive(keepAlive, now()),
+      sign: (bytes) => this.shared.attesters.sign(bytes),
+      ask: askToAcknowledge(bus, genesis.swarm),
+      counts: metrics.state.keepAlives,
     });
     this.confirmations = new EpochConfirmations(this, askToConfirm(bus, genesis.swarm));
     this.clientSweeper = buildSweeper(this, order, (time) => this.host.runtime.replica.expiredClients(time));

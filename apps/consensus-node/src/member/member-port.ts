@@ -37,6 +37,7 @@ import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
 import { type MemberState } from '../state/member-state';
+import { type KeepAlives } from '../state/keep-alives';
 import { type UnorderedReads } from '../state/unordered-reads';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
 import { type MemberLogger } from '../telemetry/member-log';
@@ -142,6 +143,8 @@ export interface MemberPort {
   >;
   /** Answers reads without ordering them. */
   readonly reads: UnorderedReads;
+  /** Renews leases without ordering the renewals. */
+  readonly keepAlives: KeepAlives;
   /** Confirms the current epoch to clients. */
   readonly confirmations: EpochConfirmations;
   /** Handles the commands of guards and operators. */

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { ApiError } from '@concordat/api';
 import {
   resultsOf,
@@ -10,10 +11,13 @@ import { sharedStateModule } from '@concordat/modules';
 import {
   encodeStateRequest,
   LeaseClock,
+  LeaseVoter,
   type Elapsed,
   type Lease,
   type Result,
   type StateView,
+  type VerifiedKeepAlive,
+  type VoterInput,
 } from '@concordat/shared-state';
 import { Waiters } from '../clocks/waiters';
 import { type OrderRequest } from '../requests/order-request';
@@ -47,7 +51,7 @@ export class MemberState {
   /** True after `stop`. Callers can then no longer wait. */
   hasStopped = false;
   private readonly results = new RecentResults();
-  private readonly clock: LeaseClock;
+  private readonly voter: LeaseVoter;
   private readonly ticketClock: LeaseClock;
   private readonly waiters = new Waiters<() => boolean>();
   private waiting = 0;
@@ -60,7 +64,7 @@ export class MemberState {
     this.attesters = new Attesters(ports);
     // The timers for leases and the timers for tickets are restored from one list of elapsed times, keyed by id. A
     // lease and a ticket never have the same id, because each id is the revision that created the lease or ticket.
-    this.clock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored);
+    this.voter = new LeaseVoter(ports.identity.nodeId, randomUUID(), ports.savedTimes.restored);
     this.ticketClock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored);
   }
 
@@ -79,7 +83,12 @@ export class MemberState {
 
   /** Returns the time until this member considers the lease expired, unless it is renewed. */
   leftMs(lease: Lease): number {
-    return this.clock.leftMs(lease, this.ports.monotonicMs());
+    return this.voter.clock.leftMs(lease, this.ports.monotonicMs());
+  }
+
+  /** See `LeaseVoter.accept`. */
+  acceptKeepAlive(keepAlive: VerifiedKeepAlive, clockMs: number): boolean {
+    return this.voter.accept(this.voterInput(), keepAlive, clockMs);
   }
 
   /**
@@ -150,9 +159,13 @@ export class MemberState {
     return this.ports.savedTimes.close(this.elapsed());
   }
 
+  private voterInput(): VoterInput {
+    return { view: this.view, committee: this.ports.committee(), nowMs: this.ports.monotonicMs() };
+  }
+
   private elapsed(): Elapsed[] {
     const nowMs = this.ports.monotonicMs();
-    return [...this.clock.elapsed(nowMs), ...this.ticketClock.elapsed(nowMs)];
+    return [...this.voter.clock.elapsed(nowMs), ...this.ticketClock.elapsed(nowMs)];
   }
 
   /**
@@ -172,8 +185,8 @@ export class MemberState {
   private onTimer(): void {
     const { committee, order, monotonicMs, clock } = this.ports;
     this.timer = undefined;
-    const leases = this.clock.look(this.view.leases, committee().epoch, monotonicMs());
-    if (leases.length > 0) void order('state', encodeStateRequest({ op: 'expire', leases }), 'critical');
+    for (const request of this.voter.look(this.voterInput()))
+      void order('state', encodeStateRequest(request), 'critical');
     const tickets = this.ticketClock.look(this.view.tickets.registry.timed, committee().epoch, monotonicMs(), clock());
     if (tickets.length > 0) void order('state', encodeStateRequest({ op: 'expire_tickets', tickets }), 'critical');
     this.ports.savedTimes.saveIfDue(monotonicMs(), () => this.elapsed());

@@ -35,18 +35,26 @@ export class ReadSigner {
 
   /** Waits for the read barrier, and answers the questions. Resolves with undefined if this member cannot answer. */
   async answer(epoch: number, questions: readonly ReadQuestion[]): Promise<OwnStatement | undefined> {
-    const { swarmId, replica, isRunning, sign } = this.ports;
+    const { swarmId, sign } = this.ports;
     const committee = this.ports.committee();
     if (committee.epoch !== epoch) return undefined;
+    return this.afterBarrier(() => {
+      const view = this.ports.view();
+      const evaluations = view.evaluate(questions);
+      const content = statementContent(nativeHash, questions, view.revision, evaluations);
+      const attestation = sign(statementBytes({ hash: nativeHash, swarmId, committee }, content));
+      return attestation && { statement: { ...content, ...attestation }, evaluations };
+    });
+  }
+
+  /** Waits for the read barrier, and then calls `respond`. Resolves with undefined if this member must not respond. */
+  async afterBarrier<T>(respond: () => T): Promise<T | undefined> {
+    const { replica, isRunning } = this.ports;
     const gate = createReadGate(replica);
     if (gate() === 'wait' && this.waiters.size < BARRIER_WAITERS_MAX) await this.until(() => gate() !== 'wait');
     // No `await` may separate this check from the signature.
     if (gate() !== 'answer' || !isRunning()) return undefined;
-    const view = this.ports.view();
-    const evaluations = view.evaluate(questions);
-    const content = statementContent(nativeHash, questions, view.revision, evaluations);
-    const attestation = sign(statementBytes({ hash: nativeHash, swarmId, committee }, content));
-    return attestation && { statement: { ...content, ...attestation }, evaluations };
+    return respond();
   }
 
   /** Call this after the member has executed a batch or installed a state. */

@@ -259,6 +259,7 @@ export class FakeMember implements MemberPort {
   readonly sharing = new FakeSharing(this, MEMBER_KEYS);
   readonly readers = new FakeReaders(this, this.sharing, MEMBER_KEYS);
   readonly reads = this.readers.reads;
+  readonly keepAlives = this.readers.keepAlives;
   readonly confirmations: EpochConfirmations = new EpochConfirmations(this, (node, nonce) =>
     this.sharing.confirm(node, nonce),
   );

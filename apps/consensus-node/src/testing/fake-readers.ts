@@ -1,14 +1,18 @@
-import { signatureSuite } from '@concordat/crypto';
+import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type NodeId, toBase64Url } from '@concordat/protocol';
-import { type ReadQuestion } from '@concordat/shared-state';
+import { acknowledgementBytes, type KeepAlive, keepAliveDigest, type ReadQuestion } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
+import { KeepAlives } from '../state/keep-alives';
 import { ReadSigner, type ReadSignerPorts } from '../state/read-signer';
 import { UnorderedReads } from '../state/unordered-reads';
 import { type FakeSharing } from './fake-sharing';
 
-/** The real unordered reads for a fake member, with simulated peers that have the same state. */
+/** The real unordered reads and keep-alives for a fake member, with simulated peers that have the same state. */
 export class FakeReaders {
   readonly reads: UnorderedReads;
+  readonly keepAlives: KeepAlives;
+  /** The number of keep-alives in each request to a peer. */
+  readonly roundSizes: number[] = [];
   /** The requests that the member has sent to its peers. */
   readonly asked: { readonly node: NodeId; readonly questions: readonly ReadQuestion[] }[] = [];
   readonly counted = { ok: 0, no_quorum: 0 };
@@ -20,7 +24,7 @@ export class FakeReaders {
   /** `keys` contains the keys of all members, in the order of the member table. */
   constructor(
     private readonly owner: Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'self'>,
-    private readonly sharing: Pick<FakeSharing, 'state' | 'faults'>,
+    private readonly sharing: Pick<FakeSharing, 'state' | 'faults' | 'member'>,
     private readonly keys: readonly { readonly privateKey: Uint8Array }[],
   ) {
     const replica = { readBarrier: () => this.barrier, state: () => this };
@@ -32,6 +36,24 @@ export class FakeReaders {
       ask: (...request) => this.answer(...request),
       counts: { inc: (result, reads?: number) => void (this.counted[result] += reads ?? 1) },
     });
+    this.keepAlives = new KeepAlives({
+      ...this.portsOf(owner.nodeId),
+      self: () => owner.self,
+      barrier: this.reads.signer,
+      accept: (keepAlive) => sharing.member.acceptKeepAlive(keepAlive, Date.now()),
+      ask: (node, _, keepAlives) => this.acknowledge(node, keepAlives),
+      counts: { inc: (result) => void this.counted[result]++ },
+    });
+  }
+
+  private acknowledge(node: NodeId, keepAlives: readonly KeepAlive[]): Promise<unknown> {
+    this.roundSizes.push(keepAlives.length);
+    const fault = this.sharing.faults[node];
+    if (fault === 'silent') return new Promise(() => undefined);
+    if (fault === 'refuses') return Promise.reject(new Error('refused'));
+    const digests = keepAlives.map((each) => keepAliveDigest(nativeHash, each));
+    const bytes = acknowledgementBytes(this.owner, fault === 'lies' ? [] : digests);
+    return Promise.resolve({ ...this.portsOf(node).sign(bytes), digests });
   }
 
   private portsOf(node: NodeId): ReadSignerPorts {

@@ -105,20 +105,22 @@ export class Deduplication {
 
   /**
    * Removes the clients whose entries have expired at `logTime`. Called only at checkpoints. Gateways are never
-   * removed: there are few of them, and they never restart their nonces.
+   * removed: there are few of them, and they never restart their nonces. The clients in `retained` also stay.
    */
-  forget(logTime: Millis): void {
+  forget(logTime: Millis, retained?: ReadonlySet<string>): void {
     for (const [key, client] of this.clients) {
       if (!key.startsWith('c:') || client.forgetAfter >= logTime) continue;
+      if (retained?.has(key.slice(2)) === true) continue;
       this.clients.delete(key);
       this.sortedKeys = undefined;
     }
   }
 
   /** Returns the number of clients that `forget` would remove at `logTime`. Does not change the table. */
-  countExpired(logTime: Millis): number {
+  countExpired(logTime: Millis, retained?: ReadonlySet<string>): number {
     let count = 0;
-    for (const [key, { forgetAfter }] of this.clients) if (forgetAfter < logTime && key.startsWith('c:')) count++;
+    for (const [key, { forgetAfter }] of this.clients)
+      if (forgetAfter < logTime && key.startsWith('c:') && retained?.has(key.slice(2)) !== true) count++;
     return count;
   }
 

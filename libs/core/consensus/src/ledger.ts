@@ -186,7 +186,7 @@ export class Ledger {
 
   /** Returns the number of client entries that a checkpoint at this log time would remove. */
   expiredClients(logTime: Millis): number {
-    return this.deduplication.countExpired(logTime);
+    return this.deduplication.countExpired(logTime, this.modules.retainedClients());
   }
 
   /** Executes the next sequence; `batch` is undefined for the null batch. */
@@ -221,7 +221,7 @@ export class Ledger {
    * expired clients from the state. Every member does that at the same sequence, so the states stay equal.
    */
   checkpoint(): { readonly content: CheckpointContent; readonly tree: StateTree } {
-    this.deduplication.forget(this.time);
+    this.deduplication.forget(this.time, this.modules.retainedClients());
     const tree = stateTreeOf(this.hash, this.encode());
     const { boundary, nextTable } = this;
     const nextTableHash = nextTable === undefined ? ZERO_DIGEST : epochTableHash(this.hash, nextTable);

@@ -29,6 +29,7 @@ export type HashPurpose =
   | 'state-answer'
   | 'read-answer'
   | 'read-statement'
+  | 'keep-alive'
   | 'ticket-arguments'
   | 'ticket-result'
   | 'checkpoint'

@@ -106,6 +106,7 @@ export {
 } from './epochs/operators';
 export {
   hasFastPath,
+  hasKeepAlive,
   hasLockRequest,
   hasOperatorThreshold,
   hasQuietMode,

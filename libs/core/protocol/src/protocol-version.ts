@@ -5,7 +5,7 @@ import type { EpochTable } from './epochs/epoch-table';
  * release that changes how anything is validated, executed or signed must increase this number. It must apply the
  * change only in epochs that use the new version.
  */
-export const PROTOCOL_VERSION = 3;
+export const PROTOCOL_VERSION = 4;
 
 /** Returns the protocol of an epoch: the newest that all its members support. */
 export const protocolOf = ({ members }: Pick<EpochTable, 'members'>): number =>
@@ -42,3 +42,6 @@ export const hasOperatorThreshold = (table: Pick<EpochTable, 'members'>): boolea
 
 /** Returns true if a STATUS of this epoch may announce the quiet interval (Spec §10.1). */
 export const hasQuietMode = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;
+
+/** Returns true if leases can be renewed without ordering (Spec §14.12). */
+export const hasKeepAlive = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;

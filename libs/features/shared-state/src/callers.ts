@@ -66,7 +66,7 @@ export class Callers {
     const own = signerKey.slice(2);
     const id = as === undefined ? own : this.delegator(own, as);
     if (id === undefined) return fail('NOT_PERMITTED', 'as: the signature does not hold for this client');
-    return { id, isOperator: this.signers.operatorIds.has(id) };
+    return { id, isOperator: this.signers.operatorIds.has(id), signer: own };
   }
 
   private delegator(delegate: string, as: Delegation): string | undefined {

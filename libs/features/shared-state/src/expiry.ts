@@ -9,7 +9,7 @@ export interface ExpiryVotes {
   readonly epoch: number;
 }
 
-/** A lease or an open ticket: an item that times out when f + 1 members vote that it has expired. */
+/** A lease or an open ticket: an item that times out when enough members vote that it has expired. */
 export interface Timed extends ExpiryVotes {
   readonly id: number;
   readonly ttlMs: number;
@@ -25,6 +25,8 @@ export interface Timed extends ExpiryVotes {
    * started its timer late.
    */
   readonly endsAt?: number;
+  /** Present for an unordered lease. */
+  readonly renewer?: string;
 }
 
 /**
@@ -43,3 +45,7 @@ export function withExpiryVote({ epoch }: Committee, votes: ExpiryVotes, node: s
  */
 export const hasEnoughExpiryVotes = (committee: Committee, { expiredBy }: ExpiryVotes): boolean =>
   committee.hasHonest(expiredBy.flatMap((name) => committee.indexOf(name) ?? []));
+
+/** Returns true if a quorum has voted for expiry. It shares an honest member with every quorum of acknowledgements. */
+export const hasExpiryQuorum = (committee: Committee, { expiredBy }: ExpiryVotes): boolean =>
+  committee.isQuorum(expiredBy.flatMap((name) => committee.indexOf(name) ?? []));

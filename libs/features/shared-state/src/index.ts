@@ -14,6 +14,7 @@ export {
   type Comparison,
   type Delegation,
   encodeStateRequest,
+  isMemberOperation,
   isRead,
   type OperationName as StateOperationName,
   RELATIONS,
@@ -91,3 +92,18 @@ export {
 export { createReadGate, type ReadingReplica } from './reads/read-gate';
 export { type OwnStatement, ReadRound, type RoundStep } from './reads/read-round';
 export { type ReadBasis, type ReadStatement, statementBytes, statementContent } from './reads/statement';
+export {
+  type Acknowledgement,
+  acknowledgementBytes,
+  isAcknowledged,
+  verifyAcknowledgement,
+} from './keep-alive/acknowledgement';
+export {
+  type KeepAlive,
+  keepAliveDigest,
+  ROUND_BOUNDS,
+  signKeepAlive,
+  type VerifiedKeepAlive,
+  verifyKeepAlive,
+} from './keep-alive/keep-alive';
+export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';

@@ -11,6 +11,7 @@ export const SPACES = {
   pendingChange: 0x50,
   retainedArguments: 0x52,
   upload: 0x55,
+  voteGeneration: 0x56,
   cancelledCall: 0x58,
   attachment: 0x61,
   budget: 0x62,

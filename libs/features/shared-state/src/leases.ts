@@ -1,9 +1,10 @@
 import { Reader, Writer, type Committee } from '@concordat/protocol';
-import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from './expiry';
+import { hasEnoughExpiryVotes, hasExpiryQuorum, withExpiryVote, type Renewal } from './expiry';
 import { inSpace } from './layout';
 import { BOUNDS } from './limits';
 import type { Caller } from './namespaces';
-import { fail, full, type Failure } from './results';
+import type { LeaseTerms } from './requests';
+import { fail, full, type Failure, type Outcomes } from './results';
 import type { Store } from './store';
 
 /** A lease as stored in the shared state. */
@@ -19,12 +20,16 @@ export interface Lease {
   /** The members that have voted for expiry since the last renewal. `epoch` is the epoch in which they voted. */
   readonly expiredBy: readonly string[];
   readonly epoch: number;
+  /** Present for an unordered lease: the client whose keep-alives renew it (Spec §14.12). */
+  readonly renewer?: string;
 }
 
 /** The storage key of an item attached to a lease: a user's key or a lock. */
 export type Attached = Uint8Array;
 
 const NOTHING = new Uint8Array(0);
+/** Added to the stored ttl of a lease that has a renewer. */
+const UNORDERED_BIT = 2 ** 31;
 const leaseKey = (id: number): Uint8Array => inSpace('lease', 8).u64(id).bytes();
 const attachmentKey = (id: number, item: Attached): Uint8Array =>
   inSpace('attachment', 8 + item.length)
@@ -35,24 +40,31 @@ const attachmentKey = (id: number, item: Attached): Uint8Array =>
 /** Returns the number of bytes by which attaching an item grows the state. */
 export const attachmentBytes = (item: Attached): number => 9 + item.length;
 
-function encodeLease({ owner, ttlMs, renewals, attached, epoch, expiredBy }: Lease): Uint8Array {
-  const writer = new Writer(80).text(owner).u32(ttlMs).u64(renewals).u16(attached).u64(epoch);
+/** Returns the fields with which `grant` and `lock` describe their lease. */
+export const grantedOf = ({ id, renewer }: Lease): Outcomes['grant'] =>
+  renewer === undefined ? { lease: id } : { lease: id, unordered: true };
+
+function encodeLease({ owner, ttlMs, renewals, attached, epoch, expiredBy, renewer }: Lease): Uint8Array {
+  const storedTtl = renewer === undefined ? ttlMs : ttlMs + UNORDERED_BIT;
+  const writer = new Writer(128).text(owner).u32(storedTtl).u64(renewals).u16(attached).u64(epoch);
+  if (renewer !== undefined) writer.text(renewer);
   for (const node of expiredBy) writer.text(node);
   return writer.bytes();
 }
 
 function decodeLease(id: number, stored: Uint8Array): Lease {
   const reader = new Reader(stored);
-  const [owner, ttlMs, renewals, attached, epoch] = [
+  const [owner, storedTtl, renewals, attached, epoch] = [
     reader.text(),
     reader.u32(),
     reader.u64(),
     reader.u16(),
     reader.u64(),
   ];
+  const renewer = storedTtl >= UNORDERED_BIT && { renewer: reader.text() };
   const expiredBy: string[] = [];
   while (reader.left > 0) expiredBy.push(reader.text());
-  return { id, owner, ttlMs, renewals, attached, expiredBy, epoch };
+  return { id, owner, ttlMs: storedTtl % UNORDERED_BIT, renewals, attached, expiredBy, epoch, ...renewer };
 }
 
 /**
@@ -86,18 +98,25 @@ export class Leases {
   }
 
   /** Creates a lease, if the state has room for it and for `moreBytes` that the same request will add. */
-  grant({ id: owner }: Caller, ttlMs: number, moreBytes = 0): { readonly lease: number } | Failure {
+  grant({ id: owner, signer }: Caller, terms: LeaseTerms, moreBytes = 0): Outcomes['grant'] | Failure {
     const { store } = this;
+    const { ttl_ms: ttlMs, unordered = false } = terms;
+    if (unordered && (signer === undefined || ttlMs > BOUNDS.unorderedTtlMsMax))
+      return fail(
+        'INVALID_FIELD',
+        `unordered: requires a signing key and a ttl of at most ${BOUNDS.unorderedTtlMsMax} ms`,
+      );
     const { leases, owner_leases: ofOne } = store.limits;
     if (this.byId.size >= leases) return full('leases', leases);
     if ((this.ofOwner.get(owner) ?? 0) >= ofOne) return full('owner_leases', ofOne);
-    const lease = { id: store.revision + 1, owner, ttlMs, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
+    const ordered = { id: store.revision + 1, owner, ttlMs, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
+    const lease = unordered && signer !== undefined ? { ...ordered, renewer: signer } : ordered;
     const lack = store.lackOfRoom(leaseKey(lease.id).length + encodeLease(lease).length + moreBytes);
     if (lack !== undefined) return lack;
     store.revision++;
     this.count(owner, 1);
     this.keep(lease);
-    return { lease: lease.id };
+    return grantedOf(lease);
   }
 
   /**
@@ -122,14 +141,14 @@ export class Leases {
     this.renewed.clear();
   }
 
-  /** Records a member's expiry vote. Returns true if f + 1 members have now voted. */
+  /** Records a member's expiry vote. Returns true if enough members have now voted. */
   isExpired(committee: Committee, node: string, [id, renewals]: Renewal): boolean {
     const lease = this.byId.get(id);
     if (lease?.renewals !== renewals) return false;
     const votes = withExpiryVote(committee, lease, node);
     if (votes === undefined) return false;
     this.keep({ ...lease, ...votes });
-    return hasEnoughExpiryVotes(committee, votes);
+    return lease.renewer === undefined ? hasEnoughExpiryVotes(committee, votes) : hasExpiryQuorum(committee, votes);
   }
 
   /** Returns a failure if attaching `more` additional keys or locks would exceed the limit for one lease. */

@@ -17,6 +17,8 @@ export const BOUNDS = {
   attached: 256,
   ttlMsMin: 500,
   ttlMsMax: DAY_MS,
+  /** The maximum ttl of a lease that keep-alives renew. A restart of members can prolong such a lease by its ttl. */
+  unorderedTtlMsMax: 30_000,
   permits: 1000,
   /** The maximum number of holders and waiters of one lock. */
   queue: 4096,

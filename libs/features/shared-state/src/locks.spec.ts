@@ -93,7 +93,7 @@ describe('a lock request', () => {
   });
 
   it('that creates its own lease is rejected as an unknown operation in the older protocol version 2', () => {
-    const unknown = validateRequest({ op: 'unknown' }, false);
-    expect([lock(1), cancel(1)].map((request) => validateRequest(request, false))).toEqual([unknown, unknown]);
+    const unknown = validateRequest({ op: 'unknown' }, 2);
+    expect([lock(1), cancel(1)].map((request) => validateRequest(request, 2))).toEqual([unknown, unknown]);
   });
 });

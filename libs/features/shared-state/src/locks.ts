@@ -2,7 +2,7 @@ import { invariant, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
 import { CancelledCalls } from './cancelled-calls';
 import { encodeHolder } from './history';
 import { inSpace, later, storageKeyOf } from './layout';
-import type { Lease } from './leases';
+import { grantedOf, type Lease } from './leases';
 import { BOUNDS } from './limits';
 import type { Caller } from './namespaces';
 import type { Parts } from './parts';
@@ -52,10 +52,8 @@ export class Locks {
   }
 
   /** Creates a lease that acquires the lock or joins its queue. A repeated request renews and returns the same lease. */
-  lock(
-    caller: Caller,
-    { name, ttl_ms: ttlMs, call_id: callId, permits = 1, value = '', queue = true }: Lock,
-  ): Outcomes['lock'] | Failure {
+  lock(caller: Caller, request: Lock): Outcomes['lock'] | Failure {
+    const { name, call_id: callId, permits = 1, value = '', queue = true } = request;
     const { leases, namespaces } = this.parts;
     const forbidden = namespaces.refusal(caller, name);
     if (forbidden !== undefined) return forbidden;
@@ -68,12 +66,13 @@ export class Locks {
     if (earlier !== undefined) {
       // The caller cannot know which copy created the lease, so it must be able to count the ttl from this one.
       leases.renew(caller, [earlier.lease]);
-      return { lease: earlier.lease, ...acquireOutcome(earlier.fence, claims.indexOf(earlier) - permits) };
+      const lease = leases.all.get(earlier.lease) as Lease;
+      return { ...grantedOf(lease), ...acquireOutcome(earlier.fence, claims.indexOf(earlier) - permits) };
     }
     if (claims.length >= permits && !queue) return { lease: null, fence: null, ahead: null };
     if (claims.length >= BOUNDS.queue) return full('queue', BOUNDS.queue);
     const terms = { permits, callId, value: utf8Bytes(value) };
-    const granted = leases.grant(caller, ttlMs, claimBytes(lock, terms));
+    const granted = leases.grant(caller, request, claimBytes(lock, terms));
     return isFailure(granted) ? granted : { ...granted, ...this.join(lock, claims, granted.lease, terms) };
   }
 

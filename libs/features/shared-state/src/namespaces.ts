@@ -9,6 +9,8 @@ export interface Caller {
   /** The client id; empty if a gateway signed the request for a caller without a key. */
   readonly id: string;
   readonly isOperator: boolean;
+  /** The client that signed the envelope. It differs from `id` under a delegation, and is absent for a gateway. */
+  readonly signer?: string;
 }
 
 /** Returns a NOT_PERMITTED failure unless the caller is an operator. */

@@ -1,4 +1,4 @@
-import { canonicalJson, utf8Text } from '@concordat/protocol';
+import { canonicalJson, PROTOCOL_VERSION, utf8Text } from '@concordat/protocol';
 import { changeShapes } from './changes/shapes';
 import type { ChangeOperation } from './changes/types';
 import {
@@ -71,7 +71,10 @@ const LOCK_SHAPES = {
 } as const;
 
 const SHAPES: Readonly<
-  Record<Exclude<OperationName, (ChangeOperation | ArgumentsOperation)['op'] | keyof typeof LOCK_SHAPES>, Shape>
+  Record<
+    Exclude<OperationName, (ChangeOperation | ArgumentsOperation)['op'] | keyof typeof LOCK_SHAPES | 'begin_votes'>,
+    Shape
+  >
 > = {
   get: [{ key }],
   list: [{ prefix }, { after: key, limit: integer(1, BOUNDS.keysAtOnce), keys_only: flag }],
@@ -106,17 +109,30 @@ const delegation = { as: object({ key: base64Url, signature: base64Url }) };
  * known ones, and members sign it.
  */
 const ofProtocol2 = operation(SHAPES, delegation);
-const ofProtocol3 = operation(
-  { ...SHAPES, ...changeShapes(SHAPES), ...LARGE_ARGUMENT_SHAPES, ...LOCK_SHAPES },
+const SHAPES_3 = { ...SHAPES, ...changeShapes(SHAPES), ...LARGE_ARGUMENT_SHAPES, ...LOCK_SHAPES };
+const ofProtocol3 = operation(SHAPES_3, delegation);
+const ofProtocol4 = operation(
+  {
+    ...SHAPES_3,
+    grant: [SHAPES.grant[0], { unordered: flag }],
+    lock: [LOCK_SHAPES.lock[0], { ...lockOptions, unordered: flag }],
+    expire: [SHAPES.expire[0], { epoch: count, generation: count }],
+    begin_votes: [{ run_id: callId }],
+  },
   delegation,
 );
 
+function checkOf(protocol: number): Check {
+  if (protocol >= 4) return ofProtocol4;
+  return protocol === 3 ? ofProtocol3 : ofProtocol2;
+}
+
 /**
  * Validates a JSON value as a request. Returns a failure that names the first invalid field, or undefined if the
- * request is valid. `hasChanges` is false in an epoch of protocol 2.
+ * request is valid in the given protocol.
  */
-export function validateRequest(json: unknown, hasChanges = true): Failure | undefined {
-  const wrong = (hasChanges ? ofProtocol3 : ofProtocol2)(json);
+export function validateRequest(json: unknown, protocol = PROTOCOL_VERSION): Failure | undefined {
+  const wrong = checkOf(protocol)(json);
   if (wrong === undefined) return undefined;
   return fail('INVALID_FIELD', wrong.startsWith('.') ? wrong.slice(1) : `request${wrong}`);
 }
@@ -125,12 +141,12 @@ export function validateRequest(json: unknown, hasChanges = true): Failure | und
  * Parses and validates an encoded request. Only canonical JSON is accepted, so that two parsers cannot interpret the
  * same bytes differently.
  */
-export function readStateRequest(bytes: Uint8Array, hasChanges = true): StateRequest | Failure {
+export function readStateRequest(bytes: Uint8Array, protocol = PROTOCOL_VERSION): StateRequest | Failure {
   try {
     const written = utf8Text(bytes);
     const json: unknown = JSON.parse(written);
     // Validate the shape first, so that `canonicalJson` never recurses into a deeply nested value.
-    const failure = validateRequest(json, hasChanges);
+    const failure = validateRequest(json, protocol);
     if (failure !== undefined || canonicalJson(json) === written) return failure ?? (json as StateRequest);
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;

@@ -83,10 +83,27 @@ export interface Acquire {
   readonly queue?: boolean;
 }
 
-/** A `grant` and an `acquire` in one request. Requires protocol 3. */
-export interface Lock extends Omit<Acquire, 'op' | 'lease'> {
-  readonly op: 'lock';
+/** The terms of a new lease. */
+export interface LeaseTerms {
   readonly ttl_ms: number;
+  /** If true, the envelope's signer can renew the lease with keep-alives (Spec §14.12). Requires protocol 4. */
+  readonly unordered?: boolean;
+}
+
+/**
+ * A member's vote that it has seen no renewal of the listed leases for a full ttl. For an unordered lease, the vote
+ * counts only in the given epoch and vote generation.
+ */
+export interface Expire {
+  readonly op: 'expire';
+  readonly leases: readonly Renewal[];
+  readonly epoch?: number;
+  readonly generation?: number;
+}
+
+/** A `grant` and an `acquire` in one request. Requires protocol 3. */
+export interface Lock extends Omit<Acquire, 'op' | 'lease'>, LeaseTerms {
+  readonly op: 'lock';
   /** A unique id that the caller chooses. It identifies the lease until the caller has learned the lease's id. */
   readonly call_id: string;
 }
@@ -104,7 +121,7 @@ export type StateOperation =
   | Delete
   | { readonly op: 'delete_prefix'; readonly prefix: string }
   | Txn
-  | { readonly op: 'grant'; readonly ttl_ms: number }
+  | ({ readonly op: 'grant' } & LeaseTerms)
   | { readonly op: 'renew'; readonly leases: readonly number[] }
   | { readonly op: 'revoke'; readonly lease: number }
   | Acquire
@@ -115,11 +132,9 @@ export type StateOperation =
   | ({ readonly op: 'set_limits' } & Partial<Limits>)
   /** `writers` lists client ids. Null removes the namespace. */
   | { readonly op: 'set_namespace'; readonly prefix: string; readonly writers: readonly string[] | null }
-  /**
-   * A member's vote that the listed leases have expired: the member has seen no new renewal of any of them for a full
-   * TTL.
-   */
-  | { readonly op: 'expire'; readonly leases: readonly Renewal[] }
+  | Expire
+  /** Begins a new vote generation of the member that signed it. Requires protocol 4. */
+  | { readonly op: 'begin_votes'; readonly run_id: string }
   /** A no-op that only occupies a position in the log. */
   | { readonly op: 'tick' }
   | TicketOperation
@@ -148,6 +163,12 @@ const READS: ReadonlySet<OperationName> = new Set([
   'list_changes',
   ...TICKET_READS,
 ]);
+
+/** The operations that only a member's gateway may sign. */
+export type MemberOperation = Extract<StateOperation, { op: 'expire' | 'expire_tickets' | 'begin_votes' }>;
+
+export const isMemberOperation = (operation: StateOperation): operation is MemberOperation =>
+  operation.op === 'expire' || operation.op === 'expire_tickets' || operation.op === 'begin_votes';
 
 /** Returns true for operations that never change the state. */
 export const isRead = ({ op }: StateOperation): boolean => READS.has(op);

@@ -87,7 +87,8 @@ export interface Outcomes
   delete: { readonly deleted: number };
   delete_prefix: { readonly deleted: number; readonly more: boolean };
   txn: { readonly succeeded: boolean; readonly results: readonly StepResult[] };
-  grant: { readonly lease: number };
+  /** `unordered` is present if keep-alives can renew the lease. */
+  grant: { readonly lease: number; readonly unordered?: true };
   /** `ended` lists the leases that were not renewed, because they have ended or belong to another client. */
   renew: { readonly ended: readonly number[] };
   /**
@@ -96,7 +97,7 @@ export interface Outcomes
    */
   acquire: { readonly fence: number | null; readonly ahead: number | null };
   /** `lease` is null if the lock is held and the caller did not join the queue. */
-  lock: Outcomes['acquire'] & { readonly lease: number | null };
+  lock: Outcomes['acquire'] & { readonly lease: number | null; readonly unordered?: true };
   cancel_lock: Outcomes['release'];
   release: { readonly released: boolean };
   get_lock: { readonly lock: LockState };

@@ -1,5 +1,5 @@
 import type { Version } from '@concordat/page-tree';
-import { hasOperatorThreshold, utf8Text, type Envelope, type Reader, type Writer } from '@concordat/protocol';
+import { protocolOf, utf8Text, type Envelope, type Reader, type Writer } from '@concordat/protocol';
 import { answerBytes, WorkLimit } from './work-limit';
 import { Callers, WITHOUT_KEY, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
@@ -8,6 +8,7 @@ import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
 import type { Signers } from './changes/signers';
 import type { OperatorRequest } from './changes/subject';
 import { History, type Changes, type Scan, type WatchQuestion } from './history';
+import { VoteGenerations, type VoteGeneration } from './keep-alive/vote-generations';
 import { Keys } from './keys';
 import { SPACES } from './layout';
 import { Leases, type Lease } from './leases';
@@ -17,8 +18,14 @@ import { forOperators, Namespaces, type Caller, type Namespace } from './namespa
 import { readStateRequest, validateRequest } from './read-request';
 import { unchangedSince, writesOnlyKeys, type Evaluation } from './reads/evaluation';
 import { isUnorderedRead, type ReadQuestion, type UnorderedRead } from './reads/question';
-import type { Renewal } from './expiry';
-import type { List, StateOperation, StateRequest } from './requests';
+import {
+  isMemberOperation,
+  type Expire,
+  type List,
+  type MemberOperation,
+  type StateOperation,
+  type StateRequest,
+} from './requests';
 import { fail, isFailure, type Entry, type LockState, type Outcomes, type Result } from './results';
 import { Store } from './store';
 import { TicketHandler, type TicketView } from './tickets/ticket-handler';
@@ -44,6 +51,8 @@ export interface StateView {
   readonly namespaces: readonly Namespace[];
   readonly tickets: TicketView;
   readonly operatorChanges: ChangeView;
+  /** Returns a member's current vote generation (Spec §14.12), if it has begun one. */
+  voteGeneration(node: string): VoteGeneration | undefined;
   get(key: string): Entry | null;
   list(question: Omit<List, 'op'>): Outcomes['list'];
   lock(name: string): LockState;
@@ -80,6 +89,7 @@ export class SharedState implements StateView {
   private readonly store: Store;
   private readonly history: History;
   private readonly leaseTable: Leases;
+  private readonly generations: VoteGenerations;
   private readonly spaces: Namespaces;
   private readonly keys: Keys;
   private readonly locks: Locks;
@@ -99,6 +109,7 @@ export class SharedState implements StateView {
     const store = new Store(basis.hash, from);
     const parts = { store, history: new History(store), leases: new Leases(store), namespaces: new Namespaces(store) };
     [this.store, this.history, this.leaseTable, this.spaces] = [store, parts.history, parts.leases, parts.namespaces];
+    this.generations = new VoteGenerations(store);
     this.keys = new Keys(parts);
     this.locks = new Locks(parts);
     this.tickets = new TicketHandler(parts, basis);
@@ -148,6 +159,10 @@ export class SharedState implements StateView {
 
   get namespaces(): readonly Namespace[] {
     return this.spaces.all;
+  }
+
+  voteGeneration(node: string): VoteGeneration | undefined {
+    return this.generations.of(node);
   }
 
   get(key: string): Entry | null {
@@ -200,9 +215,9 @@ export class SharedState implements StateView {
   /** Returns a function that executes the encoded requests of one envelope, one per call. `time` is the log time. */
   executorOf(envelope: Signed, time: number): (value: Uint8Array) => Result {
     const workLimit = new WorkLimit('envelope');
-    const hasChanges = hasOperatorThreshold(this.basis.committee.table);
+    const protocol = protocolOf(this.basis.committee.table);
     return (value) => {
-      const request = readStateRequest(value, hasChanges);
+      const request = readStateRequest(value, protocol);
       if (isFailure(request)) return { revision: this.revision, ...request };
       const outcome = this.within([workLimit, this.batchLimit], request, () => this.execute(envelope, request, time));
       if (!writesOnlyKeys(request) && !isUnorderedRead(request)) this.lastOtherChange = this.revision;
@@ -240,7 +255,7 @@ export class SharedState implements StateView {
   }
 
   private readWithin(workLimits: readonly WorkLimit[], read: UnorderedRead): object {
-    const failure = validateRequest(read, hasOperatorThreshold(this.basis.committee.table));
+    const failure = validateRequest(read, protocolOf(this.basis.committee.table));
     if (failure !== undefined) return failure;
     // The read comes from the network. Executing a write here would change only this member's state.
     if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'op: must be a read that needs no ordering');
@@ -262,15 +277,16 @@ export class SharedState implements StateView {
   private execute(envelope: Signed, request: StateRequest, time: number): object {
     const caller = this.callers.of(envelope, request.as);
     if (isFailure(caller)) return caller;
-    if (request.op !== 'expire' && request.op !== 'expire_tickets')
+    if (!isMemberOperation(request))
       return caller.isOperator && this.callers.signers.threshold > 1
         ? this.loneOperators.execute(caller, request, time, (limited) => this.run(limited, request, time))
         : this.run(caller, request, time);
     const { signer } = envelope;
     if (signer.kind !== 'gateway') return fail('NOT_PERMITTED', 'only members call leases expired');
-    return request.op === 'expire'
-      ? this.expire(signer.nodeId, request.leases)
-      : this.tickets.expire(signer.nodeId, request.tickets, time);
+    if (request.op === 'expire_tickets') return this.tickets.expire(signer.nodeId, request.tickets, time);
+    if (request.op === 'expire') this.expire(signer.nodeId, request);
+    else this.generations.begin(signer.nodeId, request.run_id);
+    return {};
   }
 
   private runApproved(request: OperatorRequest, time: number): object {
@@ -280,11 +296,7 @@ export class SharedState implements StateView {
     return outcome;
   }
 
-  private run(
-    caller: Caller,
-    request: Exclude<StateOperation, { op: 'expire' | 'expire_tickets' }>,
-    time: number,
-  ): object {
+  private run(caller: Caller, request: Exclude<StateOperation, MemberOperation>, time: number): object {
     const { store, keys, locks, leaseTable } = this;
     switch (request.op) {
       case 'get':
@@ -302,7 +314,7 @@ export class SharedState implements StateView {
       case 'txn':
         return transact({ store, keys, locks }, caller, request);
       case 'grant':
-        return leaseTable.grant(caller, request.ttl_ms);
+        return leaseTable.grant(caller, request);
       case 'renew':
         return leaseTable.renew(caller, request.leases);
       case 'revoke':
@@ -350,12 +362,14 @@ export class SharedState implements StateView {
     return {};
   }
 
-  private expire(node: string, renewals: readonly Renewal[]): object {
+  private expire(node: string, { leases: renewals, epoch, generation }: Expire): void {
+    const { committee } = this.basis;
+    const isCurrent = epoch === committee.epoch && generation === this.generations.of(node)?.generation;
     for (const renewal of renewals) {
       const lease = this.leases.get(renewal[0]);
-      if (lease !== undefined && this.leaseTable.isExpired(this.basis.committee, node, renewal)) this.end(lease);
+      if (lease === undefined || (lease.renewer !== undefined && !isCurrent)) continue;
+      if (this.leaseTable.isExpired(committee, node, renewal)) this.end(lease);
     }
-    return {};
   }
 
   /**

@@ -66,6 +66,7 @@ export class WorkLimit {
   private spentOn(request: StateOperation): { bytes: number; steps: number } | undefined {
     if (request.op === 'renew' || request.op === 'expire') return undefined;
     if (request.op === 'expire_tickets' || request.op === 'halt') return undefined;
+    if (request.op === 'begin_votes') return undefined;
     if (request.op === 'approve_change' || request.op === 'withdraw_change') return undefined;
     return isRead(request) ? this.reads : this.writes;
   }

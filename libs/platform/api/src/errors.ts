@@ -66,6 +66,7 @@ export const ERRORS = {
   BALLOT_REFUSED: [409, 'The request violates the rules of the ballot.'],
   CHANGE_REFUSED: [409, 'The change violates the membership rules, or resumes a halt that does not exist.'],
   NO_READ_QUORUM: [409, 'No quorum returned equal results for unordered reads. Send them to `submit_state_reads`.'],
+  NO_RENEWAL_QUORUM: [409, 'No quorum acknowledged a keep-alive. Send `renew` to `submit_state`.'],
   CONFLICT: [
     409,
     'The key does not have the expected revision (see `details.entry`), or the lock exists with a different number of permits.',

@@ -50,7 +50,7 @@ describe('the table of API operations', () => {
     );
   });
 
-  it('assigns each NATS endpoint to one service, and to one operation or a list/get pair', () => {
+  it('assigns each NATS endpoint to one service, and to operations that their path parameters distinguish', () => {
     const verbs = SERVICES.flatMap(endpointsOf);
     expect(twice(verbs)).toEqual([]);
     // No endpoint name may start with another endpoint's name and a dot. Its subject could be confused with
@@ -61,7 +61,8 @@ describe('the table of API operations', () => {
     expect(ALL_OPERATIONS.filter(({ name, verb }) => verbs.includes(name) && verb !== name)).toEqual([]);
     for (const shared of twice(ALL_OPERATIONS.flatMap(({ verb }) => verb ?? []))) {
       const sharing = ALL_OPERATIONS.filter(({ verb }) => verb === shared);
-      expect([shared, sharing.map((each) => pathFields(each).length > 0)]).toEqual([shared, [false, true]]);
+      const plain = sharing.filter((each) => pathFields(each).length === 0);
+      expect([shared, plain, twice(sharing.flatMap(pathFields))]).toEqual([shared, [sharing[0]], []]);
     }
   });
 
@@ -74,6 +75,7 @@ describe('the table of API operations', () => {
       'attest_state',
       'read_state',
       'attest_reads',
+      'attest_renewals',
       'override_protection',
     ]);
   });

@@ -15,6 +15,7 @@ import { STATE } from './operations/state';
 import { EPOCH_CONFIRMATION, EPOCHS, SWARM } from './operations/swarm';
 import { SWARM_KEY } from './operations/swarm-key';
 import { TICKETS } from './operations/tickets';
+import { KEEP_ALIVES } from './operations/keep-alives';
 import { UNORDERED_READS } from './operations/unordered-reads';
 
 /** Every operation of every service, by name. Run `npm run generate` after a change. */
@@ -22,6 +23,7 @@ export const OPERATIONS = {
   ...PROPOSALS,
   ...STATE,
   ...UNORDERED_READS,
+  ...KEEP_ALIVES,
   ...TICKETS,
   ...SWARM,
   ...EPOCHS,

@@ -54,6 +54,12 @@ export function createStateMetrics({
       'result',
       ['ok', 'no_quorum'] as const,
     ),
+    keepAlives: closed(
+      'state_keep_alives_total',
+      'Keep-alives that this member received from holders, by result: `ok`, or `no_quorum` if the renewal had to be ordered.',
+      'result',
+      ['ok', 'no_quorum'] as const,
+    ),
     leasesExpired: counter('state_leases_expired_total', 'Leases that expired because they were not renewed.'),
     sample(view: Pick<StateView, 'revision' | 'usage' | 'limits'>): void {
       const { usage, limits } = view;

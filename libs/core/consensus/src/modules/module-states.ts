@@ -51,6 +51,11 @@ export class ModuleStates {
     for (const { machine } of this.all) machine.endBatch?.();
   }
 
+  /** Returns the ids of the clients that any module retains. */
+  retainedClients(): ReadonlySet<string> {
+    return new Set(this.all.flatMap(({ machine }) => [...(machine.retainedClients?.() ?? [])]));
+  }
+
   beginEpoch(context: ModuleContext): void {
     for (const { machine } of this.all) machine.beginEpoch(context);
   }

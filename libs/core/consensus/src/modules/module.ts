@@ -91,6 +91,8 @@ export interface StateMachine<View = unknown, Result = unknown> {
   view(): View;
   /** Called after each sequence, also if the batch had no request for this module or was the null batch. */
   endBatch?(): void;
+  /** Returns the ids of the clients whose records stay in the client table even if they are idle (Spec §9.5). */
+  retainedClients?(): Iterable<string>;
   /**
    * Returns the page tree of a state that is too large to encode at every checkpoint. The engine stores and transfers
    * only the pages that changed. At most one module of a list may have this method.

@@ -103,3 +103,18 @@ it.each([
     expect(effects.filter(({ kind }) => kind === 'refused' || kind === 'admitted')).toMatchObject([effect]);
   },
 );
+
+describe('the deduplication record of an idle client', () => {
+  it('stays for as long as the client has a lease that it renews with keep-alives', () => {
+    const ledger = testLedger(testCommittee(4, { protocol: 4 }), STANDARD_MODULES);
+    const grant = { op: 'grant', ttl_ms: 500 } as const;
+    execute(ledger, asking('A', { ...grant, unordered: true }), asking('B', grant));
+    const later = 10_000_000 as Millis;
+    expect(ledger.expiredClients(later)).toBe(1);
+    ledger.execute(2 as Sequence, createBatch(portableHash, later, [asking('B', PUT)]));
+    ledger.checkpoint();
+    expect(ledger.clients).toBe(1);
+    execute(ledger, asking('A', { op: 'revoke', lease: 1 }, { nonce: 2n, expiresAt: later }));
+    expect(ledger.expiredClients((2 * later) as Millis)).toBe(1);
+  });
+});

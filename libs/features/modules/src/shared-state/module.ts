@@ -27,6 +27,10 @@ export const sharedStateModule: Module<StateView, Result> = {
         open = undefined;
         state.endBatch();
       },
+      // The holder of an unordered lease orders nothing, but must be able to order a renewal while the table is full.
+      *retainedClients() {
+        for (const { renewer } of state.leases.values()) if (renewer !== undefined) yield renewer;
+      },
       pages() {
         const version = state.commit();
         return version === undefined ? undefined : { version, revision: state.revision };

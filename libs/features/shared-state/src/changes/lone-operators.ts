@@ -29,7 +29,7 @@ export class LoneOperators {
     if (request.op === 'halt') return this.haltRefusal(operator.id, request, time) ?? run(operator);
     // Resuming a halt that does not exist changes nothing.
     if (request.op === 'resume' && this.halts.get(request) === undefined) return run(operator);
-    const outcome = run({ id: operator.id, isOperator: false });
+    const outcome = run({ ...operator, isOperator: false });
     const lacksRights = isFailure(outcome) && outcome.error === 'NOT_PERMITTED';
     return lacksRights && OPERATOR_OPERATIONS.some((op) => op === request.op)
       ? this.thresholdRequired('this request needs operator rights')

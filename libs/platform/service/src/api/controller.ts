@@ -55,7 +55,7 @@ export const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since
   !sharing.some(({ since }) => RELEASES_WITH_REQUIRED_ENDPOINTS.includes(since));
 
 function endpointMethod(endpoint: string, first: NamedOperation, sharing: readonly NamedOperation[]): Method {
-  const read = natsReader(first, sharing[1]);
+  const read = natsReader(first, ...sharing.slice(1));
   const extras = {
     raw: first.raw !== undefined,
     inFlightMax: first.inFlightMax,

@@ -69,20 +69,20 @@ function readEnvelope(envelope: unknown, header: Call['header']): ReadRequest {
 
 /**
  * Returns a function that parses an operation's request from a NATS payload. A list operation may share its NATS
- * endpoint with an operation that returns a single item. In that case, pass the latter as `item`, so that its fields
- * are also accepted. Two POST operations on one endpoint have no fields in common, so only one schema applies.
+ * endpoint with an operation that returns a single item. In that case, pass the latter in `others`, so that its fields
+ * are also accepted. POST operations on one endpoint have no fields in common, so only one schema applies.
  */
 export function natsReader(
   operation: Operation,
-  item?: Operation,
+  ...others: readonly Operation[]
 ): (payload: unknown, header: Call['header'], written: Uint8Array) => ReadRequest {
   const own = (operation.request ?? fields({})) as z.ZodObject;
   if (operation.raw === 'envelope') return readEnvelope;
+  const [item] = others;
   if (item?.http?.startsWith('POST') === true) {
-    const readOwn = natsReader(operation);
-    const readItem = natsReader(item);
-    return (payload, ...rest) =>
-      (selectOperation([operation, item], payload) === item ? readItem : readOwn)(payload, ...rest);
+    const first = { ...operation, read: natsReader(operation) };
+    const readers = [first, ...others.map((each) => ({ ...each, read: natsReader(each) }))];
+    return (payload, ...rest) => (selectOperation(readers, payload) ?? first).read(payload, ...rest);
   }
   if (operation.document === undefined) {
     const schema = item === undefined ? own : own.extend((item.request as z.ZodObject).partial().shape);
