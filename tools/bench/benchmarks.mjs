@@ -23,6 +23,12 @@ export const BENCHMARKS = {
     args: '[pbft | hotstuff | both]',
     processes: true,
   },
+  'held-locks': {
+    file: 'swarm/held-locks.ts',
+    about: 'how many renewals of 100 held locks are ordered',
+    args: '[pbft | hotstuff | both] [SECONDS]',
+    processes: true,
+  },
   delay: {
     file: 'swarm/delay.ts',
     about: 'the latency of each call with 20 ms of delay between members',

@@ -30,6 +30,11 @@ export interface Channel {
   /** Executes a validated request. Rejects with a StateError if the request fails. */
   execute(request: StateOperation, limits: CallLimits): Promise<AtRevision>;
   /**
+   * Renews unordered leases with a keep-alive, or else with an ordered request. The timeout must not exceed their ttls.
+   * Absent if the client has no signing key.
+   */
+  keepAlive?(leases: readonly number[], limits: CallLimits): Promise<Outcomes['renew']>;
+  /**
    * Verifies a member's response to a watch, and resolves with its changes. Rejects with an UnprovenError if it is
    * invalid.
    */

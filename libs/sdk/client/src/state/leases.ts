@@ -1,4 +1,4 @@
-import { BOUNDS } from '@concordat/shared-state';
+import { BOUNDS, type Outcomes } from '@concordat/shared-state';
 import { disposal } from '../swarm/disposal';
 import { TIMEOUT_MS, unlessAborted } from '../swarm/waiting';
 import { type Channel, order, callLimitsOf } from './channel';
@@ -23,6 +23,8 @@ export const revocationMs = (ttlMs: number): number => Math.min(TIMEOUT_MS, Math
 interface TrackedLease {
   readonly id: number;
   readonly ttlMs: number;
+  /** Whether keep-alives renew the lease (Spec §14.12). */
+  readonly isUnordered: boolean;
   readonly ended: AbortController;
   /**
    * The time at which this client considers the lease expired: one ttl after it sent the last successful request to
@@ -53,20 +55,26 @@ export class Leases {
     const limits = callLimitsOf(options);
     for (let { timeoutMs } = limits; timeoutMs > 0; timeoutMs = inSteps(leftMs(limits))) {
       const askedMs = performance.now();
-      const { lease: id } = await order(this.channel, { op: 'grant', ttl_ms: ttlMs }, { ...options, timeoutMs });
+      const granted = await order(this.channel, { op: 'grant', ...this.termsOf(ttlMs) }, { ...options, timeoutMs });
       // It is safe to abandon the new lease here: it has no keys or locks yet, and will expire.
       this.closing.throwIfAborted();
-      const lease = this.adopt(id, ttlMs, askedMs);
+      const lease = this.adopt(granted, ttlMs, askedMs);
       if (lease !== undefined) return lease;
     }
     throw new StateError('LEASE_ENDED', `the swarm did not grant a lease within its ttl of ${ttlMs} ms`);
   }
 
+  /** Returns the fields with which a request creates a lease that this client will renew. */
+  termsOf(ttlMs: number): { readonly ttl_ms: number; readonly unordered?: true } {
+    const isUnordered = this.channel.keepAlive !== undefined && ttlMs <= BOUNDS.unorderedTtlMsMax;
+    return { ttl_ms: ttlMs, ...(isUnordered && { unordered: true }) };
+  }
+
   /** Starts to renew a lease that was requested at `askedMs`. Returns undefined if the lease may have expired. */
-  adopt(id: number, ttlMs: number, askedMs: number): HeldLease | undefined {
+  adopt({ lease: id, unordered }: Outcomes['grant'], ttlMs: number, askedMs: number): HeldLease | undefined {
     const times = { endMs: askedMs + ttlMs, renewalMs: askedMs + this.intervalMs(ttlMs) };
     return performance.now() < times.endMs
-      ? this.keep({ id, ttlMs, ended: new AbortController(), ...times })
+      ? this.keep({ id, ttlMs, isUnordered: unordered === true, ended: new AbortController(), ...times })
       : undefined;
   }
 
@@ -149,26 +157,30 @@ export class Leases {
   }
 
   /**
-   * Renews all leases when any of them is due. It does not wait for a previous renewal to finish, because that request
-   * may be stuck at an unresponsive member.
+   * Renews all ordered or all unordered leases when any of them is due. It does not wait for a previous renewal to
+   * finish, because that request may be stuck at an unresponsive member.
    */
   private wake(): void {
     this.sleep();
     const held = [...this.kept.values()].filter((lease) => this.isHeld(lease));
     const nowMs = performance.now();
-    if (held.some(({ renewalMs }) => renewalMs <= nowMs))
-      for (let at = 0; at < held.length; at += BOUNDS.leasesAtOnce)
-        void this.renew(held.slice(at, at + BOUNDS.leasesAtOnce));
+    for (const isUnordered of [false, true]) {
+      const leases = held.filter((lease) => lease.isUnordered === isUnordered);
+      if (leases.some(({ renewalMs }) => renewalMs <= nowMs))
+        for (let at = 0; at < leases.length; at += BOUNDS.leasesAtOnce)
+          void this.renew(leases.slice(at, at + BOUNDS.leasesAtOnce), isUnordered);
+    }
     for (const { renewalMs, endMs } of this.kept.values()) this.wakeAt(Math.min(renewalMs, endMs));
   }
 
-  private async renew(leases: readonly TrackedLease[]): Promise<void> {
+  private async renew(leases: readonly TrackedLease[], isUnordered: boolean): Promise<void> {
     const askedMs = performance.now();
     for (const lease of leases) lease.renewalMs = askedMs + this.intervalMs(lease.ttlMs);
     const timeoutMs = Math.min(TIMEOUT_MS, ...leases.map(({ ttlMs }) => ttlMs));
     const request = { op: 'renew', leases: leases.map(({ id }) => id) } as const;
+    const keepAlive = isUnordered ? this.channel.keepAlive?.(request.leases, callLimitsOf({ timeoutMs })) : undefined;
     // Ignore a failed renewal. If no later one succeeds, each lease's signal aborts when the lease expires.
-    const answer = await order(this.channel, request, { timeoutMs }).catch(() => undefined);
+    const answer = await (keepAlive ?? order(this.channel, request, { timeoutMs })).catch(() => undefined);
     if (answer === undefined) return;
     const ended = new Set(answer.ended);
     for (const lease of leases) {

@@ -42,7 +42,7 @@ export class LockRequest {
   /** Sends the request. Call `abandon` if this rejects. */
   async send(signal: AbortSignal): Promise<Started> {
     const { request, ttlMs, timeoutMs } = this.wanted;
-    const lock = { ...request, op: 'lock', ttl_ms: ttlMs, call_id: this.callId } as const;
+    const lock = { ...request, op: 'lock', ...this.leases.termsOf(ttlMs), call_id: this.callId } as const;
     signal.throwIfAborted();
     // `close` waits only for the cancellations that have begun when its signal has aborted.
     const forget = onAbort(this.closing, () => void this.cancelInBackground());
@@ -52,7 +52,7 @@ export class LockRequest {
       const joined = await order(this.channel, lock, { timeoutMs, signal });
       signal.throwIfAborted();
       if (joined.lease === null) throw timedOut(request.name, 0);
-      const lease = this.leases.adopt(joined.lease, ttlMs, askedMs);
+      const lease = this.leases.adopt({ ...joined, lease: joined.lease }, ttlMs, askedMs);
       if (lease !== undefined) return { lease, joined };
     } catch (thrown) {
       this.isInDoubt = signal.aborted || hasCode(thrown, 'UNKNOWN_OUTCOME');

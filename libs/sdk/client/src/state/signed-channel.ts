@@ -4,6 +4,7 @@ import {
   type Digest,
   type Envelope,
   equalBytes,
+  hasKeepAlive,
   hasSharedState,
   type Millis,
   type Request,
@@ -23,6 +24,7 @@ import {
   isFailure,
   isRead,
   isUnorderedRead,
+  type Outcomes,
   type Question,
   type Result,
   type StateOperation,
@@ -40,8 +42,9 @@ import type { Proofs } from '../swarm/proofs';
 import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
 import { afterTurn, unlessAborted } from '../swarm/waiting';
-import { type Channel, callLimitsOf } from './channel';
+import { type Channel, callLimitsOf, type Outcome } from './channel';
 import { hedged } from './hedged';
+import { KeepAliveSender } from './keep-alive-sender';
 import { leftMs, Members, type CallLimits } from './members';
 import { QuorumReader } from './quorum-reader';
 import { ReadQueue } from './read-queue';
@@ -69,6 +72,7 @@ interface Signed {
 
 /** One signing key, with its queue of envelopes. */
 interface Lane {
+  readonly signer: ClientSigner;
   readonly envelopes: Envelopes<EnvelopeOutcome>;
   readonly as?: Delegation;
   /**
@@ -109,6 +113,8 @@ const OF_OPERATORS: ReadonlySet<string> = new Set([
 ]);
 /** How long such an operation waits before it is sent again with the operator's own key. */
 const RESERVED_AFTER_MS = 1_000;
+/** The shares of a renewal's timeout after which the renewal is also ordered, and after which its keep-alive ends. */
+const KEEP_ALIVE_SHARE = { alone: 1 / 4, total: 1 / 2 };
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
 const reads = new WeakSet<Uint8Array>();
@@ -121,6 +127,7 @@ export class SignedChannel implements Channel {
   readonly renewalMaxMs: number;
   private readonly swarmId: Digest;
   private readonly readQueue: ReadQueue;
+  private readonly keepAlives: KeepAliveSender;
   private usual: Lane | undefined;
   /**
    * The separate signing key and queue for lease renewals, which let renewals overtake a burst of writes. With a shared
@@ -140,6 +147,8 @@ export class SignedChannel implements Channel {
     this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
     this.renewalMaxMs = trust.genesis.table.requestLifetimeMaxMs / RENEWALS_PER_LIFETIME;
     const reader = new QuorumReader({ link, trust, proofs, closed, swarmId: this.swarmId, confirmer: this.confirmer });
+    const { members, confirmer } = this;
+    this.keepAlives = new KeepAliveSender({ members, confirmer, trust, proofs, swarmId: this.swarmId });
     this.readQueue = new ReadQueue({
       unordered: (unordered, timeoutMs) => reader.read(unordered, timeoutMs),
       ordered: (read, limits) => this.order(read, limits),
@@ -150,6 +159,16 @@ export class SignedChannel implements Channel {
     if (isUnorderedRead(operation)) return this.readQueue.read(operation, limits);
     if (!isRead(operation)) this.readQueue.onWrite(operation);
     return this.order(operation, limits);
+  }
+
+  keepAlive(leases: readonly number[], limits: CallLimits): Promise<Outcomes['renew']> {
+    let ordering: Promise<Outcomes['renew']> | undefined;
+    const order = (): Promise<Outcomes['renew']> =>
+      (ordering ??= this.order({ op: 'renew', leases }, limits) as Promise<Outcome<'renew'>>);
+    const briefly = { ...limits, timeoutMs: limits.timeoutMs * KEEP_ALIVE_SHARE.total };
+    const sending = this.keepAlives.send(this.usualLane().signer, leases, this.deadlineIn(HARMLESS_MS), briefly);
+    const renewing = sending.then(() => ({ ended: [] }), order);
+    return hedged(renewing, limits.timeoutMs * KEEP_ALIVE_SHARE.alone, order);
   }
 
   /**
@@ -183,10 +202,16 @@ export class SignedChannel implements Channel {
 
   private async executeIn(lane: Lane, operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
     const { envelopes, as } = lane;
-    const value = encodeStateRequest(as === undefined ? operation : { ...operation, as });
+    const request = as === undefined ? operation : { ...operation, as };
+    let value = encodeStateRequest(request);
     if (value.length > STATE_REQUEST_BYTES_MAX)
       throw invalid('request', `has ${value.length} bytes as JSON, but the limit is ${STATE_REQUEST_BYTES_MAX}`);
     if (!this.confirmer.isPrepared) await this.confirmer.prepare(limits);
+    // A new client learns of a protocol upgrade only in `prepare`, so callers set `unordered` in every protocol.
+    if ('unordered' in request && !hasKeepAlive(this.parts.proofs.epochs.newest.table)) {
+      const { unordered: _, ...ordered } = request;
+      value = encodeStateRequest(ordered);
+    }
     const isReading = isRead(operation);
     if (isReading) reads.add(value);
     // The swarm's protocol may be too old for the shared state. Test this with a read first, because the client cannot
@@ -247,15 +272,17 @@ export class SignedChannel implements Channel {
     });
   }
 
-  private requestOf(operation: StateOperation, value: Uint8Array, timeoutMs: number): Request {
+  private deadlineIn(durationMs: number): Millis {
     const { requestLifetimeMaxMs, logTimeBoundMs } = this.parts.proofs.epochs.newest.table;
-    const isHarmless = isRead(operation) || ['renew', 'revoke', 'cancel_lock'].includes(operation.op);
     // Members limit how far ahead a request's deadline may be. Use at most half of that limit, in case this machine's
     // clock is ahead.
     const reachMs = Math.max(1, (requestLifetimeMaxMs - logTimeBoundMs) / 2);
-    const expiresAt = Math.floor(
-      Date.now() + Math.min(reachMs, Math.max(timeoutMs, isHarmless ? HARMLESS_MS : 0)),
-    ) as Millis;
+    return Math.floor(Date.now() + Math.min(reachMs, durationMs)) as Millis;
+  }
+
+  private requestOf(operation: StateOperation, value: Uint8Array, timeoutMs: number): Request {
+    const isHarmless = isRead(operation) || ['renew', 'revoke', 'cancel_lock'].includes(operation.op);
+    const expiresAt = this.deadlineIn(Math.max(timeoutMs, isHarmless ? HARMLESS_MS : 0));
     const priority = operation.op === 'renew' ? 'high' : 'normal';
     return { category: 'state', priority, proposer: '', expiresAt, value, metadata: NOTHING };
   }
@@ -281,11 +308,11 @@ export class SignedChannel implements Channel {
     const submit = (envelope: Envelope, terms: SubmitOptions): Promise<EnvelopeOutcome> =>
       this.submit(submitter, envelope, terms);
     const envelopes = new Envelopes(signer, trust.genesis.table, nonces, submit, afterTurn);
-    if (session === undefined) return { envelopes };
+    if (session === undefined) return { signer, envelopes };
     const signature = trust.signer.sign(
       delegationBytes(this.swarmId, clientId(trust.primitives.hash, session.publicKey)),
     );
-    return { envelopes, as: { key: toBase64Url(trust.signer.publicKey), signature: toBase64Url(signature) } };
+    return { signer, envelopes, as: { key: toBase64Url(trust.signer.publicKey), signature: toBase64Url(signature) } };
   }
 
   /**

@@ -18,10 +18,13 @@ import {
   ZERO_DIGEST,
 } from '@concordat/protocol';
 import {
+  acknowledgementBytes,
   attestedBytes,
   type Attestation,
   confirmationBytes,
   encodeStateRequest,
+  type KeepAlive,
+  keepAliveDigest,
   proveKey,
   type Question,
   readStateRequest,
@@ -187,6 +190,25 @@ export class StateLink implements SwarmLink {
     return { epoch, revision, results: evaluations[0]?.results, statements };
   }
 
+  /** Acknowledges a keep-alive with the keys of an epoch, unless one of its leases has ended. */
+  acknowledge(fields: Fields, epoch = this.epoch, members = [0, 1, 2, ...(epoch > 1 ? [4] : [])]): Fields {
+    const keepAlive = fields as unknown as KeepAlive;
+    const signer = clientId(nativeHash, fromBase64Url(keepAlive.key));
+    if (keepAlive.leases.some((id) => this.state.leases.get(id)?.renewer !== signer))
+      throw new RefusedRequest(409, 'NO_RENEWAL_QUORUM', 'no quorum');
+    const digests = [keepAliveDigest(nativeHash, keepAlive)];
+    const bytes = acknowledgementBytes(
+      { swarmId: this.history.swarmId, committee: this.history.committee(epoch) },
+      digests,
+    );
+    const acknowledgements = members.map((member) => ({
+      digests,
+      node_id: `n${member}`,
+      signature: toBase64Url(this.history.signBytes(epoch, member, bytes)),
+    }));
+    return { epoch, acknowledgements };
+  }
+
   private async behave(
     conduct: MemberBehavior | undefined,
     { verb: endpoint, question, member }: Pick<Asked, 'verb' | 'question' | 'member'>,
@@ -296,6 +318,8 @@ export class StateLink implements SwarmLink {
       case 'state.read':
         if (question['nonce'] !== undefined) return this.read(question);
         return this.submit(envelopeIn(question));
+      case 'state.renew':
+        return this.acknowledge(question);
       case 'state.watch':
         if (question['lease'] !== undefined) return this.turn(question, signal);
         return this.watch(question as unknown as WatchQuestion, Number(question['wait_ms']), signal);

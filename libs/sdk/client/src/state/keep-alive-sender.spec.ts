@@ -1,0 +1,80 @@
+import { readStateRequest } from '@concordat/shared-state';
+import { RefusedRequest } from '../ask-members';
+import { UnreachableError } from '../swarm/errors';
+import { settled } from '../testing/fake-time';
+import { linkOfProtocol, type MemberBehavior, OPERATOR, type StateLink } from '../testing/state-link';
+
+let link: StateLink;
+beforeEach(() => {
+  jest.useFakeTimers();
+  link = linkOfProtocol(4);
+});
+afterEach(() => jest.useRealTimers());
+
+const orderedRenewals = () =>
+  link.executed
+    .flatMap(({ requests }) => requests.map(({ value }) => readStateRequest(value)))
+    .flatMap((request) => ('op' in request && request.op === 'renew' ? request.leases : []));
+const onKeepAlive =
+  (behavior: MemberBehavior): MemberBehavior =>
+  (asked) =>
+    asked.verb === 'state.renew' ? behavior(asked) : asked.honest();
+const FAULTS: [string, MemberBehavior][] = [
+  ['do not respond', ({ silence }) => silence()],
+  ['are unreachable', () => Promise.reject(new UnreachableError('refused'))],
+  ['report no quorum', () => Promise.reject(new RefusedRequest(409, 'NO_RENEWAL_QUORUM', 'no quorum'))],
+  ['return too few signatures', ({ question }) => Promise.resolve(link.acknowledge(question, 0, [0, 1]))],
+  ['acknowledge another keep-alive', ({ honest }) => honest({ counter: 0 })],
+];
+
+async function expectHeldFor(ms: number, privateKey?: Uint8Array) {
+  const lock = await settled(link.client(privateKey).state.lock('l'));
+  await jest.advanceTimersByTimeAsync(ms);
+  expect(lock.signal.aborted).toBe(false);
+  return lock;
+}
+
+describe('a client that holds a lock', () => {
+  it.each([
+    ['a temporary key', undefined],
+    ['a key that processes share', OPERATOR.privateKey],
+  ])('orders no renewal, and numbers its keep-alives, with %s', async (_, key) => {
+    await expectHeldFor(15_000, key);
+    expect(orderedRenewals()).toEqual([]);
+    expect(link.asked.flatMap(({ question }) => question['counter'] ?? [])).toEqual([1, 2, 3, 4]);
+  });
+
+  it.each(FAULTS)('sends its keep-alives to another member if some members %s', async (_, fault) => {
+    link.conduct[0] = onKeepAlive(fault);
+    await expectHeldFor(25_000);
+    expect(orderedRenewals()).toEqual([]);
+  });
+
+  it.each(FAULTS)('orders its renewals if, for keep-alives, all members %s', async (_, fault) => {
+    link.all(onKeepAlive(fault));
+    await expectHeldFor(25_000);
+    expect(orderedRenewals().length).toBeGreaterThan(5);
+  });
+
+  it('orders its renewals in protocol 3', async () => {
+    link = linkOfProtocol(3);
+    await expectHeldFor(15_000);
+    expect(link.asked.filter(({ verb }) => verb === 'state.renew')).toEqual([]);
+  });
+
+  it('learns at its next renewal that an operator has revoked the lease', async () => {
+    const lock = await expectHeldFor(0);
+    link.operate({ op: 'revoke', lease: 1 });
+    await jest.advanceTimersByTimeAsync(3_500);
+    expect(lock.signal.aborted).toBe(true);
+  });
+
+  it('orders only the renewals of a lease of more than 30 s, and only when that lease is due', async () => {
+    const { state } = link.client();
+    const [, , long] = await settled(Promise.all([state.lock('l'), state.lease(30_000), state.lease(30_001)]));
+    await jest.advanceTimersByTimeAsync(9_000);
+    expect(orderedRenewals()).toEqual([]);
+    await jest.advanceTimersByTimeAsync(2_000);
+    expect(new Set(orderedRenewals())).toEqual(new Set([long.id]));
+  });
+});
