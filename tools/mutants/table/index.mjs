@@ -14,6 +14,7 @@ import { CONTEXTS } from './contexts.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
+import { KEEP_ALIVES } from './keep-alives.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
@@ -119,6 +120,7 @@ export const MUTANTS = [
   ...LOCK_REQUESTS,
   ...EPOCH_CONFIRMATION,
   ...UNORDERED_READS,
+  ...KEEP_ALIVES,
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,

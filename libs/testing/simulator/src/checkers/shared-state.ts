@@ -64,6 +64,13 @@ export class StateChecker {
     this.questions.set(envelope, { operation, atMs });
   }
 
+  /** Records that a quorum has acknowledged a keep-alive, on which the holder relies until `untilMs`. */
+  keptAlive(id: number, untilMs: number): void {
+    const lease = this.leases.get(id);
+    if (lease === undefined) this.blame('lease-early', SWARM, `a quorum acknowledged lease ${id}, which has ended`);
+    else lease.untilMs = Math.max(lease.untilMs, untilMs);
+  }
+
   /** Records a write that the operators were permitted to make. */
   operatorsWrote(write: Written): void {
     this.written.push(write);

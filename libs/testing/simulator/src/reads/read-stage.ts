@@ -53,26 +53,36 @@ export class ReadStage {
     questions: readonly ReadQuestion[],
     done: (own: OwnStatement | undefined) => void,
   ): void {
-    const { counts } = this;
     const { runtime } = member;
     if (runtime === undefined) return;
     const { replica, committee } = runtime;
+    this.afterBarrier(member, (isReached) => {
+      if (!isReached) return done(undefined);
+      const view = replica.moduleView(sharedStateModule);
+      const evaluations = view.evaluate(questions);
+      const statement = this.sign(member, committee, questions, view.revision, evaluations);
+      done(statement && { statement, evaluations });
+    });
+  }
+
+  /** Waits for a member's read barrier. Passes false to `done` if the member must not respond. */
+  afterBarrier(member: SimulatedMember, done: (isReached: boolean) => void): void {
+    const { counts } = this;
+    const replica = member.runtime?.replica;
+    if (replica === undefined) return;
     const gate = createReadGate(() => member.engine ?? replica);
     const poll = (waitedMs: number): void => {
       const verdict = gate();
       if (verdict === 'answer') {
         if (waitedMs > 0) counts.signed_after_waiting++;
         if (member.life > 1) counts.signed_after_restart++;
-        const view = replica.moduleView(sharedStateModule);
-        const evaluations = view.evaluate(questions);
-        const statement = this.sign(member, committee, questions, view.revision, evaluations);
-        done(statement && { statement, evaluations });
+        done(true);
       } else if (verdict === 'wait' && waitedMs < BARRIER_WAIT_MS) {
         this.later(member, POLL_MS, () => poll(waitedMs + POLL_MS));
       } else {
         if (verdict === 'wait') counts.barrier_not_reached++;
         else if (replica.state().boundary > 0) counts.refused_at_boundary++;
-        done(undefined);
+        done(false);
       }
     };
     poll(0);

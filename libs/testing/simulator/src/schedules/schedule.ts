@@ -250,6 +250,8 @@ export interface ScheduleOptions {
   readonly sharedState: boolean;
   /** With `sharedState` in protocol 3: whether all lock holders but one use the requests `lock` and `cancel_lock`. */
   readonly lockRequests?: boolean;
+  /** With `sharedState` from protocol 4 on: whether lock holders renew their leases with keep-alives. */
+  readonly keepAlives?: boolean;
   /** Whether clients request, approve and execute tickets. This option must be set explicitly. */
   readonly tickets: boolean;
   /** Whether honest and hostile operators act under a threshold. This option must be set explicitly. */

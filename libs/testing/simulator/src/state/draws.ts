@@ -44,8 +44,12 @@ export const MIXED_SHAPE: StateShape = { ...SHAPE_WITH_READS, holders: 2 };
 /** Draws the options of a schedule with shared state. */
 export const stateOptions: OptionsDraw = (random, asked, drawPlain) => {
   const drawn = drawPlain({ ...stateBasis(random), ...asked });
-  return { ...drawn, ...stateHardships(random, drawn) };
+  return { ...drawn, ...stateHardships(random, drawn), ...keepAliveOptions(random, drawn) };
 };
+
+/** Lets most schedules use keep-alives, if their protocol has them. */
+export const keepAliveOptions = (random: Random, { protocol }: ScheduleOptions): Partial<ScheduleOptions> =>
+  protocol >= 4 ? { keepAlives: random.chance(0.75) } : {};
 
 /** Returns the base options for a schedule with shared state. The run lasts longer than a lease. */
 const stateBasis = (random: Random): Partial<ScheduleOptions> => ({

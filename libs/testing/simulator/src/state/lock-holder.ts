@@ -12,6 +12,8 @@ export interface HolderParts {
   readonly publicKey: Uint8Array;
   /** Whether the holder creates its lease with a `lock` request, which needs protocol 3. */
   readonly usesLockRequest: boolean;
+  /** Present if the holder's leases are unordered. Returns false if the renewal has to be ordered. */
+  readonly sendKeepAlive?: (lease: number, ttlMs: number) => Acting<boolean>;
 }
 
 const NAME = 'lock';
@@ -54,11 +56,15 @@ export class LockHolder {
     return this.parts.handler.nowMs < this.belief.untilMs;
   }
 
+  private get terms(): { ttl_ms: number; unordered?: true } {
+    return { ttl_ms: this.ttlMs, ...(this.parts.sendKeepAlive && { unordered: true }) };
+  }
+
   private *grant(): Acting<boolean> {
     const { handler, random, publicKey } = this.parts;
     const askedMs = handler.nowMs;
     this.ttlMs = random.between(500, 550);
-    const granted = yield* handler.call(publicKey, { op: 'grant', ttl_ms: this.ttlMs });
+    const granted = yield* handler.call(publicKey, { op: 'grant', ...this.terms });
     if (granted === undefined || isFailure(granted)) return false;
     this.keep(granted.lease, askedMs);
     return true;
@@ -72,7 +78,7 @@ export class LockHolder {
     this.ttlMs = random.between(500, 550);
     do {
       const askedMs = handler.nowMs;
-      const joined = yield* handler.call(publicKey, { op: 'lock', ...call, ttl_ms: this.ttlMs, permits });
+      const joined = yield* handler.call(publicKey, { op: 'lock', ...call, ...this.terms, permits });
       if (joined === undefined || random.chance(LOST_RATE)) continue;
       if (isFailure(joined) || joined.lease === null) return false;
       this.keep(joined.lease, askedMs);
@@ -93,14 +99,19 @@ export class LockHolder {
    * from the moment when it sent the renewal, and not from the response.
    */
   private *keepAlive(): Acting {
-    const { handler, publicKey } = this.parts;
+    const { handler } = this.parts;
     yield;
     const askedMs = handler.nowMs;
     if (askedMs < this.renewAtMs) return;
     this.renewAtMs = askedMs + RENEW_MS;
+    if ((yield* this.renew()) && this.isAlive) this.belief.untilMs = askedMs + this.ttlMs;
+  }
+
+  private *renew(): Acting<boolean> {
+    const { handler, publicKey, sendKeepAlive } = this.parts;
+    if (sendKeepAlive !== undefined && (yield* sendKeepAlive(this.lease, this.ttlMs))) return true;
     const renewed = yield* handler.call(publicKey, { op: 'renew', leases: [this.lease] });
-    if (renewed !== undefined && !isFailure(renewed) && renewed.ended.length === 0 && this.isAlive)
-      this.belief.untilMs = askedMs + this.ttlMs;
+    return renewed !== undefined && !isFailure(renewed) && renewed.ended.length === 0;
   }
 
   /** Joins the lock's queue, and watches until it gets the lock or loses its lease. */
@@ -132,7 +143,9 @@ export class LockHolder {
   private *hold(): Acting {
     const { handler, random, locks, publicKey } = this.parts;
     const { belief, lease } = this;
-    for (const untilMs = handler.nowMs + random.between(10, 150); handler.nowMs < untilMs && this.isAlive;) {
+    // Keep-alives matter only for a lease that lasts longer than its ttl.
+    const holdMsMax = this.parts.sendKeepAlive !== undefined && random.chance(0.5) ? 2 * this.ttlMs : 150;
+    for (const untilMs = handler.nowMs + random.between(10, holdMsMax); handler.nowMs < untilMs && this.isAlive;) {
       locks.write(belief, handler.nowMs);
       yield* this.keepAlive();
     }

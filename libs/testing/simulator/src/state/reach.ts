@@ -7,6 +7,8 @@ export interface StateFigures {
   readonly holds: number;
   readonly staleWrites: number;
   readonly expiries: number;
+  readonly keptAlive: number;
+  readonly withheld: number;
   readonly pagedTakeovers: number;
   readonly wrongPages: number;
   /** The depth of the page tree. */
@@ -24,6 +26,10 @@ export interface StateSwept {
   holds: number;
   /** The number of schedules in which the members expired a lease. */
   expired: number;
+  /** The number of keep-alives that a quorum acknowledged. */
+  acknowledged: number;
+  /** The number of keep-alives that a Byzantine member withheld from a correct member, and delivered later. */
+  withheld: number;
   /** The number of schedules in which the resource rejected a paused holder's stale fence. */
   fenced: number;
   /** The number of schedules in which a member fetched pages and installed a snapshot. */
@@ -41,6 +47,8 @@ const NO_STATE: StateSwept = {
   unknown: 0,
   holds: 0,
   expired: 0,
+  acknowledged: 0,
+  withheld: 0,
   fenced: 0,
   paged: 0,
   misled: 0,
@@ -56,6 +64,8 @@ export function stateSweptOf(state?: StateFigures): StateSwept {
     unknown: state.unknown,
     holds: state.holds,
     expired: Number(state.expiries > 0),
+    acknowledged: state.keptAlive,
+    withheld: state.withheld,
     fenced: Number(state.staleWrites > 0),
     paged: Number(state.pagedTakeovers > 0),
     misled: Number(state.wrongPages > 0),

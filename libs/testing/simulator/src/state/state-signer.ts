@@ -1,5 +1,5 @@
 import type { Envelope, Millis, Request, Signer } from '@concordat/protocol';
-import { encodeStateRequest, type StateOperation } from '@concordat/shared-state';
+import { encodeStateRequest, isMemberOperation, type StateOperation } from '@concordat/shared-state';
 import type { Cluster } from '../world/cluster';
 import type { SimulatedKey } from '../keys/key-scheme';
 
@@ -26,7 +26,7 @@ export class StateSigner {
     const requests = operations.map((operation): Request => ({
       value: encodeStateRequest(operation),
       category: 'state',
-      priority: operation.op === 'expire' || operation.op === 'expire_tickets' ? 'critical' : 'normal',
+      priority: isMemberOperation(operation) ? 'critical' : 'normal',
       proposer: '',
       metadata: new Uint8Array(0),
       expiresAt: Math.floor(queue.now + FAR_MS) as Millis,

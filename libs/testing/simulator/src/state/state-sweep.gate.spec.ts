@@ -11,7 +11,7 @@ describe.each(['pbft', 'hotstuff'] as const)('simulations of keys, leases and lo
     expect(state.answered / SEEDS).toBeGreaterThan(10);
     expect(state.holds / SEEDS).toBeGreaterThan(0.5);
     expect(state.expired).toBeGreaterThan(SEEDS / 2);
-    const events = ['unknown', 'paged', 'deep', 'fenced', 'misled', 'crossed'] as const;
+    const events = ['unknown', 'paged', 'deep', 'fenced', 'misled', 'crossed', 'acknowledged'] as const;
     expect(events.filter((name) => state[name] === 0)).toEqual([]);
   }, 120_000);
 

@@ -10,11 +10,13 @@ import { findAnomaly } from '../linearizability/check';
 import type { KeyAnswer, KeyCall, KeyOperation } from '../linearizability/history';
 import { RandomCalls } from '../linearizability/random-calls';
 import type { Random } from '../random';
+import { ReadStage } from '../reads/read-stage';
 import { readState } from '../reads/readers';
 import type { UnorderedReads } from '../reads/unordered-reads';
 import { stubKey } from '../keys/stub-keys';
 import type { SimulatedMember } from '../world/member';
 import { MIXED_SHAPE, SHAPE_WITH_READS, shapeOf, type StateShape } from './draws';
+import { KeepAliveRounds } from './keep-alive-rounds';
 import { LeaseCounters } from './lease-counters';
 import { LockHolder } from './lock-holder';
 import type { StateFigures } from './reach';
@@ -44,6 +46,7 @@ export class StateTraffic implements Traffic<StateFigures> {
   private readonly locks: LocksChecker;
   private readonly handler: StateHandler;
   private readonly counters: LeaseCounters;
+  private readonly keepAlives: KeepAliveRounds;
   private readonly history: KeyOperation[] = [];
   private readonly watchers = Array.from({ length: WATCHERS }, (): Watcher => ({ after: 0, changes: [] }));
   /** The newest epoch and the number of lock acquisitions at the last check. */
@@ -66,22 +69,15 @@ export class StateTraffic implements Traffic<StateFigures> {
     if (isMixed) this.shape = MIXED_SHAPE;
     else this.shape = this.isShort ? SHAPE_WITH_READS : shapeOf(random);
     const { shape } = this;
-    const locks = (this.locks = new LocksChecker(cluster.blame, shape.permits));
+    this.locks = new LocksChecker(cluster.blame, shape.permits);
     this.checker = parts.stateChecker;
     const handler = (this.handler = new StateHandler(cluster, random, this.checker, parts.signer));
     this.counters = new LeaseCounters(cluster, handler);
+    this.keepAlives = new KeepAliveRounds(new ReadStage(cluster, random, hash), this.counters, this.checker);
     const key = (): Uint8Array => cluster.signatures.addClient(stubKey(hash, random, scheme));
     this.actors = [
       ...Array.from({ length: shape.clients }, (_, index) => this.client(index, key())),
-      ...Array.from({ length: shape.holders }, (_, index) =>
-        new LockHolder({
-          handler,
-          random,
-          locks,
-          publicKey: key(),
-          usesLockRequest: index > 0 && cluster.options.lockRequests === true,
-        }).run(),
-      ),
+      ...Array.from({ length: shape.holders }, (_, index) => this.holder(index)),
       ...this.watchers.map((watcher) => this.watch(watcher)),
     ];
   }
@@ -108,6 +104,7 @@ export class StateTraffic implements Traffic<StateFigures> {
       holds: locks.holds,
       staleWrites: locks.staleWrites,
       expiries: this.checker.expiries,
+      ...this.keepAlives.counts,
       pagedTakeovers: log.pagedTakeovers,
       wrongPages: log.wrongPages,
       levels: pages?.prove(new Uint8Array(0)).length ?? 0,
@@ -127,6 +124,7 @@ export class StateTraffic implements Traffic<StateFigures> {
     for (const member of cluster.members) this.counters.tick(member);
     for (const actor of this.actors) actor.next();
     this.reads?.tick();
+    this.keepAlives.tick();
     const endMs = cluster.options.durationMs + (this.isShort ? CALM_WITH_READS_MS : CALM_MS);
     if (cluster.elapsedMs >= endMs && this.operators?.isDone !== false) this.actors = [];
   }
@@ -215,6 +213,21 @@ export class StateTraffic implements Traffic<StateFigures> {
     if (result === undefined) return open;
     const answer = isFailure(result) && result.error !== 'CONFLICT' ? 'refused' : (result as KeyAnswer);
     return (history[position] = { ...open, endMs: handler.nowMs, answer });
+  }
+
+  private holder(index: number): Acting {
+    const { cluster, handler, random, locks, parts } = this;
+    const key = stubKey(parts.hash, random, parts.scheme);
+    return new LockHolder({
+      handler,
+      random,
+      locks,
+      publicKey: cluster.signatures.addClient(key),
+      usesLockRequest: index > 0 && cluster.options.lockRequests === true,
+      ...(cluster.options.keepAlives === true && {
+        sendKeepAlive: (lease, ttlMs) => this.keepAlives.renew(key, lease, ttlMs),
+      }),
+    }).run();
   }
 
   private *watch(watcher: Watcher): Acting {

@@ -2,6 +2,7 @@ import { operatorOptions } from '../operators/draws';
 import { Random } from '../random';
 import { readOptions } from '../reads/draws';
 import type { OptionsDraw, ScheduleOptions } from '../schedules/schedule';
+import { keepAliveOptions } from '../state/draws';
 import { isMixed, withWriter, workloadsOf } from './table';
 
 /**
@@ -11,7 +12,7 @@ import { isMixed, withWriter, workloadsOf } from './table';
 const mixedOptions: OptionsDraw = (random, asked, drawPlain) => {
   const basis = { durationMs: random.between(600, 1000), ...asked };
   const drawn = (asked.operators === true ? operatorOptions : readOptions)(random, basis, drawPlain);
-  return { ...drawn, lockRequests: drawn.protocol >= 3 && random.chance(0.5) };
+  return { ...drawn, lockRequests: drawn.protocol >= 3 && random.chance(0.5), ...keepAliveOptions(random, drawn) };
 };
 
 /** Draws the options that suit the enabled workloads. `drawPlain` draws those of a schedule without a workload. */

@@ -1,0 +1,223 @@
+import { patch, seeds, test } from './build.mjs';
+
+/**
+ * @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer
+ * @param {string[]} [rules] the simulator's rules, if mixed schedules must also detect the mutant
+ */
+const mutant = (name, rule, change, killer, rules) => ({
+  name: `keep-alive-${name}`,
+  section: '14.12',
+  rule,
+  patches: [patch(...change)],
+  killers: [test(...killer), ...(rules === undefined ? [] : [seeds(100, rules, MIXED)])],
+});
+
+const MIXED = {
+  protocol: 4,
+  keepAlives: true,
+  sharedState: true,
+  tickets: true,
+  operators: true,
+  unorderedReads: true,
+};
+const VOTER = 'shared-state/keep-alive/lease-voter';
+const CLOCK = 'shared-state/lease-clock';
+const ACKNOWLEDGEMENT = 'shared-state/keep-alive/acknowledgement';
+
+/** Mutants of the rules for renewing leases without ordering. */
+export const KEEP_ALIVES = [
+  mutant(
+    'ends-without-quorum',
+    'An unordered lease ends only by a quorum of expiry votes.',
+    ['shared-state/leases', 'hasExpiryQuorum(committee, votes)', 'hasEnoughExpiryVotes(committee, votes)'],
+    [VOTER, 'needs a quorum of expiry votes to end, also after the state is restored from disk'],
+    ['lease-early', 'mutual-exclusion'],
+  ),
+  mutant(
+    'renewer-not-restored',
+    'A restored lease keeps its renewer.',
+    ['shared-state/leases', ', ...renewer }', ' }'],
+    [VOTER, 'needs a quorum of expiry votes to end, also after the state is restored from disk'],
+  ),
+  mutant(
+    'for-long-lease',
+    'An unordered lease has a ttl of at most 30 s.',
+    ['shared-state/leases', ' || ttlMs > BOUNDS.unorderedTtlMsMax', ''],
+    [VOTER, 'is created by grant only with a signing key and a TTL of at most 30 s'],
+  ),
+  mutant(
+    'in-protocol-3',
+    'Unordered leases need protocol 4.',
+    ['shared-state/read-request', 'protocol >= 4', 'protocol >= 3'],
+    [VOTER, 'cannot be created or voted on in protocol 3'],
+  ),
+  mutant(
+    'restarts-no-timer',
+    'A member restarts the timer of a lease that it acknowledges.',
+    [CLOCK, 'running.dueMs = running.endMs =', 'running.endMs ='],
+    [VOTER, 'stays without any change to the state, and ends one TTL after the last keep-alive'],
+  ),
+  mutant(
+    'after-own-vote',
+    'A member acknowledges no lease that it has voted to expire.',
+    [CLOCK, 'running.hasSentVote || ', ''],
+    [VOTER, 'refuses it after sending an expiry vote, until a renewal is ordered'],
+  ),
+  mutant(
+    'after-vote-of-earlier-run',
+    'A member acknowledges no lease for which the state lists its vote.',
+    [VOTER, 'lease.expiredBy.includes(this.nodeId)', 'false'],
+    [VOTER, 'acknowledges no keep-alive for a lease that has its expiry vote from before the restart'],
+  ),
+  mutant(
+    'before-new-generation',
+    'A restarted member acknowledges nothing before its vote generation has begun.',
+    [VOTER, ' && this.generationIn(view) !== undefined', ''],
+    [VOTER, 'acknowledges no keep-alive until it has voided its expiry votes that are still in transit'],
+  ),
+  mutant(
+    'with-generation-of-earlier-run',
+    'A member uses only the vote generation of its current run.',
+    [VOTER, 'stored?.runId === this.runId ? stored.generation : undefined', 'stored?.generation'],
+    [VOTER, 'acknowledges no keep-alive until it has voided its expiry votes that are still in transit'],
+  ),
+  mutant(
+    'vote-of-old-generation',
+    'An expiry vote counts only in its vote generation.',
+    ['shared-state/shared-state', ' && generation === this.generations.of(node)?.generation', ''],
+    [VOTER, 'acknowledges no keep-alive until it has voided its expiry votes that are still in transit'],
+  ),
+  mutant(
+    'generation-at-revision-0',
+    'The tree of a state at revision 0 is empty.',
+    ['shared-state/keep-alive/vote-generations', 'this.store.revision === 0 || ', ''],
+    [VOTER, 'does not change a state that has never been stored'],
+  ),
+  mutant(
+    'vote-of-old-epoch',
+    'An expiry vote counts only in its epoch.',
+    ['shared-state/shared-state', 'epoch === committee.epoch && ', ''],
+    [VOTER, 'ignores an expiry vote that was cast in an earlier epoch'],
+  ),
+  mutant(
+    'timer-resumed',
+    'A restarted member waits a whole ttl.',
+    [CLOCK, '=> !isUnordered', '=> true'],
+    [VOTER, 'waits a whole TTL before it votes to expire a lease with keep-alives'],
+  ),
+  mutant(
+    'timer-kept-with-new-members',
+    'Timers restart in an epoch with other quorums.',
+    [VOTER, ' && quorumSystemOf(previous) === quorumSystemOf(next)', ''],
+    [VOTER, 'gets a whole new TTL if a member was replaced'],
+  ),
+  mutant(
+    'timer-kept-after-skipped-epoch',
+    'Timers restart after an epoch that the member has not seen.',
+    [VOTER, 'next.epoch === previous.epoch + 1 && ', ''],
+    [VOTER, 'gets a whole new TTL if members have skipped an epoch'],
+  ),
+  mutant(
+    'timer-restarted-in-every-epoch',
+    'Timers continue in an epoch with the same quorums.',
+    [VOTER, '!hasSameQuorums', 'true'],
+    [VOTER, 'ends on time during frequent epoch changes that keep the members and their weights'],
+  ),
+  mutant(
+    'after-enough-votes',
+    'Members accept no keep-alive after f + 1 expiry votes.',
+    [VOTER, 'hasEnoughExpiryVotes(committee, lease)', 'false'],
+    [VOTER, 'prolongs the lease by at most one TTL if one honest member has not seen them'],
+    ['lease-outlives'],
+  ),
+  mutant(
+    'after-deadline',
+    'Members accept no keep-alive after its deadline.',
+    [VOTER, 'expiresAt < clockMs || ', ''],
+    [VOTER, 'prolongs the lease at most until their deadline if no honest member has seen them'],
+  ),
+  mutant(
+    'repeated',
+    'A repeated keep-alive restarts no timer.',
+    [CLOCK, 'if (counter > running.counter) ', ''],
+    [VOTER, 'does not prolong the lease for a repeated or older keep-alive'],
+  ),
+  mutant(
+    'outdated',
+    'A member refuses a keep-alive with a lower counter.',
+    [CLOCK, ' || counter < running.counter', ''],
+    [VOTER, 'does not prolong the lease for a repeated or older keep-alive'],
+  ),
+  mutant(
+    'of-another-client',
+    'Only the renewer of a lease can keep it alive.',
+    [VOTER, 'lease?.renewer !== signer', 'lease?.renewer === undefined'],
+    [VOTER, 'accepts it only from the key that created the lease, and only if the lease permits keep-alives'],
+  ),
+  mutant(
+    'for-some-leases',
+    'An acknowledgement covers all leases of a keep-alive.',
+    [VOTER, 'extended.length === leases.length', 'extended.length > 0'],
+    [VOTER, 'accepts it only from the key that created the lease, and only if the lease permits keep-alives'],
+  ),
+  mutant(
+    'unsigned',
+    "Members verify the holder's signature.",
+    ['shared-state/keep-alive/keep-alive', '!verify(key, signedBytes(swarmId, digest), signature)', 'false'],
+    [ACKNOWLEDGEMENT, 'is invalid in another swarm, or with any field changed'],
+  ),
+  mutant(
+    'confirmed-without-quorum',
+    'A holder needs a quorum of acknowledgements.',
+    [ACKNOWLEDGEMENT, 'committee.isQuorum(', 'committee.hasHonest('],
+    [ACKNOWLEDGEMENT, 'is not confirmed if the third acknowledgement repeats the second'],
+  ),
+  mutant(
+    'confirmed-by-another',
+    'An acknowledgement binds the leases and the counter.',
+    [ACKNOWLEDGEMENT, 'acknowledgement.digests.includes(digest)', 'true'],
+    [ACKNOWLEDGEMENT, 'is not confirmed if the third acknowledgement is for another keep-alive'],
+  ),
+  mutant(
+    'confirmed-in-any-epoch',
+    'An acknowledgement binds the epoch.',
+    [ACKNOWLEDGEMENT, 'digestBytes(committee.hash), ', ''],
+    [ACKNOWLEDGEMENT, 'is not confirmed if the third acknowledgement is from another epoch'],
+  ),
+  mutant(
+    'without-barrier',
+    'An acknowledgement waits for the read barrier.',
+    ['node/state/keep-alives', 'barrier.afterBarrier(', 'Promise.resolve().then('],
+    [
+      'node/api/keep-alive-api',
+      'does not acknowledge it before executing the batches for which it has voted, or in another epoch',
+    ],
+  ),
+  mutant(
+    'signed-although-refused',
+    'A member signs only the keep-alives that it has accepted.',
+    ['node/state/keep-alives', '=> accept(each)', '=> true'],
+    ['node/api/keep-alive-api', 'does not acknowledge it if the lease does not exist'],
+  ),
+  mutant(
+    'not-verified-by-client',
+    'A client verifies the acknowledgements.',
+    ['client/state/keep-alive-sender', 'if (!isAcknowledged(', 'if (false && !isAcknowledged('],
+    [
+      'client/state/keep-alive-sender',
+      'orders its renewals if, for keep-alives, all members return too few signatures',
+    ],
+  ),
+  mutant(
+    'counter-reused',
+    'Each keep-alive has a new counter.',
+    ['client/state/keep-alive-sender', '++this.counter', '1'],
+    ['client/state/keep-alive-sender', 'orders no renewal, and numbers its keep-alives, with a temporary key'],
+  ),
+  mutant(
+    'holder-forgotten',
+    "A renewer's record stays in the client table.",
+    ['consensus/ledger', 'forget(this.time, this.modules.retainedClients())', 'forget(this.time)'],
+    ['modules/shared-state/module', 'stays for as long as the client has a lease that it renews with keep-alives'],
+  ),
+];
