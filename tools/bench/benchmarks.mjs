@@ -73,6 +73,12 @@ export const BENCHMARKS = {
     args: '[failover,membership,reports,lock,attacks,restart]',
     processes: true,
   },
+  endurance: {
+    file: 'endurance/main.ts',
+    about: 'whether memory, disk, open files and latency level off, with a restart or new epoch every SECONDS (Linux)',
+    args: '[MINUTES [pbft | hotstuff [SECONDS]]]',
+    processes: true,
+  },
   validator: {
     file: 'validator/latency.mjs',
     about: "the validator's response time and message rate",

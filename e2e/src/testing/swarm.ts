@@ -28,8 +28,8 @@ import { GENEROUS_TIMEOUTS, REQUEST_TIMEOUT_MS } from './timeouts';
 /** The root of the checkout. The bundles under test are in its `dist` directory. */
 export const ROOT = resolve(__dirname, '../../..');
 const MEMBER = join(ROOT, 'dist/apps/consensus-node/main.cjs');
-/** The validity of the guards' appointments, which is longer than any test. */
-const APPOINTED_MS = 3_600_000;
+/** The validity of the guards' appointments, which is longer than any test or endurance run. */
+const APPOINTED_MS = 8 * 24 * 3_600_000;
 
 /** The options for starting a swarm. */
 export interface SwarmOptions {
@@ -366,7 +366,7 @@ export class Swarm {
     return startUntilHealthy(process);
   }
 
-  /** Creates a guard with a one-hour appointment, and returns its process and identity. Does not start the guard. */
+  /** Creates an appointed guard, and returns its process and identity. Does not start the guard. */
   async createGuard(
     role: GuardRole,
     more: Readonly<Record<string, string>> = {},
