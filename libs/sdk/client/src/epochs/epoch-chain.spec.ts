@@ -1,7 +1,7 @@
-import { digest, sequence, type EpochTable } from '@concordat/protocol';
+import { digest, epoch, sequence, type EpochTable } from '@concordat/protocol';
 import * as fc from 'fast-check';
 import { EPOCH_CHAIN_FORMAT, epochChangeFromJson, epochChangeToJson } from './epoch-chain-format';
-import { fetchEpochChain, verifyEpochChain, type AcrossEpochs } from './epoch-chain';
+import { EPOCH_AGE_MAX, fetchEpochChain, verifyEpochChain, type AcrossEpochs } from './epoch-chain';
 import { CertificateError } from '../json/json-fields';
 import { primitives } from '../testing/decided';
 import { EpochHistory, type ChangeOptions } from '../testing/epoch-history';
@@ -346,4 +346,24 @@ it('an epoch change is unchanged after a JSON round trip', () => {
     const json: unknown = JSON.parse(JSON.stringify(epochChangeToJson(change, ended)));
     expect(epochChangeFromJson(json, ended)).toEqual(change);
   }
+});
+
+describe('the default limit on the length of an epoch chain', () => {
+  it(
+    'accepts the 1,095 epochs of a year with three changes a day',
+    () => {
+      const year = new EpochHistory();
+      const { table } = year.epochs.newest;
+      for (let next = table.epoch + 1; next <= 1_095; next++)
+        year.epochs.add(year.change({ ...table, epoch: epoch(next), baseSequence: sequence(32 * next) }));
+      const verdict = verifyEpochChain(year.genesis, primitives, { chain: year.chain(0, Infinity) });
+      expect(verdict.holds ? verdict.epochs.newest.epoch : verdict.reason).toBe(1_095);
+    },
+    MANY_MS,
+  );
+
+  it('rejects a chain of 65,537 changes before it verifies any of them', () => {
+    const changes = Array.from({ length: EPOCH_AGE_MAX + 1 }, () => null);
+    expect(chainReason({ chain: { ...whole, changes } })).toMatch(/65537 epochs old, but the limit is 65536/);
+  });
 });

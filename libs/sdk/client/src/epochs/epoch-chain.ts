@@ -16,12 +16,11 @@ import { certificateVerifier, type VerifierPrimitives } from '../verifier';
 
 /**
  * The default for the maximum number of epochs in a chain after the trusted epoch. The limit bounds the work of
- * verification.
+ * verification. Every reputation update starts an epoch, and the limit allows one per hour for seven years.
  *
- * It also bounds how long retired signing keys are trusted. This matters because an attacker who steals the keys of a
- * quorum of an old epoch can forge a chain that starts at that epoch.
+ * It gives no protection against stolen keys of an old epoch, because a forged chain can be short. A pin does.
  */
-export const EPOCH_AGE_MAX = 1024;
+export const EPOCH_AGE_MAX = 65_536;
 
 /**
  * Options that let a verifier accept signatures from later epochs. A verifier needs them once the swarm's membership
@@ -39,7 +38,7 @@ export interface AcrossEpochs {
    * Epochs that are already verified, from {@link verifyEpochChain}. If set, `chain` and `trustedTable` are ignored.
    */
   readonly epochs?: Epochs;
-  /** How many epochs the chain may extend beyond the trusted epoch. Default: {@link EPOCH_AGE_MAX}, which is 1,024. */
+  /** How many epochs the chain may extend beyond the trusted epoch. Default: {@link EPOCH_AGE_MAX}, which is 65,536. */
   readonly maxEpochAge?: number;
   /** The oldest acceptable epoch. The chain must reach this epoch, and signatures from earlier epochs are rejected. */
   readonly pin?: EpochPin | undefined;

@@ -95,7 +95,7 @@ export class EpochHistory {
 
   /** Returns the committee of an epoch. */
   committee(of: number): Committee {
-    const table = this.tables[of];
+    const table = this.tables[of] ?? this.epochs.of(epoch(of))?.table;
     if (table === undefined) throw new RangeError(`no epoch ${String(of)}`);
     return new Committee(table, nativeHash);
   }
