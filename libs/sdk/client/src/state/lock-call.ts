@@ -1,7 +1,7 @@
 import { RefusedRequest } from '../ask-members';
 import { disposal } from '../swarm/disposal';
 import { isTemporary, UnprovenError } from '../swarm/errors';
-import { timerMs } from '../swarm/waiting';
+import { setLongTimer } from '../swarm/waiting';
 import { hasCode, StateError, type StateErrorCode } from './state-error';
 import type { HeldLease, HeldLock } from './types';
 
@@ -40,11 +40,11 @@ export async function within<T>(
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const over = new AbortController();
-  const timer = ms === Infinity ? undefined : setTimeout(() => over.abort(reason()), timerMs(Math.max(0, ms)));
+  const cancel = setLongTimer(() => over.abort(reason()), Math.max(0, ms));
   try {
     return await work(over.signal);
   } finally {
-    clearTimeout(timer);
+    cancel();
   }
 }
 

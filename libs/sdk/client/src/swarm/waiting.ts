@@ -4,16 +4,24 @@
  */
 const waiters = new WeakMap<AbortSignal, Set<() => void>>();
 
+function notifyWaiters(this: AbortSignal): void {
+  waiters.get(this)?.forEach((callback) => callback());
+}
+
 /** Registers a callback for a signal that has not aborted yet. Returns a function that unregisters it. */
 export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
   if (signal === undefined) return () => undefined;
   const callbacks = waiters.get(signal) ?? new Set();
-  if (!waiters.has(signal)) {
+  if (callbacks.size === 0) {
     waiters.set(signal, callbacks);
-    signal.addEventListener('abort', () => callbacks.forEach((each) => each()), { once: true });
+    signal.addEventListener('abort', notifyWaiters, { once: true });
   }
   callbacks.add(callback);
-  return () => void callbacks.delete(callback);
+  return () => {
+    callbacks.delete(callback);
+    // While a signal from `AbortSignal.any` has a listener, it stays in memory as long as any of its sources does.
+    if (callbacks.size === 0) signal.removeEventListener('abort', notifyWaiters);
+  };
 }
 
 /** Settles like `work`, but rejects with the signal's reason as soon as the signal aborts. */
@@ -54,6 +62,17 @@ const TIMER_MAX_MS = 2 ** 31 - 1;
 export function timerMs(timeoutMs: number): number {
   if (Number.isFinite(timeoutMs) && timeoutMs >= 0) return Math.min(timeoutMs, TIMER_MAX_MS);
   throw new RangeError(`timeoutMs must be a finite, non-negative number of milliseconds, not ${String(timeoutMs)}`);
+}
+
+/** Like `setTimeout`, but the delay may exceed 24 days or be infinite. Returns a function that cancels the timer. */
+export function setLongTimer(callback: () => void, delayMs: number): () => void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const wait = (leftMs: number): void => {
+    const stepMs = timerMs(leftMs);
+    timer = setTimeout(leftMs > stepMs ? () => wait(leftMs - stepMs) : callback, Math.ceil(stepMs));
+  };
+  if (delayMs !== Infinity) wait(delayMs);
+  return () => clearTimeout(timer);
 }
 
 /** Resolves after `ms` milliseconds. Rejects with the signal's reason. */

@@ -2,7 +2,7 @@ import type { Ticket, TicketState } from '@concordat/shared-state';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { isTemporary } from '../swarm/errors';
-import { pause, PAUSE_MS, timerMs, underAny } from '../swarm/waiting';
+import { pause, PAUSE_MS, setLongTimer, underAny } from '../swarm/waiting';
 import type { TicketFeeds } from './ticket-feeds';
 import type { AwaitApprovalOptions, TicketRequest } from './types';
 
@@ -85,16 +85,15 @@ class ApprovalWait {
     return this.ticket;
   }
 
-  /** A timer runs for at most 24 days, so a longer wait takes several steps. */
   private async stepWithin(ms: number): Promise<void> {
     const over = new AbortController();
-    const timer = setTimeout(() => over.abort(), timerMs(Math.min(Math.ceil(ms), Number.MAX_SAFE_INTEGER)));
+    const cancel = setLongTimer(() => over.abort(), ms);
     try {
       await underAny([this.options.signal, this.parts.closed, over.signal], (signal) => this.step(signal));
     } catch (thrown) {
       if (!over.signal.aborted) throw thrown;
     } finally {
-      clearTimeout(timer);
+      cancel();
     }
   }
 

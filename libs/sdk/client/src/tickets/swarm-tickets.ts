@@ -24,7 +24,7 @@ import { UnprovenError } from '../swarm/errors';
 import { call } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import type { Trust } from '../swarm/trust';
-import { timerMs, unlessAborted } from '../swarm/waiting';
+import { setLongTimer, unlessAborted } from '../swarm/waiting';
 import { awaitApproval } from './await-approval';
 import { TicketFeeds } from './ticket-feeds';
 import { type TicketId, ticketIdOf } from './ticket-id';
@@ -221,15 +221,23 @@ export class SwarmTickets {
    * ```
    */
   async wait(ticketOrId: Ticket | TicketId, options: TicketWaitOptions = {}): Promise<Ticket> {
-    const { until, waitMs, signal } = options;
+    const over = new AbortController();
+    const cancel = setLongTimer(() => over.abort(), options.waitMs ?? Infinity);
+    return this.waitUntil(over.signal, ticketOrId, options).finally(cancel);
+  }
+
+  private async waitUntil(
+    waitTimeout: AbortSignal,
+    ticketOrId: Ticket | TicketId,
+    options: TicketWaitOptions,
+  ): Promise<Ticket> {
+    const { until, signal } = options;
     const isOver = ({ state }: Ticket): boolean => isFinal(state) || (until?.includes(state) ?? state !== 'asked');
-    const waitTimeout =
-      waitMs === undefined || waitMs === Infinity ? undefined : AbortSignal.timeout(Math.ceil(timerMs(waitMs)));
     let { ticket, revision } =
       typeof ticketOrId !== 'object'
         ? await this.read(ticketOrId, options)
         : { ticket: ticketOrId, revision: ticketOrId.revision };
-    while (!isOver(ticket) && waitTimeout?.aborted !== true) {
+    while (!isOver(ticket) && !waitTimeout.aborted) {
       const key = `${ticket.kind}/${ticket.id}`;
       try {
         for await (const change of changesAfter(this.channel, { of: 'tickets', prefix: key, after: revision }, [
