@@ -131,6 +131,17 @@ describe("a member's write-ahead log of votes (VoteLog)", () => {
       expect([again.segmentCount, again.tornTail]).toEqual([2, false]);
     });
 
+    it('lets a file whose initial records exceed the size limit double before it counts as full', async () => {
+      const log = await open(new MemoryFileSystem(), { segmentBytesMax: 200 });
+      log.rotate([record(1, 10_000)]);
+      const fullAfter = [9_000, 2_000].map((bytes) => {
+        log.append(record(2, bytes));
+        log.syncNow();
+        return log.isSegmentFull;
+      });
+      expect(fullAfter).toEqual([false, true]);
+    });
+
     it('does not close a file while its sync is running', async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk);

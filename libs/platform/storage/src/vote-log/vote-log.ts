@@ -44,6 +44,8 @@ export class VoteLog {
 
   private pending: LogRecord[] = [];
   private pendingBytes = 0;
+  /** The size of the newest file just after `rotate` created it. */
+  private baseBytes = 0;
   private replayed: LogRecord[] | undefined;
   private newest: Segment;
   private newestSequence: number;
@@ -89,9 +91,12 @@ export class VoteLog {
     return records;
   }
 
-  /** True if the newest file has reached its size limit, so that the caller should `rotate`. */
+  /**
+   * True if the newest file has reached its size limit, so that the caller should `rotate`. The base grows with every
+   * epoch and client. A file may reach twice its size, or a large base would be rewritten at every checkpoint.
+   */
   get isSegmentFull(): boolean {
-    return this.newest.bytes >= this.segmentBytesMax;
+    return this.newest.bytes >= Math.max(this.segmentBytesMax, 2 * this.baseBytes);
   }
 
   /** The number of files in the log. */
@@ -149,6 +154,7 @@ export class VoteLog {
     const name = voteSegmentName(this.folder, old.name.number + 1);
     this.newest = Segment.create(this.fileSystem, this.latch, { name, previousBytes: old.bytes, oldest }, base);
     old.succeed(oldest);
+    this.baseBytes = this.newest.bytes;
     this.older.push({ name: old.name, greatestSequence: this.newestSequence });
     this.newestSequence = greatestSequence(base);
   }
