@@ -37,7 +37,16 @@ describe('generated credentials for guards (monitoring services)', () => {
     );
   });
 
-  it('are renewed with the same key when less than a month of validity remains', () => {
+  it('are valid for more than a year after every start', () => {
+    const { at } = scene('year');
+    for (const day of [0, 334, 336, 1_000]) {
+      const nowMs = Date.now() + day * DAY_MS;
+      const { value } = JSON.parse(readFileSync(at(nowMs).appointmentFile, 'utf8')) as { value: { until: number } };
+      expect(value.until - nowMs).toBeGreaterThan(390 * DAY_MS);
+    }
+  });
+
+  it('are renewed with the same key when less than 13 months of validity remains', () => {
     const { at } = scene('renewed');
     const nowMs = Date.now();
     const read = (papers: GuardCredentials): string[] =>

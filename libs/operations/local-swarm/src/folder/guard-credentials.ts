@@ -19,10 +19,10 @@ import {
 } from '@concordat/protocol';
 import { makeKey, readMemberKey, replaceFile } from '@concordat/tooling';
 
-/** The duration of a guard's appointment in a local swarm. */
-const TERM_MS = 365 * DAY_MS;
-/** An appointment that expires within this time is renewed. */
-const LEFT_MIN_MS = 30 * DAY_MS;
+/** The duration of a guard's signed appointment, which equals that of a TLS certificate. */
+const TERM_MS = 730 * DAY_MS;
+/** An appointment that expires within this time is renewed, because the guard may then run for a year. */
+const LEFT_MIN_MS = 395 * DAY_MS;
 /**
  * The end of the term of a guard in the member table. Such a guard can be dismissed, so it need not expire, and
  * renewing its term would need the approval of several operators.

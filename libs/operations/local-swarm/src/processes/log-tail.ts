@@ -1,8 +1,19 @@
-import { closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync, statSync } from 'node:fs';
+import {
+  closeSync,
+  copyFileSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  renameSync,
+  statSync,
+  truncateSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 
 const PART_BYTES = 16 * 1024;
 const LOG_BYTES_MAX = 16 * 1024 * 1024;
+const SIZE_CHECK_INTERVAL_MS = 10_000;
 
 /** Returns the size of a log file in bytes, or 0 if it does not exist. */
 export const logSize = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
@@ -70,4 +81,22 @@ export function openLog(file: string): number {
     renameSync(file, `${file}.1`);
     return open();
   }
+}
+
+/**
+ * Moves the content of a running process's log to `<file>.1` whenever the log is too large, until the returned function
+ * is called. The process keeps its descriptor, so the file is copied and truncated. A line that is written between
+ * these two steps is lost.
+ */
+export function limitLogSize(file: string): () => void {
+  const timer = setInterval(() => {
+    try {
+      if (logSize(file) <= LOG_BYTES_MAX) return;
+      copyFileSync(file, `${file}.1`);
+      truncateSync(file);
+    } catch {
+      // A log file must not stop the swarm. The next check tries again.
+    }
+  }, SIZE_CHECK_INTERVAL_MS).unref();
+  return () => clearInterval(timer);
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import { messageOf } from '@concordat/tooling';
-import { exitMessage, logSize, openLog } from './log-tail';
+import { exitMessage, limitLogSize, logSize, openLog } from './log-tail';
 import { RestartPolicy } from './restart-policy';
 
 /** The settings for starting one member's process. */
@@ -56,7 +56,8 @@ export const spawnFrom =
     const log = openLog(logFile);
     try {
       const how = { env, detached: true, windowsHide: true };
-      return spawn(process.execPath, [...MEMBER_FLAGS, nodeMain], { stdio: ['ignore', log, log], ...how });
+      const child = spawn(process.execPath, [...MEMBER_FLAGS, nodeMain], { stdio: ['ignore', log, log], ...how });
+      return child.once('close', limitLogSize(logFile));
     } finally {
       closeSync(log);
     }
