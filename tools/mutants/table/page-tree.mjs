@@ -43,6 +43,11 @@ export const PAGE_TREE = [
     section: '9',
     rule: 'Adding a key beside a large value gives the same pages as splitting their common leaf.',
     patches: [patch('page-tree/balance', 'bytes.length <= PAGE_BYTES)', 'bytes.length <= PAGE_BYTES_MIN)')],
-    killers: [test('page-tree/page-tree', 'has the same root hash as in release 0.3.0')],
+    killers: [
+      test(
+        'page-tree/page-tree',
+        'has the same root hash as in release 0.3.0 after puts and deletes of values around the page size',
+      ),
+    ],
   },
 ];

@@ -353,6 +353,6 @@ export const STATE_RULES = [
     section: '14.3',
     rule: 'All releases compute the same size for an invalid text, and so sign the same error.',
     patches: [patch('protocol/utf8', ' && !LONE_SURROGATE.test(text)', '')],
-    killers: [test('protocol/utf8', 'counts an unpaired surrogate as two bytes')],
+    killers: [test('protocol/utf8', 'counts an unpaired surrogate as two bytes in a text of any length')],
   },
 ];
