@@ -8,11 +8,12 @@ import time
 from .answers import Json
 from .errors import SwarmError, VerificationError
 from .members import Members
+from .moment import Moment
 from .proofs import Proofs
 
 
 def renewed_deadline(
-    members: Members, proofs: Proofs, genesis: Json, refused: SwarmError, expires_at: int, start: float, timeout: float
+    members: Members, proofs: Proofs, genesis: Json, refused: SwarmError, expires_at: int, start: Moment, timeout: float
 ) -> int:
     """Returns a new deadline, in ms since 1970, for a request that members rejected because of its deadline.
 
@@ -23,7 +24,7 @@ def renewed_deadline(
     """
 
     def left() -> float:
-        return start + timeout - time.monotonic()
+        return timeout - start.age
 
     # Compute how far ahead a deadline may be. Members accept a deadline up to the maximum request lifetime minus the
     # allowed error of log time (`log_time_bound_ms`). They remember an executed request for that lifetime plus the
@@ -47,7 +48,7 @@ def renewed_deadline(
     # Check that the old request has expired, and that members will still remember it at the new deadline. If they
     # executed the old request, they did so after this call started. The time of that execution and `proven` may each be
     # wrong by up to `log_time_bound_ms`.
-    if expires_at < proven and later <= proven + reach - (time.monotonic() - start) * 1000:
+    if expires_at < proven and later <= proven + reach - start.age * 1000:
         return later
     if round(abs(behind)) == 0:  # The clocks agree, so the rejection has another cause.
         raise refused

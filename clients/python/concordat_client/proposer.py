@@ -16,6 +16,7 @@ from .envelope import Request, client_name, create_request, sign_envelope
 from .epochs import swarm_id_of
 from .errors import SwarmError, VerificationError
 from .members import Members
+from .moment import now
 from .outcomes import UNDECIDED, Tries, unknown
 from .proofs import CATCH_UP_SECONDS, Proofs, with_value
 from .scope import no_later_than
@@ -80,6 +81,7 @@ class Proposer:
         self, value: object, timeout: float, fields: Json, wait: bool
     ) -> tuple[_Proposal, Receipt | None]:
         start, expires_at = time.monotonic(), int((time.time() + timeout) * 1000)
+        created_at = now()
         request = create_request(value, expires_at, fields)
         self._check(request, timeout)
         self._check_token(timeout)
@@ -91,7 +93,7 @@ class Proposer:
                 except SwarmError as failed:
                     refused = failed
                 with no_later_than(start + timeout + GRACE_SECONDS):
-                    times = expires_at, start, timeout
+                    times = expires_at, created_at, timeout
                     proposal.resend_alone(renewed_deadline(self._members, self._proofs, self._genesis, refused, *times))
                 return proposal, self._receipt(proposal, start + timeout)
             except SwarmError as failed:

@@ -20,8 +20,9 @@ from concordat_client import (
 from concordat_client.encoding import base64url, unhex
 from concordat_client.envelope import client_name, read_envelope
 from concordat_client.epochs import Epoch, Epochs
+from concordat_client.moment import Moment
 from concordat_client.scope import CLOSED, Closed
-from concordat_client.state.epoch_confirmer import CONFIRMATION_SECONDS, EpochConfirmer, Moment
+from concordat_client.state.epoch_confirmer import CONFIRMATION_SECONDS, EpochConfirmer
 
 from .fakes import (
     EPOCH,
@@ -81,7 +82,7 @@ class EpochConfirmation(TwoMembers):
         self.assertEqual(state.get("a"), FALSE)
         self.first.confirm = NOT_FOUND
         after_suspension = mock.Mock(monotonic=time.monotonic, time=lambda: time.time() + CONFIRMATION_SECONDS)
-        with mock.patch("concordat_client.state.epoch_confirmer.time", after_suspension):
+        with mock.patch("concordat_client.moment.time", after_suspension):
             self.assertRaises(SwarmError, state.get, "a", timeout=0.3)
 
     def test_with_older_members_the_certificate_of_the_request_confirms_the_epoch(self) -> None:

@@ -1,18 +1,19 @@
 from __future__ import annotations
 
+import asyncio
 import itertools
 import os
 import threading
-import time
 import unittest
 from typing import Any
 from unittest import mock
 
 from concordat_client import StateError, Swarm, SwarmError
+from concordat_client.aio.leases import AsyncLost
 from concordat_client.answers import Json
-from concordat_client.state.leases import Leases
+from concordat_client.state.leases import Leases, Lost
 
-from .fakes import GENESIS, Call, Member, until
+from .fakes import GENESIS, WAIT_SECONDS, Call, Member, until
 from .state_fakes import attested, results
 
 
@@ -21,9 +22,12 @@ class LeaseExpiry(unittest.TestCase):
 
     def setUp(self) -> None:
         self.now, self.takes, self.numbers = 0.0, 0.0, itertools.count(1)
+        self.slept = 0.0
         self.renewals: list[list[int]] = []
         self.ended: list[int] | None = []
-        clock = mock.patch("concordat_client.state.leases.time", monotonic=lambda: self.now, sleep=time.sleep)
+        clock = mock.patch(
+            "concordat_client.moment.time", monotonic=lambda: self.now, time=lambda: self.now + self.slept
+        )
         clock.start()
         self.addCleanup(clock.stop)
         self.leases = Leases(self.execute)
@@ -55,14 +59,14 @@ class LeaseExpiry(unittest.TestCase):
         one, other = self.leases.grant(30, 30), self.leases.grant(3000, 30)
         self.takes = 5
         self.go_to(10)
-        until(lambda: other._lost.at > 3000)
-        self.assertEqual((self.renewals, one._lost.at, other._lost.at), ([[one.id, other.id]], 40, 3010))
+        until(lambda: self.now == 15 and other._lost.left > 2990)
+        self.assertEqual((self.renewals, one._lost.left, other._lost.left), ([[one.id, other.id]], 25, 2995))
 
     def test_a_long_lease_is_renewed_before_members_forget_the_client(self) -> None:
         self.leases = Leases(self.execute, request_lifetime=120)
         lease = self.leases.grant(3000, 30)
         self.go_to(40)
-        until(lambda: lease._lost.at > 3000)
+        until(lambda: lease._lost.left == 3000)
         self.assertEqual(self.renewals, [[lease.id]])
 
     def test_a_late_renewal_response_does_not_revive_an_expired_lease(self) -> None:
@@ -71,6 +75,27 @@ class LeaseExpiry(unittest.TestCase):
         self.go_to(10)
         until(lambda: not self.leases._is_renewing)
         self.assertEqual((len(self.renewals), lease.lost.is_set()), (1, True))
+
+    def test_a_suspension_counts_against_the_ttl_even_if_the_wall_clock_is_set_back(self) -> None:
+        lease = self.leases.grant(30, 30)
+        for jump, left in (-3600, 30), (5, 25), (-3600, 25), (25, 0):
+            with self.leases._changed:
+                self.slept += jump
+                self.assertEqual((lease._lost.left, lease.lost.is_set()), (left, left == 0))
+
+    def test_a_lease_that_outlasts_a_suspension_is_renewed_when_the_machine_resumes(self) -> None:
+        lease = self.leases.grant(3000, 30)
+        self.slept = 2990
+        until(lambda: lease._lost.left == 3000)
+        self.assertEqual(self.renewals, [[lease.id]])
+
+    def test_waiters_notice_a_suspension_without_the_renewal_thread(self) -> None:
+        async def wait() -> None:
+            waiting = asyncio.gather(AsyncLost(Lost(3000)).wait(), asyncio.to_thread(Lost(3000).wait, 2 * WAIT_SECONDS))
+            asyncio.get_running_loop().call_soon(setattr, self, "slept", 3000)
+            self.assertEqual(await asyncio.wait_for(waiting, WAIT_SECONDS), [None, True])
+
+        asyncio.run(wait())
 
     def test_the_end_of_one_lease_does_not_affect_another(self) -> None:
         one, other = self.leases.grant(30, 30), self.leases.grant(30, 30)

@@ -45,7 +45,7 @@ export const EPOCH_CONFIRMATION = [
   mutant(
     'epoch-confirmation-never-expires',
     'A confirmation expires, also while the machine is suspended.',
-    [CONFIRMER, 'Date.now() - moment.wallMs', '0'],
+    ['client/swarm/moment', 'Date.now() - moment.wallMs', '0'],
     [CONFIRMER, 'cannot deceive a connected client with a response that arrives after the machine was suspended'],
   ),
   mutant(

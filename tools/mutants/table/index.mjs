@@ -44,6 +44,7 @@ import { SIMULATED_READS } from './simulated-reads.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
+import { SUSPENSION } from './suspension.mjs';
 import { LOCK_REQUESTS } from './lock-requests.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
 import { STATE_SCHEDULES } from './state-schedules.mjs';
@@ -117,6 +118,7 @@ export const MUTANTS = [
   ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
+  ...SUSPENSION,
   ...LOCK_REQUESTS,
   ...EPOCH_CONFIRMATION,
   ...UNORDERED_READS,

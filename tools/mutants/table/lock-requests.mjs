@@ -48,7 +48,7 @@ export const LOCK_REQUESTS = [
   mutant(
     'lock-counts-from-response',
     'A holder measures the ttl from the time before it sent the lock request.',
-    [REQUEST, 'ttlMs, askedMs)', 'ttlMs, performance.now())'],
+    [REQUEST, 'ttlMs, askedAt)', 'ttlMs, now())'],
     [REQUEST, "counts the lock's TTL from when the request was sent, not from when the response arrived"],
   ),
   mutant(

@@ -90,7 +90,7 @@ export const MCP_AND_HOOK = [
     name: 'hook-allows-late',
     section: '15',
     rule: "The hook does not allow a tool call after the receipt of the ticket's start has expired.",
-    patches: [patch('agent-tools/hook/gate', 'performance.now() - askedMs <', '0 <')],
+    patches: [patch('agent-tools/hook/gate', 'ageMs(askedAt) <', '0 <')],
     killers: [
       test(
         'agent-tools/hook/gate',

@@ -99,13 +99,13 @@ export const STATE_CLIENT = [
   mutant(
     'holder-counts-from-grant',
     'A lease holder measures the ttl from the time before it requested the lease.',
-    [LEASES, 'endMs: askedMs + ttlMs', 'endMs: performance.now() + ttlMs'],
+    [LEASES, 'confirmedAt: askedAt', 'confirmedAt: now()'],
     [LEASES, 'counts the TTL from the time it sent the lease request'],
   ),
   mutant(
     'holder-counts-from-answer',
     'A lease holder measures the ttl from the time before it sent the renewal.',
-    [LEASES, 'lease.endMs, askedMs + lease.ttlMs', 'lease.endMs, performance.now() + lease.ttlMs'],
+    [LEASES, 'confirmedAt = askedAt', 'confirmedAt = now()'],
     [LEASES, 'counts the TTL from the time it sent the last confirmed renewal'],
   ),
   mutant(

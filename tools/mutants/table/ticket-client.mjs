@@ -257,7 +257,7 @@ export const TICKET_CLIENT = [
     patches: [
       patch(
         'client/tickets/with-ticket',
-        'Math.max(Date.now(), (ticket.started_at ?? 0) + performance.now() - askedMs)',
+        'Math.max(Date.now(), (ticket.started_at ?? 0) + ageMs(askedAt))',
         'Date.now()',
       ),
     ],

@@ -23,6 +23,23 @@ describe('an external command run under a distributed lock', () => {
     },
   );
 
+  it('reports a lock that was lost during a suspension, even if the command exits before it can be stopped', async () => {
+    let leftMs = 60_000;
+    let exit = (): void => undefined;
+    const supervisor: Supervisor = {
+      ...ended('idle'),
+      outcome: new Promise((resolve) => (exit = () => resolve('idle'))),
+      update: ({ pid }) => {
+        if (leftMs === 0) exit();
+        if (pid !== undefined) leftMs = 0;
+      },
+    };
+    const suspended = { ...hold(0), ttlMs: 60_000, leftMs: () => leftMs };
+    await expect(runHeld(suspended, ['true'], supervisor, process.env)).rejects.toMatchObject({
+      exitCode: EXIT.lockLost,
+    });
+  });
+
   it('does not start if the lease is about to expire', async () => {
     await expect(runHeld(hold(2_000), ['true'], ended('idle'), process.env)).rejects.toThrow(
       'before the command started',

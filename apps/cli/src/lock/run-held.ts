@@ -1,3 +1,4 @@
+import { now } from '@concordat/client/internal';
 import { cellText, CliError, EXIT, type ExitCode } from '@concordat/tooling';
 import { type Surroundings } from '../output/output';
 import { newProcessMarks, startCommand } from './child';
@@ -28,27 +29,42 @@ const UPDATE_INTERVAL_MS_MAX = 1_000;
 export function deadlines(
   { ttlMs, leftMs, signal }: Pick<Hold, 'ttlMs' | 'leftMs' | 'signal'>,
   nowMs = machineMs(),
-): Required<Pick<SupervisorUpdate, 'termAtMs' | 'killAtMs' | 'graceMs'>> {
+): Required<Pick<SupervisorUpdate, 'termAtMs' | 'killAtMs' | 'graceMs' | 'computedAt'>> {
+  const computedAt = { machineMs: nowMs, wallMs: now().wallMs };
   const killAtMs = nowMs + (signal.aborted ? 0 : leftMs()) - Math.min(ttlMs / 20, MARGIN_MS_MAX);
   const graceMs = Math.min(ttlMs / 5, GRACE_MS_MAX);
-  return { termAtMs: killAtMs - graceMs, killAtMs, graceMs };
+  return { termAtMs: killAtMs - graceMs, killAtMs, graceMs, computedAt };
 }
 
 const lost = ({ name }: Hold, what: string): CliError =>
   new CliError(EXIT.lockLost, 'LOCK_LOST', `the lease of the lock "${cellText(name)}" ${what}.`);
 
-/**
- * Sends new deadlines to the supervisor periodically, and immediately when the lease is lost. Returns a function that
- * stops the updates.
- */
-function keepSendingDeadlines(hold: Hold, supervisor: Supervisor): () => void {
-  const sendDeadlines = (): void => supervisor.update(deadlines(hold));
+interface DeadlineUpdates {
+  /**
+   * Returns true if the lease was lost before its last deadline, for example while the machine was suspended. The
+   * command can then exit without the lock before the supervisor acts.
+   */
+  readonly isLostEarly: () => boolean;
+  readonly stopSending: () => void;
+}
+
+/** Sends new deadlines to the supervisor periodically, and immediately when the lease is lost. */
+function keepSendingDeadlines(hold: Hold, supervisor: Supervisor): DeadlineUpdates {
+  let heldUntilMs = 0;
+  const sendDeadlines = (): void => {
+    const update = deadlines(hold);
+    if (hold.leftMs() > 0) heldUntilMs = update.killAtMs;
+    supervisor.update(update);
+  };
   const timer = setInterval(sendDeadlines, Math.min(hold.ttlMs / 20, UPDATE_INTERVAL_MS_MAX));
   hold.signal.addEventListener('abort', sendDeadlines);
   sendDeadlines();
-  return () => {
-    clearInterval(timer);
-    hold.signal.removeEventListener('abort', sendDeadlines);
+  return {
+    isLostEarly: () => hold.leftMs() === 0 && machineMs() < heldUntilMs,
+    stopSending: () => {
+      clearInterval(timer);
+      hold.signal.removeEventListener('abort', sendDeadlines);
+    },
   };
 }
 
@@ -67,7 +83,7 @@ export async function runHeld(
   const marks = newProcessMarks();
   const lockVariables = { FENCE: String(hold.fence), CONCORDAT_LOCK: hold.name, CONCORDAT_LEASE: String(hold.lease) };
   supervisor.update({ ...marks, ...deadlines(hold) });
-  const stopSending = keepSendingDeadlines(hold, supervisor);
+  const { isLostEarly, stopSending } = keepSendingDeadlines(hold, supervisor);
   const {
     pid,
     family: tree,
@@ -90,11 +106,13 @@ export async function runHeld(
     if (typeof first === 'string' && (await endTree()))
       throw lost(hold, 'is no longer watched by the supervisor process, so the command was stopped');
     const { exitCode, wasInterrupted } = await exit;
+    const wasLost = isLostEarly();
     // If the command was interrupted, stop its remaining children too: they were not meant to outlive it.
     if (wasInterrupted) await endTree();
-    supervisor.update({ isDone: true });
+    supervisor.update(wasLost ? deadlines(hold) : { isDone: true });
     if ((await supervisor.outcome) === 'acted')
       throw lost(hold, 'was revoked or not renewed in time, so the command was stopped');
+    if (wasLost) throw lost(hold, 'was revoked or not renewed in time, so the command may have run without the lock');
     return exitCode;
   } finally {
     stopSending();

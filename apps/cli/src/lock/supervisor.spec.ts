@@ -81,6 +81,17 @@ describe('the watchdog process of an external command run under a distributed lo
     expect(await exit).toEqual([null, 'SIGKILL']);
   });
 
+  it('kills the command without a grace period if its deadlines passed while the machine was suspended', async () => {
+    const { mark, pid, child } = await start('trap "" TERM; echo $$; exec sleep 600');
+    const exit = once(child, 'exit');
+    const computedAt = { machineMs: machineMs(), wallMs: Date.now() };
+    const { input, hasActed } = supervisor({ mark, pid, computedAt, ...inAnHour() });
+    await until('the supervisor has read its deadlines', () => input.readableLength === 0);
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(computedAt.wallMs + 2 * HOUR_MS);
+    expect(await hasActed.finally(() => clock.mockRestore())).toBe(true);
+    expect(await exit).toEqual([null, 'SIGKILL']);
+  });
+
   it('finds the command and its orphans by an environment marker, without a pid (on Linux)', async () => {
     const { mark, pid, named } = await start('(sleep 600 & echo $!); exec sleep 600');
     const { input, hasActed } = supervisor({ mark });

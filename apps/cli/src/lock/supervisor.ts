@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { ageMs, RESUME_CHECK_MS } from '@concordat/client/internal';
 import { offlineEnvironment } from '@concordat/tooling';
 import { ProcessTree, type ProcessMarks, machineMs } from './process-tree';
 
@@ -15,6 +16,8 @@ export interface SupervisorUpdate extends Partial<ProcessMarks> {
   readonly pid?: number;
   readonly termAtMs?: number;
   readonly killAtMs?: number;
+  /** Both clocks just before the deadlines were computed. A later suspension of the machine advances the deadlines. */
+  readonly computedAt?: { readonly machineMs: number; readonly wallMs: number };
   /** The maximum time between SIGTERM and SIGKILL. */
   readonly graceMs?: number;
   /** True if the command has exited, so that the supervisor has nothing to stop. */
@@ -24,6 +27,13 @@ export interface SupervisorUpdate extends Partial<ProcessMarks> {
 /** The supervisor's exit code when it had to stop processes. */
 export const SUPERVISOR_ACTED = 10;
 
+/** Returns a function that measures for how long the machine has been suspended since `start`. */
+function suspensionSince(start: NonNullable<SupervisorUpdate['computedAt']>): () => number {
+  const awakeMs = (): number => machineMs() - start.machineMs;
+  const moment = { monotonicMs: performance.now() - awakeMs(), wallMs: start.wallMs };
+  return () => ageMs(moment) - awakeMs();
+}
+
 /**
  * Runs the supervisor, and resolves with true if it stopped any process. If `input` ends before an `isDone` message,
  * the lock holder has died, and the command is stopped.
@@ -32,18 +42,26 @@ export async function runSupervisor(input: NodeJS.ReadableStream, onReady: () =>
   const lines = createInterface({ input });
   let orders: SupervisorUpdate = {};
   let timer: NodeJS.Timeout | undefined;
+  let suspendedMs = (): number => 0;
   await new Promise<void>((isTime) => {
+    const untilTermMs = (): number => (orders.termAtMs ?? Infinity) - suspendedMs() - machineMs();
+    const wait = (): void => {
+      const waitMs = Math.max(0, Math.min(untilTermMs(), RESUME_CHECK_MS));
+      timer = setTimeout(() => (untilTermMs() > 0 ? wait() : isTime()), waitMs);
+    };
     lines.on('close', isTime).on('line', (line) => {
-      orders = { ...orders, ...(JSON.parse(line) as SupervisorUpdate) };
+      const update = JSON.parse(line) as SupervisorUpdate;
+      orders = { ...orders, ...update };
+      if (update.computedAt !== undefined) suspendedMs = suspensionSince(update.computedAt);
       clearTimeout(timer);
       if (orders.isDone === true) isTime();
-      else if (orders.termAtMs !== undefined) timer = setTimeout(isTime, Math.max(0, orders.termAtMs - machineMs()));
+      else if (orders.termAtMs !== undefined) wait();
     });
     onReady();
   });
   const { mark, pid, graceMs = 0, isDone = false } = orders;
   const latestMs = machineMs() + graceMs;
-  const killAtMs = (): number => Math.min(latestMs, orders.killAtMs ?? 0);
+  const killAtMs = (): number => Math.min(latestMs, (orders.killAtMs ?? 0) - suspendedMs());
   const hasActed = mark !== undefined && !isDone && (await new ProcessTree({ ...orders, mark }, pid).end(killAtMs));
   lines.close();
   clearTimeout(timer);

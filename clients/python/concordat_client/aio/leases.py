@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Coroutine, Generator
 from contextlib import AbstractAsyncContextManager
 from typing import Any, TypeVar
 
+from ..moment import RESUME_CHECK_SECONDS
 from ..pools import Pool
 from ..state.leases import Lease, Lost
 from ..state.locks import Held
@@ -28,7 +28,7 @@ class AsyncLost:
 
     async def wait(self) -> None:
         while not self.is_set():
-            await pause(self._lost.at - time.monotonic(), self._lost)
+            await pause(min(self._lost.left, RESUME_CHECK_SECONDS), self._lost)
 
 
 class AsyncLease:

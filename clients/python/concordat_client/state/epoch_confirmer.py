@@ -15,6 +15,7 @@ from collections.abc import Callable
 from typing import NamedTuple, TypeVar
 
 from ..errors import SwarmError, VerificationError
+from ..moment import Moment, now
 from ..proofs import Proofs
 from ..scope import raise_if_closed
 from .epoch_survey import ANSWER_SECONDS, EpochSurvey, is_denial
@@ -34,26 +35,6 @@ FALLBACK_SECONDS = 1.0
 # submitting a read, and CHECK_SECONDS to fetching a certificate.
 RETRY_SECONDS = 1.0
 CHECK_SECONDS = 0.1
-
-
-class Moment(NamedTuple):
-    """A point in time, on both the monotonic clock and the wall clock."""
-
-    monotonic: float
-    wall: float
-
-    @property
-    def age(self) -> float:
-        """The seconds since this moment, by whichever clock shows more elapsed time.
-
-        Neither clock is reliable alone: the monotonic clock stops while the machine is suspended, and the wall clock
-        can be set back.
-        """
-        return max(time.monotonic() - self.monotonic, time.time() - self.wall)
-
-
-def now() -> Moment:
-    return Moment(time.monotonic(), time.time())
 
 
 class OwnEnvelope(NamedTuple):
@@ -150,7 +131,7 @@ class EpochConfirmer:
         self._until(start + timeout / 2, lambda: self._renew() or time.monotonic() - self._failed_at < RETRY_SECONDS)
 
     def _has_contact(self) -> bool:
-        return self._survey.has_answer or self._confirmed_at.monotonic > -math.inf
+        return self._survey.has_answer or self._confirmed_at.age < math.inf
 
     def _reach_pin(self, deadline: float) -> None:
         epochs = self._proofs.epochs

@@ -12,6 +12,7 @@ from typing import Any, Protocol, runtime_checkable
 
 from ..answers import Json
 from ..errors import SwarmError, VerificationError
+from ..moment import RESUME_CHECK_SECONDS, Moment, now
 from ..steps import Signal
 from .errors import StateError, refusal
 from .requests import TIMEOUT_SECONDS, check_seconds
@@ -33,9 +34,16 @@ class Lost(Signal):
     thread.
     """
 
-    def __init__(self, at: float) -> None:
+    def __init__(self, ttl: float) -> None:
         super().__init__()
-        self.at, self._pid = at, os.getpid()
+        self._ttl = ttl
+        self._confirmed_at = now()
+        self._pid = os.getpid()
+
+    @property
+    def left(self) -> float:
+        """The seconds until the lease expires, unless it is renewed."""
+        return self._ttl - self._confirmed_at.age
 
     @property
     def is_inherited(self) -> bool:
@@ -46,14 +54,14 @@ class Lost(Signal):
         """
         return os.getpid() != self._pid
 
-    def postpone(self, at: float) -> None:
+    def postpone(self, sent_at: Moment) -> None:
         if not self.is_set():
-            self.at = max(self.at, at)
+            self._confirmed_at = sent_at
 
     def is_set(self) -> bool:
         if self.is_inherited:
             return True
-        if time.monotonic() >= self.at:
+        if self.left <= 0:
             self.set()
         return super().is_set()
 
@@ -62,7 +70,7 @@ class Lost(Signal):
         while not self.is_set():
             if time.monotonic() >= deadline:
                 return False
-            super().wait(min(self.at, deadline) - time.monotonic())
+            super().wait(min(self.left, deadline - time.monotonic(), RESUME_CHECK_SECONDS))
         return True
 
 
@@ -136,7 +144,7 @@ class Leases:
         check_seconds("ttl", ttl, TTL_SECONDS_MIN, TTL_SECONDS_MAX)
         # Count the ttl from before the request is sent. Members start counting later, so the lease always expires on
         # the client first.
-        lost = Lost(time.monotonic() + ttl)
+        lost = Lost(ttl)
         request = {**request, "ttl_ms": math.ceil(ttl * 1000)}
         return self._run(request, timeout, min(MEMBER_TIMEOUT_SECONDS, ttl / RENEWALS_PER_TTL)), lost
 
@@ -173,7 +181,7 @@ class Leases:
         deadline = time.monotonic() + TIMEOUT_SECONDS
         for number, (_, lost) in kept.items():
             with contextlib.suppress(SwarmError, VerificationError):
-                self.revoke(number, min(deadline, lost.at) - time.monotonic())
+                self.revoke(number, min(deadline - time.monotonic(), lost.left))
 
     def _renew_while_any(self) -> None:
         while due := self._when_due():
@@ -189,9 +197,9 @@ class Leases:
         Returns an empty dictionary if the client has no leases left.
         """
 
-        def due_at(kept: tuple[float, Lost]) -> float:
+        def due_in(kept: tuple[float, Lost]) -> float:
             ttl, lost = kept
-            return lost.at - ttl + min(ttl, self._request_lifetime) / RENEWALS_PER_TTL
+            return lost.left - ttl + min(ttl, self._request_lifetime) / RENEWALS_PER_TTL
 
         with self._changed:
             while True:
@@ -199,18 +207,18 @@ class Leases:
                 if not self._kept:
                     self._is_renewing = False
                     return {}
-                left = min(map(due_at, self._kept.values())) - time.monotonic()
+                left = min(map(due_in, self._kept.values()))
                 if left <= 0:
-                    return dict(sorted(self._kept.items(), key=lambda each: due_at(each[1]))[:LEASES_AT_ONCE_MAX])
-                self._changed.wait(left)
+                    return dict(sorted(self._kept.items(), key=lambda each: due_in(each[1]))[:LEASES_AT_ONCE_MAX])
+                self._changed.wait(min(left, RESUME_CHECK_SECONDS))
 
     def _renew(self, due: dict[int, tuple[float, Lost]]) -> None:
-        sent_at = time.monotonic()
-        timeout = min(TIMEOUT_SECONDS, *(lost.at - sent_at for _, lost in due.values()))
+        sent_at = now()
+        timeout = min(TIMEOUT_SECONDS, *(lost.left for _, lost in due.values()))
         member_timeout = min(MEMBER_TIMEOUT_SECONDS, *(ttl / RENEWALS_PER_TTL for ttl, _ in due.values()))
         ended = set(self._run({"op": "renew", "leases": list(due)}, timeout, member_timeout)["ended"])
-        for number, (ttl, lost) in due.items():
+        for number, (_, lost) in due.items():
             if number in ended:
                 lost.set()
             else:
-                lost.postpone(sent_at + ttl)
+                lost.postpone(sent_at)

@@ -17,10 +17,11 @@ from ..envelope import STATE_REQUEST_BYTES_MAX, client_name, create_state_reques
 from ..epochs import swarm_id_of
 from ..errors import NotSent, SwarmError, VerificationError
 from ..members import Members
+from ..moment import now
 from ..proofs import Proofs
 from .attestation import check_attested, delegation
 from .canonical import canonical
-from .epoch_confirmer import EpochConfirmer, OwnEnvelope, now
+from .epoch_confirmer import EpochConfirmer, OwnEnvelope
 from .errors import StateError, refusal, unknown_outcome
 from .plain_messages import plain_message
 from .quorum_reads import UNORDERED_READS, QuorumReads
@@ -52,7 +53,7 @@ class _Call:
         self.data, self.lifetime = data, lifetime
         self.may_be_accepted = False
         self.created_at = now()
-        self.nonce, self.signed_at, self.expires_at_ms, self.envelope = 0, 0.0, 0, b""
+        self.nonce, self.signed_at, self.expires_at_ms, self.envelope = 0, self.created_at, 0, b""
 
 
 class SignedRequests:
@@ -144,7 +145,7 @@ class SignedRequests:
         else:
             with self._lock:
                 call.nonce = self._last_nonce = self._last_nonce + 1
-        call.signed_at = time.monotonic()
+        call.signed_at = now()
         self._sign(call, int((time.time() + call.lifetime) * 1000))
 
     def _sign(self, call: _Call, expires_at_ms: int) -> None:
@@ -154,7 +155,7 @@ class SignedRequests:
 
     def _ask(self, call: _Call, server: str, seconds: float) -> Any:
         """Sends the call to one member. A write that must not be executed twice always keeps its nonce."""
-        if call.is_read and time.monotonic() > call.signed_at + call.lifetime:
+        if call.is_read and call.signed_at.age > call.lifetime:
             self._sign_with_new_nonce(call)
         try:
             return self._submit(call, server, seconds)

@@ -12,6 +12,7 @@ import uuid
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple, TypedDict
 
+from .. import moment
 from ..aio.call import Interrupted
 from ..errors import SwarmError, VerificationError
 from ..pools import UNLIMITED
@@ -127,7 +128,7 @@ class Attempt:
         access.check()
         # A cancelled call ends here at the latest, or else continues until it has reported the ticket's outcome.
         yield Switch(pool)
-        asked = time.monotonic()
+        asked = moment.now()
         try:
             ticket = self._tickets.start(
                 access.number, **self._action._asdict(), store=self._store.id, timeout=access.timeout
@@ -150,7 +151,7 @@ class Attempt:
         return self._report(ticket, stored)
 
     def _run_once(
-        self, effect: Effect, ticket: Ticket, receipt: TicketReceipt, asked: float, takes_turns: bool
+        self, effect: Effect, ticket: Ticket, receipt: TicketReceipt, asked: moment.Moment, takes_turns: bool
     ) -> StoredOutcome | None:
         access = self._access
 
@@ -173,7 +174,7 @@ class Attempt:
         """Stores the outcome, unless the store already has a record of the ticket."""
         return self._access.once(ticket, lambda _: stored)
 
-    def _act(self, effect: Effect, receipt: TicketReceipt, transaction: Any, asked: float) -> StoredOutcome:
+    def _act(self, effect: Effect, receipt: TicketReceipt, transaction: Any, asked: moment.Moment) -> StoredOutcome:
         """Checks that the ticket is still valid, and runs the effect.
 
         This happens inside the store's `once`, after any wait for locks, so the ticket cannot expire during such a
@@ -182,7 +183,7 @@ class Attempt:
         action, ticket = self._action, receipt["ticket"]
         # Estimate the current time in two ways and use the later one: the local clock, and the ticket's start time plus
         # the elapsed time. The receipt then expires on time even if the local clock is slow.
-        now = max(time.time(), (ticket["started_at"] or 0) / 1000 + time.monotonic() - asked)
+        now = max(time.time(), (ticket["started_at"] or 0) / 1000 + asked.age)
         reason = grant_error(
             ticket,
             executor=self._tickets.id,

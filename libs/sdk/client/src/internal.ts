@@ -3,6 +3,7 @@
 export { clientOnBus } from './swarm/links/bus-client';
 export { errorIn, exchange as httpExchange, isSuccess } from './swarm/links/http-exchange';
 export { isInDoubt, isWrite } from './swarm/write-outcome';
+export { ageMs, type Moment, now, RESUME_CHECK_MS } from './swarm/moment';
 export { quickFetch } from './swarm/links/local-fetch';
 export { createStateClient, type StateClient } from './swarm/state-client';
 export { pendingMessage } from './changes/approvals';

@@ -188,6 +188,16 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect([verdict.decision, (await newest()).state]).toEqual(['deny', 'no_effect']);
   });
 
+  it('denies an approved call if its permission to run expired while the machine was suspended', async () => {
+    await setPolicy({ rule: 0, receipt_ms: 5_000 });
+    const start = hook.tickets.start.bind(hook.tickets);
+    const now = Date.now.bind(Date);
+    const suspend = () => jest.spyOn(Date, 'now').mockImplementation(() => now() + 5_000);
+    jest.spyOn(hook.tickets, 'start').mockImplementation((...given) => start(...given).finally(suspend));
+    const verdict = await before(callOf('Pay')).finally(() => jest.restoreAllMocks());
+    expect([verdict.decision, (await newest()).state]).toEqual(['deny', 'no_effect']);
+  });
+
   it('fails with an error instead of hanging when the cluster is down', async () => {
     member.isDown = true;
     await expect(before(callOf('Pay'), { timeoutMs: 100 })).rejects.toThrow(/down|did not respond/);

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type CallOptions, StateError, type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
+import { ageMs, now } from '@concordat/client/internal';
 import { dropOldest } from '@concordat/protocol';
 import { commandLine, inSignedOrder, withArguments } from '@concordat/tooling';
 import { type SwarmSource } from '../lasting-connection';
@@ -218,7 +219,7 @@ export class Gate {
     // start request with the same `store` value as a retry, and report success again. The hook gives each request a
     // random value, so that only one request can start the ticket.
     const store = `${attempt}-${randomBytes(12).toString('hex')}`;
-    const askedMs = performance.now();
+    const askedAt = now();
     let started: Ticket;
     try {
       started = await tickets.start(ticket.id, { ...action, store, cost: terms.cost }, callOptions);
@@ -235,7 +236,7 @@ export class Gate {
     }
     // Allow the call only if the ticket's `use_by` time has not passed. Otherwise, if this process was suspended after
     // the start, the call could run long after an operator has halted tickets.
-    if (performance.now() - askedMs < (started.use_by ?? 0) - (started.started_at ?? 0)) {
+    if (ageMs(askedAt) < (started.use_by ?? 0) - (started.started_at ?? 0)) {
       this.started.set(attempt, started.id);
       dropOldest(this.started, STARTS_REMEMBERED_MAX);
       const command = this.settleCommand(started, 'no_effect');

@@ -1,4 +1,5 @@
 import { type Entry, StateError, type SwarmState, type Transaction } from '@concordat/client';
+import { ageMs, type Moment, now } from '@concordat/client/internal';
 import { BOUNDS } from '@concordat/shared-state';
 import { sha256 } from '@concordat/tooling';
 import { type CallLimits, ToolError } from './tool';
@@ -38,7 +39,7 @@ const isLeaseSpent = (thrown: unknown): boolean =>
  * client is limited.
  */
 export class Markers {
-  private shared: { readonly lease: Promise<number>; readonly untilMs: number } | undefined;
+  private shared: { readonly lease: Promise<number>; readonly askedAt: Moment } | undefined;
 
   constructor(private readonly state: SwarmState) {}
 
@@ -103,9 +104,8 @@ export class Markers {
 
   private async withLease<T>({ timeoutMs }: CallLimits, use: (lease: number) => Promise<T>): Promise<T> {
     for (let isFirst = true; ; isFirst = false) {
-      const nowMs = performance.now();
-      if (this.shared === undefined || nowMs >= this.shared.untilMs)
-        this.shared = { lease: this.state.grant(BOUNDS.ttlMsMax, { timeoutMs }), untilMs: nowMs + LEASE_USE_MS };
+      if (this.shared === undefined || ageMs(this.shared.askedAt) >= LEASE_USE_MS)
+        this.shared = { askedAt: now(), lease: this.state.grant(BOUNDS.ttlMsMax, { timeoutMs }) };
       const { shared } = this;
       let lease: number | undefined;
       try {

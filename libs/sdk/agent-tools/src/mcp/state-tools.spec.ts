@@ -83,6 +83,14 @@ describe('MCP tools for the replicated keys, locks and decisions', () => {
     });
   });
 
+  it('an idempotency key gets a new lease after the machine was suspended for an hour', async () => {
+    await call('state_put', put);
+    const resumedMs = Date.now() + 3_600_000;
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(resumedMs);
+    await call('state_put', { ...put, idempotency_key: 'later' }).finally(() => clock.mockRestore());
+    expect(new Set((await markers()).map(({ lease }) => lease)).size).toBe(2);
+  });
+
   it('stored idempotency keys share leases instead of using one each, and are deleted when those leases expire', async () => {
     const puts = Array.from({ length: BOUNDS.attached + 4 }, (_, at) => ({ ...put, idempotency_key: `k${at}` }));
     const answers = await Promise.all(puts.map((each) => call('state_put', each)));

@@ -122,6 +122,57 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
     now.mockRestore();
   });
 
+  describe('on a machine that is suspended', () => {
+    const HOUR_MS = 3_600_000;
+    /** Moves only the wall clock, as a suspension does. */
+    const jump = (ms: number): void => jest.setSystemTime(Date.now() + ms);
+
+    it('counts the suspension against the TTL before any timer fires', async () => {
+      const lock = await settled(state.lock('a'));
+      const leftMs = lock.leftMs();
+      jump(4_000);
+      expect(lock.leftMs()).toBe(leftMs - 4_000);
+      jump(6_000);
+      expect([lock.signal.aborted, lock.leftMs()]).toEqual([true, 0]);
+    });
+
+    it('notifies the listeners of a long lease soon after the machine resumes', async () => {
+      const { signal } = await settled(state.lease(HOUR_MS));
+      jump(HOUR_MS);
+      await pass(250);
+      expect(signal.reason).toMatchObject({ code: 'LEASE_ENDED' });
+    });
+
+    it('renews a lease that outlasted the suspension soon after the machine resumes', async () => {
+      const lease = await settled(state.lease(60_000));
+      jump(55_000);
+      await pass(300);
+      expect(lease.leftMs()).toBeGreaterThan(59_000);
+    });
+
+    it('counts a suspension between a renewal and its response against the TTL', async () => {
+      const lease = await settled(state.lease(9_000));
+      link.all(late(500));
+      await pass(3_100 - performance.now());
+      link.all(silent);
+      jump(5_000);
+      await pass(900);
+      expect(lease.leftMs()).toBe(3_000);
+    });
+
+    it.each([
+      [-HOUR_MS, 2_000],
+      [2_000, -HOUR_MS],
+    ])('does not prolong a lease when the wall clock moves by %i ms and then by %i ms', async (firstMs, secondMs) => {
+      const lease = await settled(state.lease(9_000));
+      const leftMs = lease.leftMs();
+      jump(firstMs);
+      await pass(250);
+      jump(secondMs);
+      expect(lease.leftMs()).toBe(leftMs - 2_250);
+    });
+  });
+
   it('detects at the next renewal that the swarm has ended a lease', async () => {
     const lease = await settled(state.lease(9_000));
     link.expire(lease.id);

@@ -1,5 +1,6 @@
 import { BOUNDS, type Outcomes } from '@concordat/shared-state';
 import { disposal } from '../swarm/disposal';
+import { ageMs, type Moment, now, RESUME_CHECK_MS } from '../swarm/moment';
 import { TIMEOUT_MS, unlessAborted } from '../swarm/waiting';
 import { type Channel, order, callLimitsOf } from './channel';
 import { leftMs } from './members';
@@ -27,15 +28,18 @@ interface TrackedLease {
   readonly isUnordered: boolean;
   readonly ended: AbortController;
   /**
-   * The time at which this client considers the lease expired: one ttl after it sent the last successful request to
-   * create or renew the lease. Members start counting the ttl later, so the lease always expires on the client first.
+   * When this client sent the last successful request to create or renew the lease. The client counts the ttl from
+   * then. Members start counting later, so the lease always expires on the client first.
    */
-  endMs: number;
-  renewalMs: number;
+  confirmedAt: Moment;
+  /** When this client sent the last such request, successful or not. */
+  askedAt: Moment;
   revoked?: Promise<void>;
 }
 
-/** Renews a client's leases, and signals when one is lost (Spec §14.5). All times are from `performance.now()`. */
+const remainingMs = ({ ttlMs, confirmedAt }: TrackedLease): number => ttlMs - ageMs(confirmedAt);
+
+/** Renews a client's leases, and signals when one is lost (Spec §14.5). */
 export class Leases {
   private readonly kept = new Map<number, TrackedLease>();
   private readonly revoking = new Set<Promise<unknown>>();
@@ -54,11 +58,11 @@ export class Leases {
   async grant(ttlMs: number, options: CallOptions): Promise<HeldLease> {
     const limits = callLimitsOf(options);
     for (let { timeoutMs } = limits; timeoutMs > 0; timeoutMs = inSteps(leftMs(limits))) {
-      const askedMs = performance.now();
+      const askedAt = now();
       const granted = await order(this.channel, { op: 'grant', ...this.termsOf(ttlMs) }, { ...options, timeoutMs });
       // It is safe to abandon the new lease here: it has no keys or locks yet, and will expire.
       this.closing.throwIfAborted();
-      const lease = this.adopt(granted, ttlMs, askedMs);
+      const lease = this.adopt(granted, ttlMs, askedAt);
       if (lease !== undefined) return lease;
     }
     throw new StateError('LEASE_ENDED', `the swarm did not grant a lease within its ttl of ${ttlMs} ms`);
@@ -70,12 +74,11 @@ export class Leases {
     return { ttl_ms: ttlMs, ...(isUnordered && { unordered: true }) };
   }
 
-  /** Starts to renew a lease that was requested at `askedMs`. Returns undefined if the lease may have expired. */
-  adopt({ lease: id, unordered }: Outcomes['grant'], ttlMs: number, askedMs: number): HeldLease | undefined {
-    const times = { endMs: askedMs + ttlMs, renewalMs: askedMs + this.intervalMs(ttlMs) };
-    return performance.now() < times.endMs
-      ? this.keep({ id, ttlMs, isUnordered: unordered === true, ended: new AbortController(), ...times })
-      : undefined;
+  /** Starts to renew a lease that was requested at `askedAt`. Returns undefined if the lease may have expired. */
+  adopt({ lease: id, unordered }: Outcomes['grant'], ttlMs: number, askedAt: Moment): HeldLease | undefined {
+    const isUnordered = unordered === true;
+    const lease = { id, ttlMs, isUnordered, ended: new AbortController(), askedAt, confirmedAt: askedAt };
+    return remainingMs(lease) > 0 ? this.keep(lease) : undefined;
   }
 
   /** Makes `close` wait for a request that ends a lease. */
@@ -93,23 +96,23 @@ export class Leases {
     clearTimeout(timer);
   }
 
-  private intervalMs(ttlMs: number): number {
-    return Math.min(ttlMs / RENEWALS, this.channel.renewalMaxMs ?? Infinity);
+  private untilRenewalMs({ ttlMs, askedAt }: TrackedLease): number {
+    return Math.min(ttlMs / RENEWALS, this.channel.renewalMaxMs ?? Infinity) - ageMs(askedAt);
   }
 
   private keep(lease: TrackedLease): HeldLease {
     this.kept.set(lease.id, lease);
-    this.wakeAt(lease.renewalMs);
+    this.wakeFor(lease);
     const checkHeld = (): boolean => this.isHeld(lease);
     return {
       id: lease.id,
-      // Check for expiry on every access. After the process was paused, the caller's code may run before the expiry
-      // timer fires.
+      // Check for expiry on every access. After the process or the machine was suspended, the caller's code may run
+      // before the expiry timer fires.
       get signal() {
         checkHeld();
         return lease.ended.signal;
       },
-      leftMs: () => (checkHeld() ? Math.max(0, lease.endMs - performance.now()) : 0),
+      leftMs: () => (checkHeld() ? Math.max(0, remainingMs(lease)) : 0),
       revoke: (options = {}) => this.revoke(lease, options),
       // A failed revocation must not replace the block's result. The lease is no longer renewed, so it expires.
       ...disposal(() => this.revoke(lease, {}).catch(() => undefined)),
@@ -117,7 +120,7 @@ export class Leases {
   }
 
   private isHeld(lease: TrackedLease): boolean {
-    if (performance.now() >= lease.endMs) this.end(lease, `is lost: no renewal was confirmed within ${lease.ttlMs} ms`);
+    if (remainingMs(lease) <= 0) this.end(lease, `is lost: no renewal was confirmed within ${lease.ttlMs} ms`);
     return this.kept.has(lease.id);
   }
 
@@ -149,11 +152,13 @@ export class Leases {
     this.wakeMs = Infinity;
   }
 
-  private wakeAt(atMs: number): void {
+  private wakeFor(lease: TrackedLease): void {
+    const waitMs = Math.min(this.untilRenewalMs(lease), remainingMs(lease), RESUME_CHECK_MS);
+    const atMs = performance.now() + waitMs;
     if (atMs >= this.wakeMs) return;
     clearTimeout(this.timer);
     this.wakeMs = atMs;
-    this.timer = setTimeout(() => this.wake(), Math.max(0, Math.ceil(atMs - performance.now())));
+    this.timer = setTimeout(() => this.wake(), Math.max(0, Math.ceil(waitMs)));
   }
 
   /**
@@ -163,19 +168,18 @@ export class Leases {
   private wake(): void {
     this.sleep();
     const held = [...this.kept.values()].filter((lease) => this.isHeld(lease));
-    const nowMs = performance.now();
     for (const isUnordered of [false, true]) {
       const leases = held.filter((lease) => lease.isUnordered === isUnordered);
-      if (leases.some(({ renewalMs }) => renewalMs <= nowMs))
+      if (leases.some((lease) => this.untilRenewalMs(lease) <= 0))
         for (let at = 0; at < leases.length; at += BOUNDS.leasesAtOnce)
           void this.renew(leases.slice(at, at + BOUNDS.leasesAtOnce), isUnordered);
     }
-    for (const { renewalMs, endMs } of this.kept.values()) this.wakeAt(Math.min(renewalMs, endMs));
+    for (const lease of this.kept.values()) this.wakeFor(lease);
   }
 
   private async renew(leases: readonly TrackedLease[], isUnordered: boolean): Promise<void> {
-    const askedMs = performance.now();
-    for (const lease of leases) lease.renewalMs = askedMs + this.intervalMs(lease.ttlMs);
+    const askedAt = now();
+    for (const lease of leases) lease.askedAt = askedAt;
     const timeoutMs = Math.min(TIMEOUT_MS, ...leases.map(({ ttlMs }) => ttlMs));
     const request = { op: 'renew', leases: leases.map(({ id }) => id) } as const;
     const keepAlive = isUnordered ? this.channel.keepAlive?.(request.leases, callLimitsOf({ timeoutMs })) : undefined;
@@ -185,7 +189,7 @@ export class Leases {
     const ended = new Set(answer.ended);
     for (const lease of leases) {
       if (ended.has(lease.id)) this.end(lease, 'has ended');
-      else if (this.isHeld(lease)) lease.endMs = Math.max(lease.endMs, askedMs + lease.ttlMs);
+      else if (this.isHeld(lease) && ageMs(askedAt) < ageMs(lease.confirmedAt)) lease.confirmedAt = askedAt;
     }
   }
 }

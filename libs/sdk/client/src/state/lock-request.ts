@@ -1,5 +1,6 @@
 import { toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
+import { now } from '../swarm/moment';
 import { onAbort, unlessAborted } from '../swarm/waiting';
 import { type Channel, order, type Outcome } from './channel';
 import { type Leases, revocationMs } from './leases';
@@ -46,13 +47,13 @@ export class LockRequest {
     signal.throwIfAborted();
     // `close` waits only for the cancellations that have begun when its signal has aborted.
     const forget = onAbort(this.closing, () => void this.cancelInBackground());
-    const askedMs = performance.now();
+    const askedAt = now();
     this.isInDoubt = true;
     try {
       const joined = await order(this.channel, lock, { timeoutMs, signal });
       signal.throwIfAborted();
       if (joined.lease === null) throw timedOut(request.name, 0);
-      const lease = this.leases.adopt({ ...joined, lease: joined.lease }, ttlMs, askedMs);
+      const lease = this.leases.adopt({ ...joined, lease: joined.lease }, ttlMs, askedAt);
       if (lease !== undefined) return { lease, joined };
     } catch (thrown) {
       this.isInDoubt = signal.aborted || hasCode(thrown, 'UNKNOWN_OUTCOME');

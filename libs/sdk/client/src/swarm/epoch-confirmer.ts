@@ -2,6 +2,7 @@ import type { Envelope } from '@concordat/protocol';
 import { leftMs, type CallLimits } from '../state/members';
 import { type EpochSurvey, isDenial } from './epoch-survey';
 import { UnprovenError, UnreachableError } from './errors';
+import { ageMs, type Moment, now } from './moment';
 import type { Proofs } from './proofs';
 import { TRY_MS } from './submitter';
 import { underAny, unlessAborted } from './waiting';
@@ -23,22 +24,6 @@ const FALLBACK_MS = 1_000;
  * the certificate of a recent request, or submitting a new read to get such a certificate.
  */
 const RETRY_MS = { nonce: 1_000, certificate: 100, read: 1_000 };
-
-/** A point in time, on both the monotonic clock and the wall clock. */
-export interface Moment {
-  readonly monotonicMs: number;
-  readonly wallMs: number;
-}
-
-/** Returns the current time on both clocks. */
-export const now = (): Moment => ({ monotonicMs: performance.now(), wallMs: Date.now() });
-
-/**
- * Returns the time since `moment`, using whichever clock shows more elapsed time. Neither clock is reliable alone: the
- * monotonic clock stops while a machine is suspended, and the wall clock can be set back.
- */
-const ageMs = (moment: Moment | undefined): number =>
-  moment === undefined ? Infinity : Math.max(performance.now() - moment.monotonicMs, Date.now() - moment.wallMs);
 
 /** An envelope that this client signed and that members report as executed. */
 export interface OwnEnvelope {

@@ -6,6 +6,7 @@ import type { DecisionCertificate } from '../decisions/decision-format';
 import { isInadmissible, type SubmitOptions } from './envelopes';
 import { NotDecidedError, UnprovenError } from './errors';
 import { call, invalidField, type LinkOptions, type SwarmLink } from './links/link';
+import { ageMs, type Moment, now } from './moment';
 import type { Proofs } from './proofs';
 import { SendWindow } from './send-window';
 import { SignedWrite } from './signed-write';
@@ -106,10 +107,11 @@ export class Submitter {
     return this.window.run(
       { requests: envelope.requests.length, bytes: envelope.bytes.length, timeoutMs, signal },
       async () => {
+        const sentAt = now();
         try {
           return await submit(envelope);
         } catch (refusal) {
-          return submit(await this.renew(envelope, terms, refusal));
+          return submit(await this.renew(envelope, terms, refusal, sentAt));
         }
       },
     );
@@ -135,10 +137,16 @@ export class Submitter {
    * Signs the same requests and nonces with a new deadline, if a slow local clock caused the rejection. Otherwise
    * rethrows the rejection.
    */
-  private async renew({ firstNonce, requests }: Envelope, terms: SubmitOptions, refusal: unknown): Promise<Envelope> {
+  private async renew(
+    { firstNonce, requests }: Envelope,
+    terms: SubmitOptions,
+    refusal: unknown,
+    sentAt: Moment,
+  ): Promise<Envelope> {
     const { link, trust, proofs } = this;
     const { timeoutMs, signal, startMs } = terms;
-    const elapsedMs = (): number => performance.now() - startMs;
+    // While this machine is suspended, members can execute the envelope and then forget it.
+    const elapsedMs = (): number => Math.max(performance.now() - startMs, ageMs(sentAt));
     const within = (): LinkOptions => ({
       signal,
       timeoutMs: Math.ceil(Math.max(1, Math.min(ANSWER_MS, timeoutMs - elapsedMs()))),

@@ -93,6 +93,20 @@ describe('the consensus client', () => {
       expect(link.asked).toEqual(['submit', 'health', 'consensus']);
     });
 
+    it('does not sign a replacement request after a suspension in which members may have forgotten the original', async () => {
+      const { client, link } = scene();
+      link.time = Date.now() + HOUR_MS;
+      const clock = jest.spyOn(Date, 'now').mockReturnValue(link.time);
+      link.timeDecidedIn = await client.propose('proves the time');
+      clock.mockReturnValue(link.time - HOUR_MS);
+      const ask = jest.spyOn(link, 'ask').mockImplementationOnce(() => {
+        clock.mockReturnValue(link.time - 100);
+        return Promise.reject(refusal);
+      });
+      await expect(client.propose(1)).rejects.toThrow('deadline');
+      expect(ask).toHaveBeenCalledTimes(1);
+    });
+
     it('reports that the local clock is ahead, but does not adopt the unverified time of one member', async () => {
       const { client, link, call } = await refused(-HOUR_MS);
       await expect(call).rejects.toThrow(/clock is 3600 s ahead of the members': correct it/);

@@ -17,7 +17,7 @@ export interface RefusedCall {
   /** The deadline that the request was signed with. */
   readonly expiresAt: number;
   readonly timeoutMs: number;
-  /** Returns the time since the call started, on a monotonic clock. */
+  /** Returns the time since the call started, including any time for which the machine was suspended. */
   readonly elapsedMs: () => number;
   readonly signal?: AbortSignal | undefined;
 }

@@ -165,6 +165,13 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect([await resume(), effect.mock.calls.length]).toEqual(['NO_EFFECT', 0]);
   });
 
+  it('does not run the action if its approval expired while a machine with a slow clock was suspended', async () => {
+    scene.link.aheadMs = 600_000;
+    const resume = await pausedPayment();
+    passTime(60_000);
+    expect([await resume(), effect.mock.calls.length]).toEqual(['NO_EFFECT', 0]);
+  });
+
   it('does not run the action if, while the call was stalled, a newer ticket used the same exclusive resource', async () => {
     const resource = 'bank';
     scene.policy({ exclusive: true });

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { errorMessage, portableHash } from '@concordat/protocol';
 import { isFinal, type Ticket } from '@concordat/shared-state';
 import { StateError } from '../state/state-error';
+import { ageMs, type Moment, now } from '../swarm/moment';
 import { grantErrorOf, type TicketReceipt } from './ticket-receipt';
 import { isConstraintViolation, isTransient, isValueTooLong } from './database-errors';
 import { done, failed, noEffect, NOT_STORED, withoutResult } from './outcomes';
@@ -111,7 +112,7 @@ class Attempt<Arguments, Result, Transaction> {
   async run(id: number, effect: Effect<Arguments, Result, Transaction>): Promise<TicketedResult<Result>> {
     const { tickets, start, access } = this;
     await access.check();
-    const askedMs = performance.now();
+    const askedAt = now();
     let ticket: Ticket;
     try {
       ticket = await tickets.start(id, start, access.options);
@@ -128,7 +129,7 @@ class Attempt<Arguments, Result, Transaction> {
       return this.report(own, await this.keep(own, noEffect((thrown as StateError).message)));
     }
     const receipt = await tickets.receipt(ticket, access.options);
-    const work = (transaction: Transaction): Promise<StoredOutcome> => this.act(effect, receipt, transaction, askedMs);
+    const work = (transaction: Transaction): Promise<StoredOutcome> => this.act(effect, receipt, transaction, askedAt);
     const stored = await access
       .once(ticket, work, (thrown) => this.shouldRetry(thrown))
       .catch((thrown: unknown) => this.recover(ticket, thrown));
@@ -143,13 +144,13 @@ class Attempt<Arguments, Result, Transaction> {
     effect: Effect<Arguments, Result, Transaction>,
     receipt: TicketReceipt,
     transaction: Transaction,
-    askedMs: number,
+    askedAt: Moment,
   ): Promise<StoredOutcome> {
     const { tickets, config, start } = this;
     const { ticket } = receipt;
     // Estimate the current time in two ways and use the later one: the local clock, and the ticket's start time plus
     // the elapsed time. The receipt then expires on time even if the local clock is slow.
-    const nowMs = Math.max(Date.now(), (ticket.started_at ?? 0) + performance.now() - askedMs);
+    const nowMs = Math.max(Date.now(), (ticket.started_at ?? 0) + ageMs(askedAt));
     const action = { ...start, executor: tickets.id ?? '', nowMs, clockErrorMs: config.clockErrorMs };
     const reason = grantErrorOf(ticket, action, { hash: portableHash });
     if (reason !== undefined) return noEffect(reason);
