@@ -1,8 +1,11 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { metric } from './testing/metrics';
-import { Swarm } from './testing/swarm';
+import { ROOT, Swarm } from './testing/swarm';
 
 describe('locks in a swarm of real processes', () => {
   let swarm: Swarm;
@@ -31,11 +34,20 @@ describe('locks in a swarm of real processes', () => {
     });
   }
 
+  it('are renewed by the Python client without writes', async () => {
+    const args = [join(__dirname, 'testing/lock-holder.py'), join(swarm.folder, 'genesis.json'), '3'];
+    const env = { ...process.env, PYTHONPATH: join(ROOT, 'clients/python'), PYTHONDONTWRITEBYTECODE: '1' };
+    const holding = promisify(execFile)('python3', [...args, swarm.member(0).url], { env });
+    const renewing = renewalsWithoutWrites().finally(() => holding.child.stdin?.end());
+    const [{ stdout }] = await Promise.all([holding, renewing]);
+    expect(stdout).toBe('held\n');
+  });
+
   it('are renewed over HTTP and NATS without writes, although one member has restarted and another is down', async () => {
     const locks = await Promise.all([lock(swarm.member(0).url, 'http'), lock(swarm.nats.url, 'nats')]);
     await renewalsWithoutWrites();
     await swarm.member(2).end('SIGKILL');
-    await swarm.member(2).start();
+    swarm.member(2).start();
     await swarm.member(2).serving();
     await swarm.member(3).end('SIGKILL');
     await renewalsWithoutWrites();

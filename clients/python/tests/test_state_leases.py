@@ -31,7 +31,7 @@ class LeaseExpiry(unittest.TestCase):
         clock.start()
         self.addCleanup(clock.stop)
         self.leases = Leases(self.execute)
-        self.addCleanup(until, lambda: not self.leases._is_renewing)
+        self.addCleanup(until, lambda: not self.leases._renewing)
         self.addCleanup(self.go_to, 1e9)
 
     def execute(self, request: Json, timeout: float, patience: float) -> Any:
@@ -73,7 +73,7 @@ class LeaseExpiry(unittest.TestCase):
         lease = self.leases.grant(30, 30)
         self.takes = 25
         self.go_to(10)
-        until(lambda: not self.leases._is_renewing)
+        until(lambda: not self.leases._renewing)
         self.assertEqual((len(self.renewals), lease.lost.is_set()), (1, True))
 
     def test_a_suspension_counts_against_the_ttl_even_if_the_wall_clock_is_set_back(self) -> None:

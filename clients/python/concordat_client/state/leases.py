@@ -1,4 +1,4 @@
-"""Leases and the thread that renews them (specification 14.5). The holder tracks each expiry on its own clock."""
+"""Leases and the threads that renew them (specification 14.5). The holder tracks each expiry on its own clock."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import os
 import threading
 import time
 from collections.abc import Callable
-from typing import Any, Protocol, runtime_checkable
+from typing import Any, NamedTuple, Protocol, runtime_checkable
 
 from ..answers import Json
 from ..errors import SwarmError, VerificationError
@@ -19,6 +19,7 @@ from .requests import TIMEOUT_SECONDS, check_seconds
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS
 
 TTL_SECONDS_MIN, TTL_SECONDS_MAX = 0.5, 86400
+UNORDERED_TTL_SECONDS_MAX = 30
 LEASES_AT_ONCE_MAX = 1000
 # A lease is renewed every ttl / RENEWALS_PER_TTL seconds. A renewal also waits at most that long for one member before
 # it tries the next.
@@ -118,26 +119,38 @@ class Lease:
         self.abandon()
 
 
-class Leases:
-    """The leases of one client. One daemon thread renews them together, and exits when no lease is left."""
+class _Kept(NamedTuple):
+    ttl: float
+    lost: Lost
+    # Sends the lease's renewals, as ordered requests or as keep-alives.
+    run: Run
 
-    def __init__(self, run: Run, request_lifetime: float = math.inf) -> None:
+
+class Leases:
+    """The leases of one client.
+
+    One daemon thread renews all ordered leases together, and another all unordered ones, so that a keep-alive never
+    waits for the renewal of a long lease. A thread exits when it has no lease left.
+    """
+
+    def __init__(self, run: Run, request_lifetime: float = math.inf, keep_alive: Run | None = None) -> None:
         """Creates the set of leases. Renewals are sent more often than every `request_lifetime` seconds.
 
         Members forget a client that is idle for that long. If their client table is then full, they reject the
         client's next renewal.
         """
         self._run = run
+        self._keep_alive = keep_alive
         self._request_lifetime = request_lifetime
         self._changed = threading.Condition()
-        self._kept: dict[int, tuple[float, Lost]] = {}
-        self._is_renewing = False
+        self._kept: dict[int, _Kept] = {}
+        self._renewing: set[Run] = set()
         # The number of leases that members have granted to this client.
         self.grants = 0
 
     def grant(self, ttl: float, timeout: float) -> Lease:
         result, lost = self.request({"op": "grant"}, ttl, timeout)
-        return self.adopt(result["lease"], ttl, lost)
+        return self.adopt(result, ttl, lost)
 
     def request(self, request: Json, ttl: float, timeout: float) -> tuple[Any, Lost]:
         """Sends a request that creates a lease. Returns its result, and the event for `adopt`."""
@@ -146,25 +159,31 @@ class Leases:
         # the client first.
         lost = Lost(ttl)
         request = {**request, "ttl_ms": math.ceil(ttl * 1000)}
+        if self._keep_alive and ttl <= UNORDERED_TTL_SECONDS_MAX:
+            request["unordered"] = True
         return self._run(request, timeout, min(MEMBER_TIMEOUT_SECONDS, ttl / RENEWALS_PER_TTL)), lost
 
-    def adopt(self, number: int, ttl: float, lost: Lost) -> Lease:
+    def adopt(self, granted: Json, ttl: float, lost: Lost) -> Lease:
         """Starts to renew a new lease. Raises LEASE_ENDED if the lease may have expired."""
+        number = granted["lease"]
+        run = self._keep_alive if self._keep_alive and granted.get("unordered") else self._run
         if lost.is_set():
             raise refusal("LEASE_ENDED", f"creating lease {number} took longer than its ttl of {ttl} s")
         with self._changed:
             self.grants += 1
-            self._kept[number] = ttl, lost
-            self._changed.notify()
-            if not self._is_renewing:
-                threading.Thread(target=self._renew_while_any, name="concordat-leases", daemon=True).start()
-                self._is_renewing = True
+            self._kept[number] = _Kept(ttl, lost, run)
+            self._changed.notify_all()
+            if run not in self._renewing:
+                threading.Thread(
+                    target=self._renew_while_any, args=(run,), name="concordat-leases", daemon=True
+                ).start()
+                self._renewing.add(run)
         return Lease(self, number, ttl, lost)
 
     def revoke(self, number: int, timeout: float) -> None:
         with self._changed:
             self._kept.pop(number, None)
-            self._changed.notify()
+            self._changed.notify_all()
         try:
             self._run({"op": "revoke", "lease": number}, timeout, MEMBER_TIMEOUT_SECONDS)
         except StateError as refused:
@@ -175,49 +194,50 @@ class Leases:
         """Marks all leases as lost and tries to revoke them. Leases that cannot be revoked in time expire."""
         with self._changed:
             kept, self._kept = self._kept, {}
-            self._changed.notify()
-        for _, lost in kept.values():
+            self._changed.notify_all()
+        for _, lost, _ in kept.values():
             lost.set()
         deadline = time.monotonic() + TIMEOUT_SECONDS
-        for number, (_, lost) in kept.items():
+        for number, (_, lost, _) in kept.items():
             with contextlib.suppress(SwarmError, VerificationError):
                 self.revoke(number, min(deadline - time.monotonic(), lost.left))
 
-    def _renew_while_any(self) -> None:
-        while due := self._when_due():
+    def _renew_while_any(self, run: Run) -> None:
+        while due := self._when_due(run):
             try:
-                self._renew(due)
+                self._renew(run, due)
             except (SwarmError, VerificationError, LookupError, TypeError):
                 # Retry after a pause. If no renewal succeeds, each lease expires on the local clock.
                 time.sleep(ROUND_PAUSE_SECONDS)
 
-    def _when_due(self) -> dict[int, tuple[float, Lost]]:
+    def _when_due(self, run: Run) -> dict[int, _Kept]:
         """Waits until a lease needs renewal, and returns the leases, most urgent first.
 
-        Returns an empty dictionary if the client has no leases left.
+        Returns an empty dictionary if `run` has no leases left to renew.
         """
 
-        def due_in(kept: tuple[float, Lost]) -> float:
-            ttl, lost = kept
+        def due_in(kept: _Kept) -> float:
+            ttl, lost, _ = kept
             return lost.left - ttl + min(ttl, self._request_lifetime) / RENEWALS_PER_TTL
 
         with self._changed:
             while True:
-                self._kept = {number: kept for number, kept in self._kept.items() if not kept[1].is_set()}
-                if not self._kept:
-                    self._is_renewing = False
+                self._kept = {number: kept for number, kept in self._kept.items() if not kept.lost.is_set()}
+                own = {number: kept for number, kept in self._kept.items() if kept.run is run}
+                if not own:
+                    self._renewing.remove(run)
                     return {}
-                left = min(map(due_in, self._kept.values()))
+                left = min(map(due_in, own.values()))
                 if left <= 0:
-                    return dict(sorted(self._kept.items(), key=lambda each: due_in(each[1]))[:LEASES_AT_ONCE_MAX])
+                    return dict(sorted(own.items(), key=lambda each: due_in(each[1]))[:LEASES_AT_ONCE_MAX])
                 self._changed.wait(min(left, RESUME_CHECK_SECONDS))
 
-    def _renew(self, due: dict[int, tuple[float, Lost]]) -> None:
+    def _renew(self, run: Run, due: dict[int, _Kept]) -> None:
         sent_at = now()
-        timeout = min(TIMEOUT_SECONDS, *(lost.left for _, lost in due.values()))
-        member_timeout = min(MEMBER_TIMEOUT_SECONDS, *(ttl / RENEWALS_PER_TTL for ttl, _ in due.values()))
-        ended = set(self._run({"op": "renew", "leases": list(due)}, timeout, member_timeout)["ended"])
-        for number, (_, lost) in due.items():
+        timeout = min(TIMEOUT_SECONDS, *(lost.left for _, lost, _ in due.values()))
+        member_timeout = min(MEMBER_TIMEOUT_SECONDS, *(ttl / RENEWALS_PER_TTL for ttl, _, _ in due.values()))
+        ended = set(run({"op": "renew", "leases": list(due)}, timeout, member_timeout)["ended"])
+        for number, (_, lost, _) in due.items():
             if number in ended:
                 lost.set()
             else:

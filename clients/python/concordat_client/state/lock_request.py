@@ -58,7 +58,7 @@ class LockRequest:
             self._abandon()
             raise
         try:
-            return None if result["lease"] is None else leases.adopt(result["lease"], ttl, lost), result
+            return None if result["lease"] is None else leases.adopt(result, ttl, lost), result
         except BaseException:
             self._abandon()
             raise

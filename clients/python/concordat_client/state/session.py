@@ -66,7 +66,8 @@ class Session:
         )
         request_lifetime = genesis["request_lifetime_max_ms"] / 1000 if genesis else math.inf
         self.id = self._requests.id
-        self._leases = Leases(self._requests.run, request_lifetime)
+        keep_alive = self._requests.keep_alive if isinstance(self._requests, SignedRequests) else None
+        self._leases = Leases(self._requests.run, request_lifetime, keep_alive)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
         self.batch_bytes_max: int = genesis["batch_bytes_max"] if genesis else 0
         predecessor = genesis.get("predecessor") if genesis else None

@@ -23,6 +23,7 @@ from .attestation import check_attested, delegation
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer, OwnEnvelope
 from .errors import StateError, refusal, unknown_outcome
+from .keep_alives import KEEP_ALIVE_PROTOCOL, KEEP_ALIVE_SECONDS, KeepAlives
 from .plain_messages import plain_message
 from .quorum_reads import UNORDERED_READS, QuorumReads
 from .requests import READS
@@ -78,6 +79,7 @@ class SignedRequests:
         self._key, self._take_nonce = key, take_nonce
         self._members, self._proofs, self._turns, self._genesis = members, proofs, turns, genesis
         self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
+        self._keep_alives = KeepAlives(members, proofs, confirmer, turns, self._session_key)
         self._as = {"as": delegation(key, self._swarm_id, self._session_key)} if key else {}
         self.id = client_name((key or self._session_key).public)
         self._lock, self._last_nonce = threading.Lock(), 0
@@ -99,10 +101,21 @@ class SignedRequests:
             raise refusal(result["error"], plain_message(result["error"], result["message"]), result)
         return result
 
+    def keep_alive(self, renew: Json, timeout: float, member_timeout: float) -> Json:
+        """Like `run` for the renewal of unordered leases, but orders the request only if a keep-alive fails."""
+        lifetime = self._lifetime(KEEP_ALIVE_SECONDS)
+        return self._keep_alives.renew(
+            renew["leases"], lifetime, timeout, lambda left: self.run(renew, left, member_timeout)
+        )
+
     def _result_of(self, request: Json, timeout: float, member_timeout: float) -> Any:
         data = self._encoded(request)
         deadline = time.monotonic() + timeout
         self._confirmer.prepare(timeout)
+        # A new client learns of a protocol upgrade only in `prepare`, so callers set `unordered` in every protocol.
+        if "unordered" in request and self._proofs.epochs.known.protocol < KEEP_ALIVE_PROTOCOL:
+            request = {name: value for name, value in request.items() if name != "unordered"}
+            data = self._encoded(request)
         if request["op"] in UNORDERED_READS and request is not SMALLEST_READ:
             result = self._quorum_reads.read(request, min(member_timeout, (deadline - time.monotonic()) / 2))
             if result is not None:
