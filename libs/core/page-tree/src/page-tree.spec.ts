@@ -143,14 +143,14 @@ describe('a Merkle B-tree stored in pages', () => {
 
   it('has the same root hash as in release 0.3.0 after puts and deletes of values around the page size', () => {
     const draw = numbers(4);
-    const sizes = [0, 100, 3982, 3983, 3984, 9000];
+    const sizes = [0, 100, 700, 1500, 3982, 3983, 3984, 9000];
     const tree = new PageTree(hash);
     for (let n = 0; n < 3000; n++) {
       const key = keyOf(7 * draw(400));
       if (draw(3) === 0) tree.delete(key);
       else tree.put(key, valueOf(n, sizes[draw(sizes.length)]));
     }
-    expect(tree.commit().digest).toBe('51488bfc9d9e062231c3570ebe50500ab0d69e4167f0284c2defa79db171e998');
+    expect(tree.commit().digest).toBe('00929702e5606784f3873112af77c5c9e03d7d5cfeb494146c8f8e781fd749da');
   });
 
   it('concatenates the parts of a value, and applies the size limit to their sum', () => {
