@@ -50,6 +50,10 @@ x-member: &member
 x-member-environment: &member-environment
   <<: *environment
   DECISION_STREAM_BYTES: 268435456
+  # All volumes share one disk. A member with a new volume deletes its oldest decisions once it uses this share of the
+  # free space. A volume of an earlier release keeps all decisions. RETAIN_MEBIBYTES overrides both; 0 means no limit.
+  RETAIN_NEW_PERCENT: 8
+  RETAIN_MEBIBYTES: ${RETAIN_MEBIBYTES:-auto}
   PAGE_URLS: http://${ADDRESS:-127.0.0.1}:8002,http://${ADDRESS:-127.0.0.1}:8003,http://${ADDRESS:-127.0.0.1}:8004,http://${ADDRESS:-127.0.0.1}:8005
 
 x-nats: &nats

@@ -131,7 +131,7 @@ function boundaryRule({ specs }) {
  */
 const MEMBER_LAYERS = [
   ['config', 'clocks', 'worker', 'demo'],
-  ['identity'],
+  ['identity', 'disk'],
   ['events'],
   ['telemetry'],
   ['requests', 'control'],

@@ -39,6 +39,8 @@ members:
   # The number of member pods, named node-0, node-1 and so on. Set it when members join or leave. 0 means the same as
   # `founders`.
   replicas: 0
+  # A member deletes its oldest decisions once it uses 70 % of a new volume. If the StorageClass does not enforce this
+  # size, as with local-path or NFS, set RETAIN_MEBIBYTES under `settings`.
   storage: { size: 10Gi, className: '' }
   # The volume for a member's keys, and for the file that binds its key to its vote log.
   keyStorage: { size: 64Mi, className: '' }

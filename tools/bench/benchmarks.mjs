@@ -35,6 +35,12 @@ export const BENCHMARKS = {
     args: '[pbft | hotstuff | both] [decision,put,get,lock,ticket]',
     processes: true,
   },
+  disk: {
+    file: 'swarm/disk.ts',
+    about: 'the measured disk use compared with the prediction of capacity.md',
+    args: '[pbft | hotstuff | both] [CALLS]',
+    processes: true,
+  },
   sizes: {
     file: 'swarm/sizes.ts',
     about: 'latency, CPU time and messages by the number of members',

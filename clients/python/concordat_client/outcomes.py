@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from .errors import NotSent, SwarmError, VerificationError
 
 # Error codes that mean that this member did not accept the request, but another member might.
-NOT_ACCEPTED = ("NO_QUORUM", "NOT_A_MEMBER", "LEAVING", "OVERLOADED")
+NOT_ACCEPTED = ("NO_QUORUM", "NOT_A_MEMBER", "LEAVING", "OVERLOADED", "DISK_FULL")
 # The idempotent writes, which take effect only once even if they are sent repeatedly. All other idempotent operations
 # are reads.
 IDEMPOTENT_WRITES = (
@@ -37,6 +37,11 @@ def is_refusal(failed: SwarmError) -> bool:
 def was_not_accepted(failed: SwarmError) -> bool:
     """Returns whether the request was certainly not accepted, so that even a non-idempotent write may be resent."""
     return isinstance(failed, NotSent) or failed.code in NOT_ACCEPTED
+
+
+def is_disk_full(failed: BaseException) -> bool:
+    """Returns whether the failure, or its cause, is a member's rejection for lack of disk space."""
+    return any(isinstance(each, SwarmError) and each.code == "DISK_FULL" for each in (failed, failed.__cause__))
 
 
 def is_in_doubt(failed: SwarmError) -> bool:
@@ -95,7 +100,9 @@ class Tries:
     def is_settled(self, failed: Exception, f: int, servers: Sequence[str]) -> bool:
         """Returns whether the failure is final, so that trying more members would not help."""
         is_done = (each in self._verdicts or isinstance(self.failures.get(each), NotSent) for each in servers)
-        return (verdict_of(failed) is not None and all(is_done)) or self.is_confirmed(failed, f)
+        # A full disk says nothing about the other members' disks.
+        is_general = self.is_confirmed(failed, f) and not is_disk_full(failed)
+        return (verdict_of(failed) is not None and all(is_done)) or is_general
 
     def is_refused(self, f: int) -> bool:
         """Returns whether the write was certainly not executed."""

@@ -89,6 +89,8 @@ spec:
             {{- $own := dict "HTTP_PORT" "8002" "KEY_FILE" "/swarm/key.json" "NEXT_KEY_FILE" "/swarm/next-key.json" }}
             {{- /* JOIN only allows a member's key to be absent from the genesis, as it is after a join or a key rotation. */}}
             {{- $_ := set $own "JOIN" "true" }}
+            {{- /* The member applies this only to a volume that it finds empty, so an upgrade deletes nothing. */}}
+            {{- $_ := set $own "RETAIN_NEW_PERCENT" "70" }}
             {{- if .Values.identities.snapshotVolume }}
             {{- $_ := set $own "SNAPSHOT_FILE" "/snapshot/predecessor.snapshot" }}
             {{- end }}

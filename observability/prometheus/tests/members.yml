@@ -177,6 +177,17 @@ tests:
         exp_samples:
           - { labels: '{alertname="DescriptorsRunningOut"}', value: 1 }
 
+  - name: one member rejects new writes, and another does not
+    interval: 15s
+    input_series:
+      - { series: 'storage_rejecting_writes{swarm="s", node="n0"}', values: '1x12' }
+      - { series: 'storage_rejecting_writes{swarm="s", node="n1"}', values: '0x12' }
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="DiskRejectsWrites", node="n0"}', value: 1 }
+
   - name: a large disk has 9 % free, a small one 200 MB, and a third one 11 %
     interval: 15s
     input_series:

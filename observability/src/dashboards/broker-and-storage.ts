@@ -125,6 +125,12 @@ const storage = [
     queries: [{ expr: `storage_free_bytes{${NODES}}`, legend: '{{node}}' }],
   }),
   lines({
+    title: 'Data directory size',
+    description: "The size of each member's data directory. It levels off below RETAIN_MEBIBYTES, if a limit applies.",
+    unit: BytesIEC,
+    queries: [{ expr: `storage_used_bytes{${NODES}}`, legend: '{{node}}' }],
+  }),
+  lines({
     title: 'Disk growth',
     description:
       'How fast the free space has decreased in the last hour. Divide the free space by this rate to get the time left.',
@@ -134,7 +140,7 @@ const storage = [
   lines({
     title: 'Decisions retained',
     description:
-      'The number of sequences from the oldest stored decision to the newest. The setting RETAIN_SEQUENCES limits it.',
+      'The number of sequences from the oldest stored decision to the newest. The RETAIN_ settings limit it.',
     unit: Count,
     queries: [
       {

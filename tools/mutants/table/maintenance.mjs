@@ -3,6 +3,64 @@ import { patch, test } from './build.mjs';
 /** Mutants of pruning, of the reports of another genesis, and of keeping the certificate authority. */
 export const MAINTENANCE = [
   {
+    name: 'retention-beyond-stable',
+    section: '6.4',
+    rule: 'A size limit never deletes decisions after the stable checkpoint.',
+    patches: [patch('node/disk/retention', 'Math.min(wanted, this.stable)', 'wanted')],
+    killers: [
+      test('node/disk/member-disk', 'keeps the decisions after the stable checkpoint although they exceed the limit'),
+    ],
+  },
+  {
+    name: 'retention-limits-old-directory',
+    section: '6.4',
+    rule: 'An upgrade adds no size limit to an existing directory.',
+    patches: [patch('node/disk/retention-limits', 'if (isNew) ', '')],
+    killers: [test('node/disk/retention-limits', 'is absent if the directory was created without RETAIN_NEW_PERCENT')],
+  },
+  {
+    name: 'retention-follows-system-clock',
+    section: '6.4',
+    rule: 'A wrong system clock does not age decisions.',
+    patches: [
+      patch('node/disk/age-clock', 'Math.min(systemMs, swarmMs, this.ceiling)', 'Math.min(systemMs, this.ceiling)'),
+    ],
+    killers: [test('node/disk/age-clock', 'ignores a system clock that jumps ahead')],
+  },
+  {
+    name: 'index-prunes-stored-request',
+    section: '6.4',
+    rule: 'The index keeps the requests of stored decisions.',
+    patches: [patch('storage/decisions/index-pruner', '(value) < below', '(value) <= below')],
+    killers: [
+      test(
+        'storage/decisions/index-pruner',
+        'removes only the requests of deleted decisions, and frees their disk space',
+      ),
+    ],
+  },
+  {
+    name: 'pruned-request-reported-expired',
+    section: '6.4',
+    rule: 'A request whose decision may be pruned is not reported as undecided.',
+    patches: [patch('gateway/lookup', '...deadlines))) === true', '...deadlines))) === false')],
+    killers: [
+      test('gateway/lookup', 'does not report a repeated envelope as expired if its decision may have been pruned'),
+    ],
+  },
+  {
+    name: 'full-disk-rejects-executed',
+    section: '6.4',
+    rule: 'A full disk does not reject an envelope that was executed.',
+    patches: [patch('gateway/gateway', 'earlier === undefined ? noSpace', 'true ? noSpace')],
+    killers: [
+      test(
+        'node/member/build-disk',
+        'executes a write that it had accepted, and does not reject the retry of that write',
+      ),
+    ],
+  },
+  {
     name: 'prune-beyond-state',
     section: '6.4',
     rule: 'Pruning keeps the decisions after the newest state.',

@@ -195,7 +195,7 @@ export class NodeApi {
   /** Returns the status of a proposal. */
   async consensus(id: string): Promise<AnswerOf<'get_proposal'>> {
     const found = await this.member.lookup.find(id);
-    if (found === undefined) throw unknownProposal(id, this.member.decisions.gaps);
+    if (found === undefined) throw unknownProposal(id, this.member.decisions);
     if (found.status === 'pruned') throw prunedProposal(id, found.sequence);
     const unapproved = found.status === 'decided' ? this.unanimity.outcomeOf(found) : undefined;
     return unapproved ?? consensusAnswer(found, this.context());
@@ -204,7 +204,7 @@ export class NodeApi {
   /** Explains why a proposal is not decided. */
   async why(id: string): Promise<AnswerOf<'explain_proposal'>> {
     const found = await this.member.lookup.find(id);
-    if (found === undefined) throw unknownProposal(id, this.member.decisions.gaps);
+    if (found === undefined) throw unknownProposal(id, this.member.decisions);
     if (found.status === 'pruned') throw prunedProposal(id, found.sequence);
     return whyAnswer(found, this.member);
   }

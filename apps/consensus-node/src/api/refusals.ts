@@ -16,21 +16,30 @@ export const notSupported = (field: string, message: string): ApiError =>
 
 /**
  * Returns a 404 error for an unknown proposal. `gaps` lists the ranges of decisions that this member does not have. The
- * proposal may be in one of those ranges.
+ * proposal may be in one of those ranges, or below `firstSequence`.
  */
-export const unknownProposal = (id: string, gaps: readonly Gap[] = []): ApiError => {
-  const lacking = gaps.map(({ from, through }) => (from === through ? String(from) : `${from} to ${through}`));
+export const unknownProposal = (
+  id: string,
+  { gaps, firstSequence }: { readonly gaps: readonly Gap[]; readonly firstSequence: number },
+): ApiError => {
+  const pruned =
+    firstSequence > 1
+      ? `; it may be among the decisions before sequence ${firstSequence}, which this member has pruned`
+      : '';
+  const lacking = gaps
+    .filter(({ through }) => through >= firstSequence)
+    .map(({ from, through }) => (from === through ? String(from) : `${from} to ${through}`));
   const doubt =
-    gaps.length === 0
+    lacking.length === 0
       ? ''
       : `; this member is missing the decisions at sequences ${lacking.join(', ')}, so try another member too`;
   const details = [{ field: 'proposal_id', message: 'is unknown to this member' }];
-  return new ApiError(404, 'UNKNOWN_PROPOSAL', `this member does not know proposal ${id}${doubt}`, details);
+  return new ApiError(404, 'UNKNOWN_PROPOSAL', `this member does not know proposal ${id}${pruned}${doubt}`, details);
 };
 
 /** Returns a 404 error for a proposal whose decision this member has pruned. */
 export const prunedProposal = (id: string, sequence: number): ApiError => {
-  const message = `proposal ${id} was ordered at sequence ${sequence}, which this member has pruned: try another member`;
+  const message = `proposal ${id} was ordered at sequence ${sequence}, but this member has pruned its outcome: try another member`;
   return new ApiError(404, 'PRUNED', message, [{ field: 'proposal_id', message: 'was pruned at this member' }]);
 };
 
@@ -46,6 +55,7 @@ export const poolFull = (reason: string): ApiError => new ApiError(429, 'POOL_FU
 
 const REFUSALS: Partial<Record<RejectionCode, readonly [status: number, code: string, field?: string]>> = {
   pool_full: [429, 'POOL_FULL'],
+  disk_full: [507, 'DISK_FULL'],
   rate_limited: [429, 'RATE_LIMITED'],
   oversized: [413, 'PAYLOAD_TOO_LARGE', 'value'],
   malformed: [400, 'MALFORMED_ENVELOPE', 'envelope'],

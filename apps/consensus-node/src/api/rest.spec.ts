@@ -293,6 +293,17 @@ describe('the REST interface', () => {
     const { body } = await call('GET', '/api/v1/cluster/status');
     expect(body).toEqual({
       fast_path_share: 0.75,
+      disk: {
+        accepts_writes: true,
+        bytes_per_day: 2000,
+        days_left: 3.5,
+        free_bytes: 9000,
+        limit_age_ms: null,
+        limit_bytes: null,
+        limit_sequences: null,
+        reserve_bytes: 2000,
+        used_bytes: 1000,
+      },
       operator_threshold: 1,
       total_nodes: 4,
       healthy_nodes: 2,

@@ -13,6 +13,7 @@ import {
 } from '@concordat/protocol';
 import { type Connectivity, type Link, type MemberView } from '@concordat/gateway';
 import { type DecisionStatistics } from '@concordat/storage';
+import { type DiskReport } from '../disk/member-disk';
 import { type MemberPort } from '../member/member-port';
 import { brokerProblemOf, ownView, whyIdle } from '../member/unready';
 
@@ -117,9 +118,25 @@ export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
     executed_sequence: state.executed,
     stable_sequence: state.stable,
     fast_path_share: committee.hasFastPath ? (member.fastPathShare() ?? null) : null,
+    disk: diskAnswer(member.disk.report()),
     oldest_waiting: member.lookup.oldestWaiting() ?? null,
   };
 }
+
+const finite = (value: number): number | null => (Number.isFinite(value) ? value : null);
+
+const diskAnswer = (report: DiskReport): NonNullable<ClusterStatus['disk']> => ({
+  used_bytes: report.usedBytes,
+  limit_bytes: finite(report.limits.bytes),
+  limit_age_ms: finite(report.limits.ageMs),
+  limit_sequences: finite(report.limits.sequences),
+  // Elastic file systems report several exbibytes.
+  free_bytes: Number.isSafeInteger(report.freeBytes) ? report.freeBytes : null,
+  reserve_bytes: report.reserveBytes,
+  accepts_writes: !report.isFull,
+  bytes_per_day: Math.round(report.bytesPerDay),
+  days_left: finite(report.daysLeft),
+});
 
 function connectivityAnswer(
   committee: Committee,

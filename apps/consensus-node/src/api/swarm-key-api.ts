@@ -48,7 +48,7 @@ export class SwarmKeyApi {
     const { epochs, lookup, swarmId, swarmKeys } = this.member;
     this.progress();
     const found = await lookup.find(id);
-    if (found === undefined) throw unknownProposal(id, this.member.decisions.gaps);
+    if (found === undefined) throw unknownProposal(id, this.member.decisions);
     if (found.status === 'pruned') throw prunedProposal(id, found.sequence);
     if (found.status !== 'decided' || found.block.batch === undefined)
       throw new ApiError(

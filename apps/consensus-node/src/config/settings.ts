@@ -13,6 +13,17 @@ import { z } from 'zod';
 
 const path = z.string();
 
+/** A size in MiB that the member chooses itself with `auto`, and that 0 disables. */
+const mebibytes = (min: number) =>
+  z
+    .string()
+    .toLowerCase()
+    .refine(
+      (text) => text === 'auto' || text === '0' || (/^\d{1,9}$/.test(text) && Number(text) >= min),
+      `must be auto, 0, or a number of MiB from ${min} to 999999999`,
+    )
+    .transform((text) => (text === 'auto' ? text : Number(text)));
+
 const { phaseTimeoutMs, viewChangeTimeoutMs, viewChangeTimeoutMaxMs, statusIntervalMs } = DEFAULT_REPLICA_CONFIG;
 const { batchSize, pipelineDepth, eagerDepth, poolEnvelopesMax, poolBytesMax, snapshotGap } = DEFAULT_REPLICA_CONFIG;
 
@@ -99,10 +110,30 @@ export const LOCAL = {
   /** A member that lags by more than this many sequences fetches the whole state instead of the missed decisions. */
   SNAPSHOT_GAP: integer(1, 2 ** 32),
   /**
-   * Minimum number of decisions to keep from before the stable checkpoint. Older decisions are deleted, one whole file
-   * at a time. 0 keeps all decisions.
+   * Number of decisions to keep from before the stable checkpoint. Older decisions are deleted, one whole file at a
+   * time. 0 means no such limit.
    */
   RETAIN_SEQUENCES: integer(0, 2 ** 52),
+  /**
+   * Size limit of the whole data directory, at least 16. The oldest decisions and their index entries are deleted to
+   * stay below it. 0 means no limit. `auto` follows `RETAIN_NEW_PERCENT`.
+   */
+  RETAIN_MEBIBYTES: mebibytes(16),
+  /**
+   * Size limit as a percentage of the disk space that was free when the data directory was created. Applies only to a
+   * directory that was created with this setting, so it never deletes what an earlier release kept. 0 means no limit.
+   */
+  RETAIN_NEW_PERCENT: integer(0, 90),
+  /** Age at which decisions and their index entries are deleted, at least 60000. 0 means no such limit. */
+  RETAIN_AGE_MS: integer(0, 36_500 * DAY_MS).refine(
+    (ms) => ms === 0 || ms >= 60_000,
+    'must be 0, or at least 60000 milliseconds',
+  ),
+  /**
+   * Free disk space below which the member rejects new writes with `DISK_FULL`. `auto` is 256 MiB plus the files of the
+   * shared state, but at most a quarter of the disk. 0 never rejects.
+   */
+  DISK_RESERVE_MEBIBYTES: mebibytes(1),
   /** Size of the JetStream stream that stores the latest decisions for late readers. 0 disables the stream. */
   DECISION_STREAM_BYTES: integer(0, 2 ** 52),
   /** Lowest rate limit, in requests per second, that an orchestrator can impose on this member's clients. */
@@ -201,6 +232,10 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   POOL_BYTES_MAX: String(poolBytesMax),
   SNAPSHOT_GAP: String(snapshotGap),
   RETAIN_SEQUENCES: '0',
+  RETAIN_MEBIBYTES: 'auto',
+  RETAIN_NEW_PERCENT: '0',
+  RETAIN_AGE_MS: '0',
+  DISK_RESERVE_MEBIBYTES: 'auto',
   DECISION_STREAM_BYTES: '0',
   CLIENT_RATE_MIN: '100',
   PROBATION_MS: String(DAY_MS),

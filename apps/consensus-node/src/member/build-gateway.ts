@@ -8,7 +8,7 @@ import { type SwarmIdentity } from '../identity/read-swarm';
 import { type MemberRuntime } from './epoch-runtime';
 
 /** The parts of the member to which a gateway is connected. */
-export interface GatewayParts extends Pick<GatewayPorts, 'now' | 'drawNonces' | 'admits'> {
+export interface GatewayParts extends Pick<GatewayPorts, 'now' | 'drawNonces' | 'admits' | 'checkDisk'> {
   readonly identity: SwarmIdentity;
   readonly settings: NodeSettings;
   readonly host: Pick<ReplicaHost<Uint8Array, MemberRuntime>, 'runtime' | 'submit'>;
@@ -52,5 +52,6 @@ export function buildGateway(options: GatewayParts): Gateway {
     executionOf: (envelope) => lookup.executionOf(envelope),
     state: () => host.runtime.replica.state(),
     admits,
+    checkDisk: options.checkDisk,
   });
 }

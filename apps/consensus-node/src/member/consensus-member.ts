@@ -31,6 +31,7 @@ import { Control } from '../control/control';
 import { MemberBallots } from '../ballots/member-ballots';
 import { askClock, ClockWatch } from '../clocks/clock-watch';
 import { LogTimeOrigin } from '../clocks/log-time-origin';
+import { type MemberDisk } from '../disk/member-disk';
 import { MemberEvents } from '../events/member-events';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator, askValidator } from '../requests/ask-validator';
@@ -47,6 +48,7 @@ import { FailedViews, TrafficCounts, EpochStopwatch } from '../telemetry/counts'
 import { FastPathShare } from '../telemetry/fast-path-share';
 import { observeHost } from '../telemetry/member-observer';
 import { PhaseClock } from '../telemetry/phase-clock';
+import { buildDisk, checkDiskOf } from './build-disk';
 import { buildGateway } from './build-gateway';
 import { buildSweeper } from './build-sweeper';
 import { createRuntime, type MemberRuntime, memberIndexOf } from './epoch-runtime';
@@ -57,7 +59,7 @@ import { BusNetwork, checkBroker, createRelay, packerOf } from './network-port';
 import { sampleMetrics } from './sample-metrics';
 import { readableDecisions, recoverFolder, StoredDecisions, storedPages, storedVotes } from './storage-ports';
 import { type Earlier, SwarmWatch } from './swarm-watch';
-import { failStop, StoredReplayFilter, Retention } from './upkeep';
+import { failStop, StoredReplayFilter } from './upkeep';
 
 /**
  * The lower bound on how many sequences a member may lag before it counts as behind. The limit is normally the window
@@ -74,6 +76,7 @@ export class ConsensusMember implements MemberPort {
   readonly genesis: Genesis;
   readonly epochs: Epochs;
   readonly decisions: MemberPort['decisions'];
+  readonly disk: MemberDisk;
   readonly gateway: Gateway;
   readonly proposals: Proposals;
   readonly lookup: ProposalLookup;
@@ -116,7 +119,6 @@ export class ConsensusMember implements MemberPort {
   private failedViews: FailedViews;
   private readonly epochStopwatch: EpochStopwatch;
   private readonly clientSweeper: ClientSweeper;
-  private readonly retention: Retention;
   private readonly regroup = new Regroup(this, () => systemClock.monotonicMs());
 
   private constructor(
@@ -134,7 +136,7 @@ export class ConsensusMember implements MemberPort {
     this.swarmId = swarmId;
     this.genesis = genesis;
     this.epochs = epochs;
-    this.decisions = readableDecisions(folder, options.onHalted);
+    this.decisions = readableDecisions(folder, genesis.table, options.onHalted);
     this.proposals = new Proposals({ seenMax: 2 * settings.replica.poolEnvelopesMax, waitersMax: WAITERS_MAX });
     const { traffic } = this;
     const pack = packerOf(settings.local, { limits: () => epochs.limits, traffic });
@@ -144,7 +146,6 @@ export class ConsensusMember implements MemberPort {
     this.subscriptions = options.subscriptions;
     this.problems = options.problems;
     this.phases = new PhaseClock(metrics, () => systemClock.monotonicMs());
-    this.retention = new Retention(folder.decisions, settings.local.RETAIN_SEQUENCES, options.onHalted);
     const now = (): Millis => this.now();
     this.clocks = new ClockWatch({
       nodeId,
@@ -213,6 +214,7 @@ export class ConsensusMember implements MemberPort {
       observer: this.observer(),
       config: { groupCommit: settings.local.GROUP_COMMIT === 'sync' ? 'sync' : 'async' },
     });
+    this.disk = buildDisk(this, options, order, () => this.host.retained());
     this.relay = createRelay(this.network, this.host);
     this.totals = new DecidedTotals(this.state().executed, this.state().totalDecided, TOTALS_SEQUENCES_MAX);
     this.watch = this.watchSwarm();
@@ -228,6 +230,7 @@ export class ConsensusMember implements MemberPort {
       lookup,
       now,
       admits: (requests, signer) => this.control.admits(requests, signer),
+      checkDisk: checkDiskOf(this),
       drawNonces: failStop((count: number) => folder.gatewayCounter.next(count), options.onHalted),
     });
     const { sumMs, count } = folder.decisions.statistics.durations;
@@ -303,6 +306,7 @@ export class ConsensusMember implements MemberPort {
     this.events.flush();
     this.proposals.close();
     this.epochWaiters.close();
+    await this.disk.stop();
     await this.shared.saveTimes();
   }
 
@@ -382,6 +386,7 @@ export class ConsensusMember implements MemberPort {
     this.shared.look();
     this.clientSweeper.check();
     this.clocks.look();
+    void this.disk.check();
     this.proposals.sweep(this.monotonicMs(), this.now());
     this.epochWaiters.look(this.monotonicMs(), () => false);
   }
@@ -442,7 +447,7 @@ export class ConsensusMember implements MemberPort {
       onStable: (sequence) => {
         this.swarmKeys.onStable();
         if (this.initial !== undefined && this.snapshotBase() !== this.initial) this.initial = undefined;
-        this.retention.onStable(sequence, () => this.host.retained());
+        this.disk.onStable(sequence);
       },
       onBallots: () => this.ballots.wake(),
       onChangeDecided: () => this.epochStopwatch.start(),

@@ -33,6 +33,8 @@ import { type NodeSettings } from '../config/swarm-settings';
 import { type Control } from '../control/control';
 import { type MemberBallots } from '../ballots/member-ballots';
 import { type LiveEvents } from '../events/live-events';
+import { type MemberDisk } from '../disk/member-disk';
+import { type RetentionLimits } from '../disk/retention-limits';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
@@ -80,7 +82,10 @@ export interface MemberPort {
   readonly gateway: Pick<Gateway, 'propose' | 'submit'>;
   readonly proposals: Pick<Proposals, 'executionOf' | 'hasRoomForWaiter' | 'estimatedMs'>;
   readonly lookup: Pick<ProposalLookup, 'find' | 'executionOf' | 'oldestWaiting'>;
+  readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;
   readonly decisions: DecisionsView & {
+    /** The member has pruned all decisions below this sequence. */
+    readonly firstSequence: number;
     readonly statistics: DecisionStatistics;
     /** The ranges of decisions that this member lacks. */
     readonly gaps: readonly Gap[];
@@ -176,6 +181,7 @@ export interface MemberOptions {
   readonly identity: SwarmIdentity;
   readonly settings: NodeSettings;
   readonly folder: DataFolder;
+  readonly retention: RetentionLimits;
   readonly bus: Bus;
   readonly subscriptions: SubscriptionState;
   readonly problems: MemberPort['problems'];

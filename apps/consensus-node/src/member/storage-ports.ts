@@ -1,7 +1,7 @@
 import { ApiError } from '@concordat/api';
 import { type CommittedBlock } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
-import { type Sequence } from '@concordat/protocol';
+import { type EpochTable, type Sequence } from '@concordat/protocol';
 import { encodeVoteLogEntry, type RecoverLogOptions } from '@concordat/records';
 import {
   recoverMember,
@@ -156,6 +156,7 @@ const damagedIndex = (cause: StorageCorruption): ApiError =>
 /** Wraps the decision store for API reads. A disk failure during a read fail-stops the member. */
 export function readableDecisions(
   { decisions }: DataFolder,
+  { requestLifetimeMaxMs }: EpochTable,
   onHalted: (reason: HaltReason) => void,
 ): MemberPort['decisions'] {
   return {
@@ -172,6 +173,14 @@ export function readableDecisions(
       onHalted,
     ),
     recent: failStop((limit: number, before?: number) => decisions.recent(limit, before), onHalted),
+    // No request is decided earlier than one lifetime before its deadline.
+    mayHavePruned: failStop(
+      (expiresAt: number) => decisions.hasPrunedSince(expiresAt - requestLifetimeMaxMs),
+      onHalted,
+    ),
+    get firstSequence() {
+      return decisions.firstSequence;
+    },
     get gaps() {
       return decisions.gaps;
     },

@@ -1,7 +1,6 @@
 import { ReplayFilter } from '@concordat/consensus';
-import { type Sequence } from '@concordat/protocol';
 import { type HaltReason } from '@concordat/replica-host';
-import { type DataFolder, type MessageNumbers, StorageFailure } from '@concordat/storage';
+import { type MessageNumbers, StorageFailure } from '@concordat/storage';
 
 /**
  * Wraps an operation that accesses the data directory outside the host, so that a disk failure during the operation
@@ -44,32 +43,5 @@ export class StoredReplayFilter {
     if (monotonicMs - this.keptAtMs < KEEP_INTERVAL_MS) return;
     this.keptAtMs = monotonicMs;
     this.save().catch(() => undefined);
-  }
-}
-
-/** Prunes old decisions, keeping the configured number of decisions before the stable checkpoint. */
-export class Retention {
-  private isDropping = false;
-
-  constructor(
-    private readonly decisions: DataFolder['decisions'],
-    /** The number of decisions to keep below the stable checkpoint. 0 keeps all. */
-    private readonly kept: number,
-    private readonly onHalted: (reason: HaltReason) => void,
-  ) {}
-
-  /** Prunes after a checkpoint has become stable. `onDropped` is called once decisions have been removed. */
-  onStable(stable: Sequence, onDropped: () => void): void {
-    const { decisions, kept, onHalted } = this;
-    const below = stable - kept + 1;
-    if (kept === 0 || below <= decisions.oldestSequence || this.isDropping) return;
-    this.isDropping = true;
-    failStop(async () => decisions.dropBelow(below), onHalted)().then(
-      () => {
-        this.isDropping = false;
-        onDropped();
-      },
-      () => undefined,
-    );
   }
 }

@@ -1,6 +1,6 @@
 import { Cleanup, CONFIG, LOGGER, type Logger } from '@concordat/service';
 import { Module } from '@nestjs/common';
-import { withFullDiskAdvice } from '../member/disk-space';
+import { withFullDiskAdvice } from '../disk/disk-space';
 import { type NodeConfig } from './configure';
 import { type OpenedFolder, openFolder } from './open-folder';
 
@@ -8,12 +8,16 @@ import { type OpenedFolder, openFolder } from './open-folder';
 export const DATA_FOLDER = Symbol('data folder');
 
 async function open({ identity, settings }: NodeConfig, logger: Logger, cleanup: Cleanup): Promise<OpenedFolder> {
-  const { DATA_DIR, RETAIN_SEQUENCES } = settings.local;
-  const opened = await openFolder(identity, DATA_DIR, logger, RETAIN_SEQUENCES).catch((error: unknown) => {
+  const { DATA_DIR } = settings.local;
+  const opened = await openFolder(identity, settings.local, logger).catch((error: unknown) => {
     if (error instanceof Error) error.message = withFullDiskAdvice(error.message, DATA_DIR);
     throw error;
   });
   cleanup.add(() => opened.folder.close());
+  const limits = Object.entries<number>({ ...opened.retention }).filter(([, limit]) => limit < Infinity);
+  if (limits.length === 0)
+    logger.info({}, 'the member keeps all decisions: set RETAIN_MEBIBYTES to limit its disk use');
+  else logger.info({ limits: Object.fromEntries(limits) }, 'the member deletes the oldest decisions at these limits');
   return opened;
 }
 

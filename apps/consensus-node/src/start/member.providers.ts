@@ -4,7 +4,7 @@ import { Cleanup, CONFIG, LOGGER, type Logger, METRICS, ON_FATAL, type OnFatal, 
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type FactoryProvider } from '@nestjs/common';
 import { ConsensusMember } from '../member/consensus-member';
-import { withFullDiskAdvice } from '../member/disk-space';
+import { withFullDiskAdvice } from '../disk/disk-space';
 import { openProposalTraces, ProposalTraces } from '../telemetry/proposal-traces';
 import { type NodeConfig } from './configure';
 import { DATA_FOLDER } from './data-folder.module';
@@ -28,7 +28,7 @@ export const memberProvider: FactoryProvider<ConsensusMember> = {
   inject: [CONFIG, DATA_FOLDER, NatsBus, NatsServiceStrategy, METRICS, ProposalTraces, LOGGER, ON_FATAL, Problems],
   useFactory: (
     { identity, settings }: NodeConfig,
-    { folder, voting }: OpenedFolder,
+    { folder, voting, retention }: OpenedFolder,
     bus: NatsBus,
     strategy: NatsServiceStrategy,
     metrics: NodeMetrics,
@@ -49,6 +49,7 @@ export const memberProvider: FactoryProvider<ConsensusMember> = {
       identity,
       settings,
       folder,
+      retention,
       bus,
       subscriptions,
       metrics,

@@ -27,7 +27,8 @@ describe("a member's data directory", () => {
 
   const start = async (): Promise<string> => {
     try {
-      const { folder } = await openFolder(identity, dataDir, { error: jest.fn() });
+      const limits = { RETAIN_SEQUENCES: 0, RETAIN_MEBIBYTES: 0, RETAIN_NEW_PERCENT: 0, RETAIN_AGE_MS: 0 };
+      const { folder } = await openFolder(identity, { ...limits, DATA_DIR: dataDir }, { error: jest.fn() });
       folder.voteLog.append({ kind: 1, sequence: 1, payload: Uint8Array.of(1) });
       await folder.close();
       return 'started';

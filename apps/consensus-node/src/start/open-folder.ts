@@ -1,7 +1,9 @@
 import { nativeHash } from '@concordat/crypto';
 import { systemClock } from '../clocks/system-clock';
-import { DataFolder, pruneDecisions, StorageCorruption } from '@concordat/storage';
-import { type createLogger } from '@concordat/telemetry';
+import { DataFolder, measureFolder, pruneDecisions, StorageCorruption } from '@concordat/storage';
+import { type createLogger, readDiskSpace } from '@concordat/telemetry';
+import { firstWithin } from '../disk/retention';
+import { fileOptions, type RetentionLimits, retentionLimits, type RetentionSettings } from '../disk/retention-limits';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { VotingState } from '../identity/voting-state';
 import { firstGatewayNumber, firstMessageNumber, gatewayNumberAfterLoss } from './gateway-numbers';
@@ -10,12 +12,18 @@ import { firstGatewayNumber, firstMessageNumber, gatewayNumberAfterLoss } from '
 export interface OpenedFolder {
   readonly folder: DataFolder;
   readonly voting: VotingState;
+  readonly retention: RetentionLimits;
 }
 
-/** Applies RETAIN_SEQUENCES before the directory is opened, because opening it needs free space. */
-async function prune(dataDir: string, keep: number): Promise<void> {
+/** Applies the limits on number and size before the directory is opened, because opening it needs free space. */
+async function prune(dataDir: string, { sequences, bytes }: RetentionLimits): Promise<void> {
   try {
-    await pruneDecisions(dataDir, { keep });
+    if (sequences < Infinity) await pruneDecisions(dataDir, { keep: sequences });
+    if (bytes === Infinity) return;
+    const usage = await measureFolder(dataDir);
+    // The index shrinks only after it is opened. Counting it here would delete decisions that fit the limit.
+    if (usage.totalBytes > bytes)
+      await pruneDecisions(dataDir, { keep: 1, keepFrom: firstWithin(usage, bytes, () => 0) });
   } catch (error) {
     // The directory is new or damaged. Opening it tells which, and reports the damage with its remedy.
     if (!(error instanceof StorageCorruption)) throw error;
@@ -28,19 +36,23 @@ async function prune(dataDir: string, keep: number): Promise<void> {
  */
 export async function openFolder(
   identity: SwarmIdentity,
-  dataDir: string,
+  settings: RetentionSettings,
   logger: Pick<ReturnType<typeof createLogger>, 'error'>,
-  retainedSequences = 0,
 ): Promise<OpenedFolder> {
   const { swarmId, nodeId, keys } = identity;
+  const dataDir = settings.DATA_DIR;
   const key = { publicKey: keys.key.publicKey, file: keys.keyFile };
   const voting = VotingState.check({ swarmId, nodeId, key, dataDir });
-  if (retainedSequences > 0) await prune(dataDir, retainedSequences);
+  const space = readDiskSpace(dataDir);
+  const retention = retentionLimits(settings, space);
+  await prune(dataDir, retention);
+  const files = fileOptions(retention, space);
   const folder = await DataFolder.open(dataDir, {
+    ...files,
     hash: nativeHash,
     // If this signing key has been used before, its vote log must exist. Do not create an empty log in its place,
     // because the next start would mistake the empty log for the real one.
-    voteLog: { mustExist: voting.hasRun },
+    voteLog: { ...files.voteLog, mustExist: voting.hasRun },
     firstGatewayNumber: firstGatewayNumber(identity, systemClock.now()),
     gatewayNumberAfterLoss: gatewayNumberAfterLoss(systemClock.now()),
     firstMessageNumber: firstMessageNumber(systemClock.now()),
@@ -58,5 +70,5 @@ export async function openFolder(
     await folder.close();
     throw error;
   }
-  return { folder, voting };
+  return { folder, voting, retention };
 }

@@ -5,7 +5,6 @@ import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationB
 import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
 import { ConsensusMember } from '../member/consensus-member';
-import { diskProblems } from '../member/disk-space';
 import { GenesisWatch } from '../member/genesis-watch';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
@@ -35,7 +34,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   ) {
     this.genesisWatch = new GenesisWatch(member, bus);
     problems.add(() => this.genesisWatch.problems());
-    problems.add(() => diskProblems(config.settings.local.DATA_DIR));
+    problems.add(() => member.disk.problems());
   }
 
   onApplicationBootstrap(): void {

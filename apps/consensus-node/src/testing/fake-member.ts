@@ -32,6 +32,8 @@ import { type DecisionsView, Gateway, ProposalLookup, Proposals, type SwarmView,
 import { type DecisionStatistics } from '@concordat/storage';
 import { Control } from '../control/control';
 import { LiveEvents } from '../events/live-events';
+import { type DiskReport } from '../disk/member-disk';
+import { checkDiskOf } from '../member/build-disk';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
 import { EpochConfirmations } from '../state/epoch-confirmations';
@@ -95,6 +97,7 @@ class Decisions implements DecisionsView {
     );
   }
 
+  firstSequence = 1;
   gaps: MemberPort['decisions']['gaps'] = [];
 
   get statistics(): DecisionStatistics {
@@ -123,6 +126,18 @@ export class FakeMember implements MemberPort {
   readonly gateway: Gateway;
   readonly lookup: ProposalLookup;
   readonly expectedMs = 42;
+  readonly disk = {
+    isFull: false,
+    report: (): DiskReport => ({
+      usedBytes: 1_000,
+      freeBytes: 9_000,
+      reserveBytes: 2_000,
+      isFull: this.disk.isFull,
+      limits: { sequences: Infinity, bytes: Infinity, ageMs: Infinity },
+      bytesPerDay: 2_000,
+      daysLeft: 3.5,
+    }),
+  };
   problems: MemberPort['problems'] = () => [];
   subscriptions: MemberPort['subscriptions'] = { problem: () => undefined, isServing: () => true };
   drainBacklog: MemberPort['drainBacklog'] = () => Promise.resolve();
@@ -231,6 +246,7 @@ export class FakeMember implements MemberPort {
       submit: (envelope, answer) => answer(this.admit(envelope)),
       executionOf: (envelope) => this.lookup.executionOf(envelope),
       state: () => this.state(),
+      checkDisk: checkDiskOf(this),
       admits: (requests, signer) => this.control.admits(requests, signer),
     });
   }

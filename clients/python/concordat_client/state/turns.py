@@ -9,6 +9,7 @@ from typing import TypeVar
 
 from ..errors import SwarmError, VerificationError, well_formed
 from ..members import Members
+from ..outcomes import is_disk_full
 from ..scope import no_later_than
 from .errors import FAILURES, StateError, UnprovenError
 
@@ -56,7 +57,9 @@ class Turns:
                     failure = max(failed, failure, key=_weight)
                     if _is_permanent(failed):
                         refusing.add(server)
-                if len(refusing) >= min(self._faulty_max + 1, len(servers)):
+                # A full disk says nothing about the other members' disks.
+                has_untried = is_disk_full(failure) and server != servers[-1]
+                if not has_untried and len(refusing) >= min(self._faulty_max + 1, len(servers)):
                     raise _public_error(failure)
             member_timeout = min(2 * member_timeout, MEMBER_TIMEOUT_SECONDS_MAX)
             time.sleep(max(0, min(ROUND_PAUSE_SECONDS, deadline - time.monotonic())))

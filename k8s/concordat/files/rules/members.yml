@@ -92,3 +92,13 @@ groups:
           summary: 'The disk of {{ $labels.node }} has {{ $value | humanize1024 }}B free'
           description: 'The process stops when the disk of its data directory is full.'
           runbook: https://concordat.example/docs/operating/alerts.md#disknearlyfull
+
+      - alert: DiskRejectsWrites
+        expr: storage_rejecting_writes == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.node }} rejects new writes because its disk is nearly full'
+          description: 'The member still votes and stores decisions, and stops when its reserve is used up.'
+          runbook: https://concordat.example/docs/operating/alerts.md#diskrejectswrites

@@ -1,4 +1,4 @@
-export { encodeBallotRequest, type BallotRequest } from './ballots/ballot-request';
+export { encodeBallotRequest, parseBallotRequest, type BallotRequest } from './ballots/ballot-request';
 export { Ballots, type BallotsView, type BallotView } from './ballots/ballots';
 export { ballotsModule } from './ballots/module';
 export { type LogHeadsView, type WitnessedHead } from './log-heads/log-heads';

@@ -1,6 +1,6 @@
 export { type Attestation, attestedBytes, attesterOf, isAttested, type Question } from './attestation';
 export { answerBytes } from './work-limit';
-export { type Basis, delegationBytes } from './callers';
+export { type Basis, Callers, delegationBytes } from './callers';
 export { type Renewal } from './expiry';
 export { type Changes, type Scan, SCAN_BYTES_MAX, WATCHED, type WatchQuestion } from './history';
 export { LeaseClock, type Elapsed } from './lease-clock';

@@ -13,7 +13,7 @@ import { type Reaper } from './processes/reaper';
  */
 const MEMORY = { MALLOC_MMAP_THRESHOLD_: '65536', MALLOC_TRIM_THRESHOLD_: '131072' };
 /** Defaults for local members. The rate limit per client is off, because all callers are on this machine. */
-const LOCAL = { HTTP_HOST: '127.0.0.1', CLIENT_REQUESTS_PER_SECOND: '0', LOG_LEVEL: 'info' };
+const LOCAL = { HTTP_HOST: '127.0.0.1', CLIENT_REQUESTS_PER_SECOND: '0', LOG_LEVEL: 'info', RETAIN_NEW_PERCENT: '5' };
 
 /** The options of `LocalSwarm`. */
 export interface LocalSwarmOptions {

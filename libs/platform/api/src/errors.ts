@@ -151,6 +151,7 @@ export const ERRORS = {
   ],
   TOO_MANY_CLIENTS: [503, 'The limit of open WebSockets is reached. Try another member.'],
   UNAVAILABLE: [503, 'The orchestrator found no member to serve the WebSocket.'],
+  DISK_FULL: [507, "The member's disk is nearly full, and it did not accept the write. Try another member."],
   STATE_FULL: [
     507,
     'The shared state has reached a limit: `details.limit` names it and `details.max` is its value. Nothing was changed.',
@@ -161,6 +162,6 @@ export const ERRORS = {
 export type ErrorCode = keyof typeof ERRORS;
 
 /** The error codes that a member returns when it currently cannot get a request ordered. */
-export const NOT_ORDERED = ['POOL_FULL', 'NO_QUORUM', 'NOT_A_MEMBER', 'LEAVING', 'STOPPING'] as const;
+export const NOT_ORDERED = ['POOL_FULL', 'NO_QUORUM', 'NOT_A_MEMBER', 'LEAVING', 'STOPPING', 'DISK_FULL'] as const;
 /** The error codes that a member returns when it cannot look up a proposal. */
 export const NOT_KNOWN = ['UNKNOWN_PROPOSAL', 'PRUNED', 'INDEX_DAMAGED'] as const;

@@ -63,6 +63,7 @@ class Bench {
         },
         executionOf: () => Promise.resolve(undefined),
         state: () => ({ view: view(7) }),
+        checkDisk: () => undefined,
         admits: (requests) => (this.admitted -= requests) >= 0,
         ...ports,
       },

@@ -74,6 +74,8 @@ export interface GatewayPorts {
    * envelope.
    */
   readonly executionOf: (envelope: Envelope) => Promise<ExecutedEnvelope | undefined>;
+  /** Returns a rejection if the disk has no room for a request that the gateway would sign, or for an envelope. */
+  readonly checkDisk: (subject: Request | Envelope) => Rejection | undefined;
   readonly state: () => Pick<ReplicaState, 'view'>;
   /** Returns whether the rate limit admits this many more client requests now. `signer` has signed them, if given. */
   readonly admits: (requests: number, signer?: Envelope['signer']) => boolean;
@@ -138,6 +140,8 @@ export class Gateway {
     const request: Request = { value, category, priority, proposer, metadata, expiresAt };
     if (requestBytes(request) > this.limits.requestBytesMax)
       return Promise.resolve(reject('oversized', "the proposal exceeds this swarm's envelope size limit"));
+    const noSpace = this.ports.checkDisk(request);
+    if (noSpace !== undefined) return Promise.resolve(noSpace);
     // Apply the rate limit only to callers' requests. A shared-state request with critical priority is always this
     // member's own vote on expired leases or tickets, so it is exempt.
     const isOfCaller = ordinary.has(category) || (category === 'state' && priority !== 'critical');
@@ -164,9 +168,15 @@ export class Gateway {
     const unfit = this.validateContent(envelope);
     if (unfit !== undefined) return unfit;
     if (!this.ports.admits(envelope.summary.count, envelope.signer)) return limited();
+    const ids = { firstId: proposalId(envelope, 0), lastId: proposalId(envelope, envelope.summary.count - 1) };
+    const noSpace = this.ports.checkDisk(envelope);
+    if (noSpace !== undefined) {
+      // The retry of an executed envelope needs no space, and must receive the earlier outcome.
+      const earlier = await this.ports.executionOf(envelope);
+      return earlier === undefined ? noSpace : merged(ids, { submission: { envelope, executed: earlier } });
+    }
     const submission = this.proposals.open(envelope);
     const rejection = await this.submitToPool(envelope);
-    const ids = { firstId: proposalId(envelope, 0), lastId: proposalId(envelope, envelope.summary.count - 1) };
     if (rejection === undefined) return merged(ids, { submission });
     // A client that lost the response may submit the identical envelope again, and must then receive the earlier
     // outcome. The pool rejects such a retry as `nonce_used` if the requests were decided. If they expired or were

@@ -165,6 +165,15 @@ describe('decision history', () => {
 });
 
 describe('decision lookup after log pruning or state transfer', () => {
+  it('does not report a repeated envelope as expired if its decision may have been pruned', async () => {
+    const blocks = [blockOf(9, [gateway, waiting], ['expired', 'expired', 'decided'])];
+    const pruned = Object.assign(new Decisions(blocks), { mayHavePruned: () => Promise.resolve(true) });
+    const lookup = new ProposalLookup(new Proposals({ seenMax: 1, waitersMax: 1 }), pruned, () => undefined);
+    expect(await lookup.find('n1:2:7')).toMatchObject({ status: 'pruned' });
+    expect(await lookup.executionOf(gateway)).toBeUndefined();
+    expect(await lookup.find('n1:2:9')).toMatchObject({ status: 'decided' });
+  });
+
   it('reports a pruned decision as pruned, not as unknown', async () => {
     const dropped: DecisionsView = {
       find: () => Promise.resolve({ sequence: 7, envelopeIndex: 0, requestIndex: 0 }),

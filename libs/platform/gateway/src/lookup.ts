@@ -27,6 +27,8 @@ export interface DecisionsView {
    * If the request was ordered more than once, the position at which it was decided takes precedence.
    */
   find(signerKey: string, nonce: bigint): Promise<RequestPosition | undefined>;
+  /** Returns whether a request with this deadline may have been decided and then removed from the index. */
+  mayHavePruned?(expiresAt: number): Promise<boolean>;
   get(sequence: number): Promise<DecisionRecord | undefined>;
   /**
    * Returns the latest decisions with a sequence below `before`, newest first. Without `before`, starts at the latest
@@ -174,7 +176,8 @@ export class ProposalLookup {
     if (position === undefined) return undefined;
     const record = await this.decisions.get(position.sequence);
     if (record?.batch?.envelopes[position.envelopeIndex]?.id !== id) return undefined;
-    return executedIn(record, position.envelopeIndex);
+    const executed = executedIn(record, position.envelopeIndex);
+    return executed === undefined || (await this.mayBeRepeat(executed)) ? undefined : executed;
   }
 
   /** Returns the id of the proposal that has waited longest at this member, or undefined if none is waiting. */
@@ -189,6 +192,16 @@ export class ProposalLookup {
       return nameOfProposal({ signer, signerKey, firstNonce }, 0);
     }
     return undefined;
+  }
+
+  /**
+   * A leader can order a decided envelope again, with the outcome `expired` or `duplicate`. If the decision itself may
+   * have been pruned, reporting that outcome could make the caller repeat a request that was executed.
+   */
+  private async mayBeRepeat({ block, envelopeIndex, outcomes }: ExecutedEnvelope): Promise<boolean> {
+    if (outcomes.includes(OUTCOMES.decided)) return false;
+    const deadlines = block.batch?.envelopes[envelopeIndex]?.requests.map(({ expiresAt }) => expiresAt) ?? [];
+    return (await this.decisions.mayHavePruned?.(Math.min(...deadlines))) === true;
   }
 
   private active(proposalId: string, key: ProposalKey): ActiveRequest | undefined {
@@ -208,6 +221,8 @@ export class ProposalLookup {
     const record = await this.decisions.get(position.sequence);
     if (record === undefined) return { status: 'pruned', proposalId, sequence: position.sequence };
     const executed = executedIn(record, position.envelopeIndex);
+    if (executed !== undefined && (await this.mayBeRepeat(executed)))
+      return { status: 'pruned', proposalId, sequence: position.sequence };
     const settled =
       executed === undefined ? undefined : settledRequest(executed, position.requestIndex, () => proposalId);
     const signer = settled?.envelope.signer;

@@ -8,7 +8,7 @@ import { GatewayCounter } from './counters/gateway-counter';
 import { openOrRecreateLevel, type Level, writeDurably } from './level';
 import { MessageNumbers } from './counters/message-numbers';
 import { nodeFileSystem } from './node-file-system';
-import { PageStore } from './pages/page-store';
+import { PageStore, type PageStoreOptions } from './pages/page-store';
 import { VoteLog, type VoteLogOptions } from './vote-log/vote-log';
 
 /** Options for a data directory. Omitted limits take the defaults of the individual stores. */
@@ -22,9 +22,11 @@ export interface DataFolderOptions {
   readonly voteLog?: Pick<VoteLogOptions, 'mustExist' | 'segmentBytesMax' | 'pendingBytesMax'>;
   readonly decisions?: {
     readonly segmentBytesMax?: number;
+    readonly segmentSpanMs?: number | undefined;
     readonly indexIntervalMs?: number;
     readonly pendingEntriesMax?: number;
   };
+  readonly pages?: Pick<PageStoreOptions, 'fileBytesMax'>;
   /** The first value of the gateway counter in a new directory. Default: 1. */
   readonly firstGatewayNumber?: bigint;
   /**
@@ -116,7 +118,7 @@ export class DataFolder {
         repairs.push(
           `${location} was ${files.damage === undefined ? 'lost' : `damaged (${files.damage})`} and has been recreated: its counters continue above all numbers used before`,
         );
-      const pages = new PageStore({ folder, fileSystem, hash: options.hash });
+      const pages = new PageStore({ folder, fileSystem, hash: options.hash, ...options.pages });
       return new DataFolder(folder, voteLog, decisions, pages, gatewayCounter, messageNumbers, state, repairs);
     } catch (error) {
       for (const part of opened.reverse()) await part.close();

@@ -13,6 +13,8 @@ import { readDurableVotes } from './vote-log/vote-log-replay';
 export interface PruneOptions {
   /** The minimum number of decisions to keep up to the stable checkpoint; at least 1. Later ones are always kept. */
   readonly keep: number;
+  /** If set, the decisions from this sequence on are also kept. */
+  readonly keepFrom?: number;
   /** If true, only computes the result. */
   readonly dryRun?: boolean;
   /** Default: the operating system's file system. */
@@ -68,13 +70,13 @@ function deleteFiles(
  * stop on a missing file, but cannot lose data that it needs: its checkpoint only advances.
  */
 export async function pruneDecisions(folder: string, options: PruneOptions): Promise<Pruned> {
-  const { keep, dryRun = false, fileSystem = nodeFileSystem } = options;
+  const { keep, keepFrom = Infinity, dryRun = false, fileSystem = nodeFileSystem } = options;
   const latch = new FailureLatch();
   const sizeOf = ({ path }: SegmentName): number =>
     latch.run(path, 'read', () => withFile(fileSystem, path, (file) => file.size()));
   for (const database of ['state', 'index']) await assertNotInUse(join(folder, database), folder);
   const checkpoint = recoverPrunableSequence(await readDurableVotes(fileSystem, latch, folder));
-  const firstKept = Math.max(checkpoint - keep + 1, firstUnpruned(fileSystem, latch, folder));
+  const firstKept = Math.max(Math.min(checkpoint - keep + 1, keepFrom), firstUnpruned(fileSystem, latch, folder));
   const names = latch.run(folder, 'list', () => listSegments(fileSystem, folder, BLOCK_PREFIX));
   // The disk may have filled while the newest file was created. The next start then continues with the file before it.
   const oldest = names.findLast((name) => name.number <= firstKept && sizeOf(name) > GROUP_HEADER_BYTES) ?? names[0];

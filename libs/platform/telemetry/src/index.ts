@@ -6,7 +6,7 @@ export {
   readCertificateExpiries,
 } from './certificate-expiry';
 export { createCertificateMetrics } from './certificate-metrics';
-export { createDiskMetrics, readDiskSpace } from './disk-metrics';
+export { createDiskMetrics, type DiskSpace, readDiskSpace } from './disk-metrics';
 export { createGuardMetrics } from './guard-metrics';
 export { createLogger, LOG_LEVELS } from './logger';
 export { createMeters, type MeterOptions } from './meters';

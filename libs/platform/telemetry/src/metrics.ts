@@ -200,6 +200,11 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       'consensus_oldest_sequence',
       'The first sequence of the gap-free range of decisions that this member stores, up to its newest decision.',
     ),
+    storageUsed: gauge('storage_used_bytes', "Size of the member's data directory."),
+    storageFull: gauge(
+      'storage_rejecting_writes',
+      '1 while the member rejects new writes because its disk is nearly full.',
+    ),
     epoch: gauge('consensus_epoch', 'The current epoch of this member.'),
     epochChangeSeconds: histogram(
       'consensus_epoch_change_seconds',

@@ -3,6 +3,7 @@ import { EXIT, renderFields, renderTable } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
+import { diskFields } from './disk-text';
 
 /** Registers `concordat status`. Exits with 0 if the swarm can make decisions. */
 export function registerStatus(program: Command, session: Session): void {
@@ -44,6 +45,7 @@ function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
     ['proven Byzantine', status.byzantine_nodes],
     ['not voting', idle.length === 0 ? undefined : idle],
     ['links down', links.length === 0 ? undefined : links.map(({ from, to }) => `${from} to ${to}`)],
+    ...(status.disk === undefined ? [] : diskFields(status.disk)),
     ...(status.problems ?? []).map(({ message }) => ['problem', message] as const),
   ]);
   const members = renderTable(

@@ -69,6 +69,7 @@ async function init(name: string, options: InitOptions, { output }: Session): Pr
   return printParty(
     folder,
     output,
+    'The member will delete its oldest decisions once it uses half of the free disk space. To change that, set RETAIN_MEBIBYTES in member/local.env.',
     `Send ${folder.publicFile} to the other parties, and keep all other files private.`,
     `Then run \`concordat party ${join === undefined ? 'found' : 'trust'}\` with the public files of all parties.`,
   );

@@ -27,6 +27,7 @@ export const REJECTION_CODES = [
   'redundant', // The message is already known or no longer needed.
   'unsolicited', // The response was not requested from this sender.
   'pool_full', // There is currently no room for the request.
+  'disk_full', // The gateway accepts no new writes, because its disk is nearly full.
   'rate_limited', // The gateway is temporarily limiting new requests.
   'nonce_out_of_window', // The nonce is below the client's window, or too far above it.
   'nonce_used', // The nonce was already executed.

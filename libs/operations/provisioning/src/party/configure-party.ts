@@ -65,6 +65,7 @@ function settingsText(folder: PartyFolder, service: NodeService, { table }: Gene
     ...(isMember ? { NEXT_KEY_FILE: 'next-key.json', JOIN: own.join !== undefined } : {}),
     ...(isMember && table.batchBytesMax === PROFILES.edge.batchBytesMax ? { EDGE_OPTIMIZED: true } : {}),
     DATA_DIR: 'data',
+    ...(isMember ? { RETAIN_NEW_PERCENT: 50 } : {}),
     NATS_URL: `tls://${addressOf(folder.localHost, folder.settings.nats_port)}`,
     NATS_NKEY_FILE: 'nats.nk',
     NATS_TLS_CA_FILE: '../ca.pem',

@@ -25,6 +25,7 @@ const PROBLEM_CODES = [
   'certificate_expired',
   'certificate_expiring',
   'disk_nearly_full',
+  'disk_limit_exceeded',
 ] as const;
 /** The kinds of problem that a process reports. */
 export type ProblemCode = (typeof PROBLEM_CODES)[number];
@@ -114,6 +115,23 @@ const nextEpoch = z.object({
   table: base64url.describe('The encoded member table, in base64url (specification, 2.4).'),
 });
 const group = z.object({ members: texts, weight: whole, quorum: yesNo });
+const disk = z.object({
+  used_bytes: whole.describe('The size of the data directory.'),
+  limit_bytes: whole.nullable().describe('The size limit of the data directory. Null if there is none.'),
+  limit_age_ms: whole.nullable().describe('The age at which decisions are deleted. Null if there is none.'),
+  limit_sequences: whole.nullable().describe('The number of sequences to keep. Null if there is no such limit.'),
+  free_bytes: whole.nullable().describe('The free space on the disk. Null if it is unknown.'),
+  reserve_bytes: whole.describe('The free space below which the member rejects new writes.'),
+  accepts_writes: yesNo,
+  bytes_per_day: whole.describe('The rate of new decisions and index entries in the last day, or since the start.'),
+  days_left: z
+    .number()
+    .min(0)
+    .nullable()
+    .describe(
+      'The time until the member rejects new writes at that rate. Null if a limit or a rate of 0 prevents that.',
+    ),
+});
 const clusterStatus = z.object({
   ...common,
   healthy_nodes: whole,
@@ -142,6 +160,7 @@ const clusterStatus = z.object({
     .describe(
       "The fraction of this member's last 100 sequences that were decided on the fast path. Null before the first sequence, and in an epoch without the fast path.",
     ),
+  disk: added('0.4.0', disk, 'The disk use of the responding member.'),
   oldest_waiting: text.nullable().describe('The id of the proposal that has waited longest at this member.'),
 });
 

@@ -26,6 +26,7 @@ export class BlockFiles {
    * before and after its sync, because a sync that started before such a write does not make the new records durable.
    */
   private refills = 0;
+  private isRollDue = false;
   private readonly flushes = new Coalesced(() => this.flushNewest());
 
   /** Continues writing where `replay` ended. */
@@ -100,6 +101,11 @@ export class BlockFiles {
     this.tail = gap;
   }
 
+  /** Makes the next record start a new file, unless the newest file is empty. */
+  endFile(): void {
+    this.isRollDue = this.last >= this.newest.name.number;
+  }
+
   /** Returns the number of files that `dropBelow` would delete. */
   countBelow(sequence: number): number {
     let count = 0;
@@ -162,7 +168,7 @@ export class BlockFiles {
     if (from !== this.last + 1 && !fills)
       throw new RangeError(`cannot append block ${String(from)}: the last stored sequence is ${String(this.last)}`);
     // A file is named after its first sequence, so a record that fills a gap must go into the same file as the gap.
-    if (this.newest.bytes >= this.segmentBytesMax && !fills) this.roll(from);
+    if ((this.isRollDue || this.newest.bytes >= this.segmentBytesMax) && !fills) this.roll(from);
     const span = this.newest.append([record], this.firstSequence);
     if (fills) {
       this.refills++;
@@ -204,6 +210,7 @@ export class BlockFiles {
     this.newest = Segment.create(this.fileSystem, this.latch, position, []);
     old.succeed(oldest);
     this.segments.push(first);
+    this.isRollDue = false;
   }
 }
 

@@ -11,6 +11,7 @@ import {
   decodeGapEntry,
   decodeHead,
   decodeLocation,
+  decodeSequence,
   decodeView,
   DISTRUST_KEY,
   encodeEnvelopeEntry,
@@ -23,10 +24,12 @@ import {
   GAP_KEYS,
   gapKey,
   HEAD_KEY,
+  PRUNED_KEY,
   VIEW_KEYS,
   viewKey,
   type IndexedBlock,
 } from './index-layout';
+import { IndexPruner } from './index-pruner';
 import { Gaps, type Gap } from './gaps';
 import { isLevelDamage, openOrRecreateLevel, type Level, type OpenedLevel, writeDurably } from '../level';
 import { countBlock, StatisticsCounter, type DecisionStatistics } from '../statistics';
@@ -54,10 +57,12 @@ const del = (key: Uint8Array): Del => ({ type: 'del', key });
  * queries already include them.
  */
 export class DecisionIndex {
+  readonly pruner: IndexPruner;
   private readonly pending = new Map<number, IndexedBlock>();
   /** Gap changes that are not yet in the database, by first sequence. Undefined marks a gap to delete. */
   private readonly pendingGaps = new Map<number, Gap | undefined>();
   private entries = 0;
+  private lastExclusive: Promise<unknown> = Promise.resolve();
   /** The statistics over all blocks, including pending ones. */
   private current: StatisticsCounter;
 
@@ -77,7 +82,9 @@ export class DecisionIndex {
     readonly gaps: Gaps,
     /** The reason why the index was recreated; undefined if it was not. */
     readonly damage: string | undefined,
+    prunedBelow?: number,
   ) {
+    this.pruner = new IndexPruner(this, latch, prunedBelow);
     this.current = new StatisticsCounter(written);
   }
 
@@ -108,6 +115,7 @@ export class DecisionIndex {
     const value = await level.get(HEAD_KEY);
     if (value === undefined)
       return new DecisionIndex(level, latch, 0, new StatisticsCounter(), new Map(), new Gaps(), damage);
+    const pruned = await level.get(PRUNED_KEY);
     const gaps = new Gaps();
     for (const [key, end] of await level.iterator(GAP_KEYS).all()) gaps.add(decodeGapEntry(key, end));
     const entries = await level.iterator(VIEW_KEYS).all();
@@ -123,6 +131,7 @@ export class DecisionIndex {
       ranks,
       gaps,
       damage,
+      pruned && decodeSequence(pruned),
     );
   }
 
@@ -229,7 +238,7 @@ export class DecisionIndex {
       changes.push(gap === undefined ? del(gapKey(from)) : put(gapKey(from), encodeGapEnd(gap)));
     const { requests, durations } = this.written;
     changes.push(put(HEAD_KEY, encodeHead({ lastSequence: last.sequence, requests, durations })));
-    await this.latch.runLater(this.level.location, 'index', () => this.level.batch(changes));
+    await this.latch.runLater(this.level.location, 'index', () => this.exclusively(() => this.level.batch(changes)));
     this.writtenSequence = last.sequence;
     for (const { sequence, envelopes } of blocks) {
       this.pending.delete(sequence);
@@ -279,6 +288,13 @@ export class DecisionIndex {
     }
   }
 
+  /** Runs `work` after the work of all earlier calls has ended. */
+  exclusively<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.lastExclusive.then(work);
+    this.lastExclusive = result.catch(() => undefined);
+    return result;
+  }
+
   /** Marks the index as inconsistent, so that the next start rebuilds it. Rejects with a StorageFailure. */
   async distrust(): Promise<void> {
     const put = (): Promise<void> =>
@@ -287,8 +303,9 @@ export class DecisionIndex {
   }
 
   /** Closes the database. The next start derives any pending entries from the blocks again. */
-  close(): Promise<void> {
-    return this.level.close();
+  async close(): Promise<void> {
+    await this.pruner.stop();
+    await this.level.close();
   }
 
   private async reading<T>(work: () => Promise<T>): Promise<T> {

@@ -31,6 +31,8 @@ export interface DecisionStoreOptions {
   readonly mustExist?: boolean;
   /** The file size at which a new file is started. Default: 64 MiB. */
   readonly segmentBytesMax?: number;
+  /** If set, a file contains only decisions from one period of this length in log time. */
+  readonly segmentSpanMs?: number | undefined;
   /** The maximum delay before decisions are written to the index. Default: 1 s. */
   readonly indexIntervalMs?: number;
   /**
@@ -60,6 +62,8 @@ export const RECENT_MAX = 1000;
  */
 export class DecisionStore {
   private readonly scratch = new ScratchBuffer();
+  private appended = 0;
+  private lastLogTime: number | undefined;
   private timer: NodeJS.Timeout | undefined;
   private readonly indexing = new Coalesced(() => this.writeIndex());
 
@@ -69,6 +73,7 @@ export class DecisionStore {
     private readonly latch: FailureLatch,
     private readonly files: BlockFiles,
     private readonly index: DecisionIndex,
+    private readonly segmentSpanMs: number,
     private readonly indexIntervalMs: number,
     private readonly pendingEntriesMax: number,
     private readonly onDamaged: NonNullable<DecisionStoreOptions['onDamaged']>,
@@ -122,13 +127,29 @@ export class DecisionStore {
         onVoid: (from) => index.voidGap(from),
       });
       const files = new BlockFiles(fileSystem, latch, folder, segmentBytesMax, replay);
+      // A rebuilt index has only the requests of the remaining files.
+      if (files.firstSequence > sequence + 1) await index.pruner.record(sequence === 0 ? files.firstSequence : 1);
       await index.write(files.durableSequence);
       const { damage } = index;
       const all =
         damage === undefined || repairs.length > 0
           ? repairs
           : [`${join(folder, 'index')} was damaged (${damage}) and has been rebuilt`];
-      return new DecisionStore(folder, hash, latch, files, index, indexIntervalMs, pendingEntriesMax, onDamaged, all);
+      const { segmentSpanMs = Infinity } = options;
+      const store = new DecisionStore(
+        folder,
+        hash,
+        latch,
+        files,
+        index,
+        segmentSpanMs,
+        indexIntervalMs,
+        pendingEntriesMax,
+        onDamaged,
+        all,
+      );
+      if (segmentSpanMs < Infinity) store.lastLogTime = (await store.recent(1))[0]?.logTime;
+      return store;
     } catch (error) {
       await index.close();
       throw error;
@@ -138,6 +159,21 @@ export class DecisionStore {
   /** The lowest sequence from which all later decisions are available; `lastSequence + 1` if there is none. */
   get oldestSequence(): number {
     return Math.max(this.files.firstSequence, (this.index.gaps.last?.through ?? 0) + 1);
+  }
+
+  /** The first sequence of the oldest file. All earlier decisions were deleted. */
+  get firstSequence(): number {
+    return this.files.firstSequence;
+  }
+
+  /** The sequence below which `find` knows no requests. Undefined if no request has ever left the index. */
+  get indexPrunedBelow(): number | undefined {
+    return this.index.pruner.prunedBelow;
+  }
+
+  /** The size of the decisions that were appended since the store was opened. */
+  get appendedBytes(): number {
+    return this.appended;
   }
 
   /** The ranges of decisions that were skipped by a state transfer or lost, in ascending order. */
@@ -178,7 +214,11 @@ export class DecisionStore {
       throw new BufferFull(join(this.folder, 'index'), this.pendingEntriesMax, 'entries');
     }
     const payload = encodeDecision(record, this.scratch.take);
+    const periodOf = (logTime: number): number => Math.floor(logTime / this.segmentSpanMs);
+    if (periodOf(record.logTime) > periodOf(this.lastLogTime ?? record.logTime)) this.files.endFile();
     const location = this.files.append({ sequence: record.sequence, payload });
+    this.lastLogTime = record.logTime;
+    this.appended += location.length;
     if (this.index.gaps.last?.from === record.sequence) this.index.voidGap(record.sequence);
     this.index.add(indexedBlock(record, location));
     if (this.index.pendingEntries >= Math.min(INDEXED_AT_ONCE, this.pendingEntriesMax / 4)) this.indexSoon();
@@ -228,13 +268,28 @@ export class DecisionStore {
 
   /**
    * Deletes the files that contain only decisions below `sequence`. `find` still returns the outcomes of their
-   * requests. Rejects with a StorageFailure.
+   * requests until `pruneIndex` is called. Rejects with a StorageFailure.
    */
   async dropBelow(sequence: number): Promise<void> {
     if (this.files.countBelow(sequence) === 0) return;
     // Index the blocks before deleting them, because the next start replays from the last indexed block.
     await this.settle();
     if (this.files.dropBelow(sequence) > 0) await this.index.dropBelow(this.files.firstSequence);
+  }
+
+  /**
+   * Removes the requests of deleted decisions from the index, and frees their space. Reads the whole index in small
+   * steps, during which the store stays usable. Rejects with a StorageFailure.
+   */
+  pruneIndex(): Promise<void> {
+    return this.index.pruner.prune(this.files.firstSequence);
+  }
+
+  /** Returns true if requests that were executed at this log time or later may have been removed from the index. */
+  async hasPrunedSince(logTime: number): Promise<boolean> {
+    if (this.indexPrunedBelow === undefined) return false;
+    const oldest = (await this.get(this.firstSequence)) ?? (await this.get(this.oldestSequence));
+    return oldest === undefined || oldest.logTime >= logTime;
   }
 
   /** Returns true if the sequence was decided but its decision is not in this store. */

@@ -55,6 +55,7 @@ const SPACE = {
   gap: 0x67,
   head: 0x6d,
   other: 0x6f,
+  pruned: 0x70,
   view: 0x76,
   distrust: 0x78,
 } as const;
@@ -66,6 +67,16 @@ export const decidedAny = ({ outcomes }: IndexedEnvelope): boolean => outcomes.i
 export const HEAD_KEY = Uint8Array.of(SPACE.head);
 /** If this key is present, the index must be rebuilt. */
 export const DISTRUST_KEY = Uint8Array.of(SPACE.distrust);
+/** Present if the index may lack requests of deleted blocks. Its value is a sequence below which the index has none. */
+export const PRUNED_KEY = Uint8Array.of(SPACE.pruned);
+/** The key ranges of all envelopes. */
+export const ENVELOPE_KEYS = [SPACE.decided, SPACE.other].map((space) => ({
+  gt: Uint8Array.of(space),
+  lt: Uint8Array.of(space + 1),
+}));
+export const encodeSequence = (sequence: number): Uint8Array => new Writer(8).u64(sequence).bytes();
+/** Decodes the value of PRUNED_KEY, or the sequence with which an envelope's entry starts. */
+export const decodeSequence = (value: Uint8Array): number => new Reader(value).u64();
 /** Returns the database key for the backup copy of a named counter. */
 export const copyKey = (name: string): Uint8Array => new Writer(64).u8(SPACE.copies).raw(asciiBytes(name)).bytes();
 /** Returns the key under which a block's location is stored. */

@@ -2,6 +2,7 @@ import { RefusedRequest } from '../ask-members';
 import { disposal } from '../swarm/disposal';
 import { isTemporary, UnprovenError } from '../swarm/errors';
 import { setLongTimer } from '../swarm/waiting';
+import { isDiskFull } from '../swarm/write-outcome';
 import { hasCode, StateError, type StateErrorCode } from './state-error';
 import type { HeldLease, HeldLock } from './types';
 
@@ -28,10 +29,11 @@ export const timedOut = (name: string, waitMs: number): StateError =>
 
 /** Returns whether an outage or an overload may have caused the failure. */
 export const isTransient = (thrown: unknown): boolean =>
-  isTemporary(thrown) ||
-  thrown instanceof UnprovenError ||
-  (thrown instanceof RefusedRequest && thrown.status >= 500) ||
-  TRANSIENT.some((code) => hasCode(thrown, code));
+  !isDiskFull(thrown) &&
+  (isTemporary(thrown) ||
+    thrown instanceof UnprovenError ||
+    (thrown instanceof RefusedRequest && thrown.status >= 500) ||
+    TRANSIENT.some((code) => hasCode(thrown, code)));
 
 /** Runs `work` with a signal that aborts with `reason()` after `ms` milliseconds. */
 export async function within<T>(

@@ -5,6 +5,7 @@ import { isTemporary, UnprovenError } from '../swarm/errors';
 import type { LinkOptions, SwarmLink } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
+import { isDiskFull } from '../swarm/write-outcome';
 
 /** The timeout and abort signal of a call. */
 export interface CallLimits {
@@ -68,6 +69,7 @@ export class Members {
       const verdicts: (string | undefined)[] = [];
       let tryMs = firstTryMs(failover.timeoutMs);
       let pausedMs = 0;
+      let fullDisks = 0;
       for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(PAUSE_MS.first, 2 * pauseMs), PAUSE_MS.most)) {
         const switchMember = this.link.leaver?.();
         const allowedMs = Math.min(failover.tryMs ?? Math.min(tryMs, TRY_MS), leftMs(failover));
@@ -77,7 +79,9 @@ export class Members {
           signal.throwIfAborted();
           if (failover.mayRepeat?.(thrown) === false) throw thrown;
           verdicts.push(verdictOf(thrown));
-          if (this.isAgreed(verdicts, pausedMs)) throw thrown;
+          // A full disk says nothing about the other members' disks. A link over HTTP has already tried them.
+          const hasUntried = isDiskFull(thrown) && this.link.isHttp !== true && ++fullDisks <= (this.link.size ?? 1);
+          if (!hasUntried && this.isAgreed(verdicts, pausedMs)) throw thrown;
           switchMember?.();
           if (leftMs(failover) <= pauseMs) throw thrown;
         }

@@ -44,6 +44,7 @@ import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
 import { afterTurn, unlessAborted } from '../swarm/waiting';
 import { type Channel, callLimitsOf, type Outcome } from './channel';
+import { isDiskFull } from '../swarm/write-outcome';
 import { hedged } from './hedged';
 import { KeepAliveSender } from './keep-alive-sender';
 import { leftMs, Members, type CallLimits } from './members';
@@ -116,6 +117,8 @@ const OF_OPERATORS: ReadonlySet<string> = new Set([
 const RESERVED_AFTER_MS = 1_000;
 /** The shares of a renewal's timeout after which the renewal is also ordered, and after which its keep-alive ends. */
 const KEEP_ALIVE_SHARE = { alone: 1 / 4, total: 1 / 2 };
+/** The writes that a member with a full disk accepts, and that are harmless if they are executed twice. */
+const REPEATED_ALONE: ReadonlySet<string> = new Set(['renew', 'revoke', 'cancel_lock', 'finish', 'revoke_ticket']);
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
 const reads = new WeakSet<Uint8Array>();
@@ -218,8 +221,19 @@ export class SignedChannel implements Channel {
     // The swarm's protocol may be too old for the shared state. Test this with a read first, because the client cannot
     // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
     else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.order(SMALLEST_READ, limits);
+    let isAlone = false;
     for (let terms = { ...limits, wait: true }; ;) {
-      const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms);
+      const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms, isAlone);
+      // A member with a full disk rejects a whole envelope if it contains one new write.
+      if (
+        !isAlone &&
+        'doubt' in outcome &&
+        isDiskFull(outcome.doubt) &&
+        (isReading || REPEATED_ALONE.has(operation.op))
+      ) {
+        isAlone = true;
+        continue;
+      }
       const result = 'results' in outcome ? (outcome.results[index] ?? null) : null;
       if (result !== null) lane.usedAtMs = terms.startMs;
       if (result !== null && !isFailure(result)) return result;

@@ -103,11 +103,11 @@ export class Envelopes<Outcome> {
 
   /**
    * Queues a request, and resolves with its envelope's outcome. Rejects if signing or submitting fails, or with the
-   * signal's reason.
+   * signal's reason. With `isAlone`, the request shares its envelope with no other.
    */
-  add(request: Request, terms: SubmitOptions): Promise<Placed<Outcome>> {
+  add(request: Request, terms: SubmitOptions, isAlone = false): Promise<Placed<Outcome>> {
     if (this.groups.size === 0) this.afterTurn(() => this.signAll());
-    const key = isPlain(request) ? `${String(terms.wait)} ${String(terms.timeoutMs)}` : request;
+    const key = !isAlone && isPlain(request) ? `${String(terms.wait)} ${String(terms.timeoutMs)}` : request;
     const group = this.groups.get(key) ?? [];
     this.groups.set(key, group);
     return new Promise((settle, fail) => group.push({ request, terms, settle, fail }));

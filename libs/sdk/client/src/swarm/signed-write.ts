@@ -2,7 +2,7 @@ import { RefusedRequest } from '../ask-members';
 import { isTemporary, NotDecidedError, NotSentError, SwarmError, UnknownOutcomeError, UnprovenError } from './errors';
 import type { AskingOptions, SwarmLink } from './links/link';
 import { pause, PAUSE_MS } from './waiting';
-import { isInDoubt, isRefusal } from './write-outcome';
+import { isDiskFull, isInDoubt, isRefusal } from './write-outcome';
 
 /** The time limits of a write's attempts. */
 export interface TryLimits {
@@ -114,7 +114,8 @@ export class SignedWrite {
   }
 
   private isSettled(thrown: unknown): boolean {
-    if (this.isInadmissible || this.isConfirmed(thrown)) return true;
+    // A full disk says nothing about the other members' disks.
+    if (this.isInadmissible || (this.isConfirmed(thrown) && !isDiskFull(thrown))) return true;
     const { size = 1 } = this.link;
     const refusing = new Set([...this.verdicts.values()].flatMap((members) => [...members]));
     // Allow several attempts per member. Concurrent calls also advance the link to the next member, so this call may

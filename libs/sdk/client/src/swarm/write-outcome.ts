@@ -16,7 +16,7 @@ const IDEMPOTENT_WRITES: ReadonlySet<string | undefined> = new Set([
   'ballot.cast',
 ]);
 /** Error codes that mean that this member did not accept the request, but another member might. */
-const NOT_ACCEPTED: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_A_MEMBER', 'LEAVING', 'OVERLOADED']);
+const NOT_ACCEPTED: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_A_MEMBER', 'LEAVING', 'OVERLOADED', 'DISK_FULL']);
 
 /** Returns whether the operation changes the swarm's state. */
 export const isWrite = ({ http, idempotent, verb }: Route): boolean =>
@@ -36,6 +36,10 @@ export const wasNotTaken = (thrown: unknown): boolean =>
   thrown instanceof NotSentError ||
   thrown instanceof NoRespondersError ||
   (thrown instanceof RefusedRequest && NOT_ACCEPTED.has(thrown.code));
+
+/** Returns whether the failure, or its cause, is a member's rejection for lack of disk space. */
+export const isDiskFull = (thrown: unknown): boolean =>
+  thrown instanceof RefusedRequest ? thrown.code === 'DISK_FULL' : thrown instanceof Error && isDiskFull(thrown.cause);
 
 /** Returns whether a write that failed with this error may still have been executed. */
 export const isInDoubt = (thrown: unknown): boolean => !wasNotTaken(thrown) && !isRefusal(thrown);

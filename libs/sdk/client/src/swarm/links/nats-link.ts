@@ -7,7 +7,7 @@ import { parseAnswer } from './answer-body';
 import { NoRespondersError, NotSentError, UnreachableError } from '../errors';
 import { addressesOf, type AskingOptions, type ClientEndpoint, type MemberAddress, type SwarmLink } from './link';
 import { unlessAborted } from '../waiting';
-import { asWriteFailure, isWrite } from '../write-outcome';
+import { asWriteFailure, isDiskFull, isWrite } from '../write-outcome';
 
 type Question = Readonly<Record<string, unknown>>;
 
@@ -73,7 +73,7 @@ export class NatsLink implements SwarmLink {
       const failure = asLinkFailure(thrown);
       const isRefused = failure instanceof RefusedRequest;
       if (!isRefused && !(failure instanceof UnreachableError)) throw failure;
-      if (!isRefused || ASK_ANOTHER.has(failure.status)) this.switchFrom(tried);
+      if (!isRefused || ASK_ANOTHER.has(failure.status) || isDiskFull(failure)) this.switchFrom(tried);
       throw isWrite(routeOf(endpoint, question)) ? asWriteFailure(failure) : failure;
     });
     return unlessAborted(answer, signal);

@@ -1,0 +1,57 @@
+import { parseBallotRequest } from '@concordat/modules';
+import { type Envelope, isRefusal, MEMBER_CATEGORIES, parseSystemRequest, type Request } from '@concordat/protocol';
+import {
+  type Callers,
+  isFailure,
+  isMemberOperation,
+  isRead,
+  readStateRequest,
+  type StateOperationName,
+  type StateRequest,
+} from '@concordat/shared-state';
+
+/** The writes that remove data, keep or end what has already begun, or carry an operator's signature. */
+const ESSENTIAL_WRITES: ReadonlySet<StateOperationName> = new Set([
+  'delete',
+  'delete_prefix',
+  'renew',
+  'revoke',
+  'release',
+  'cancel_lock',
+  'finish',
+  'revoke_ticket',
+  'halt',
+  'approve_change',
+  'withdraw_change',
+]);
+
+function isEssentialOperation(request: StateRequest): boolean {
+  if (request.op !== 'txn') return isRead(request) || isMemberOperation(request) || ESSENTIAL_WRITES.has(request.op);
+  return [...(request.then ?? []), ...(request.else ?? [])].every(({ op }) => op !== 'put');
+}
+
+/**
+ * Returns whether a member accepts a request although its disk is nearly full. `envelope` is absent if the member
+ * itself will sign the request.
+ */
+export function isEssential(
+  { category, value }: Pick<Request, 'category' | 'value'>,
+  envelope: Pick<Envelope, 'signer' | 'signerKey'> | undefined,
+  callers: Pick<Callers, 'of'>,
+): boolean {
+  const isOfOperator = (as?: StateRequest['as']): boolean => {
+    const caller = envelope && callers.of(envelope, as);
+    return caller !== undefined && !isFailure(caller) && caller.isOperator;
+  };
+  if (isOfOperator()) return true;
+  if (category === 'state') {
+    const request = readStateRequest(value);
+    return !isFailure(request) && (isEssentialOperation(request) || isOfOperator(request.as));
+  }
+  if (category === 'ballot') {
+    const request = parseBallotRequest(value);
+    return !isRefusal(request) && request.kind !== 'open';
+  }
+  if (category === 'system') return !isRefusal(parseSystemRequest(value));
+  return envelope === undefined && MEMBER_CATEGORIES.some((each) => each === category);
+}
