@@ -130,7 +130,7 @@ function boundaryRule({ specs }) {
  * directory may import from none.
  */
 const MEMBER_LAYERS = [
-  ['config', 'clocks', 'worker', 'demo'],
+  ['config', 'clocks', 'load', 'worker', 'demo'],
   ['identity', 'disk'],
   ['events'],
   ['telemetry'],

@@ -29,6 +29,12 @@ export const BENCHMARKS = {
     args: '[pbft | hotstuff | both] [SECONDS]',
     processes: true,
   },
+  overload: {
+    file: 'swarm/overload/main.ts',
+    about: 'view changes, locks, throughput and fairness at ten times the load that saturates a swarm',
+    args: '[all | KIND,...] [pbft | hotstuff | both]',
+    processes: true,
+  },
   delay: {
     file: 'swarm/delay.ts',
     about: 'the latency of each call with 20 ms of delay between members',

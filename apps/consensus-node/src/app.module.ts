@@ -22,6 +22,7 @@ import { Module } from '@nestjs/common';
 import { memberHandlers } from './api/handlers';
 import { memberHttpOptions } from './api/http-options';
 import { askFor } from './api/page-ask';
+import { WAITING_CALLS_MAX } from './load/call-queue';
 import { ConsensusMember } from './member/consensus-member';
 import { explainUnready } from './member/unready';
 import { type NodeConfig } from './start/configure';
@@ -46,7 +47,8 @@ import { WebSockets } from './start/web-sockets';
       metrics.disk.follow(local.DATA_DIR);
       return metrics;
     }),
-    ApiModule.forRoot({ name: 'concordat', ready: false }),
+    // A low limit on the calls of an endpoint would let one caller exclude the others before the fair queues see them.
+    ApiModule.forRoot({ name: 'concordat', ready: false, inFlightMax: WAITING_CALLS_MAX }),
   ],
   controllers: [apiController('member'), ...pageControllers()],
   providers: [

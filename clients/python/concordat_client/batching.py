@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from .answers import Json
+from .back_off import back_off
 from .envelope import Request
 from .errors import SwarmError
 from .outcomes import Tries
@@ -86,6 +87,7 @@ class Submission:
                 elif time.monotonic() > deadline:
                     return
                 else:
+                    back_off(failed, deadline)
                     time.sleep(RETRY_SECONDS)
 
 

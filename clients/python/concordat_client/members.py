@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import collections
 import re
+import secrets
 import threading
 import time
 from collections.abc import Mapping
 from typing import Any
 
 from .answers import Json
+from .back_off import is_overload
 from .connections import Connections
 from .errors import NotSent, SwarmError
 from .operations import OPERATIONS, http_call
@@ -45,6 +47,8 @@ class Members:
         self._busy: collections.Counter[str] = collections.Counter()
         self._avoided_until: dict[str, float] = {}
         self._probed: set[str] = set()
+        # A busy member gives this client one share, however many connections it has.
+        self._caller_id = secrets.token_hex(16)
         # Setting this event ends the watches that were started since the client was last closed.
         self.closed = threading.Event()
 
@@ -160,9 +164,11 @@ class Members:
                 if signed:
                     signed[0].note(server, failed)
                     is_final = signed[0].is_settled(failed, signed[1], self.servers)
+                # After an overload, the caller backs off before it tries the next member.
+                is_last = is_overload(failed) or not left or time.monotonic() >= deadline
                 # With `once`, stop if this member may have accepted the request. If a second member also accepted it,
                 # the proposal would be decided twice.
-                if is_final or not left or time.monotonic() >= deadline or (once and not was_not_accepted(failed)):
+                if is_final or is_last or (once and not was_not_accepted(failed)):
                     if signed and (is_final or failed.is_retryable):
                         raise
                     if signed:
@@ -197,6 +203,7 @@ class Members:
 
     def _headers(self, headers: Mapping[str, str]) -> dict[str, str]:
         sent = {"content-type": "application/json", **{name.lower(): text for name, text in headers.items()}}
+        sent.setdefault("concordat-caller", self._caller_id)
         if self.token:
             sent["authorization"] = f"Bearer {self.token}"
         return sent

@@ -13,6 +13,7 @@ from typing import Any, cast
 
 from .addresses import address, bare_token
 from .answers import Batch, Decision, Json, Status, Why
+from .back_off import retry_overloads
 from .changes.client import Changes
 from .ed25519 import Key
 from .epochs import EpochPin, checked_pin
@@ -221,9 +222,10 @@ class Swarm:
         """
         if self._proposer:
             return self._proposer.propose(value, timeout, fields)
-        return cast(
-            str, _accepted(self.call("propose", timeout=5, **self._unsigned(value, timeout, fields)))["proposal_id"]
+        response = retry_overloads(
+            lambda left: self.call("propose", timeout=5, **self._unsigned(value, left, fields)), timeout
         )
+        return cast(str, _accepted(response)["proposal_id"])
 
     def decide(self, /, value: object, timeout: float = 30, **fields: Any) -> Decision:
         """Submits a JSON value, waits up to `timeout` seconds, and returns the decision with its certificate.
@@ -241,8 +243,11 @@ class Swarm:
             is_current = decided["certificate"]["epoch"] >= known_epoch
             must(is_current, "the certificate is from an epoch that had ended before the request")
         else:
-            proposal = {**self._unsigned(value, timeout, fields), "wait": True}
-            decided = self._proofs.checked(_accepted(self._gateway.decide(proposal, timeout + 3), "status"))
+            response = retry_overloads(
+                lambda left: self._gateway.decide({**self._unsigned(value, left, fields), "wait": True}, left + 3),
+                timeout,
+            )
+            decided = self._proofs.checked(_accepted(response, "status"))
         self._recent.append(decided["proposal_id"])
         return decided
 

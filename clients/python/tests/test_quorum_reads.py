@@ -43,7 +43,7 @@ LIES: dict[str, Callable[[Any], Any]] = {
     "a revision between two changes": lambda question: response(question, [*QUORUM[:2], (2, 0, 7), (3, 9, 9)], 7),
     "other results": lambda question: {**response(question, QUORUM), "results": [{"entry": None, "more": True}]},
     "another question": lambda question: response({**question, "reads": []}, QUORUM),
-    "no object": lambda _: [],
+    "no fields": lambda _: {},
     "no quorum": mock.Mock(side_effect=SwarmError(409, "NO_READ_QUORUM", "")),
 }
 
@@ -77,3 +77,27 @@ class QuorumReads(unittest.TestCase):
     def test_quorum_reads_pause_after_an_older_member_responds_with_404(self) -> None:
         self.member.read = asked = mock.Mock(side_effect=SwarmError(404, "NOT_FOUND", ""))
         self.assertEqual([self.revision(), self.revision(), asked.call_count], [ORDERED, ORDERED, 1])
+
+    def test_an_address_that_always_responds_with_404_causes_no_ordered_read(self) -> None:
+        other = Member(self)
+        other.read = lambda question: response(question, QUORUM)
+        self.member.read = asked = mock.Mock(side_effect=SwarmError(404, "NOT_FOUND", ""))
+        self.swarm = Swarm(self.member.url, other.url, genesis=GENESIS)
+        self.addCleanup(self.swarm.close)
+        self.assertEqual([self.revision(), self.revision(), asked.call_count], [5, 5, 1])
+
+    def test_a_refused_read_is_repeated_after_a_pause_and_is_not_ordered(self) -> None:
+        def refuse_once(_: Any) -> Any:
+            self.member.read = lambda question: response(question, QUORUM)
+            raise SwarmError(429, "OVERLOADED", "")
+
+        self.member.read = refuse_once
+        with mock.patch("time.sleep") as sleep:
+            self.assertEqual(self.revision(), 5)
+        self.assertGreaterEqual(max(call.args[0] for call in sleep.call_args_list), 1)
+
+    def test_a_read_fails_without_being_ordered_if_the_overload_lasts_until_its_timeout(self) -> None:
+        self.member.read = mock.Mock(side_effect=SwarmError(429, "OVERLOADED", ""))
+        with self.assertRaisesRegex(SwarmError, "OVERLOADED"):
+            self.swarm.state.get("a", timeout=1.5)
+        self.assertEqual(self.member.calls, [])

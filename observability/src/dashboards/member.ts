@@ -103,6 +103,15 @@ const order = [
     ],
   }),
   lines({
+    title: 'Overload',
+    description: 'Calls that wait for their share of a resource, and calls that were refused with OVERLOADED.',
+    unit: Count,
+    queries: [
+      { expr: `api_calls_waiting{${MEMBER}}`, legend: 'waiting, {{resource}}' },
+      { expr: `increase(api_calls_overloaded_total{${MEMBER}}[$__rate_interval])`, legend: 'refused, {{resource}}' },
+    ],
+  }),
+  lines({
     title: 'Inbox',
     description:
       'Messages waiting to be processed, and messages dropped because their sender exceeded its share of the inbox. See the alert InboxOverflowing.',

@@ -15,6 +15,7 @@ import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
+import { OVERLOAD } from './overload.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
@@ -123,6 +124,7 @@ export const MUTANTS = [
   ...EPOCH_CONFIRMATION,
   ...UNORDERED_READS,
   ...KEEP_ALIVES,
+  ...OVERLOAD,
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,

@@ -10,6 +10,8 @@ import {
   type Scan,
   type WatchQuestion,
 } from '@concordat/shared-state';
+import { resultCost, SIGNATURES_COST } from '../load/costs';
+import { QUEUE_WAIT_MS } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, type Attested, type EarlyResponses } from '../state/attesters';
 import { LockTurns } from './lock-turns';
@@ -45,7 +47,7 @@ export class AttestedApi {
     const onAdmitted = (): void => void (early = shared.attesters.askEarly(question));
     const status =
       shared.resultsOf(envelope.id) === undefined
-        ? (await this.proposals.submit(bytes, true, false, onAdmitted)).status
+        ? (await this.proposals.submit(bytes, true, false, { requests: envelope.requests, onAdmitted })).status
         : 'decided';
     const results = shared.resultsOf(envelope.id);
     if (results !== undefined) return { results, ...(await this.gather(question, results, early)) };
@@ -60,6 +62,7 @@ export class AttestedApi {
   async watch(question: InputOf<'watch_state'>): Promise<AnswerOf<'watch_state'>> {
     const { of, prefix, after, wait_ms: waitMs, attest, lease } = question;
     const { member } = this;
+    const { load } = member;
     checkProtocol(member);
     checkedRequest({ op: 'list', prefix });
     if (lease !== undefined) return this.turns.wait(lease, question);
@@ -74,11 +77,8 @@ export class AttestedApi {
     while (found.changes.length === 0 && bytes <= bytesMax) {
       const { revision } = found;
       const leftMs = untilMs - member.monotonicMs();
-      if (
-        leftMs <= 0 ||
-        !(await member.shared.until(() => member.isLeaving || member.shared.view.revision > revision, leftMs))
-      )
-        break;
+      const hasChanged = (): boolean => member.isLeaving || member.shared.view.revision > revision;
+      if (leftMs <= 0 || !(await load.after(member.shared.until(hasChanged, leftMs)))) break;
       if (member.isLeaving) throw leaving();
       const next = this.scan({ of, prefix, after: revision });
       found = next.found;
@@ -86,7 +86,10 @@ export class AttestedApi {
     }
     if (!attest) return found;
     const answer = this.scan({ of, prefix, after, through: found.revision }).found;
-    return { ...answer, ...(await this.gather({ of, prefix, after, through: answer.revision }, answer)) };
+    // The time that the watch has waited for changes does not count as time in a queue.
+    const job = { ...load.job, refuseAtMs: performance.now() + QUEUE_WAIT_MS.normal };
+    const gather = (): Promise<Attested> => this.gather({ of, prefix, after, through: answer.revision }, answer);
+    return { ...answer, ...(await load.rounds.run(job, SIGNATURES_COST + resultCost(answer), gather)) };
   }
 
   /**
@@ -115,7 +118,7 @@ export class AttestedApi {
       throw behind(`this member does not have the ticket at revision ${question.revision}`);
     }
     checkedRequest({ op: 'list', prefix: question.prefix });
-    if (await shared.until(() => shared.view.revision >= question.through, ATTEST_WAIT_MS))
+    if (await this.member.load.after(shared.until(() => shared.view.revision >= question.through, ATTEST_WAIT_MS)))
       return this.scan(question).found;
     throw behind(`this member has not reached revision ${question.through}`);
   }

@@ -11,6 +11,7 @@ import { LogHeadsApi } from './log-heads-api';
 import { MembershipApi } from './membership-api';
 import { NodeApi } from './node-api';
 import { RelayApi } from './relay-api';
+import { scheduled } from './scheduled';
 import { SnapshotApi } from './snapshot-api';
 import { stateHandlers } from './state-handlers';
 import { clusterStatusAnswer, healthAnswer } from './status-answers';
@@ -27,12 +28,13 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
   const logs = new LogHeadsApi(member);
   const snapshots = new SnapshotApi(member);
   const demo = new DemoRunner();
-  return {
+  const { load } = member;
+  return scheduled<HandlersOf<'member'>>(member, {
     propose: (request, { header }) => proposals.propose(request, header('traceparent')),
     propose_many: (request, { header }) => proposals.proposeMany(request, header('traceparent')),
     submit_envelope: ({ envelope, wait, certificate }) => proposals.submit(envelope, wait, certificate),
-    get_proposal: ({ proposal_id: id }) => proposals.consensus(id),
-    explain_proposal: ({ proposal_id: id }) => proposals.why(id),
+    get_proposal: ({ proposal_id: id }) => load.fromDisk(() => proposals.consensus(id)),
+    explain_proposal: ({ proposal_id: id }) => load.fromDisk(() => proposals.why(id)),
     get_history: (request) => proposals.history(request),
     follow_decisions: (request) => decisions.read(request),
 
@@ -46,7 +48,7 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
     get_cluster_status: () => clusterStatusAnswer(member),
     get_certified_state: () => membership.certified(),
     get_snapshot: () => snapshots.offer(),
-    list_snapshot_records: (request) => snapshots.records(request),
+    list_snapshot_records: (request) => load.fromDisk(() => snapshots.records(request)),
     list_epochs: ({ after, limit }) => epochChainToJson(member.epochs, member.swarmId, after as Epoch, limit),
     confirm_epoch: ({ nonce, epoch }) =>
       epoch === undefined
@@ -67,7 +69,7 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
     get_public_shares: () => swarmKey.shares(),
     get_checkpoint: () => swarmKey.checkpoint(),
     get_compact_certificate: ({ proposal_id: id }) => swarmKey.certificate(id),
-    get_partial_signature: (request) => swarmKey.part(request),
+    get_partial_signature: (request) => load.fromDisk(() => swarmKey.part(request)),
 
     list_ballots: () => ballots.list(),
     open_ballot: (request) => ballots.open(request),
@@ -83,5 +85,5 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
     witness_log_head: (_, { document }) => logs.witness(document),
 
     run_demo: (request) => demo.run(request),
-  };
+  });
 }

@@ -2,6 +2,7 @@ import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { digest, hasKeepAlive, protocolOf } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
 import { type KeepAlive, ROUND_BOUNDS, type VerifiedKeepAlive } from '@concordat/shared-state';
+import { SIGNATURES_COST } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
 import { checkCapacity } from './proposed';
 import { behind } from './state-refusals';
@@ -20,7 +21,9 @@ export class KeepAliveApi {
         `keep-alives require protocol 4, but this swarm uses protocol ${protocolOf(table)}: see \`concordat upgrade\``,
       );
     checkCapacity(this.member, false);
-    const response = await this.member.keepAlives.renew(this.verified(keepAlive));
+    const { load, keepAlives } = this.member;
+    const verified = this.verified(keepAlive);
+    const response = await load.rounds.run(load.job, SIGNATURES_COST, () => keepAlives.renew(verified));
     if (response !== undefined) return response;
     throw new ApiError(
       409,

@@ -4,7 +4,6 @@ import { isRefusal, parseSystemRequest } from '@concordat/protocol';
 import {
   CATEGORIES,
   cursorText,
-  isRejection,
   MEMBER_CATEGORIES,
   merged,
   countOutcomes,
@@ -15,14 +14,16 @@ import {
   utf8Bytes,
   utf8Text,
   type Category,
+  type Request,
 } from '@concordat/protocol';
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/gateway';
+import { orderingCost, SIGNATURES_COST } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
-import { checkCapacity, WAIT_SLACK_MS } from './proposed';
+import { checkCapacity, proposed, requestsIn, submitted, WAIT_SLACK_MS } from './proposed';
 import { checkCursor } from './reached';
-import { poolFull, prunedProposal, refusalOf, translated, unauthorised, unknownProposal } from './refusals';
+import { poolFull, prunedProposal, unauthorised, unknownProposal } from './refusals';
 import { historySums } from './status-answers';
 import { Unanimity } from './unanimity';
 import { whyAnswer } from './why-answer';
@@ -33,6 +34,8 @@ const SUBMIT_WAIT_MAX_MS = 120_000;
  * each waiting call retains its own copy.
  */
 const SUBMITTED_BYTES_MAX = 32 * 1024 * 1024;
+/** Envelopes up to this size have twice that limit, so that large writes cannot exclude renewals and small writes. */
+const SMALL_ENVELOPE_BYTES = 4_096;
 const HISTORY_VALUE_BYTES_MAX = 256 * 1024;
 const HISTORY_BLOCKS_MAX = 1_000;
 
@@ -55,6 +58,13 @@ function refuseBareSystemRequest(value: Uint8Array): void {
   throw unauthorised(
     `category system is only for membership changes with approvals (${request.refused}): use /api/v1/cluster/join or a related route`,
   );
+}
+
+/** What a handler passes with an envelope that it has already decoded. */
+interface DecodedEnvelope {
+  readonly requests: readonly Request[];
+  /** Called if the envelope is valid and waits in the pool. */
+  readonly onAdmitted: () => void;
 }
 
 /** Accepts proposals and reports their status. All methods throw ApiErrors for invalid requests. */
@@ -121,19 +131,14 @@ export class NodeApi {
     const value = isSystem ? utf8Bytes(JSON.stringify(JSON.parse(utf8Text(input.value.bytes)))) : input.value.bytes;
     if (isSystem) refuseBareSystemRequest(value);
     checkCapacity(this.member, wait);
-    const accepted = await this.member.gateway
-      .propose({
-        value,
-        category: input.category,
-        priority: input.priority,
-        proposer: input.proposer_id ?? '',
-        metadata: input.metadata?.bytes ?? new Uint8Array(0),
-        timeoutMs: input.timeout_ms,
-      })
-      .catch((thrown: unknown) => {
-        throw translated(thrown);
-      });
-    if (isRejection(accepted)) throw refusalOf(accepted);
+    const accepted = await proposed(this.member, {
+      value,
+      category: input.category,
+      priority: input.priority,
+      proposer: input.proposer_id ?? '',
+      metadata: input.metadata?.bytes ?? new Uint8Array(0),
+      timeoutMs: input.timeout_ms,
+    });
     const answer = {
       proposal_id: accepted.proposalId,
       ...this.progressFields(),
@@ -147,22 +152,23 @@ export class NodeApi {
 
   /**
    * Submits an envelope that a client has signed. With `wait`, responds when the envelope is decided. Submitting the
-   * same envelope again has no further effect. `onAdmitted` is called if the envelope is valid and waits in the pool.
+   * same envelope again has no further effect.
    */
   async submit(
     bytes: Uint8Array,
     wait: boolean,
     certificate = false,
-    onAdmitted?: () => void,
+    decoded?: DecodedEnvelope,
   ): Promise<AnswerOf<'submit_envelope'>> {
     checkCapacity(this.member, wait);
-    if (this.submittedBytes >= SUBMITTED_BYTES_MAX)
+    const bytesMax = bytes.length <= SMALL_ENVELOPE_BYTES ? 2 * SUBMITTED_BYTES_MAX : SUBMITTED_BYTES_MAX;
+    if (this.submittedBytes >= bytesMax)
       throw poolFull(
         `envelopes totalling ${this.submittedBytes} bytes already await a response at this member: retry later`,
       );
     this.submittedBytes += bytes.length;
     try {
-      return await this.takeEnvelope(bytes, wait, certificate, onAdmitted);
+      return await this.takeEnvelope(bytes, wait, certificate, decoded);
     } finally {
       this.submittedBytes -= bytes.length;
     }
@@ -172,14 +178,11 @@ export class NodeApi {
     bytes: Uint8Array,
     wait: boolean,
     certificate: boolean,
-    onAdmitted: (() => void) | undefined,
+    decoded: DecodedEnvelope | undefined,
   ): Promise<AnswerOf<'submit_envelope'>> {
-    const accepted = await this.member.gateway.submit(bytes).catch((thrown: unknown) => {
-      throw translated(thrown);
-    });
-    if (isRejection(accepted)) throw refusalOf(accepted);
-    const { submission, firstId, lastId } = accepted;
-    if (submission.executed === undefined) onAdmitted?.();
+    const cost = SIGNATURES_COST + orderingCost(decoded?.requests ?? requestsIn(this.member, bytes));
+    const { submission, firstId, lastId } = await submitted(this.member, cost, () => this.member.gateway.submit(bytes));
+    if (submission.executed === undefined) decoded?.onAdmitted();
     const executed = wait
       ? await this.member.proposals.executionOf(submission, this.waitsUntil(submission))
       : submission.executed;
@@ -219,7 +222,7 @@ export class NodeApi {
       ...{ requestsMax: limit, valueBytesMax: HISTORY_VALUE_BYTES_MAX, blocksMax: HISTORY_BLOCKS_MAX },
       without: LEFT_OUT[scope],
     };
-    const page = await readHistory(decisions, from, bounds);
+    const page = await this.member.load.fromDisk(() => readHistory(decisions, from, bounds));
     const { byzantine } = this.member.swarm();
     return {
       ...sums,

@@ -2,6 +2,7 @@ import { type ApiEndpoint, OPERATIONS } from '@concordat/api';
 import { askMembers, parseResponse } from '@concordat/client';
 import { type Bus } from '@concordat/nats';
 import { type PageAsk, parsed } from '@concordat/service';
+import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
 import { LogHeadsApi } from './log-heads-api';
@@ -42,6 +43,8 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
   };
   return async (endpoint, question = {}, options = {}) => {
     const answer = options.node === undefined ? own[endpoint] : undefined;
-    return answer === undefined ? await others(endpoint, question, options) : answer(question);
+    if (answer === undefined) return others(endpoint, question, options);
+    await member.load.thread.enter(createJob('page'));
+    return answer(question);
   };
 }

@@ -1,6 +1,16 @@
 import { TIMEOUT_MS } from '@concordat/api';
-import { isRejection, OUTCOME_NAMES, type OutcomeName } from '@concordat/protocol';
-import { type AcceptedProposal, type ExecutedEnvelope, type Proposal } from '@concordat/gateway';
+import { nativeHash } from '@concordat/crypto';
+import {
+  decodeEnvelope,
+  isRejection,
+  LayoutError,
+  OUTCOME_NAMES,
+  type OutcomeName,
+  type Rejection,
+  type Request,
+} from '@concordat/protocol';
+import { type AcceptedProposal, type ExecutedEnvelope, type Proposal, type Submission } from '@concordat/gateway';
+import { orderingCost } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
 import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
 
@@ -22,21 +32,46 @@ export function checkCapacity(member: MemberPort, wait: boolean): void {
     throw poolFull('too many callers are waiting at this member: retry later');
 }
 
+/** Returns the unverified requests of an envelope, or none if the envelope is malformed. */
+export function requestsIn(member: MemberPort, envelope: Uint8Array): readonly Request[] {
+  try {
+    return decodeEnvelope(nativeHash, envelope, member.epochs.limits).requests;
+  } catch (error) {
+    if (error instanceof LayoutError) return [];
+    throw error;
+  }
+}
+
 /**
- * Submits a request that the member has built, without a proposer or metadata. Throws an ApiError if it is not
- * accepted.
+ * Calls `submit` when the member has room for requests of this cost. They count until they are executed, even if their
+ * caller does not wait for that. Throws an ApiError if they are not accepted.
  */
-export async function proposed(
-  { gateway }: Pick<MemberPort, 'gateway'>,
-  proposal: Pick<Proposal, 'value' | 'category' | 'priority' | 'timeoutMs'>,
+export async function submitted<Accepted extends { readonly submission: Submission }>(
+  member: MemberPort,
+  cost: number,
+  submit: () => Promise<Accepted | Rejection>,
+): Promise<Accepted> {
+  const { load, proposals } = member;
+  const release = await load.ordering.enter(load.job, cost);
+  try {
+    if (member.isLeaving) throw leaving();
+    const accepted = await submit();
+    if (isRejection(accepted)) throw refusalOf(accepted);
+    proposals.onEnded(accepted.submission, release);
+    return accepted;
+  } catch (thrown) {
+    release(false);
+    throw translated(thrown);
+  }
+}
+
+/** Submits a request that the member signs. Throws an ApiError if it is not accepted. */
+export function proposed(
+  member: MemberPort,
+  fields: Pick<Proposal, 'value' | 'category' | 'priority' | 'timeoutMs'> & Partial<Proposal>,
 ): Promise<AcceptedProposal> {
-  const accepted = await gateway
-    .propose({ ...proposal, proposer: '', metadata: new Uint8Array(0) })
-    .catch((thrown: unknown) => {
-      throw translated(thrown);
-    });
-  if (isRejection(accepted)) throw refusalOf(accepted);
-  return accepted;
+  const proposal = { proposer: '', metadata: new Uint8Array(0), ...fields };
+  return submitted(member, orderingCost([proposal]), () => member.gateway.propose(proposal));
 }
 
 /**

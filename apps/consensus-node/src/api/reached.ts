@@ -33,12 +33,21 @@ type CursorSource = Pick<
  * To detect a revision that does not exist, the member orders a read. If that read returns a lower revision, no member
  * can have had the requested revision when the call began, and the call rejects with FUTURE_REVISION.
  */
-export async function reachRevision(member: MemberPort, revision: number, waitMs: number): Promise<boolean> {
+export function reachRevision(member: MemberPort, revision: number, waitMs: number): Promise<boolean> {
+  return member.load.after(waitForRevision(member, revision, waitMs));
+}
+
+async function waitForRevision(member: MemberPort, revision: number, waitMs: number): Promise<boolean> {
   const { shared } = member;
   const untilMs = member.monotonicMs() + waitMs;
   const isReached = (): boolean => shared.view.revision >= revision;
   if (await shared.until(isReached, Math.min(waitMs, REVISION_GRACE_MS))) return true;
   if (shared.hasStopped) throw leaving();
+  // An overloaded member probably lags, and an ordered read would add to the load.
+  if (member.load.isOverloaded) {
+    await shared.until(() => isReached() || member.isLeaving, untilMs - member.monotonicMs());
+    return isReached();
+  }
   const barrier: { revision?: number } = {};
   orderState(member, 'tick', { timeout_ms: Math.max(waitMs, VERDICT_MS) }).then(
     (answer) => {

@@ -135,7 +135,8 @@ export class StateApi {
     atLeast = 0,
   ): Promise<AtRevision & Outcomes[Op]> {
     const answer =
-      (await this.reads.readUnsigned(op, fields)) ?? (await this.order(op, { ...fields, timeout_ms: READ_MS }));
+      (await this.member.load.after(this.reads.readUnsigned(op, fields))) ??
+      (await this.order(op, { ...fields, timeout_ms: READ_MS }));
     if (answer.revision < atLeast) throw futureRevision(atLeast, answer.revision);
     return answer;
   }
@@ -153,7 +154,7 @@ export class StateApi {
     const { member } = this;
     const untilMs = member.monotonicMs() + READ_MS;
     await reachRevision(member, atLeast, READ_MS);
-    const stable = await member.shared.stable(atLeast, untilMs - member.monotonicMs());
+    const stable = await member.load.after(member.shared.stable(atLeast, untilMs - member.monotonicMs()));
     if (stable === undefined) throw behind(`this member has no stable checkpoint with revision ${atLeast}`);
     const { pages: version, shape } = stable;
     const pages = version === undefined ? [] : proveKey(version, key);

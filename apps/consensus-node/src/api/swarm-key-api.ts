@@ -47,7 +47,7 @@ export class SwarmKeyApi {
   async certificate(id: string): Promise<CompactDecision> {
     const { epochs, lookup, swarmId, swarmKeys } = this.member;
     this.progress();
-    const found = await lookup.find(id);
+    const found = await this.member.load.fromDisk(() => lookup.find(id));
     if (found === undefined) throw unknownProposal(id, this.member.decisions);
     if (found.status === 'pruned') throw prunedProposal(id, found.sequence);
     if (found.status !== 'decided' || found.block.batch === undefined)

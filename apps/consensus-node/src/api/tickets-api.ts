@@ -8,6 +8,7 @@ import {
   type TicketFilter,
   type TicketView,
 } from '@concordat/shared-state';
+import { resultCost, SIGNATURES_COST } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
 import { orderAsk } from './order-ask';
 import { reachRevision } from './reached';
@@ -92,10 +93,13 @@ export class TicketsApi {
 
   async receipt({ ticket: id, at_least: atLeast }: InputOf<'get_receipt'>): Promise<AnswerOf<'get_receipt'>> {
     const { member } = this;
+    const { job } = member.load;
     await this.reach(atLeast, id);
     for (let tries = 0; tries < RECEIPT_TRIES; tries++) {
       const [ticket, { committee }] = [this.ticket(id), member];
-      const attested = await member.shared.attesters.gather({ ticket: id, revision: ticket.revision }, ticket);
+      const attested = await member.load.rounds.run(job, SIGNATURES_COST + resultCost(ticket), () =>
+        member.shared.attesters.gather({ ticket: id, revision: ticket.revision }, ticket),
+      );
       if (attested !== undefined) return ticketReceipt(member.swarmId, committee, ticket, attested.attestations);
       if (this.ticket(id).revision === ticket.revision) break;
     }

@@ -149,7 +149,14 @@ describe("a member's NATS API", () => {
 
   it('rejects further concurrent copies of a request batch once the pending copies occupy 32 MiB', async () => {
     const envelope = envelopeOf(7n, ...Array.from({ length: 8 }, () => JSON.stringify('x'.repeat(62_000))));
-    const answers = await Promise.allSettled(Array.from({ length: 70 }, () => api.ask('submit', envelope)));
+    // The copies stay pending until the test admits them.
+    let admit = (): void => undefined;
+    const admitted = new Promise<() => void>((resolve) => (admit = () => resolve(() => undefined)));
+    jest.spyOn(member.load.ordering, 'enter').mockReturnValue(admitted);
+    const calls = Array.from({ length: 70 }, () => api.ask('submit', envelope));
+    await Promise.allSettled(calls.slice(68));
+    admit();
+    const answers = await Promise.allSettled(calls);
     const full = { reason: { code: 'POOL_FULL' } };
     expect(answers.slice(67)).toMatchObject([{ status: 'fulfilled' }, full, full]);
     expect(await api.ask('submit', envelopeOf(20n, '1'))).toMatchObject({ status: 'decided' });

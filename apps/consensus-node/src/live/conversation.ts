@@ -1,19 +1,17 @@
 import { ApiError, errorReply, integer, OPERATIONS } from '@concordat/api';
 import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
-import { type Caller, hasRole, parsed, withTexts } from '@concordat/service';
+import { type Caller, type CallSource, hasRole, parsed, withTexts } from '@concordat/service';
 import { z } from 'zod';
 import { type NodeApi } from '../api/node-api';
 import { type RelayApi } from '../api/relay-api';
 import { LIVE_EVENTS } from '../events/frames';
+import { createJob } from '../load/member-load';
 import { type FrameCall } from './state-calls';
 import { StateWatches, unwatchRequest, type WatchPorts, watchRequest } from './state-watches';
 import { type Subscriber } from './subscriber';
 
 /** The identity and role of a WebSocket client. */
-export interface Rights extends Caller {
-  /** The name of the client's token or, without a token, its address. */
-  readonly client: string;
-}
+export type Rights = Caller & CallSource;
 
 /** The dependencies of a Conversation. */
 export interface ConversationPorts {
@@ -51,8 +49,13 @@ export class Conversation {
   private readonly watches: StateWatches;
 
   constructor(private readonly ports: ConversationPorts) {
-    const { member, subscriber } = ports;
-    this.watches = new StateWatches({ member, subscriber, refuse: (thrown, about) => this.refuse(thrown, about) });
+    const { member, subscriber, rights: source } = ports;
+    this.watches = new StateWatches({
+      member,
+      subscriber,
+      source,
+      refuse: (thrown, about) => this.refuse(thrown, about),
+    });
   }
 
   /** Handles one text frame. Never rejects. */
@@ -88,7 +91,7 @@ export class Conversation {
     frame: Uint8Array,
     about: object,
   ): Promise<Readonly<Record<string, unknown>> | undefined> {
-    const { api, relay, calls, subscriber, rights, now, view } = this.ports;
+    const { api, relay, calls, member, subscriber, rights, now, view } = this.ports;
     switch (type) {
       case 'heartbeat':
         return { type: 'heartbeat_ack', time: now(), view: view(), cursor: subscriber.cursor };
@@ -101,11 +104,14 @@ export class Conversation {
         if (!hasRole(rights, 'proposer'))
           throw new ApiError(403, 'FORBIDDEN', 'this client may read, but may not propose');
         const proposal = parsed(OPERATIONS.propose.request, withTexts(OPERATIONS.propose, fields, frame));
+        await member.load.thread.enter(createJob(type, 'normal', rights, proposal.timeout_ms));
         return { type: proposal.wait ? 'result' : 'accepted', ...(await api.propose(proposal)) };
       }
       case 'vote':
+        await member.load.thread.enter(createJob(type, 'normal', rights));
         return { type: 'vote_relayed', ...relay.vote(fields['vote']) };
       case 'view_change':
+        await member.load.thread.enter(createJob(type, 'normal', rights));
         return { type: 'view_change_relayed', ...relay.viewChange(fields) };
       case 'watch':
         this.watches.watch(parsed(watchRequest, fields), about);

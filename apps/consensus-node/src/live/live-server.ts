@@ -1,4 +1,5 @@
 import { type IncomingMessage, type Server } from 'node:http';
+import { type Duplex } from 'node:stream';
 import { ApiError } from '@concordat/api';
 import { InvariantError, isId } from '@concordat/protocol';
 import { onWebSockets, parsed } from '@concordat/service';
@@ -8,9 +9,11 @@ import { pastDecisions, type PastDecisions } from '../api/past-decisions';
 import { checkCursor } from '../api/reached';
 import { type RelayApi } from '../api/relay-api';
 import { DEFAULT_EVENTS } from '../events/frames';
+import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { Conversation, type ConversationPorts, type Rights, subscription } from './conversation';
 import { Pace } from './pace';
+import { ScheduledChannel } from './scheduled-channel';
 import { type Channel, Subscriber } from './subscriber';
 
 /** The options of LiveServer. */
@@ -71,7 +74,7 @@ export class LiveServer {
   listen(server: Server): void {
     onWebSockets(server, (request, socket, early) => {
       const { rights, wanted } = this.validateRequest(request);
-      this.sockets.handleUpgrade(request, socket, early, (client) => this.serve(client, rights, wanted));
+      this.sockets.handleUpgrade(request, socket, early, (client) => this.serve(client, socket, rights, wanted));
     });
   }
 
@@ -108,11 +111,11 @@ export class LiveServer {
     return { rights, wanted: [wanted.events, wanted.after] };
   }
 
-  private serve(client: WebSocket, rights: Rights, wanted: Parameters<Subscriber['subscribe']>): void {
+  private serve(client: WebSocket, socket: Duplex, rights: Rights, wanted: Parameters<Subscriber['subscribe']>): void {
     const { member, api, relay, calls, logger, onFatal } = this.options;
-    const subscriber = new Subscriber(channelOf(client), this.past, member.live, (cursor) =>
-      checkCursor(member, cursor),
-    );
+    const job = createJob('subscribe', 'normal', rights);
+    const channel = new ScheduledChannel(channelOf(client), socket, () => member.load.thread.resume(job));
+    const subscriber = new Subscriber(channel, this.past, member.live, (cursor) => checkCursor(member, cursor));
     const conversation = new Conversation({
       ...{ api, relay, calls, member, subscriber, rights, now: () => member.now(), view: () => member.state().view },
       onError: (error) => {

@@ -4,6 +4,7 @@ import { BODY_BYTES_MAX } from '../api/http-options';
 import { NodeApi } from '../api/node-api';
 import { leaving } from '../api/refusals';
 import { RelayApi } from '../api/relay-api';
+import { scheduled } from '../api/scheduled';
 import { stateHandlers } from '../api/state-handlers';
 import { type MemberPort } from '../member/member-port';
 import { LiveServer, type LiveServerOptions } from './live-server';
@@ -22,7 +23,7 @@ export function serveLive(http: Server, { member, accessPolicy, logger, onFatal 
   const [api, relay] = [new NodeApi(member), new RelayApi(member)];
   const server = new LiveServer({
     ...{ member, api, relay, logger, onFatal, frameBytesMax: BODY_BYTES_MAX },
-    calls: stateCalls(stateHandlers(member, api)),
+    calls: stateCalls(scheduled(member, stateHandlers(member, api))),
     admit: (request) => {
       if (member.isLeaving) throw leaving();
       return webSocketCaller(accessPolicy, 'reader', request);

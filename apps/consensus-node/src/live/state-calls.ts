@@ -1,12 +1,12 @@
 import { ApiError, OPERATIONS, operationsOf } from '@concordat/api';
-import { type Call, type Caller, type Handlers, hasRole, natsReader } from '@concordat/service';
+import { type Call, type Caller, type CallSource, type Handlers, hasRole, natsReader } from '@concordat/service';
 import { type StateCallName } from '../api/state-handlers';
 
 /**
  * Handles a frame. `written` is the raw JSON from which `fields` was parsed. Rejects with an ApiError if the request is
  * rejected.
  */
-export type FrameCall = (caller: Caller, fields: object, written: Uint8Array) => Promise<object>;
+export type FrameCall = (caller: Caller & CallSource, fields: object, written: Uint8Array) => Promise<object>;
 
 type Handler = (request: unknown, call: Call) => object | Promise<object>;
 
@@ -34,7 +34,7 @@ export function stateCalls(handlers: Handlers<StateCallName>): ReadonlyMap<strin
               `this client has the role "${caller.role}", but the operation ${name} requires the role "${role}"`,
             );
           const { request, document } = read(fields, noHeader, written);
-          return handle(request, { document, header: noHeader });
+          return handle(request, { document, header: noHeader, source: caller });
         },
       ];
     }),

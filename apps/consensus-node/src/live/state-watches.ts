@@ -1,9 +1,10 @@
-import { setImmediate as aTurn } from 'node:timers/promises';
 import { ApiError, fields, integer, OPERATIONS } from '@concordat/api';
+import { type CallSource } from '@concordat/service';
 import { type z } from 'zod';
 import { reachRevision, VERDICT_MS } from '../api/reached';
 import { leaving } from '../api/refusals';
 import { checkedRequest, checkProtocol, compactedError } from '../api/state-refusals';
+import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { type Subscriber } from './subscriber';
 
@@ -25,6 +26,7 @@ export const unwatchRequest = fields({ watch_id: integer(1) });
 /** The dependencies of StateWatches. */
 export interface WatchPorts {
   readonly member: MemberPort;
+  readonly source?: CallSource;
   readonly subscriber: Pick<Subscriber, 'sendFrame' | 'sendInOrder'>;
   /** Sends the client the error that ended a watch. */
   readonly refuse: (thrown: unknown, about: object) => void;
@@ -111,8 +113,8 @@ export class StateWatches {
   }
 
   /**
-   * Sends pending changes to all watches, in round-robin order. It scans the history only once per event-loop turn, so
-   * that consensus messages are not delayed. Never rejects.
+   * Sends pending changes to all watches, in round-robin order. Each scan of the history is a separate step in
+   * the client's share of the main thread. Never rejects.
    */
   private async sendAllChanges(): Promise<void> {
     if (this.isSending) return;
@@ -120,7 +122,7 @@ export class StateWatches {
     while (this.hasNews()) {
       for (const [id, watch] of this.watches) {
         if (!this.isBehind(watch)) continue;
-        await aTurn();
+        await this.ports.member.load.thread.resume(createJob('watch', 'normal', this.ports.source));
         if (this.watches.has(id)) await this.sendChanges(watch).catch((thrown: unknown) => this.fail([id], thrown));
       }
     }

@@ -25,6 +25,7 @@ import {
 import { type EpochStart, type HostObserver, ReplicaHost } from '@concordat/replica-host';
 import { systemClock } from '../clocks/system-clock';
 import { type DecisionRecord } from '@concordat/records';
+import { encodeStateRequest } from '@concordat/shared-state';
 import { LeaseTimesFile } from '@concordat/storage';
 import { Waiters } from '../clocks/waiters';
 import { Control } from '../control/control';
@@ -34,6 +35,7 @@ import { LogTimeOrigin } from '../clocks/log-time-origin';
 import { type MemberDisk } from '../disk/member-disk';
 import { MemberEvents } from '../events/member-events';
 import { type SwarmIdentity } from '../identity/read-swarm';
+import { MemberLoad } from '../load/member-load';
 import { type AskValidator, askValidator } from '../requests/ask-validator';
 import { createOrder } from '../requests/order-request';
 import { askAttester } from '../state/attesters';
@@ -85,6 +87,7 @@ export class ConsensusMember implements MemberPort {
   readonly askValidator: AskValidator;
   readonly ballots: MemberBallots;
   readonly shared: MemberState;
+  readonly load: MemberLoad;
   readonly reads: UnorderedReads;
   readonly keepAlives: KeepAlives;
   readonly confirmations: EpochConfirmations;
@@ -142,6 +145,7 @@ export class ConsensusMember implements MemberPort {
     const pack = packerOf(settings.local, { limits: () => epochs.limits, traffic });
     this.network = new BusNetwork(bus, genesis.swarm, nodeId, () => traffic.unsendable++, pack);
     this.epochStopwatch = new EpochStopwatch(metrics.epochChangeSeconds, () => systemClock.monotonicMs());
+    this.load = new MemberLoad(metrics.callsRefused);
     this.traces = options.traces;
     this.subscriptions = options.subscriptions;
     this.problems = options.problems;
@@ -183,6 +187,8 @@ export class ConsensusMember implements MemberPort {
       sign: (bytes) => this.shared.attesters.sign(bytes),
       ask: askReader(bus, genesis.swarm),
       counts: metrics.state.unorderedReads,
+      load: this.load,
+      fillSequence: async () => this.state().poolEnvelopes === 0 && order('state', encodeStateRequest({ op: 'tick' })),
     });
     this.keepAlives = new KeepAlives({
       swarmId,

@@ -39,6 +39,7 @@ import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
 import { type MemberState } from '../state/member-state';
+import { type MemberLoad } from '../load/member-load';
 import { type KeepAlives } from '../state/keep-alives';
 import { type UnorderedReads } from '../state/unordered-reads';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
@@ -80,7 +81,7 @@ export interface MemberPort {
   readonly genesis: Genesis;
   readonly swarmId: Digest;
   readonly gateway: Pick<Gateway, 'propose' | 'submit'>;
-  readonly proposals: Pick<Proposals, 'executionOf' | 'hasRoomForWaiter' | 'estimatedMs'>;
+  readonly proposals: Pick<Proposals, 'executionOf' | 'onEnded' | 'hasRoomForWaiter' | 'estimatedMs'>;
   readonly lookup: Pick<ProposalLookup, 'find' | 'executionOf' | 'oldestWaiting'>;
   readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;
   readonly decisions: DecisionsView & {
@@ -146,6 +147,8 @@ export interface MemberPort {
     MemberState,
     'hasStopped' | 'look' | 'view' | 'resultsOf' | 'leftMs' | 'until' | 'stable' | 'attesters'
   >;
+  /** Limits and shares the work that callers cause. */
+  readonly load: MemberLoad;
   /** Answers reads without ordering them. */
   readonly reads: UnorderedReads;
   /** Renews leases without ordering the renewals. */

@@ -1,7 +1,7 @@
 import { type ReplicaConfig } from '@concordat/consensus';
 import type { BallotsView } from '@concordat/modules';
 import { BALLOT_STAGES } from '@concordat/protocol';
-import { MEMBER_STATES, type NodeMetrics } from '@concordat/telemetry';
+import { LOAD_RESOURCES, MEMBER_STATES, type NodeMetrics } from '@concordat/telemetry';
 import { type TrafficCounts } from '../telemetry/counts';
 import { type PhaseClock } from '../telemetry/phase-clock';
 import { type MemberPort } from './member-port';
@@ -10,7 +10,7 @@ import { unreadyBecause } from './unready';
 /** The parts of a member from which the gauges are sampled. */
 export interface SampledMember extends Pick<
   MemberPort,
-  'nodeId' | 'subscriptions' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'self' | 'now'
+  'nodeId' | 'subscriptions' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'self' | 'now' | 'load'
 > {
   /** The number of messages and envelopes that wait to be processed. */
   readonly waiting: number;
@@ -38,6 +38,7 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     metrics.snapshotChunksInAll.set(state.snapshot?.chunksInAll ?? 0);
     metrics.leads.set(state.leader === member.self ? 1 : 0);
     metrics.inboxEvents.set(member.waiting);
+    for (const resource of LOAD_RESOURCES) metrics.callsWaiting.set(resource, member.load[resource].waiting);
     metrics.poolRequests.set(state.poolEnvelopes);
     const { poolEnvelopesMax, poolBytesMax } = counts.pool;
     metrics.poolUsed.set(Math.max(state.poolEnvelopes / poolEnvelopesMax, state.poolBytes / poolBytesMax));

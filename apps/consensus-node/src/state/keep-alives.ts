@@ -13,6 +13,7 @@ import {
   verifyKeepAlive,
 } from '@concordat/shared-state';
 import { type NodeMetrics } from '@concordat/telemetry';
+import { createJob } from '../load/member-load';
 import { type ReadSigner, type ReadSignerPorts } from './read-signer';
 
 /** Requests another member's acknowledgement. Rejects if the member returns none. The response is not yet verified. */
@@ -86,11 +87,14 @@ export class KeepAlives {
     const { swarmId, barrier, accept, sign } = this.ports;
     const committee = this.ports.committee();
     if (committee.hash !== tableHash) return undefined;
-    return barrier.afterBarrier(() => {
-      const digests = keepAlives.filter((each) => accept(each)).map(({ digest }) => digest);
-      const attestation = sign(acknowledgementBytes({ swarmId, committee }, digests));
-      return attestation && { ...attestation, digests };
-    });
+    return barrier.afterBarrier(
+      () => {
+        const digests = keepAlives.filter((each) => accept(each)).map(({ digest }) => digest);
+        const attestation = sign(acknowledgementBytes({ swarmId, committee }, digests));
+        return attestation && { ...attestation, digests };
+      },
+      createJob('attest_renewals', 'urgent'),
+    );
   }
 
   private startRound(): void {

@@ -5,7 +5,7 @@ import { BARRIER_WAIT_MS, BARRIER_WAITERS_MAX } from './read-signer';
 
 let member: FakeMember;
 beforeEach(() => {
-  jest.useFakeTimers();
+  jest.useFakeTimers({ doNotFake: ['nextTick'] });
   member = new FakeMember();
 });
 afterEach(() => jest.useRealTimers());
@@ -42,6 +42,12 @@ describe('a member that is asked to sign the result of a quorum read', () => {
   it('refuses if the batches that it voted for are not executed in time', async () => {
     progress(0, 1);
     expect(await after(BARRIER_WAIT_MS, answer())).toBeUndefined();
+  });
+
+  it('orders a request to fill the sequence of a vote that is not executed in time', async () => {
+    progress(0, 1);
+    await after(BARRIER_WAIT_MS, answer());
+    expect(member.readers.filledSequences).toBe(1);
   });
 
   it('refuses if it learns, before signing, that the current membership epoch is ending', async () => {
@@ -95,6 +101,37 @@ describe('a member that coordinates quorum reads', () => {
       expect(member.readers.counted).toEqual({ ok: 0, no_quorum: 2 });
     },
   );
+
+  it.each([
+    [['n2', 'n3'], {}],
+    [['n2'], { n3: 'silent' }],
+  ] as const)(
+    'refuses a read that lacks a quorum because peers are overloaded (%j, faults: %j)',
+    async (peers, faults) => {
+      member.readers.overloaded = peers;
+      member.sharing.faults = faults;
+      expect(
+        await after(
+          1_000,
+          read().catch((error: unknown) => error),
+        ),
+      ).toMatchObject({ status: 429, code: 'OVERLOADED' });
+    },
+  );
+
+  it('lets a read be ordered if a quorum disagrees, even if one peer claims to be overloaded', async () => {
+    member.readers.overloaded = ['n2'];
+    member.sharing.faults = { n3: 'lies' };
+    expect(await after(1_000, read())).toBeUndefined();
+  });
+
+  it('gives each list its own round until it has learned that lists are small', async () => {
+    const list = () => member.reads.read(createReadQuestion([{ op: 'list', prefix: '' }], randomBytes));
+    const lists = () => after(0, Promise.all([list(), list(), list(), list()]));
+    await lists();
+    await lists();
+    expect(rounds()).toEqual([1, 1, 1, 1, 3, 1]);
+  });
 
   it('batches concurrent reads into shared requests to its peers, within the size limits', async () => {
     const reads = [...Array.from({ length: READ_BOUNDS.questions + 2 }, () => read()), read(READ_BOUNDS.reads)];

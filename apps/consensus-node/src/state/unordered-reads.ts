@@ -2,9 +2,20 @@ import { askMembers } from '@concordat/client';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type Bus } from '@concordat/nats';
 import { type MemberIndex, type NodeId } from '@concordat/protocol';
-import { READ_BOUNDS, type ReadQuestion, type ReadResponse, ReadRound, type RoundStep } from '@concordat/shared-state';
+import {
+  isFailure,
+  READ_BOUNDS,
+  type ReadQuestion,
+  type ReadResponse,
+  ReadRound,
+  type RoundStep,
+} from '@concordat/shared-state';
 import { type NodeMetrics } from '@concordat/telemetry';
+import { overloaded } from '../load/call-queue';
+import { FULL_RESULT_COST, ReadCosts } from '../load/costs';
+import { createJob } from '../load/member-load';
 import { BARRIER_WAIT_MS, ReadSigner, type ReadSignerPorts } from './read-signer';
+import { RoundResponses } from './round-responses';
 
 /** Requests another member's statement. Rejects if the member returns none. The response is not yet verified. */
 export type AskReader = (node: NodeId, epoch: number, questions: readonly ReadQuestion[]) => Promise<unknown>;
@@ -30,6 +41,10 @@ const ROUND_MS = BARRIER_WAIT_MS + 500;
 /** How long a round waits for the remaining members after a quorum's last statements have proved nothing. */
 const SLOW_MEMBER_MS = 50;
 
+/** Returns whether other callers' questions used up the work limit of the round before this one was evaluated. */
+const isDisplaced = ({ results: [first] }: ReadResponse): boolean =>
+  first !== undefined && isFailure(first) && first.error === 'ENVELOPE_FULL';
+
 /** Returns a function that requests statements over the bus. */
 export const askReader =
   (bus: Pick<Bus, 'request'>, swarm: string): AskReader =>
@@ -44,22 +59,40 @@ export class UnorderedReads {
   readonly signer: ReadSigner;
   private callers: Caller[] = [];
   private reads = 0;
+  private cost = 0;
+  private readonly costs = new ReadCosts();
 
   constructor(private readonly ports: UnorderedReadPorts) {
     this.signer = new ReadSigner(ports);
   }
 
-  /** Resolves with undefined if the reads must be ordered instead. */
+  /** Resolves with undefined if the reads must be ordered instead. Rejects with OVERLOADED if load is the cause. */
   async read(question: ReadQuestion): Promise<ProvenRead | undefined> {
+    const { load, counts } = this.ports;
+    const { reads } = question;
+    const cost = this.costs.of(reads);
+    const response = await load.rounds.run(load.job, cost, async () => {
+      const shared = await this.joinRound(question, cost);
+      // With the highest cost, the question is the first of its round, and so cannot be displaced again.
+      return shared !== undefined && isDisplaced(shared) ? this.joinRound(question, FULL_RESULT_COST) : shared;
+    });
+    for (const [index, read] of reads.entries()) {
+      const result = response?.results[index];
+      if (result !== undefined && !isFailure(result)) this.costs.record(read, result);
+    }
+    counts.inc(response === undefined ? 'no_quorum' : 'ok', reads.length);
+    return response;
+  }
+
+  /** Each member evaluates a round in one step, so the cost of a round is limited too. */
+  private joinRound(question: ReadQuestion, cost: number): Promise<ProvenRead | undefined> {
     const { length } = question.reads;
-    if (this.callers.length === READ_BOUNDS.questions || this.reads + length > READ_BOUNDS.reads) this.startRound();
+    const isFull = this.callers.length === READ_BOUNDS.questions || this.reads + length > READ_BOUNDS.reads;
+    if (isFull || this.cost + cost > FULL_RESULT_COST) this.startRound();
     if (this.callers.length === 0) setImmediate(() => this.startRound());
     this.reads += length;
-    const response = await new Promise<ProvenRead | undefined>((resolve, reject) =>
-      this.callers.push({ question, resolve, reject }),
-    );
-    this.ports.counts.inc(response === undefined ? 'no_quorum' : 'ok', length);
-    return response;
+    this.cost += cost;
+    return new Promise((resolve, reject) => this.callers.push({ question, resolve, reject }));
   }
 
   private startRound(): void {
@@ -67,6 +100,7 @@ export class UnorderedReads {
     if (callers.length === 0) return;
     this.callers = [];
     this.reads = 0;
+    this.cost = 0;
     this.runRound(callers).then(
       () => callers.forEach(({ resolve }) => resolve(undefined)),
       (error: unknown) => callers.forEach(({ reject }) => reject(error)),
@@ -75,7 +109,7 @@ export class UnorderedReads {
 
   /** Responds to each caller as soon as its results are proven. Resolves when the round has ended. */
   private async runRound(callers: readonly Caller[]): Promise<void> {
-    const { swarmId, ask } = this.ports;
+    const { swarmId, ask, load } = this.ports;
     const committee = this.ports.committee();
     const self = this.ports.self();
     if (!committee.isVoter(self)) return;
@@ -85,9 +119,12 @@ export class UnorderedReads {
     const round = new ReadRound({ hash: nativeHash, swarmId, committee, verify }, self, questions.length);
     const timers: NodeJS.Timeout[] = [];
     let isOver = false;
+    let unanswered = callers.length;
+    const responses = new RoundResponses(committee);
     await new Promise<void>((resolve, reject) => {
       const perform = ({ answered, next }: RoundStep): void => {
         for (const [index, response] of answered) callers[index]?.resolve({ epoch, ...response });
+        unanswered -= answered.length;
         if (next === 'ask') askAll(round.attempt);
         if (next === 'wait-briefly') timers.push(setTimeout(resolve, SLOW_MEMBER_MS));
         isOver = next === 'end';
@@ -96,13 +133,15 @@ export class UnorderedReads {
       const take = <T>(arriving: Promise<T>, step: (arrived: T) => RoundStep): void =>
         void arriving.then((arrived) => isOver || perform(step(arrived))).catch(reject);
       const askAll = (attempt: number): void => {
+        responses.beginAttempt();
         for (const voter of committee.voters) {
           const node = committee.member(voter)?.nodeId;
           if (voter === self || node === undefined) continue;
-          const asking = ask(node, epoch, questions).catch(() => undefined);
+          const asking = responses.observe(voter, ask(node, epoch, questions));
           take(asking, (response) => round.onResponse(attempt, voter, response));
         }
-        take(this.signer.answer(epoch, questions), (own) => round.onOwn(attempt, own));
+        const answering = this.signer.answer(epoch, questions, createJob('attest_reads', 'peer'));
+        take(responses.observeOwn(self, answering), (own) => round.onOwn(attempt, own));
       };
       timers.push(setTimeout(resolve, ROUND_MS));
       askAll(round.attempt);
@@ -110,5 +149,6 @@ export class UnorderedReads {
       isOver = true;
       for (const timer of timers) clearTimeout(timer);
     });
+    if (unanswered > 0 && responses.lacksQuorumFromLoad(load.isOverloaded)) throw overloaded('the swarm');
   }
 }

@@ -33,6 +33,7 @@ import { type DecisionStatistics } from '@concordat/storage';
 import { Control } from '../control/control';
 import { LiveEvents } from '../events/live-events';
 import { type DiskReport } from '../disk/member-disk';
+import { MemberLoad } from '../load/member-load';
 import { checkDiskOf } from '../member/build-disk';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
@@ -273,6 +274,7 @@ export class FakeMember implements MemberPort {
   };
 
   readonly sharing = new FakeSharing(this, MEMBER_KEYS);
+  readonly load = new MemberLoad();
   readonly readers = new FakeReaders(this, this.sharing, MEMBER_KEYS);
   readonly reads = this.readers.reads;
   readonly keepAlives = this.readers.keepAlives;

@@ -1,3 +1,4 @@
+import { RefusedRequest } from '@concordat/client';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type NodeId, toBase64Url } from '@concordat/protocol';
 import { acknowledgementBytes, type KeepAlive, keepAliveDigest, type ReadQuestion } from '@concordat/shared-state';
@@ -16,14 +17,17 @@ export class FakeReaders {
   /** The requests that the member has sent to its peers. */
   readonly asked: { readonly node: NodeId; readonly questions: readonly ReadQuestion[] }[] = [];
   readonly counted = { ok: 0, no_quorum: 0 };
+  /** The peers that refuse requests because they are overloaded. */
+  overloaded: readonly string[] = [];
   /** The progress of the member's own replica. The peers can always answer immediately. */
   barrier: number | undefined = 0;
   executed = 0;
   isRunning = true;
+  filledSequences = 0;
 
   /** `keys` contains the keys of all members, in the order of the member table. */
   constructor(
-    private readonly owner: Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'self'>,
+    private readonly owner: Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'self' | 'load'>,
     private readonly sharing: Pick<FakeSharing, 'state' | 'faults' | 'member'>,
     private readonly keys: readonly { readonly privateKey: Uint8Array }[],
   ) {
@@ -62,6 +66,8 @@ export class FakeReaders {
     const sign = key && signatureSuite('ed25519').prepareSigner(key.privateKey);
     const replica = { readBarrier: () => 0, state: () => ({ executed: 0 }) };
     return {
+      load: owner.load,
+      fillSequence: () => Promise.resolve(this.filledSequences++),
       swarmId: owner.swarmId,
       committee: () => owner.committee,
       replica: () => replica,
@@ -73,6 +79,7 @@ export class FakeReaders {
 
   private async answer(node: NodeId, epoch: number, questions: readonly ReadQuestion[]): Promise<unknown> {
     this.asked.push({ node, questions });
+    if (this.overloaded.includes(node)) throw new RefusedRequest(429, 'OVERLOADED', 'overloaded');
     const fault = this.sharing.faults[node];
     if (fault === 'silent') return new Promise(() => undefined);
     if (fault === 'refuses') throw new Error('refused');

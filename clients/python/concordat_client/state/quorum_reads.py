@@ -11,18 +11,20 @@ from ..answers import Json
 from ..ed25519 import signed_by
 from ..encoding import H, unbase64
 from ..epochs import Epoch
-from ..errors import NotSent, SwarmError, VerificationError, must, well_formed
+from ..errors import SwarmError, VerificationError, must, well_formed
 from ..members import Members
 from ..proofs import Proofs
-from ..scope import no_later_than
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer
 from .requests import READS
+from .turns import Turns
 
 # The excluded results depend on log time.
 UNORDERED_READS = frozenset(READS) - {"list_budgets", "get_change", "list_changes"}
-# How long the client orders all reads after it has met a member of a release without unordered reads.
+# How long the client orders all reads after it has found no member that supports unordered reads.
 UNSUPPORTED_SECONDS = 10.0
+# The statuses with which a member of a release without unordered reads responds.
+UNSUPPORTED = (400, 404)
 NONCE_BYTES = 32
 
 
@@ -66,31 +68,47 @@ def check_read(epoch: Epoch, question: Json, response: Json) -> None:
 class QuorumReads:
     """Asks one member for a result that a quorum has signed, and verifies it."""
 
-    def __init__(self, members: Members, proofs: Proofs, confirmer: EpochConfirmer) -> None:
+    def __init__(self, members: Members, proofs: Proofs, confirmer: EpochConfirmer, turns: Turns) -> None:
         self._members, self._proofs, self._confirmer = members, proofs, confirmer
+        self._turns = turns
         self._paused_until = -math.inf
 
-    def read(self, request: Json, timeout: float) -> Any:
-        """Returns the result, or None after any failure.
+    def read(self, request: Json, timeout: float, member_timeout: float) -> Any:
+        """Returns the result, or None if the read must be ordered.
 
-        The caller then orders the read, which retries at other members and reports the cause if that fails too.
+        Failures that load can cause are retried at other members instead, because an ordered read costs more. Raises
+        SwarmError if they last until the timeout.
         """
-        deadline = time.monotonic() + timeout
-        for server in self._members.in_turn:
-            if not self._paused_until <= time.monotonic() < deadline:
-                break
+        if time.monotonic() < self._paused_until:
+            return None
+        statuses: dict[str, int] = {}
+
+        def ask(server: str, seconds: float) -> Any:
             try:
-                with well_formed("the response"), no_later_than(deadline):
-                    return self._ask(server, request, deadline)
-            except (SwarmError, VerificationError) as failed:
-                status = failed.status if isinstance(failed, SwarmError) else 0
-                if status in (400, 404):
+                with well_formed("the response"):
+                    return self._ask(server, request, time.monotonic() + seconds)
+            except SwarmError as failed:
+                statuses[server] = failed.status
+                if self._is_unsupported(statuses):
                     self._paused_until = time.monotonic() + UNSUPPORTED_SECONDS
-                elif status != 409:
+                    return None
+                if failed.status in UNSUPPORTED:
+                    raise SwarmError(0, "UNREACHABLE", f"{server}: {failed}") from failed
+                if failed.is_retryable:
+                    raise
+                if failed.code != "NO_READ_QUORUM":
                     self._members.avoid(server)
-                if not isinstance(failed, NotSent):
-                    break
-        return None
+            except VerificationError:
+                self._members.avoid(server)
+            return None
+
+        return self._turns.take(ask, timeout, member_timeout)
+
+    def _is_unsupported(self, statuses: dict[str, int]) -> bool:
+        """Returns whether all addresses have failed, and older members, not load, are the cause."""
+        older = sum(status in UNSUPPORTED for status in statuses.values())
+        tolerated: int = self._proofs.epochs.known.table["f"] if 429 in statuses.values() else 0
+        return older > tolerated and statuses.keys() >= set(self._members.servers)
 
     def _ask(self, server: str, request: Json, deadline: float) -> Any:
         question = {"nonce": secrets.token_hex(NONCE_BYTES), "reads": [request]}
@@ -98,4 +116,7 @@ class QuorumReads:
         epochs = self._proofs.epochs
         self._confirmer.verify(lambda: check_read(epochs.newest(response["epoch"]), question, response), deadline)
         (result,) = response["results"]
-        return None if result.get("error") == "ENVELOPE_FULL" else {"revision": response["revision"], **result}
+        # A member of 0.3.0 returns this result if other callers have used up the work limit of its round.
+        if result.get("error") == "ENVELOPE_FULL":
+            raise SwarmError(429, "ENVELOPE_FULL", "the member is busy with large reads of other callers: retry later")
+        return {"revision": response["revision"], **result}

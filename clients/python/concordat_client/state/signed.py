@@ -75,7 +75,7 @@ class SignedRequests:
         take_nonce: Callable[[], int] | None,
     ) -> None:
         self._confirmer = confirmer
-        self._quorum_reads = QuorumReads(members, proofs, confirmer)
+        self._quorum_reads = QuorumReads(members, proofs, confirmer, turns)
         self._key, self._take_nonce = key, take_nonce
         self._members, self._proofs, self._turns, self._genesis = members, proofs, turns, genesis
         self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
@@ -117,7 +117,7 @@ class SignedRequests:
             request = {name: value for name, value in request.items() if name != "unordered"}
             data = self._encoded(request)
         if request["op"] in UNORDERED_READS and request is not SMALLEST_READ:
-            result = self._quorum_reads.read(request, min(member_timeout, (deadline - time.monotonic()) / 2))
+            result = self._quorum_reads.read(request, deadline - time.monotonic(), min(member_timeout, timeout / 2))
             if result is not None:
                 return result
         if request["op"] not in READS and self._proofs.epochs.known.protocol < SHARED_STATE_PROTOCOL:

@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable
 from typing import TypeVar
 
+from ..back_off import back_off
 from ..errors import SwarmError, VerificationError, well_formed
 from ..members import Members
 from ..outcomes import is_disk_full
@@ -57,6 +58,7 @@ class Turns:
                     failure = max(failed, failure, key=_weight)
                     if _is_permanent(failed):
                         refusing.add(server)
+                    back_off(failed, deadline)
                 # A full disk says nothing about the other members' disks.
                 has_untried = is_disk_full(failure) and server != servers[-1]
                 if not has_untried and len(refusing) >= min(self._faulty_max + 1, len(servers)):

@@ -117,6 +117,10 @@ export const ERRORS = {
     429,
     'Earlier requests used up the capacity of the envelope or batch. This request was not executed: submit it again.',
   ],
+  OVERLOADED: [
+    429,
+    'The request was not executed because of load. Retry in a second. A full NATS endpoint sends this code with 503.',
+  ],
   POOL_FULL: [429, 'A queue is full, or the client table has no room for a new client. Retry later.'],
   RATE_LIMITED: [429, 'The client exceeded its rate limit.'],
   HEADERS_TOO_LARGE: [431, 'The headers are too large.'],
@@ -141,7 +145,6 @@ export const ERRORS = {
     503,
     'The request was submitted, but had no effect or is still pending. Check its outcome before you retry.',
   ],
-  OVERLOADED: [503, 'This NATS endpoint has reached its limit of concurrent requests.'],
   STOPPING: [503, 'The member stopped while it was handling the request. The request may still be decided.'],
   SWARM_KEY_NOT_MADE: [503, 'The members are still generating the swarm key of this epoch.'],
   SWARM_KEY_UNKNOWN: [503, 'No member has sent the swarm key or its public shares to the validator.'],

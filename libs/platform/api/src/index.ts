@@ -1,7 +1,7 @@
 export { ApiError, errorReply, type ErrorBody, type ErrorReply } from './api-error';
 export { type ErrorCode, ERRORS } from './errors';
 export { fromText, httpParts } from './http-parts';
-export { type Operation, type Role, ROLES, type Service, SERVICES } from './operation';
+export { type CallPriority, type Operation, type Role, ROLES, type Service, SERVICES } from './operation';
 export { observer } from './operations/members';
 export { docsPage } from './reference/docs-page';
 export { type OpenApiDocument, openApiDocument } from './reference/openapi';
@@ -9,6 +9,7 @@ export { bytes, fields, integer, jsonObject, TIMEOUT_MS } from './request-fields
 export {
   ANSWER_HEADER,
   ANSWER_MS,
+  CALLER_HEADER,
   CERTIFICATE_HEADER,
   httpCall,
   selectOperation,

@@ -16,6 +16,12 @@ export const ROLES = ['reader', 'proposer', 'operator'] as const;
 /** One of ROLES. */
 export type Role = (typeof ROLES)[number];
 
+/**
+ * The classes of calls that have their own, larger share of a busy member. `urgent` is for lease renewals and the other
+ * calls that must not time out. `peer` is for work that a member requests for a call that it has already admitted.
+ */
+export type CallPriority = 'urgent' | 'peer';
+
 /** The version number of a release. */
 export type Version = `${number}.${number}.${number}`;
 
@@ -58,8 +64,10 @@ export interface Operation {
    * is the content that the `document` schema describes.
    */
   readonly raw?: 'envelope' | 'document';
-  /** The maximum number of NATS requests that are handled concurrently. The default is 256. */
+  /** The maximum number of NATS requests that are handled concurrently. The default is 256, or 8,192 at a member. */
   readonly inFlightMax?: number;
+  /** Lets the operation overtake ordinary calls at a busy member. Its cost is limited like theirs. */
+  readonly priority?: CallPriority;
 
   /** The schema that validates a request before the handler runs. Without a schema, the operation accepts no fields. */
   readonly request?: z.ZodType;

@@ -10,6 +10,8 @@ export const SIGNATURE_HEADER = 'Concordat-Signature';
 export const ANSWER_HEADER = 'Concordat-Answer';
 /** The NATS header that, set to `true`, requests the certificate of a raw envelope. */
 export const CERTIFICATE_HEADER = 'Concordat-Certificate';
+/** The HTTP header with which a client marks its connections as those of one caller. */
+export const CALLER_HEADER = 'Concordat-Caller';
 
 /** The routing information of an operation. `by` is the service that serves the operation over NATS. */
 export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempotent' | 'waits'> & {

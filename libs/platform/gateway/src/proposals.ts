@@ -54,6 +54,7 @@ interface Waiter {
 class OpenSubmission implements Submission {
   executed: ExecutedEnvelope | undefined;
   readonly waiters = new Set<Waiter>();
+  readonly listeners: ((isExecuted: boolean) => void)[] = [];
   readonly expiresAt: Millis;
 
   constructor(readonly envelope: Envelope) {
@@ -144,6 +145,16 @@ export class Proposals {
     if (submission !== undefined) this.settle(submission, undefined);
   }
 
+  /**
+   * Calls the listener once, when the submission ends. The listener receives true only if the envelope is executed after
+   * this call. It does not count as a waiting caller.
+   */
+  onEnded({ envelope }: Submission, listener: (isExecuted: boolean) => void): void {
+    const open = this.submissions.get(envelope.id);
+    if (open === undefined) listener(false);
+    else open.listeners.push(listener);
+  }
+
   /** False if the limit of waiting callers is reached. */
   get hasRoomForWaiter(): boolean {
     return this.waiting < this.limits.waitersMax;
@@ -210,7 +221,9 @@ export class Proposals {
         this.waiting--;
         waiter.settle(undefined);
       }
-      if (submission.waiters.size === 0 && submission.expiresAt < time) this.submissions.delete(id);
+      if (submission.waiters.size > 0 || submission.expiresAt >= time) continue;
+      this.submissions.delete(id);
+      this.settle(submission, undefined);
     }
   }
 
@@ -242,6 +255,7 @@ export class Proposals {
     this.waiting -= submission.waiters.size;
     for (const waiter of submission.waiters) waiter.settle(executed);
     submission.waiters.clear();
+    for (const listener of submission.listeners.splice(0)) listener(executed !== undefined);
   }
 
   private forget(id: Digest): void {

@@ -62,7 +62,9 @@ export class HttpErrors implements ExceptionFilter<unknown> {
     const http = host.switchToHttp();
     const { id } = http.getRequest<{ readonly id: string }>();
     if (!reply.intended) this.logger.error({ err: thrown, request_id: id }, 'request failed');
-    http.getResponse<ErrorSink>().status(reply.status).send(reply.body);
+    const response = http.getResponse<ErrorSink>();
+    if (reply.status === 429) response.header('Retry-After', '1');
+    response.status(reply.status).send(reply.body);
     if (thrown instanceof InvariantError) this.onFatal(thrown);
   }
 }

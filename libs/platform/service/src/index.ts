@@ -1,5 +1,6 @@
 export { type Access, type Caller, EVERYBODY, hasRole, callerOf } from './access/caller-check';
 export { type AccessPolicy, OPEN_ACCESS, createAccessPolicy } from './access/access-policy';
+export { type CallSource } from './access/call-source';
 export { ApiModule } from './api/api.module';
 export { apiController, pageControllers } from './api/controllers';
 export { leastRolesOf } from './api/least-roles';

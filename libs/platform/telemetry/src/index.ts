@@ -13,6 +13,8 @@ export { createMeters, type MeterOptions } from './meters';
 export {
   createMetrics,
   DETECTION_KINDS,
+  LOAD_RESOURCES,
+  type LoadResource,
   MEMBER_STATES,
   type PhaseName,
   QUEUE_LANES,

@@ -53,6 +53,10 @@ export type PhaseName = (typeof PHASES)[number];
 export const VIEW_END_REASONS = ['timeout', 'joined', 'contradictory-new-view', 'torn-log', 'asked'] as const;
 export type ViewEndReason = (typeof VIEW_END_REASONS)[number];
 
+/** The resources of a member for which calls can wait. */
+export const LOAD_RESOURCES = ['thread', 'ordering', 'rounds', 'disk'] as const;
+export type LoadResource = (typeof LOAD_RESOURCES)[number];
+
 /** The states that a member can report for each member of its swarm. */
 export const MEMBER_STATES = ['healthy', 'behind', 'wrong-clock', 'unreachable', 'byzantine'] as const;
 export type MemberStateName = (typeof MEMBER_STATES)[number];
@@ -168,6 +172,18 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       'Sequences that this member has voted on and that are not yet decided.',
     ),
     inboxEvents: gauge('consensus_inbox_events', 'Messages and requests waiting in the inbox.'),
+    callsWaiting: closedGauge(
+      'api_calls_waiting',
+      'Calls that wait for their share of a resource.',
+      'resource',
+      LOAD_RESOURCES,
+    ),
+    callsRefused: closed(
+      'api_calls_overloaded_total',
+      'Calls refused with OVERLOADED, by the resource for which they waited.',
+      'resource',
+      LOAD_RESOURCES,
+    ),
     batchRequests: histogram('consensus_batch_requests', 'Requests per decided batch.', BATCH_BUCKETS),
     fsyncSeconds: histogram(
       'storage_fsync_duration_seconds',

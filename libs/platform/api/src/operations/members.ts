@@ -138,6 +138,7 @@ export const MEMBERS = topic('Members', ['member'], {
     http: 'POST /api/v1/control',
     ignoresQuery: true,
     verb: 'control',
+    priority: 'urgent',
     request: named('SignedNote', jsonObject.describe('Specification, 12.2 and 12.4.')),
     answer: named(
       'Controlled',

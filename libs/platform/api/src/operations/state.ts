@@ -221,6 +221,7 @@ export const STATE = topic('Shared state', ['member'], {
     summary: 'Renews leases, which restarts their time to live.',
     http: 'POST /api/v1/state/renew',
     verb: 'state.renew',
+    priority: 'urgent',
     request: fields({ leases: listOf(lease, BOUNDS.leasesAtOnce), timeout_ms: timeout }),
     example: { leases: [1] },
     answer: atRevision({
@@ -394,6 +395,7 @@ export const STATE = topic('Shared state', ['member'], {
       "Returns this member's signature on the results of an envelope, the changes of a watch, or a ticket. Members call this on each other.",
     http: 'POST /api/v1/state/attest',
     verb: 'state.attest',
+    priority: 'peer',
     inFlightMax: WAITING_MAX,
     request: fields({
       question: z.union(

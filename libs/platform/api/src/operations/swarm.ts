@@ -191,6 +191,7 @@ export const SWARM = topic('The swarm', ['member'], {
     role: 'anybody',
     http: 'GET /api/v1/health',
     verb: 'health',
+    priority: 'urgent',
     answer: named('Health', health),
     statuses: [200, 503],
   },
@@ -252,6 +253,7 @@ export const EPOCH_CONFIRMATION = topic('The swarm', ['member'], {
     // This operation shares the NATS endpoint of `list_epochs`, because a new endpoint would require operators to add
     // permissions at the broker.
     verb: 'cluster.epochs',
+    priority: 'urgent',
     request: fields({
       nonce: hexDigest.describe('32 fresh random bytes, in hexadecimal.'),
       epoch: integer(0)

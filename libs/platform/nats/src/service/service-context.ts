@@ -2,7 +2,7 @@ import { BaseRpcContext } from '@nestjs/microservices';
 
 /** The context of a request, available to handlers as `@Ctx() context: ServiceContext`. */
 export class ServiceContext extends BaseRpcContext<
-  [subject: string, header: (name: string) => string | undefined, payload: Uint8Array]
+  [subject: string, header: (name: string) => string | undefined, payload: Uint8Array, reply?: string]
 > {
   /** The subject on which the request arrived. */
   get subject(): string {
@@ -12,6 +12,12 @@ export class ServiceContext extends BaseRpcContext<
   /** Returns the value of a header, or undefined if the header is absent. */
   header(name: string): string | undefined {
     return this.args[1](name);
+  }
+
+  /** The reply subject without its last token. NATS clients use one such prefix for all requests of a connection. */
+  get inbox(): string {
+    const reply = this.args[3] ?? '';
+    return reply.slice(0, reply.lastIndexOf('.'));
   }
 
   /** The raw bytes of the request. */

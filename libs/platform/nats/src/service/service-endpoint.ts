@@ -83,7 +83,7 @@ export class ServiceEndpoint {
       const header = (name: string): string | undefined => message.headers?.get(name) || undefined;
       const value = await this.call(
         this.decode(message.data),
-        new ServiceContext([message.subject, header, message.data]),
+        new ServiceContext([message.subject, header, message.data, message.reply ?? '']),
       );
       this.respond(message, value);
     } catch (thrown) {

@@ -1,10 +1,17 @@
-import rateLimit, { normalizeIP } from '@fastify/rate-limit';
+import rateLimit from '@fastify/rate-limit';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
-import { ApiError } from '@concordat/api';
-import { callerOf } from './caller-check';
+import { ALL_OPERATIONS, ApiError } from '@concordat/api';
+import { routed } from '../api/controller';
+import { clientOf } from './call-source';
 import { ClientCounts } from './client-counts';
 
 const SECOND_MS = 1_000;
+/** These routes are counted separately, so that a client's other calls cannot use up the limit for its renewals. */
+const URGENT: ReadonlySet<string | undefined> = new Set(
+  ALL_OPERATIONS.flatMap(({ http, priority }) =>
+    http && priority === 'urgent' ? routed(http).split(' ').slice(1) : [],
+  ),
+);
 
 const instanceOf = (adapter: FastifyAdapter) => adapter.getInstance();
 type Counter = ReturnType<ReturnType<typeof instanceOf>['createRateLimit']>;
@@ -25,12 +32,7 @@ export function clientLimit(adapter: FastifyAdapter, requestsPerSecond: number):
     max: requestsPerSecond,
     timeWindow: SECOND_MS,
     store: ClientCounts,
-    keyGenerator: (request) => {
-      const name = callerOf(request)?.name ?? '';
-      // The key for a caller without a token contains a space. Token names cannot, so the two kinds of key never
-      // collide.
-      return name === '' ? `from ${normalizeIP(request.ip)}` : name;
-    },
+    keyGenerator: (request) => `${URGENT.has(request.routeOptions.url) ? 'urgent' : 'normal'} ${clientOf(request)}`,
   });
   let count: Counter | undefined;
   return async (request, reply) => {

@@ -1,6 +1,7 @@
 import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { ApiError, type Role } from '@concordat/api';
 import { tokenOfProtocol } from '@concordat/protocol';
+import { type CallSource } from './call-source';
 import { type Caller, hasRole } from './caller-check';
 import { type AccessPolicy } from './access-policy';
 
@@ -19,7 +20,7 @@ export function webSocketCaller(
   { access, originCheck }: Pick<AccessPolicy, 'access' | 'originCheck'>,
   least: Role,
   { headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>,
-): Caller & { readonly client: string } {
+): Caller & CallSource {
   // Treat the request as a write, because browsers let any page open a WebSocket to any host and read its messages.
   originCheck.check(headers, false);
   const caller = access.who(authorizationOf(headers));
@@ -37,5 +38,9 @@ export function webSocketCaller(
     );
   // The client name for a caller without a token contains a space. Token names cannot, so the two kinds of name never
   // collide.
-  return { ...caller, client: caller.name === '' ? `from ${socket.remoteAddress ?? ''}` : caller.name };
+  return {
+    ...caller,
+    client: caller.name === '' ? `from ${socket.remoteAddress ?? ''}` : caller.name,
+    instance: String(socket.remotePort),
+  };
 }

@@ -15,6 +15,8 @@ export interface ApiOptions {
   readonly name: string;
   /** Whether the process serves the shared NATS subjects from the start; see `NatsServiceStrategy.setReady`. */
   readonly ready: boolean;
+  /** The limit on the concurrent requests of a NATS endpoint whose operation sets none. */
+  readonly inFlightMax?: number;
 }
 
 /** Provides the two transports of the controllers: the NatsServiceStrategy, and the OpenRequests of the HTTP server. */

@@ -2,6 +2,7 @@ import { selectOperation, type NamedOperation } from '@concordat/api';
 import { NATS_SERVICE, type ServiceContext } from '@concordat/nats';
 import { Get, HttpCode, Post, Req, Res, type Type } from '@nestjs/common';
 import { Ctx, MessagePattern, Payload } from '@nestjs/microservices';
+import { httpSource, natsSource } from '../access/call-source';
 import { type Call, type HttpReply, type HttpRequest } from './handlers';
 import { httpReader, natsReader } from './read-request';
 
@@ -38,7 +39,12 @@ function routeMethod(http: string, operation: NamedOperation): Method {
     value(request: HttpRequest, reply: HttpReply) {
       const { request: input, document } = read(request);
       const header: Call['header'] = (name) => request.headers[name.toLowerCase()];
-      return this.handlers[operation.name]?.(input, { document, header, http: { request, reply } });
+      return this.handlers[operation.name]?.(input, {
+        document,
+        header,
+        source: httpSource(request),
+        http: { request, reply },
+      });
     },
   };
 }
@@ -68,7 +74,9 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
       const header: Call['header'] = (name) => context.header(name);
       const { request, document } = read(payload, header, context.payload);
       const operation = sharing.length === 1 ? first : selectOperation(sharing, request);
-      return operation && this.handlers[operation.name]?.(request, { document, header });
+      return (
+        operation && this.handlers[operation.name]?.(request, { document, header, source: natsSource(context.inbox) })
+      );
     },
   };
 }

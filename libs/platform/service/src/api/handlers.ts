@@ -1,14 +1,12 @@
 import { type AnswerOf, type InputOf, type OperationName, type ServedBy, type Service } from '@concordat/api';
+import { type CallSource, type SourcedRequest } from '../access/call-source';
 
 /** The part of a Fastify request that operations use. */
-export interface HttpRequest {
+export interface HttpRequest extends SourcedRequest {
   readonly params: Readonly<Record<string, unknown>>;
   readonly query: Readonly<Record<string, unknown>>;
   readonly body: unknown;
   readonly rawBody?: Uint8Array;
-  readonly headers: Readonly<Record<string, string | undefined>>;
-  /** The IP address of the caller. */
-  readonly ip: string;
 }
 
 /** The part of a Fastify reply that operations use. */
@@ -25,6 +23,8 @@ export interface Call {
    */
   readonly document: unknown;
   readonly header: (name: string) => string | undefined;
+  /** Absent for a call that the process makes itself. */
+  readonly source?: CallSource;
   /** The HTTP request and reply. Absent for a call over NATS. */
   readonly http?: { readonly request: HttpRequest; readonly reply: HttpReply };
 }

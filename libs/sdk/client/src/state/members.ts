@@ -1,6 +1,7 @@
 import type { Committee } from '@concordat/protocol';
 import { FAILURES } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
+import { backOffMs } from '../swarm/back-off';
 import { isTemporary, UnprovenError } from '../swarm/errors';
 import type { LinkOptions, SwarmLink } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
@@ -84,8 +85,8 @@ export class Members {
           if (!hasUntried && this.isAgreed(verdicts, pausedMs)) throw thrown;
           switchMember?.();
           if (leftMs(failover) <= pauseMs) throw thrown;
+          await pause(backOffMs(thrown, pauseMs, leftMs(failover)), signal);
         }
-        await pause(pauseMs, signal);
         pausedMs += pauseMs;
         tryMs *= FIRST_TRY.growth;
       }

@@ -1,12 +1,19 @@
 import type { Digest } from '@concordat/protocol';
-import { createReadQuestion, type Result, type UnorderedRead, verifyReadResponse } from '@concordat/shared-state';
+import {
+  createReadQuestion,
+  isFailure,
+  type Result,
+  type UnorderedRead,
+  verifyReadResponse,
+} from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import type { EpochConfirmer } from '../swarm/epoch-confirmer';
-import { call, type SwarmLink } from '../swarm/links/link';
+import { isTemporary, UnreachableError } from '../swarm/errors';
+import { type AskingOptions, call, type SwarmLink } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import type { Trust } from '../swarm/trust';
 import { callLimitsOf } from './channel';
-import { firstTryMs } from './members';
+import type { CallLimits, Members } from './members';
 
 /** The dependencies of a QuorumReader. */
 export interface ReaderParts {
@@ -15,13 +22,20 @@ export interface ReaderParts {
   readonly proofs: Proofs;
   readonly swarmId: Digest;
   readonly confirmer: Pick<EpochConfirmer, 'prepare' | 'confirmed'>;
-  readonly closed: AbortSignal;
+  readonly members: Pick<Members, 'withFailover'>;
 }
 
-/** How long the client orders all reads after it has met a member of a release without unordered reads. */
+/** How long the client orders all reads after it has found no member that supports unordered reads. */
 export const UNSUPPORTED_MS = 10_000;
 
 const randomBytes = (length: number): Uint8Array => globalThis.crypto.getRandomValues(new Uint8Array(length));
+
+/** Returns whether load can be the cause of a failure. An overloaded member may also respond too late. */
+const mayBeOverload = (thrown: unknown): boolean =>
+  isTemporary(thrown) || (thrown instanceof RefusedRequest && (thrown.status === 502 || thrown.status === 504));
+
+const isUnsupported = (thrown: unknown): boolean =>
+  thrown instanceof RefusedRequest && (thrown.status === 400 || thrown.status === 404);
 
 /** Asks one member for results that a quorum has signed, and verifies them (Spec §14.10). */
 export class QuorumReader {
@@ -30,30 +44,55 @@ export class QuorumReader {
   constructor(private readonly parts: ReaderParts) {}
 
   /**
-   * Makes one attempt, in at most half of the remaining time. Resolves with undefined after any failure: the caller then
-   * orders the reads, which retries at other members and reports the cause if that fails too.
+   * Resolves with undefined if the reads must be ordered. Failures that load can cause are retried at other members
+   * instead, because an ordered read costs more. Rejects with the last such failure at the timeout.
    */
-  async read(reads: readonly UnorderedRead[], leftMs: number): Promise<readonly Result[] | undefined> {
-    const timeoutMs = Math.floor(Math.min(firstTryMs(leftMs), leftMs / 2));
-    if (timeoutMs <= 0 || performance.now() < this.pausedUntilMs) return undefined;
-    const switchMember = this.parts.link.leaver?.();
-    try {
-      const results = await this.ask(reads, timeoutMs);
-      if (results === undefined) switchMember?.();
-      return results;
-    } catch (thrown) {
-      if (!(thrown instanceof RefusedRequest)) switchMember?.();
-      else if (thrown.status === 400 || thrown.status === 404) this.pausedUntilMs = performance.now() + UNSUPPORTED_MS;
-      return undefined;
-    }
+  async read(reads: readonly UnorderedRead[], limits: CallLimits): Promise<readonly Result[] | undefined> {
+    if (performance.now() < this.pausedUntilMs) return undefined;
+    const { link, members, proofs } = this.parts;
+    const unsupported: (string | undefined)[] = [];
+    let isSupported = false;
+    const attempt = async (options: AskingOptions): Promise<readonly Result[] | undefined> => {
+      const switchMember = link.leaver?.();
+      let member: string | undefined;
+      try {
+        const results = await this.ask(reads, { ...options, onSend: (asked) => (member = asked) });
+        if (results === undefined) switchMember?.();
+        const [first] = results ?? [];
+        // A member of 0.3.0 returns this result if other callers have used up the work limit of its round.
+        if (first !== undefined && isFailure(first) && first.error === 'ENVELOPE_FULL')
+          throw new RefusedRequest(
+            429,
+            first.error,
+            'the member is busy with large reads of other callers: retry later',
+          );
+        return results;
+      } catch (thrown) {
+        options.signal?.throwIfAborted();
+        isSupported ||= thrown instanceof RefusedRequest && thrown.status === 429;
+        if (mayBeOverload(thrown)) throw thrown;
+        if (!(thrown instanceof RefusedRequest && thrown.code === 'NO_READ_QUORUM')) switchMember?.();
+        if (!isUnsupported(thrown)) return undefined;
+        unsupported.push(member);
+        // While the other members are overloaded, the retries reach the same faulty address repeatedly.
+        const isSettled = isSupported
+          ? new Set(unsupported).size > proofs.epochs.newest.f + 1
+          : unsupported.length >= (link.size ?? 1);
+        if (!isSettled && !isSupported) return attempt(options);
+        if (!isSettled) throw new UnreachableError('the members that support unordered reads are overloaded');
+        this.pausedUntilMs = performance.now() + UNSUPPORTED_MS;
+        return undefined;
+      }
+    };
+    return members.withFailover(limits, attempt);
   }
 
-  private async ask(reads: readonly UnorderedRead[], timeoutMs: number): Promise<Result[] | undefined> {
-    const { link, trust, proofs, swarmId, confirmer, closed: signal } = this.parts;
-    const limits = callLimitsOf({ timeoutMs, signal });
+  private async ask(reads: readonly UnorderedRead[], options: AskingOptions): Promise<Result[] | undefined> {
+    const { link, trust, proofs, swarmId, confirmer } = this.parts;
+    const limits = callLimitsOf(options);
     if (proofs.pinError !== undefined) await confirmer.prepare(limits);
     const question = createReadQuestion(reads, randomBytes);
-    const response = await call(link, 'read_state', question, { timeoutMs, signal });
+    const response = await call(link, 'read_state', question, options);
     await proofs.reach(response.epoch);
     // The statements show that their epoch is current, unless a quorum of its keys has been stolen. The confirmation
     // also asks every address for newer epochs.

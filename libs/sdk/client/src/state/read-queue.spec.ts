@@ -64,7 +64,6 @@ describe("a client's reads that a quorum of members signs without running consen
 
   it.each<[string, MemberBehavior, number]>([
     ['no quorum agrees', refusing(409, 'NO_READ_QUORUM'), 0],
-    ['the member is silent', ({ silence }) => silence(), 1],
     ['only f + 1 members sign', ({ question }) => Promise.resolve(link.read(question, 0, [0, 1])), 1],
     ['the results are changed', async ({ honest }) => ({ ...(await honest()), results: [{ entry: null }] }), 1],
     ['the revision is changed', async ({ honest }) => ({ ...(await honest()), revision: 2 }), 1],
@@ -74,6 +73,45 @@ describe("a client's reads that a quorum of members signs without running consen
     onUnordered(conduct);
     expect(await settled(state.get('a'))).toMatchObject({ revision: 1, entry: { value: 'old' } });
     expect(sent()).toEqual(['unordered 0', `ordered ${member}`]);
+  });
+
+  it.each<[string, MemberBehavior]>([
+    ['is overloaded', refusing(429, 'OVERLOADED')],
+    ['limits the rate', refusing(429, 'RATE_LIMITED')],
+    ['is silent', ({ silence }) => silence()],
+    ['always responds with 404', refusing(404, '')],
+  ])('move to the next member without being ordered if one member %s', async (_, conduct) => {
+    Object.assign(link, { size: 4 });
+    link.conduct[0] = conduct;
+    expect([await settled(value()), await settled(value())]).toEqual(['old', 'old']);
+    expect(sent()).toEqual(['unordered 0', 'unordered 1', 'unordered 1']);
+  });
+
+  it('back off and are never ordered while members are overloaded, even if one address responds with 404', async () => {
+    Object.assign(link, { size: 4 });
+    onUnordered(refusing(429, 'OVERLOADED'));
+    link.conduct[1] = refusing(404, '');
+    const reading = Promise.allSettled([value()]);
+    await jest.advanceTimersByTimeAsync(900);
+    expect(sent()).toEqual(['unordered 0']);
+    expect(await settled(reading)).toMatchObject([{ status: 'rejected' }]);
+    expect(sent().filter((each) => each.startsWith('ordered'))).toEqual([]);
+  });
+
+  it('each keep their own timeout during an overload', async () => {
+    onUnordered(refusing(429, 'OVERLOADED'));
+    setTimeout(() => link.all(undefined), 5_000);
+    const calls = Promise.allSettled([state.get('a', { timeoutMs: 2_000 }), value()]);
+    expect(await settled(calls)).toMatchObject([{ reason: { code: 'OVERLOADED' } }, { value: 'old' }]);
+  });
+
+  it('are not repeated after their callers have aborted', async () => {
+    onUnordered(refusing(429, 'OVERLOADED'));
+    const abort = new AbortController();
+    setTimeout(() => abort.abort('stop'), 500);
+    await expect(settled(state.get('a', { signal: abort.signal }))).rejects.toBe('stop');
+    await jest.advanceTimersByTimeAsync(10_000);
+    expect(sent()).toEqual(['unordered 0']);
   });
 
   it('reject a replayed response to an earlier request', async () => {
@@ -107,15 +145,24 @@ describe("a client's reads that a quorum of members signs without running consen
   });
 
   it.each([400, 404])(
-    'fall back to consensus for a limited time if an older member does not support them (HTTP status %i)',
+    'fall back to consensus for a limited time if no member supports them (HTTP status %i)',
     async (status) => {
+      Object.assign(link, { size: 4 });
       onUnordered(refusing(status, ''));
       await settled(value());
       link.all(undefined);
       await settled(value());
       await jest.advanceTimersByTimeAsync(UNSUPPORTED_MS);
       await settled(value());
-      expect(sent()).toEqual(['unordered 0', 'ordered 0', 'ordered 0', 'unordered 0']);
+      expect(sent()).toEqual([
+        'unordered 0',
+        'unordered 1',
+        'unordered 2',
+        'unordered 3',
+        'ordered 0',
+        'ordered 0',
+        'unordered 0',
+      ]);
     },
   );
 
@@ -128,9 +175,12 @@ describe("a client's reads that a quorum of members signs without running consen
 });
 
 describe("the client's read queue", () => {
-  it('sends a read through consensus when too many direct reads are in flight, and returns to direct reads afterwards', async () => {
+  it('delays a read, and does not order it, when too many questions are in flight', async () => {
+    const unordered = jest.fn(
+      () => new Promise<[{ revision: number }]>((resolve) => setTimeout(resolve, 1_000, [{ revision: 1 }])),
+    );
     const queue = new ReadQueue({
-      unordered: () => new Promise((resolve) => setTimeout(resolve, 1_000, [{ revision: 1 }])),
+      unordered,
       ordered: () => Promise.resolve({ revision: 2 }),
     });
     const read = async () =>
@@ -140,7 +190,7 @@ describe("the client's read queue", () => {
       reads.push(read());
       await jest.advanceTimersByTimeAsync(1);
     }
-    expect((await settled(Promise.all(reads))).indexOf(2)).toBe(QUESTIONS_IN_FLIGHT_MAX);
-    expect(await settled(read())).toBe(1);
+    expect(unordered).toHaveBeenCalledTimes(QUESTIONS_IN_FLIGHT_MAX);
+    expect(await settled(Promise.all(reads))).not.toContain(2);
   });
 });

@@ -6,14 +6,15 @@ import {
   type StateOperation,
   type UnorderedRead,
 } from '@concordat/shared-state';
-import { afterTurn, unlessAborted } from '../swarm/waiting';
+import { SendWindow } from '../swarm/send-window';
+import { afterTurn, onAbort, unlessAborted } from '../swarm/waiting';
 import { leftMs, type CallLimits } from './members';
 import { stateErrorOf } from './state-error';
 
 /** The two ways to execute reads. */
 export interface ReadPaths {
-  /** Resolves with the verified results, or with undefined if the reads must be ordered. Never rejects. */
-  readonly unordered: (reads: readonly UnorderedRead[], leftMs: number) => Promise<readonly Result[] | undefined>;
+  /** Resolves with the verified results, or with undefined if the reads must be ordered. */
+  readonly unordered: (reads: readonly UnorderedRead[], limits: CallLimits) => Promise<readonly Result[] | undefined>;
   readonly ordered: (read: UnorderedRead, limits: CallLimits) => Promise<AtRevision>;
 }
 
@@ -24,8 +25,12 @@ interface Queued {
   readonly reject: (error: Error) => void;
 }
 
-/** The maximum number of questions in flight. Further reads are ordered, and wait in the queue of that path. */
+/** The maximum number of questions in flight. Further questions wait in the client. */
 export const QUESTIONS_IN_FLIGHT_MAX = 64;
+/** Reads whose results did not fit in a response are sent again in groups that probably fit, but no smaller than this. */
+const REPEATED_READS_MIN = 4;
+/** A read is sent again after its question has timed out only if it had this much more time than the question. */
+const LONGER_MS = 100;
 
 /** Summarizes which reads some writes may affect. */
 class Writes {
@@ -57,7 +62,11 @@ class Writes {
 export class ReadQueue {
   private queued: Queued[] = [];
   private writes: Writes | undefined;
-  private inFlight = 0;
+  private readonly window = new SendWindow({
+    requestsMax: QUESTIONS_IN_FLIGHT_MAX,
+    bytesMax: Infinity,
+    spanMax: Infinity,
+  });
 
   constructor(private readonly paths: ReadPaths) {}
 
@@ -90,29 +99,48 @@ export class ReadQueue {
     this.queued.push(queued);
   }
 
-  private async send(): Promise<void> {
-    const batch = this.queued.splice(0);
+  private async send(batch = this.queued.splice(0)): Promise<void> {
     if (batch.length === 0) return;
-    if (this.inFlight === QUESTIONS_IN_FLIGHT_MAX) {
-      for (const each of batch) this.order(each);
-      return;
+    const timeoutMs = Math.min(...batch.map(({ limits }) => leftMs(limits)));
+    const question = { startMs: performance.now(), timeoutMs, signal: undefined };
+    try {
+      this.settle(batch, await this.ask(batch, question));
+    } catch (thrown) {
+      for (const each of batch) {
+        if (leftMs(each.limits) > leftMs(question) + LONGER_MS) this.add(each);
+        else each.reject(thrown as Error);
+      }
     }
-    this.inFlight++;
-    const results = await this.paths.unordered(
-      batch.map(({ read }) => read),
-      Math.min(...batch.map(({ limits }) => leftMs(limits))),
-    );
-    this.inFlight--;
-    // If other callers have used up the round's work limit, asking again might never make progress.
-    const [first] = results ?? [];
-    const hasProgress = first !== undefined && !(isFailure(first) && first.error === 'ENVELOPE_FULL');
+  }
+
+  /** Sends a question when the window has room, and stops retrying once all of its callers have aborted. */
+  private ask(batch: readonly Queued[], limits: CallLimits): Promise<readonly Result[] | undefined> {
+    const abandoned = new AbortController();
+    const { signal } = abandoned;
+    const check = (): void => {
+      if (batch.every((each) => each.limits.signal?.aborted === true)) abandoned.abort();
+    };
+    const listeners = batch.map((each) => onAbort(each.limits.signal, check));
+    check();
+    const reads = batch.map(({ read }) => read);
+    return this.window
+      .run({ requests: 1, bytes: 0, timeoutMs: limits.timeoutMs, signal }, () =>
+        this.paths.unordered(reads, { ...limits, signal }),
+      )
+      .finally(() => listeners.forEach((forget) => forget()));
+  }
+
+  private settle(batch: readonly Queued[], results: readonly Result[] | undefined): void {
+    const repeated: Queued[] = [];
     for (const [index, each] of batch.entries()) {
-      const result = hasProgress ? results?.[index] : undefined;
+      const result = results?.[index];
       if (result === undefined) this.order(each);
       else if (!isFailure(result)) each.resolve(result);
-      else if (result.error === 'ENVELOPE_FULL') this.add(each);
+      else if (result.error === 'ENVELOPE_FULL' && leftMs(each.limits) > 0) repeated.push(each);
       else each.reject(stateErrorOf(result));
     }
+    const size = Math.max(REPEATED_READS_MIN, batch.length - repeated.length);
+    while (repeated.length > 0) void this.send(repeated.splice(0, size));
   }
 
   private order({ read, limits, resolve }: Queued): void {

@@ -150,11 +150,11 @@ export class SignedChannel implements Channel {
     const survey = new EpochSurvey(link, trust, proofs, closed, () => this.confirmer.wake());
     this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
     this.renewalMaxMs = trust.genesis.table.requestLifetimeMaxMs / RENEWALS_PER_LIFETIME;
-    const reader = new QuorumReader({ link, trust, proofs, closed, swarmId: this.swarmId, confirmer: this.confirmer });
     const { members, confirmer } = this;
+    const reader = new QuorumReader({ link, trust, proofs, members, swarmId: this.swarmId, confirmer });
     this.keepAlives = new KeepAliveSender({ members, confirmer, trust, proofs, swarmId: this.swarmId });
     this.readQueue = new ReadQueue({
-      unordered: (unordered, timeoutMs) => reader.read(unordered, timeoutMs),
+      unordered: (unordered, limits) => reader.read(unordered, limits),
       ordered: (read, limits) => this.order(read, limits),
     });
   }

@@ -1,3 +1,4 @@
+import { CALLER_HEADER } from '@concordat/api/routes';
 import { verifierPrimitives } from '@concordat/crypto';
 import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus, moveToReadyMember } from '@concordat/nats';
 import { type Genesis, genesisFromJson } from '@concordat/protocol';
@@ -7,7 +8,7 @@ import { ANSWER_BYTES_MAX } from './links/answer-body';
 import { HttpLink } from './links/http-link';
 import type { SwarmLink } from './links/link';
 import type { OpenSocket, SocketLike } from './live-frames';
-import { quickFetch } from './links/local-fetch';
+import { type FetchText, quickFetch } from './links/local-fetch';
 import { isBrokerUrl } from './links/member-address';
 import { NatsLink } from './links/nats-link';
 import { SwarmClient } from './swarm-client';
@@ -81,6 +82,12 @@ const socketOpener =
   (url, protocols) =>
     new WebSocket(url, protocols, { maxPayload: ANSWER_BYTES_MAX, ca }) as unknown as SocketLike;
 
+/** Names this client in each request, so that a busy member gives it one share, however many connections it has. */
+function asOneCaller(fetchText: FetchText): FetchText {
+  const id = globalThis.crypto.randomUUID();
+  return (url, init) => fetchText(url, { ...init, headers: { ...init.headers, [CALLER_HEADER]: id } });
+}
+
 async function linkOf(
   { servers, token, ca, brokerFiles = {}, swarm: named }: ConnectOptions,
   genesis: Genesis | undefined,
@@ -88,7 +95,7 @@ async function linkOf(
   const swarm = genesis?.swarm ?? named;
   const urls = typeof servers === 'string' ? [servers] : servers;
   if (urls.length === 0) throw new TypeError('servers: at least one is needed');
-  if (!urls.some(isBrokerUrl)) return new HttpLink(urls, socketOpener(ca), token, quickFetch(ca));
+  if (!urls.some(isBrokerUrl)) return new HttpLink(urls, socketOpener(ca), token, asOneCaller(quickFetch(ca)));
   if (!urls.every(isBrokerUrl))
     throw new TypeError('servers: pass either HTTP addresses of members or broker addresses, not both');
   if (swarm === undefined) throw new TypeError("swarm: connecting over NATS requires the swarm's name or its genesis");

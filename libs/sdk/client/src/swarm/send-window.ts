@@ -96,7 +96,7 @@ export class SendWindow {
         else if (isAdmitted && waitedMs < timeoutMs) resolve(waitedMs);
         else
           reject(
-            new UnreachableError("not sent: the request timed out while queued behind this client's earlier proposals"),
+            new UnreachableError("not sent: the request timed out while queued behind this client's earlier requests"),
           );
       };
       const timer = setTimeout(() => end(false), timerMs(Math.max(0, timeoutMs)));

@@ -1,4 +1,5 @@
 import { RefusedRequest } from '../ask-members';
+import { backOffMs } from './back-off';
 import { isTemporary, NotDecidedError, NotSentError, SwarmError, UnknownOutcomeError, UnprovenError } from './errors';
 import type { AskingOptions, SwarmLink } from './links/link';
 import { pause, PAUSE_MS } from './waiting';
@@ -67,8 +68,8 @@ export class SignedWrite {
         if ((isVerdict && this.isSettled(thrown)) || performance.now() + pauseMs >= endMs) throw thrown;
         switchMember?.();
         if (isVerdict && this.refusals < (this.link.size ?? 1)) continue;
+        await pause(backOffMs(thrown, pauseMs, endMs - performance.now()), signal);
       }
-      await pause(pauseMs, signal);
       pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most);
     }
   }

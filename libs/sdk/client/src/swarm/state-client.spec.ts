@@ -27,7 +27,7 @@ describe('the lightweight key-value client', () => {
   const server = createServer((request, response) => {
     respond(request).then(
       (answer) => response.end(JSON.stringify(answer)),
-      () => response.destroy(),
+      () => response.writeHead(404).end(),
     );
   });
 

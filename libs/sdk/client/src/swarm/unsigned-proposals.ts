@@ -3,11 +3,12 @@ import { ANSWER_MS } from '@concordat/api/routes';
 import { type JsonText, writeJson } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
+import { backOffMs, isOverload } from './back-off';
 import { isJsonObject } from './links/answer-body';
 import { UnknownOutcomeError, UnreachableError } from './errors';
 import type { SwarmLink } from './links/link';
 import { SendWindow } from './send-window';
-import { SLACK_MS, TIMEOUT_MS, unlessAborted } from './waiting';
+import { pause, PAUSE_MS, SLACK_MS, TIMEOUT_MS, unlessAborted } from './waiting';
 import { asWriteFailure, isRefusal } from './write-outcome';
 
 /** All fields of a proposal except its value. */
@@ -66,6 +67,21 @@ export class UnsignedProposals {
    * twice.
    */
   async propose(value: JsonText, terms: Terms, signal: AbortSignal | undefined): Promise<AnswerOf<'propose'>> {
+    const endMs = performance.now() + (terms.timeout_ms ?? TIMEOUT_MS);
+    for (let current = terms; ;) {
+      try {
+        return await this.attempt(value, current, signal);
+      } catch (thrown) {
+        const leftMs = endMs - performance.now();
+        const pauseMs = backOffMs(thrown, PAUSE_MS.first, leftMs);
+        if (!isOverload(thrown) || leftMs - pauseMs < TIMEOUT_MIN_MS) throw thrown;
+        current = { ...terms, timeout_ms: Math.floor(leftMs - pauseMs) };
+        await pause(pauseMs, signal);
+      }
+    }
+  }
+
+  private async attempt(value: JsonText, terms: Terms, signal: AbortSignal | undefined): Promise<AnswerOf<'propose'>> {
     signal?.throwIfAborted();
     const isShared = this.callers++ > 0 && terms.wait === true && this.link.isHttp === true;
     try {

@@ -1,6 +1,7 @@
 import { httpCall, routeOf } from '@concordat/api/routes';
 import { bareToken, bearerProtocol, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
+import { isOverload } from '../back-off';
 import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError } from '../errors';
 import { answerIn, type Exchange, exchange } from './http-exchange';
 import {
@@ -47,6 +48,8 @@ interface Asked extends AskingOptions, Pick<Sent, 'verb' | 'call'> {
 /** Records a failure, and returns true if no other member may be tried after it. */
 function isFinal({ failures, endMs, isOnce }: Asked, failure: unknown): boolean {
   failures.push(failure);
+  // The caller backs off before it tries the next member.
+  if (isOverload(failure)) return true;
   return endMs - performance.now() < TRY_MIN_MS || (isOnce && !wasNotTaken(failure));
 }
 

@@ -1,0 +1,75 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type Call } from '@concordat/service';
+import { type StateRequest } from '@concordat/shared-state';
+import { SLICE_MS } from '../load/time-slices';
+import { FakeMember } from '../testing/fake-member';
+import { httpAppOf } from '../testing/http-app-of';
+import { stateEnvelope } from '../testing/state-calls';
+import { scheduled } from './scheduled';
+
+let member: FakeMember;
+let nowMs: number;
+beforeEach(() => {
+  member = new FakeMember();
+  nowMs = 0;
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+});
+afterEach(() => jest.restoreAllMocks());
+
+const from = (instance: string): Call => ({
+  document: undefined,
+  header: () => undefined,
+  source: { client: 'one address', instance },
+});
+/** Returns a call whose handler takes `costMs` after an `await`, and then returns the time. */
+const listing = (costMs: number) =>
+  scheduled(member, {
+    list_keys: async (_: object, __: Call) => {
+      await Promise.resolve();
+      return (nowMs += costMs);
+    },
+  }).list_keys;
+
+describe("calls on a member's main thread", () => {
+  it.each([1, 5 * SLICE_MS])('get one slice per turn of the event loop on average (%i ms per call)', async (costMs) => {
+    const list = listing(costMs);
+    const calls = Promise.all(Array.from({ length: 90 }, (_, index) => list({}, from(String(index)))));
+    for (let turn = 0; turn < 10; turn++) await nextTurn();
+    expect(nowMs).toBe(10 * SLICE_MS);
+    await calls;
+  });
+
+  it('do not wait behind the backlog of another caller at the same address', async () => {
+    const list = listing(10);
+    const backlog = Promise.all(Array.from({ length: 50 }, () => list({}, from('heavy'))));
+    expect(await list({}, from('modest'))).toBe(20);
+    await backlog;
+  });
+
+  const RENEW: StateRequest = { op: 'renew', leases: [1] };
+  it.each<[string, StateRequest[], string]>([
+    ['only renewals', [RENEW, RENEW], 'urgent'],
+    ['a renewal and a list', [RENEW, { op: 'list', prefix: '' }], 'normal'],
+    ['a put of the key "renew"', [{ op: 'put', key: 'renew', value: '' }], 'normal'],
+  ])('have priority only if they are renewals (a signed envelope with %s)', async (_, requests, priority) => {
+    const { submit_state: submit } = scheduled(member, {
+      submit_state: (_: object, __: Call) => Promise.resolve(member.load.job.flow[0]),
+    });
+    const envelope = Buffer.from(stateEnvelope(member, requests).body.envelope, 'base64url');
+    expect(await submit({ envelope }, from('a'))).toBe(priority);
+  });
+});
+
+describe('a member whose peers are overloaded', () => {
+  it('responds to a keyless read with 429 and Retry-After, orders nothing, and serves the read later', async () => {
+    const app = await httpAppOf(member);
+    const propose = jest.spyOn(member.gateway, 'propose');
+    const read = () => app.inject({ url: '/api/v1/state/key?key=a' });
+    member.readers.overloaded = ['n2', 'n3'];
+    expect(await read()).toMatchObject({ statusCode: 429, headers: { 'retry-after': '1' } });
+    member.readers.overloaded = [];
+    expect(await read()).toMatchObject({ statusCode: 200 });
+    expect(propose).not.toHaveBeenCalled();
+    await app.close();
+  });
+});

@@ -1,0 +1,53 @@
+import { type CallPriority, type InputOf, type Operation, type OperationName, OPERATIONS } from '@concordat/api';
+import { type Call } from '@concordat/service';
+import { isFailure, readStateRequest } from '@concordat/shared-state';
+import { createJob } from '../load/member-load';
+import { type MemberPort } from '../member/member-port';
+import { requestsIn } from './proposed';
+
+type Handler = (request: { readonly timeout_ms?: number }, call: Call) => unknown;
+
+/** A larger envelope is not parsed before its turn, and so has no priority. */
+const RENEWAL_BYTES_MAX = 32 * 1024;
+
+/** Returns whether an envelope contains nothing but renewals. The priority that its sender claims is ignored. */
+function isRenewal(member: MemberPort, { envelope }: InputOf<'submit_state'>): boolean {
+  if (envelope.length > RENEWAL_BYTES_MAX) return false;
+  if (!Buffer.from(envelope.buffer, envelope.byteOffset, envelope.length).includes('"renew"')) return false;
+  const requests = requestsIn(member, envelope);
+  return (
+    requests.length > 0 &&
+    requests.every(({ value }) => {
+      const request = readStateRequest(value);
+      return !isFailure(request) && request.op === 'renew';
+    })
+  );
+}
+
+function schedule(member: MemberPort, name: OperationName, handler: Handler): Handler {
+  const { priority, role }: Operation = OPERATIONS[name];
+  const priorityOf = (request: object): CallPriority | undefined =>
+    name === 'submit_state' && isRenewal(member, request as InputOf<'submit_state'>) ? 'urgent' : priority;
+  // Encoding the response to a read can be most of its cost. The other responses are small, or limited by a window.
+  const hasLargeResponse = role === 'reader' && priority === undefined;
+  return async (request, call) => {
+    const { thread } = member.load;
+    const job = createJob(name, priorityOf(request), call.source, request.timeout_ms);
+    await thread.enter(job);
+    const response = await handler(request, call);
+    if (hasLargeResponse) await thread.resume(job);
+    return response;
+  };
+}
+
+/** Returns handlers that first wait for their caller's share of the main thread, or reject with OVERLOADED. */
+export const scheduled = <Handlers extends Partial<Record<OperationName, unknown>>>(
+  member: MemberPort,
+  handlers: Handlers,
+): Handlers =>
+  Object.fromEntries(
+    Object.entries(handlers).map(([name, handler]) => [
+      name,
+      schedule(member, name as OperationName, handler as Handler),
+    ]),
+  ) as Handlers;

@@ -1,0 +1,126 @@
+import { CallQueue, type Job, type WaitingJob } from './call-queue';
+
+/** The range in which a window's limit adapts, in the unit of its costs. */
+export interface WindowLimits {
+  readonly least: number;
+  readonly first: number;
+  readonly most: number;
+}
+
+/** Ends the work. `isComplete` is false if it failed or was cut short, so that its duration says nothing about load. */
+export type Release = (isComplete: boolean) => void;
+
+interface Request extends WaitingJob {
+  readonly cost: number;
+  readonly start: (release: Release) => void;
+}
+
+interface Hold {
+  readonly cost: number;
+  readonly startMs: number;
+  /** The cost in flight just after this work started. */
+  readonly inFlight: number;
+}
+
+/** Work stops counting after this time, so that lost requests cannot keep the window closed. */
+export const HOLD_MS_MAX = 1_500;
+/** The latency at which a window stops growing: a multiple of the latency without load, plus a fixed time. */
+const TARGET = { factor: 1.5, queueingMs: 50 };
+/** The largest relative change of the limit while one window of work completes. */
+const GAIN = 0.5;
+const SMOOTHING = 1 / 16;
+
+/**
+ * Limits the cost of work in flight whose time is spent later or elsewhere, such as requests that all members must
+ * execute. The excess waits here, in fair order, and not in the first-come queues of the pool, the broker or the disk.
+ * Like delay-based congestion control, the limit follows the latency, so it suits slow machines and distant members.
+ */
+export class CostWindow {
+  private readonly queue: CallQueue<Request>;
+  /** Oldest first. */
+  private readonly holds = new Set<Hold>();
+  private inFlight = 0;
+  private limit: number;
+  private unloadedMs = Infinity;
+
+  constructor(
+    private readonly limits: WindowLimits,
+    onRefused: () => void,
+  ) {
+    this.limit = limits.first;
+    this.queue = new CallQueue({ credit: limits.least, serve: () => this.serve(), onRefused });
+  }
+
+  get waiting(): number {
+    return this.queue.size;
+  }
+
+  /** Waits until the cost fits. Rejects with OVERLOADED. */
+  enter({ flow, refuseAtMs }: Job, cost: number): Promise<Release> {
+    if (this.queue.size === 0 && this.fits({ flow, cost })) return Promise.resolve(this.hold(cost));
+    return new Promise((start, refuse) => {
+      this.queue.push({ flow, refuseAtMs, cost, start, refuse });
+      this.serve();
+    });
+  }
+
+  /** Runs `work` when its cost fits. A result of undefined counts as a failure. */
+  async run<T>(job: Job, cost: number, work: () => Promise<T>): Promise<T> {
+    const release = await this.enter(job, cost);
+    let result: T | undefined;
+    try {
+      return (result = await work());
+    } finally {
+      release(result !== undefined);
+    }
+  }
+
+  private fits({ flow: [priority], cost }: Pick<Request, 'flow' | 'cost'>): boolean {
+    const reserve = priority === 'urgent' ? this.limits.least : 0;
+    return this.holds.size === 0 || this.inFlight + cost <= this.limit + reserve;
+  }
+
+  private serve(): void {
+    if (this.queue.size === 0) return;
+    for (const hold of this.holds) {
+      if (performance.now() - hold.startMs < HOLD_MS_MAX) break;
+      this.end(hold, true);
+    }
+    for (;;) {
+      const request = this.queue.shift((next) => this.fits(next));
+      if (request === undefined) break;
+      this.queue.charge(request.flow, request.cost);
+      request.start(this.hold(request.cost));
+    }
+    this.queue.startSweeping();
+  }
+
+  private hold(cost: number): Release {
+    this.inFlight += cost;
+    const hold = { cost, startMs: performance.now(), inFlight: this.inFlight };
+    this.holds.add(hold);
+    return (isComplete) => {
+      this.end(hold, isComplete);
+      this.serve();
+    };
+  }
+
+  private end(hold: Hold, isMeasured: boolean): void {
+    if (!this.holds.delete(hold)) return;
+    if (isMeasured) this.adapt(hold, performance.now() - hold.startMs);
+    this.inFlight -= hold.cost;
+  }
+
+  private adapt({ cost, inFlight }: Hold, latencyMs: number): void {
+    const { least, most } = this.limits;
+    // The estimate rises only while this member has little in flight. It would otherwise follow the member's own queue.
+    const isLight = Math.max(inFlight, this.inFlight) <= least / 4;
+    if (latencyMs < this.unloadedMs) this.unloadedMs = latencyMs;
+    else if (isLight) this.unloadedMs += SMOOTHING * (latencyMs - this.unloadedMs);
+    const targetMs = TARGET.factor * this.unloadedMs + TARGET.queueingMs;
+    const slack = Math.max(-1, 1 - latencyMs / targetMs);
+    // A limit that is not reached must not grow, because a later burst could use all of it at once.
+    if (isLight || (slack > 0 && this.queue.size === 0)) return;
+    this.limit = Math.min(most, Math.max(least, this.limit + GAIN * slack * cost));
+  }
+}

@@ -1,0 +1,49 @@
+import { type Request } from '@concordat/protocol';
+import { answerBytes, BOUNDS, type UnorderedRead } from '@concordat/shared-state';
+
+// Estimates of the work that a call causes at every member. The unit is the cost of one small write. The estimates
+// need only have the right order of magnitude, because the windows adapt to the measured latency.
+
+const BYTES_PER_UNIT = 512;
+/** The cost of creating or verifying the signatures of one envelope or result. */
+export const SIGNATURES_COST = 8;
+/** The cost of the largest result that one envelope or question can have. */
+export const FULL_RESULT_COST = BOUNDS.answerBytes / BYTES_PER_UNIT;
+/** The small requests that can read or change a whole page of entries. */
+const BULK = /"op"\s*:\s*"(?:list|list_tickets|get_arguments|delete_prefix)"/;
+const BULK_BYTES_MAX = 4_096;
+const SMOOTHING = 1 / 4;
+
+const isBulk = ({ category, value }: Pick<Request, 'category' | 'value'>): boolean =>
+  category === 'state' &&
+  value.length <= BULK_BYTES_MAX &&
+  BULK.test(Buffer.from(value.buffer, value.byteOffset, value.length).toString('latin1'));
+
+/** Returns the cost of ordering and executing the requests of one envelope. */
+export function orderingCost(requests: readonly Pick<Request, 'category' | 'value' | 'metadata'>[]): number {
+  const bytes = requests.reduce((sum, { value, metadata }) => sum + value.length + metadata.length, 0);
+  return requests.length + Math.floor(bytes / BYTES_PER_UNIT) + (requests.some(isBulk) ? FULL_RESULT_COST / 2 : 0);
+}
+
+/** Returns the cost of computing and hashing a result. A list is estimated from its first item. */
+export function resultCost(result: object): number {
+  let bytes = 0;
+  for (const field of Object.values(result))
+    bytes += Array.isArray(field) ? field.length * answerBytes(field[0]) : answerBytes(field);
+  return Math.min(FULL_RESULT_COST, 1 + Math.floor(bytes / BYTES_PER_UNIT));
+}
+
+/** Predicts the cost of unordered reads from the recent results of the same operations. */
+export class ReadCosts {
+  private readonly averages = new Map<UnorderedRead['op'], number>([['list', FULL_RESULT_COST]]);
+
+  of(reads: readonly UnorderedRead[]): number {
+    const cost = reads.reduce((sum, { op }) => sum + (this.averages.get(op) ?? 1), 0);
+    return Math.min(FULL_RESULT_COST, Math.round(cost));
+  }
+
+  record({ op }: UnorderedRead, result: object): void {
+    const average = this.averages.get(op) ?? 1;
+    this.averages.set(op, average + SMOOTHING * (resultCost(result) - average));
+  }
+}

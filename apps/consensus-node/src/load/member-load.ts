@@ -1,0 +1,77 @@
+import { type CallPriority } from '@concordat/api';
+import { type CallSource } from '@concordat/service';
+import { type LoadResource } from '@concordat/telemetry';
+import { type Job } from './call-queue';
+import { CostWindow } from './cost-window';
+import { TimeSlices } from './time-slices';
+
+/**
+ * How long a call may wait in this member's queues. Clients give a member 3 s before they try another one, and a
+ * member gives its peers 1 s for a round. A refusal must arrive earlier than that.
+ */
+export const QUEUE_WAIT_MS = { normal: 2_000, urgent: 2_000, peer: 400 } as const;
+/** How long a member counts as overloaded after it has refused a call. */
+const OVERLOADED_MS = 1_000;
+const SELF: CallSource = { client: '', instance: '' };
+
+/** Returns the job of a call that arrives now. It waits for at most half of the call's own timeout. */
+export function createJob(
+  operation: string,
+  priority: CallPriority | 'normal' = 'normal',
+  { client, instance }: CallSource = SELF,
+  timeoutMs = Infinity,
+): Job {
+  const refuseAtMs = performance.now() + Math.min(QUEUE_WAIT_MS[priority], timeoutMs / 2);
+  return { flow: [priority, client, operation, instance], refuseAtMs };
+}
+
+/** The resources of a member that callers share (ADR 48). */
+export class MemberLoad {
+  readonly thread = new TimeSlices(() => this.onRefused('thread'));
+  /** The requests that this member has submitted, and that are not executed yet. For the unit, see `costs.ts`. */
+  readonly ordering = new CostWindow({ least: 256, first: 1_024, most: 8_192 }, () => this.onRefused('ordering'));
+  /** The results that other members are computing and signing for this member's callers, in the same unit. */
+  readonly rounds = new CostWindow({ least: 512, first: 1_024, most: 8_192 }, () => this.onRefused('rounds'));
+  /** The calls that are reading stored decisions. Each costs 1. */
+  readonly disk = new CostWindow({ least: 4, first: 4, most: 4 }, () => this.onRefused('disk'));
+  private refusedMs = -Infinity;
+
+  constructor(private readonly refusals?: { inc(resource: LoadResource): void }) {}
+
+  /**
+   * The job of the running step. A handler that needs it after waiting must read it first. Outside a step, the work
+   * counts as the member's own.
+   */
+  get job(): Job {
+    return this.thread.current ?? createJob('');
+  }
+
+  /** True if calls wait for other members, or if one was just refused. A timeout is then probably caused by load. */
+  get isOverloaded(): boolean {
+    return this.ordering.waiting + this.rounds.waiting > 0 || performance.now() - this.refusedMs < OVERLOADED_MS;
+  }
+
+  /** Waits for a result, and then for the running call's next step. One event can end the waits of thousands of calls. */
+  async after<T>(waiting: Promise<T>): Promise<T> {
+    const { job } = this;
+    const result = await waiting;
+    await this.thread.resume(job);
+    return result;
+  }
+
+  /** Reads stored decisions for the running call. Rejects with OVERLOADED. */
+  fromDisk<T>(read: () => Promise<T>): Promise<T> {
+    const { job } = this;
+    return this.disk.run(job, 1, async () => {
+      const result = await read();
+      // The call keeps its place until it can use the result, which bounds the memory that results occupy.
+      await this.thread.resume(job);
+      return result;
+    });
+  }
+
+  private onRefused(resource: LoadResource): void {
+    this.refusedMs = performance.now();
+    this.refusals?.inc(resource);
+  }
+}

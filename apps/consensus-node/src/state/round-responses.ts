@@ -1,0 +1,44 @@
+import { RefusedRequest } from '@concordat/client';
+import { type Committee, type MemberIndex } from '@concordat/protocol';
+
+/** Determines from the members' responses whether a round failed because of load (Spec §14.10). */
+export class RoundResponses {
+  /** The members that have answered the current attempt. */
+  private answered = new Set<MemberIndex>();
+  /** True if a member runs a release without unordered reads. */
+  private hasOlderPeer = false;
+  private isPeerOverloaded = false;
+
+  constructor(private readonly committee: Committee) {}
+
+  beginAttempt(): void {
+    this.answered = new Set();
+  }
+
+  /** Returns this member's statement, if it has one. */
+  async observeOwn<T>(member: MemberIndex, answering: Promise<T>): Promise<T> {
+    const { answered } = this;
+    const response = await answering;
+    if (response !== undefined) answered.add(member);
+    return response;
+  }
+
+  /** Returns another member's response, or undefined after a refusal or a timeout. */
+  observe(member: MemberIndex, asking: Promise<unknown>): Promise<unknown> {
+    return this.observeOwn(member, asking).catch((thrown: unknown) => {
+      if (!(thrown instanceof RefusedRequest)) return;
+      if (thrown.code === 'OVERLOADED') this.isPeerOverloaded = true;
+      if (thrown.status === 400) this.hasOlderPeer = true;
+    });
+  }
+
+  /**
+   * Returns true if less load could have let the round succeed. That is not so if a quorum has answered with different
+   * results. A Byzantine member therefore cannot keep such reads from being ordered by claiming to be overloaded.
+   */
+  lacksQuorumFromLoad(isSelfOverloaded: boolean): boolean {
+    if (this.committee.isQuorum(this.answered)) return false;
+    // With a member of an older release, a quorum may be impossible without the member that claims to be overloaded.
+    return !this.hasOlderPeer && (this.isPeerOverloaded || isSelfOverloaded);
+  }
+}

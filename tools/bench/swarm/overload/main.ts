@@ -1,0 +1,129 @@
+import { once } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import { errorMessage, genesisToJson } from '@concordat/protocol';
+import type { Swarm } from '../../../../e2e/src/testing/swarm';
+import { type ConnectClient, enginesOf, totalOf, VALUE, withSwarm } from '../measured-swarm';
+import { rounded } from '../timing';
+import { type Call, JOBS, type Kind, KINDS } from './kinds';
+import type { ModestReport } from './modest-client';
+
+export { runModestClient } from './modest-client';
+
+const WARM_UP_MS = 3_000;
+const SETTLE_MS = 500;
+const STEP_MS = 1_500;
+const OVERLOAD_MS = 5_000;
+const OVERLOAD_FACTOR = 10;
+/** The swarm is saturated at the smallest load that gives this share of the best throughput. */
+const SATURATED = 0.9;
+const THROUGHPUT_MIN = 0.8;
+const SLOWDOWN_MAX = 3;
+
+interface Step extends ModestReport {
+  readonly inFlight: number;
+  readonly perSecond: number;
+  readonly failures: readonly string[];
+}
+
+async function reportOf(modest: Worker): Promise<ModestReport> {
+  modest.postMessage('report');
+  return ((await once(modest, 'message')) as [ModestReport])[0];
+}
+
+async function runStep(calls: readonly Call[], modest: Worker, inFlight: number, durationMs: number): Promise<Step> {
+  const failures: string[] = [];
+  let started = 0;
+  let succeeded = 0;
+  let isOver = false;
+  const callers = Array.from({ length: inFlight }, async (_, index) => {
+    const call = calls[index % calls.length] as Call;
+    while (!isOver)
+      await call(started++).then(
+        () => succeeded++,
+        (error: unknown) => failures.push(errorMessage(error)),
+      );
+  });
+  await pause(SETTLE_MS);
+  await reportOf(modest);
+  succeeded = 0;
+  const startMs = performance.now();
+  await pause(durationMs);
+  const perSecond = (1_000 * succeeded) / (performance.now() - startMs);
+  const report = await reportOf(modest);
+  isOver = true;
+  await Promise.all(callers);
+  if (perSecond === 0) throw new Error(`no call succeeded with ${inFlight} in flight: ${failures[0] ?? 'no response'}`);
+  return { ...report, inFlight, perSecond, failures };
+}
+
+/** Doubles the calls in flight until the throughput stops growing, and then overloads the swarm. */
+async function criteriaOf(swarm: Swarm, kind: Kind, calls: readonly Call[], modest: Worker): Promise<object> {
+  const viewChanges = (): Promise<number> => totalOf(swarm.members, 'byzantine_view_changes');
+  await runStep(calls, modest, 2 * kind.from, WARM_UP_MS);
+  const changesBefore = await viewChanges();
+  let saturated = await runStep(calls, modest, kind.from, STEP_MS);
+  let next = await runStep(calls, modest, 2 * kind.from, STEP_MS);
+  while (saturated.perSecond < SATURATED * next.perSecond) {
+    saturated = next;
+    next = await runStep(calls, modest, 2 * next.inFlight, STEP_MS);
+  }
+  const overloaded = await runStep(calls, modest, OVERLOAD_FACTOR * saturated.inFlight, OVERLOAD_MS);
+  const best = Math.max(saturated.perSecond, next.perSecond, overloaded.perSecond);
+  const changes = (await viewChanges()) - changesBefore;
+  const share = overloaded.perSecond / best;
+  const slowdown = overloaded.medianMs / saturated.medianMs;
+  return {
+    'in flight': overloaded.inFlight,
+    'best/s': rounded(best),
+    failed: overloaded.failures.length,
+    'reads ordered': await totalOf(swarm.members, 'state_unordered_reads_total{result="no_quorum"}'),
+    'modest ms': rounded(overloaded.medianMs),
+    'view changes': verdict(changes, changes === 0),
+    lock: verdict(overloaded.hasLock ? 'kept' : 'lost', overloaded.hasLock),
+    'of best': verdict(share.toFixed(2), share >= THROUGHPUT_MIN),
+    'modest slowdown': verdict(slowdown.toFixed(1), slowdown <= SLOWDOWN_MAX),
+  };
+}
+
+function verdict(figure: string | number, isMet: boolean): string {
+  if (!isMet) process.exitCode = 1;
+  return `${figure} ${isMet ? 'ok' : 'MISSED'}`;
+}
+
+async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): Promise<object> {
+  const serversOf = (index: number): string => (kind.over === 'nats' ? swarm.nats.url : swarm.member(index).url);
+  const { state } = await connectClient();
+  await Promise.all(Array.from({ length: JOBS.count }, (_, index) => state.put(`${JOBS.prefix}${index}`, VALUE)));
+  const calls = await Promise.all(
+    Array.from({ length: kind.clients ?? 4 }, async (_, index) => {
+      const keyless = kind.keyless && { genesis: undefined, swarm: swarm.genesis.swarm };
+      return kind.prepare(await connectClient({ servers: serversOf(index), ...keyless }), swarm.member(index).url);
+    }),
+  );
+  const options = { servers: serversOf(1), genesis: genesisToJson(swarm.genesis) };
+  // `__filename` is the bundle of this benchmark.
+  const modest = new Worker(`require(${JSON.stringify(__filename)}).runModestClient(${JSON.stringify(options)})`, {
+    eval: true,
+  });
+  try {
+    await once(modest, 'message');
+    return await criteriaOf(swarm, kind, calls, modest);
+  } finally {
+    await modest.terminate();
+  }
+}
+
+/** Overloads a new swarm with each kind of call. The exit code is 1 if a criterion is missed. */
+export async function main(names = 'all', engines = 'pbft'): Promise<void> {
+  const kinds = (names === 'all' ? Object.keys(KINDS) : names.split(',')).map((name): [string, Kind] => {
+    if (Object.hasOwn(KINDS, name)) return [name, KINDS[name] as Kind];
+    throw new Error(`there is no kind of call "${name}". Pass all, or some of ${Object.keys(KINDS).join(',')}.`);
+  });
+  for (const engine of enginesOf(engines)) {
+    const rows: Record<string, object> = {};
+    for (const [name, kind] of kinds) rows[name] = await withSwarm({ engine }, (...swarm) => measure(kind, ...swarm));
+    console.log(engine);
+    console.table(rows);
+  }
+}
