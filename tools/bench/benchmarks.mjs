@@ -91,6 +91,12 @@ export const BENCHMARKS = {
     args: '[MINUTES [pbft | hotstuff [SECONDS]]]',
     processes: true,
   },
+  'false-alarms': {
+    file: 'swarm/false-alarms.ts',
+    about: "the guards' alarms in an honest swarm with distance, epoch changes and restarts",
+    args: '[pbft | hotstuff | both] [0,80,160] [MINUTES]',
+    processes: true,
+  },
   validator: {
     file: 'validator/latency.mjs',
     about: "the validator's response time and message rate",
@@ -115,7 +121,7 @@ export const BENCHMARKS = {
   detection: {
     file: 'libraries/detection.mjs',
     about: 'the recall and precision of threat detection in the simulator',
-    args: '[--seeds N] [--from SEED] [--tuned] [--protection LEVEL] [--engine NAME] [--protocol-version N] [--only A,B]',
+    args: '[--seeds N] [--from SEED] [--tuned] [--protection LEVEL] [--engine NAME] [--protocol-version N] [--distance MS] [--only attacks | honest | A,B]',
   },
   python: {
     file: 'python_client.py',

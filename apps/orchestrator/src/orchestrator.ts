@@ -234,6 +234,7 @@ export class Orchestrator {
   private onEpoch(): void {
     const { epoch, table } = this.committee;
     this.options.logger.info({ epoch }, 'a new epoch has started');
+    this.responder.onEpoch(table.members);
     // Operators cannot change before protocol 3.
     if (hasOperatorThreshold(table) && epoch > this.progress.epoch) this.saveProgress({ epoch });
   }

@@ -20,13 +20,13 @@ const tolerated = z
 /** The detection thresholds. Each is the lowest value that counts as a threat. */
 const THRESHOLDS = {
   /**
-   * The value of the members' `PHASE_TIMEOUT_MS`: how long they wait for the leader, in milliseconds. Always change
-   * both settings together.
+   * Shortest leader timeout that the monitor assumes, in milliseconds. The monitor raises it by itself if heartbeats or
+   * votes take long.
    */
   DETECT_PATIENCE_MS: 'leaderTimeoutMs',
   /**
-   * Milliseconds of silence after which members report a peer as unreachable. Set it to ten times the members' longest
-   * configured heartbeat interval, and to at least 1,000.
+   * Shortest time in milliseconds for which the monitor waits for reports that a suspected leader is unreachable. It
+   * always waits for ten heartbeat intervals.
    */
   DETECT_SILENCE_MS: 'silenceMs',
   /** Length in milliseconds of the window over which the monitor counts messages. */
@@ -49,16 +49,16 @@ const THRESHOLDS = {
   DETECT_MALFORMED: 'malformed',
   /** A member is reported if it misses this fraction of its last 20 expected votes in one phase. */
   DETECT_MISSED_SHARE: 'missedShare',
-  /** Delay of a member's votes that counts as a threat, as a fraction of `DETECT_PATIENCE_MS`. */
+  /** Delay of a member's votes that counts as a threat, as a fraction of the leader timeout. */
   DETECT_LATE_SHARE: 'lateShare',
   /**
    * A leader is reported if it proposes nothing for this long while requests are waiting. The time is a fraction of
-   * `DETECT_PATIENCE_MS`.
+   * the leader timeout.
    */
   DETECT_IDLE_SHARE: 'idleShare',
   /**
    * A leader is reported if it skips a request for this long while it orders later requests. The time is a fraction of
-   * `DETECT_PATIENCE_MS`.
+   * the leader timeout.
    */
   DETECT_PASSED_OVER_SHARE: 'passedOverShare',
   /** Milliseconds for which running members must be unable to reach each other before a partition is reported. */

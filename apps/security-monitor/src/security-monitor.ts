@@ -53,6 +53,8 @@ export class SecurityMonitor {
   private readonly basis: EvidenceBasis;
   private validMessages = 0;
   private evaluatedMs = 0;
+  /** The time up to which the detectors have seen all messages. It lags while messages wait for verification. */
+  private observedMs = now();
   private readonly startedAt = Date.now();
   private timer: NodeJS.Timeout | undefined;
 
@@ -163,6 +165,7 @@ export class SecurityMonitor {
 
   private onVerified(outcome: Verified | Rejection, { bytes, to, receivedMs }: ObservedMessage): void {
     const atMs = performance.timeOrigin + receivedMs;
+    this.observedMs = Math.max(this.observedMs, atMs);
     if (!isRejection(outcome)) {
       this.validMessages++;
       if (outcome.kind === 'epochChange') this.follower.learn(outcome.change);
@@ -209,7 +212,8 @@ export class SecurityMonitor {
     const { genesis, nodeId } = identity;
     this.watch.protection = this.level;
     const known = new Set(this.watch.threats.map(({ id }) => id));
-    for (const threat of this.watch.look(now())) {
+    if (this.traffic.waiting === 0) this.observedMs = now();
+    for (const threat of this.watch.look(this.observedMs)) {
       const note = this.notes.write('threat', threat);
       announce(bus, subjectsOf(genesis.swarm).threat(nodeId, 'report'), utf8.encode(JSON.stringify(note)));
       const { id, kind, level, certainty, members, reasons, over } = threat;

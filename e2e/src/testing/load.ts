@@ -14,7 +14,11 @@ export class Load {
   private running = true;
   private readonly clients: Promise<void>[];
 
-  constructor(members: readonly MemberProcess[], clientsPerMember = 2) {
+  constructor(
+    members: readonly MemberProcess[],
+    clientsPerMember = 2,
+    private readonly pauseMs = 0,
+  ) {
     this.clients = members.flatMap((member, index) =>
       Array.from({ length: clientsPerMember }, (_, client) => this.run(member, `${String(index)}-${String(client)}`)),
     );
@@ -32,6 +36,7 @@ export class Load {
       try {
         const body = await member.decideOnce(value);
         this.acknowledged.push({ proposalId: String(body['proposal_id']), value, at: Date.now() });
+        if (this.pauseMs > 0) await pause(this.pauseMs);
       } catch {
         // The outcome of an unacknowledged proposal is unknown, so it is not recorded. The member may be down, so pause
         // before the next proposal.

@@ -3,6 +3,7 @@ import {
   ATTACKS,
   BENIGN_FAULTS,
   attackFigures,
+  falseAlarmsIn,
   framedBy,
   honestFigures,
   tryOut,
@@ -32,6 +33,7 @@ export function main(...args) {
       protection: { type: 'string', default: 'standard' },
       engine: { type: 'string', default: 'pbft' },
       'protocol-version': { type: 'string' },
+      distance: { type: 'string', default: '0' },
       only: { type: 'string' },
     },
   });
@@ -42,12 +44,14 @@ export function main(...args) {
 
   const corpus = [];
   for (const scenario of [...ATTACKS, ...BENIGN_FAULTS]) {
-    if (only !== undefined && !only.some((part) => scenario.name.includes(part))) continue;
+    const group = scenario.truth === undefined ? 'honest' : 'attacks';
+    if (only !== undefined && !only.some((part) => part === group || scenario.name.includes(part))) continue;
     for (const strength of values.tuned ? scenario.tuned : scenario.fresh)
       for (const seed of seeds) {
         const outcome = tryOut(scenario, strength, seed, {
           protection: values.protection,
           engine: values.engine,
+          distanceMs: Number(values.distance),
           ...protocol,
         });
         corpus.push(outcome);
@@ -55,6 +59,8 @@ export function main(...args) {
         for (const violation of outcome.trace.violations) console.error(`${about}: ${violation}`);
         for (const { kind, level, members, reasons } of framedBy(outcome))
           console.error(`${about}: ${kind} (${level}) names ${members.join(', ')}: ${reasons[0]}`);
+        const [alarm] = falseAlarmsIn(outcome);
+        if (alarm !== undefined) console.error(`${about}: ${alarm.kind} (${alarm.level}): ${alarm.reasons[0]}`);
         if (scenario.truth !== undefined && !outcome.reports.some(({ threat }) => threat.kind === scenario.truth))
           console.error(`${about}: missed`);
         const { truth, also } = scenario;
@@ -81,12 +87,21 @@ export function main(...args) {
   console.log('');
   const honest = honestFigures(corpus);
   table([
-    ['honest members', 'runs', 'member-days', 'runs with a report', 'accused', 'at high or above', 'proven'],
+    [
+      'honest members',
+      'runs',
+      'member-days',
+      'runs with a report',
+      'above low',
+      'accused',
+      'at high or above',
+      'proven',
+    ],
     ...honest.map((row) => [
       row.name,
       String(row.runs),
       row.memberDays.toFixed(3),
-      ...[row.alarms, row.accused, row.accusedHigh, row.accusedProven].map(String),
+      ...[row.alarms, row.aboveLow, row.accused, row.accusedHigh, row.accusedProven].map(String),
     ]),
   ]);
   const days = honest.reduce((sum, { memberDays }) => sum + memberDays, 0);

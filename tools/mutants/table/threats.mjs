@@ -74,7 +74,7 @@ export const THREATS = [
     name: 'blamed-for-having-been-away',
     section: '12.3',
     rule: 'A member that has just returned is not expected to vote.',
-    patches: [patch('threats/swarm-model', 'return sinceMs - member.returnedAtMs > RETURNING_MS;', 'return true;')],
+    patches: [patch('threats/swarm-model', 'return !this.wasRecovering(name, sinceMs);', 'return true;')],
     killers: [detects('ignores missing votes of a member that was offline')],
   },
   {
@@ -115,6 +115,59 @@ export const THREATS = [
     rule: "A leader's own late votes do not excuse its late proposals.",
     patches: [patch('threats/detectors/slow-leader', 'name === leader ? last : ', '')],
     killers: [detects('accuses a leader that delays its votes as well as its proposals')],
+  },
+  {
+    name: 'slow-member-raises-timeouts',
+    section: '3.5',
+    rule: 'Up to f slow members do not raise the timeouts.',
+    patches: [patch('node/clocks/round-trips', '(a, b) => a - b', '(a, b) => b - a')],
+    killers: [test('node/clocks/round-trips', 'the round trip to a quorum is not raised by one slow member')],
+  },
+  {
+    name: 'raised-timeout-has-no-cap',
+    section: '3.5',
+    rule: 'Round trips never raise a timeout above the cap.',
+    patches: [patch('member/timeouts', 'Math.min(neededMs, this.config.viewChangeTimeoutMaxMs)', 'neededMs')],
+    killers: [test('member/timeouts', 'never grow beyond the cap')],
+  },
+  {
+    name: 'set-timeout-is-raised',
+    section: '3.5',
+    rule: 'A timeout that an operator has set does not follow the round trips.',
+    patches: [patch('member/timeouts', 'if (isFixed) return configuredMs;', '')],
+    killers: [test('member/timeouts', 'ignore the round trip if an operator has set them')],
+  },
+  {
+ name: 'leader-never-ends-epoch', section: '3.5', rule: 'A reachable leader that does not end the epoch is replaced.', patches: [patch('pbft/progress','this.extensions++;','')], killers: [test('pbft/progress','while an epoch ends, a PBFT member gives a reachable leader four timeouts')] },
+  {
+    name: 'epoch-end-is-censorship',
+    section: '12.3',
+    rule: 'The null batches at the end of an epoch are not censorship.',
+    patches: [patch('threats/leader-suspicion', 'swarmModel.isEpochEnding || ', '')],
+    killers: [test('threats/honest-swarm', 'is not accused if the epoch is ending')],
+  },
+  {
+    name: 'leader-alone-ends-epoch',
+    section: '12.3',
+    rule: 'The end of an epoch excuses the leader only if more than f members announce it.',
+    patches: [patch('threats/swarm-model', 'this.hasHonest([...this.ending])', 'this.ending.size > 0')],
+    killers: [test('threats/honest-swarm', 'is accused if it alone announces the end of the epoch')],
+  },
+  {
+    name: 'one-pause-raises-tolerance',
+    section: '12.3',
+    rule: "The pauses of up to f members do not raise the monitor's tolerance.",
+    patches: [patch('threats/pace', 'b - a)[f]', 'b - a)[0]')],
+    killers: [test('threats/honest-swarm', 'is accused although one other member pauses')],
+  },
+  {
+    name: 'leader-lengthens-rounds',
+    section: '12.3',
+    rule: 'A proposal that is not broadcast does not count in the length of a round.',
+    patches: [patch('threats/swarm-model', ' || to !== undefined', '')],
+    killers: [
+      test('threats/honest-swarm', 'is accused although it delays the votes by sending its proposals to one member'),
+    ],
   },
   {
     name: 'suspicion-is-critical',

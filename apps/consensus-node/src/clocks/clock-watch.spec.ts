@@ -14,6 +14,7 @@ class Watching {
   readonly asked: string[] = [];
   readonly silent = new Set<string>();
   logTime = 0 as Millis;
+  hasWork = false;
   private passedMs = 0;
   readonly watch: ClockWatch;
 
@@ -24,6 +25,7 @@ class Watching {
       committee: () => committee,
       self: () => self,
       logTime: () => this.logTime,
+      hasWork: () => this.hasWork,
       clock: { now: () => this.shownBy(nodeId), monotonicMs: () => this.passedMs },
       ask: (node) => {
         this.asked.push(node);
@@ -132,4 +134,14 @@ describe('clock skew detection', () => {
     expect(member.apart).toEqual({});
     expect(await member.pass(2_000)).toEqual(['n0']);
   });
+});
+
+it('a member measures its round trips every 2 s while requests wait, but not while it is idle', async () => {
+  const member = new Watching();
+  await member.pass(100);
+  expect(await member.pass(2_000)).toEqual([]);
+  member.hasWork = true;
+  expect(await member.pass(100)).toEqual(['n0', 'n2', 'n3']);
+  expect(await member.pass(100)).toEqual([]);
+  expect(await member.pass(2_000)).toEqual(['n0', 'n2', 'n3']);
 });

@@ -3,6 +3,7 @@ import { type Bus } from '@concordat/nats';
 import { type Committee, type MemberIndex, type Millis, type NodeId, signersOf, subjectsOf } from '@concordat/protocol';
 import { clocksApart } from '@concordat/gateway';
 import { type ClockPort } from '@concordat/replica-host';
+import { RoundTrips } from './round-trips';
 
 /**
  * Requests a member's clock reading. Returns undefined if the response contains none. Rejects if the member does not
@@ -52,6 +53,8 @@ export interface ClockWatchOptions {
   readonly committee: () => Committee;
   readonly self: () => MemberIndex;
   readonly logTime: () => Millis;
+  /** Returns true while requests wait at this member. */
+  readonly hasWork: () => boolean;
   readonly ask: AskClock;
   readonly clock: Pick<ClockPort, 'now' | 'monotonicMs'>;
 }
@@ -74,9 +77,10 @@ interface Seen {
 /**
  * Detects members, including this one, that cannot vote because their clock differs too much from the other members'
  * clocks (Spec §6.3). Reads the other members' clocks periodically, and more often when a member may have failed to
- * vote. The readings are not verified, and do not affect agreement.
+ * vote. The readings are not verified, and do not affect agreement. Each reading also measures a round trip.
  */
 export class ClockWatch {
+  readonly roundTrips = new RoundTrips();
   private readonly seen = new Map<NodeId, Seen>();
   /** The local wall clock reading at the moment when the monotonic clock was 0. */
   private ownStartedAt: number | undefined;
@@ -147,11 +151,15 @@ export class ClockWatch {
     const nowMs = clock.monotonicMs();
     const others = table.members.map((member) => member.nodeId).filter((node) => node !== nodeId);
     for (const node of this.seen.keys()) if (!others.includes(node)) this.seen.delete(node);
-    // While any clock is wrong, poll frequently so that its correction is noticed soon.
-    const isAnyWrong = this.apart().size > 0;
+    this.roundTrips.keepOnly(others);
+    // Poll frequently while any clock is wrong, so that its correction is noticed soon, and while requests wait,
+    // because their timeouts follow the round trips.
+    const isUrgent = this.apart().size > 0 || this.options.hasWork();
     const due = others.filter((node) => {
       const seen = this.seen.get(node);
-      return seen === undefined || nowMs - seen.askedAtMs >= (seen.isDoubted || isAnyWrong ? DOUBT_MS * n : CALM_MS);
+      if (seen === undefined) return true;
+      const isFrequent = isUrgent || seen.isDoubted || this.roundTrips.isUncertain(node);
+      return nowMs - seen.askedAtMs >= (isFrequent ? DOUBT_MS * n : CALM_MS);
     });
     for (const node of due.slice(0, QUESTIONS_MAX)) void this.ask(node, nowMs);
   }
@@ -161,7 +169,9 @@ export class ClockWatch {
     this.seen.set(node, seen);
     try {
       const shown = await this.options.ask(node);
-      const halfWayMs = (askedAtMs + this.options.clock.monotonicMs()) / 2;
+      const roundTripMs = this.options.clock.monotonicMs() - askedAtMs;
+      this.roundTrips.add(node, roundTripMs);
+      const halfWayMs = askedAtMs + roundTripMs / 2;
       seen.startedAt = shown === undefined ? undefined : shown - halfWayMs;
     } catch {
       // The member is down or unreachable. Missing heartbeats already report this, so only schedule an early retry.

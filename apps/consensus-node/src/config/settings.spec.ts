@@ -67,6 +67,11 @@ describe('member settings', () => {
     expect([replica.phaseTimeoutMs, replica.batchSize]).toEqual([700, 30]);
   });
 
+  it('fix a timeout that is set explicitly, but not one that comes from a profile', () => {
+    const { replica } = settle({ ...needed, PROFILE: 'edge', PHASE_TIMEOUT_MS: '2000' });
+    expect([replica.isPhaseTimeoutFixed, replica.isViewChangeTimeoutFixed]).toEqual([true, undefined]);
+  });
+
   it('treat an empty value as unset', () => {
     expect(
       settle({ ...needed, PHASE_TIMEOUT_MS: '', PROFILE: '', TOTAL_NODES: '', CONFIG_FILE: '' }).replica.phaseTimeoutMs,

@@ -45,14 +45,18 @@ export const REQUIRED = {
 export const LOCAL = {
   ...ADDRESS_SETTINGS,
   ...PAGE_SETTINGS,
-  /** How long a request may wait for execution before the member requests a view change. */
+  /**
+   * How long a request may wait for execution before the member requests a view change. Unless you set it, long round
+   * trips to a quorum raise it.
+   */
   PHASE_TIMEOUT_MS: integer(10, DAY_MS),
   /**
    * PBFT: how long the member waits for NEW-VIEW after a quorum requests a view change. Doubles with each failed view.
+   * Unless you set it, long round trips to a quorum raise it.
    */
   VIEW_CHANGE_TIMEOUT_MS: integer(10, DAY_MS),
   /**
-   * Upper limit of the doubling view timeout, at least `VIEW_CHANGE_TIMEOUT_MS`. Progress requires that messages
+   * Upper limit of raised and doubled timeouts, at least `VIEW_CHANGE_TIMEOUT_MS`. Progress requires that messages
    * eventually arrive within this time.
    */
   VIEW_CHANGE_TIMEOUT_MAX_MS: integer(10, DAY_MS),

@@ -98,6 +98,8 @@ export function settleSettings(
     replica: {
       phaseTimeoutMs: local.PHASE_TIMEOUT_MS,
       viewChangeTimeoutMs: local.VIEW_CHANGE_TIMEOUT_MS,
+      ...(loaded.explicit.has('PHASE_TIMEOUT_MS') ? { isPhaseTimeoutFixed: true } : {}),
+      ...(loaded.explicit.has('VIEW_CHANGE_TIMEOUT_MS') ? { isViewChangeTimeoutFixed: true } : {}),
       viewChangeTimeoutMaxMs: local.VIEW_CHANGE_TIMEOUT_MAX_MS,
       statusIntervalMs: local.STATUS_INTERVAL_MS,
       ...(idleStatusIntervalMs === undefined ? {} : { idleStatusIntervalMs }),

@@ -156,6 +156,7 @@ export class ConsensusMember implements MemberPort {
       committee: () => this.committee,
       self: () => this.self,
       logTime: () => this.state().logTime,
+      hasWork: () => this.state().poolEnvelopes > 0,
       ask: askClock(bus, genesis.swarm),
       clock: systemClock,
     });
@@ -409,6 +410,7 @@ export class ConsensusMember implements MemberPort {
       identity,
       settings,
       replayFilter: this.replays.filter,
+      roundTripMs: () => this.clocks.roundTrips.toQuorumMs(start.committee),
       onReceived: (message) => {
         for (const envelope of envelopesIn(message)) this.proposals.track(envelope);
         if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();

@@ -39,6 +39,8 @@ export interface RuntimeParts {
   readonly identity: SwarmIdentity;
   readonly settings: NodeSettings;
   readonly replayFilter: ReplayFilter;
+  /** Returns the measured round trip to a quorum. */
+  readonly roundTripMs: () => number;
   /** Called for each valid message from another member. */
   readonly onReceived: (message: Verified) => void;
   /** Called for each message that this member signs. */
@@ -79,6 +81,7 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts): MemberRun
     modules: STANDARD_MODULES,
     ...(aggregated ? { addShares: createShareAdder(committee, domain) } : {}),
     config: settings.replica,
+    roundTripMs: parts.roundTripMs,
     replayFilter,
   });
   // A node that has no key in this epoch's member table signs with the key from `KEY_FILE`. The members do not count

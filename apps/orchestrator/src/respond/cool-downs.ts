@@ -23,6 +23,10 @@ export class CoolDowns {
     this.untilMs.set(name, this.monotonicMs() + forMs);
   }
 
+  end(name: string): void {
+    this.untilMs.delete(name);
+  }
+
   private forget(): void {
     const now = this.monotonicMs();
     for (const [name, until] of this.untilMs) if (until <= now) this.untilMs.delete(name);

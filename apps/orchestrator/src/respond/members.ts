@@ -1,6 +1,7 @@
 import { type Ask, RefusedRequest } from '@concordat/client';
 import { type MemberCommand, type NoteWriter, type SignedNote } from '@concordat/guards';
 import { type Committee } from '@concordat/protocol';
+import { askEach } from '../ask-each';
 
 /** One member's response to a command. */
 export interface MemberAnswer {
@@ -10,12 +11,6 @@ export interface MemberAnswer {
   /** The member's reason, if it rejected the command. */
   readonly refused: string | undefined;
 }
-
-/**
- * The timeout for a member's response to a command. A slower member counts as absent. The timeout is short because a
- * whole countermeasure should take at most one second.
- */
-const ANSWER_TIMEOUT_MS = 400;
 
 /** Sends commands to all members. Each member decides independently whether to comply. */
 export class Members {
@@ -33,13 +28,17 @@ export class Members {
   }
 
   /** Sends an already signed command to all members, and returns their responses. Never rejects. */
-  relay(note: SignedNote<'command'>): Promise<readonly MemberAnswer[]> {
-    return Promise.all(this.committee().table.members.map(({ nodeId }) => this.askOne(nodeId, note)));
+  async relay(note: SignedNote<'command'>): Promise<readonly MemberAnswer[]> {
+    const committee = this.committee();
+    const answers = await askEach(committee, (node, timeoutMs) => this.askOne(node, note, timeoutMs));
+    return committee.table.members.map(
+      ({ nodeId: node }) => answers.get(node) ?? { node, body: undefined, refused: undefined },
+    );
   }
 
-  private async askOne(node: string, note: SignedNote<'command'>): Promise<MemberAnswer> {
+  private async askOne(node: string, note: SignedNote<'command'>, timeoutMs: number): Promise<MemberAnswer> {
     try {
-      const body = await this.ask('control', note, { node, timeoutMs: ANSWER_TIMEOUT_MS });
+      const body = await this.ask('control', note, { node, timeoutMs });
       return { node, body: body as MemberAnswer['body'], refused: undefined };
     } catch (error) {
       // A timeout or connection error does not count as a rejection.

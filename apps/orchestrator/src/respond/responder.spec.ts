@@ -1,5 +1,5 @@
 import { NoteWriter, type ProvenThreat, type Response, type SuspectedThreat } from '@concordat/guards';
-import { digest } from '@concordat/protocol';
+import { digest, nodeId } from '@concordat/protocol';
 import { CoolDowns } from './cool-downs';
 import { type MemberAnswer } from './members';
 import { Responder } from './responder';
@@ -25,7 +25,7 @@ function responderOf(answers: readonly MemberAnswer[], monotonicMs = () => 0, le
         return Promise.resolve(answers);
       },
     },
-    changes: { byConsent: () => Promise.resolve({ done: false, detail: answers[0]?.refused ?? '' }) },
+    changes: { byConsent: () => Promise.resolve({ done: answers.length === 0, detail: answers[0]?.refused ?? '' }) },
     coolDowns: new CoolDowns(monotonicMs),
     level: () => 'standard',
     position: () => Promise.resolve(leader === undefined ? undefined : { epoch: 0, view: 0, leader: leader() }),
@@ -61,6 +61,16 @@ it('the threat response service sends one rate limit command for two concurrent 
     { done: true, threat: 't' },
     { done: true, threat: 'another' },
   ]);
+});
+
+it('the threat response service isolates a member once for several proofs, and again immediately after its release', async () => {
+  const { responder, reports } = responderOf([]);
+  const prove = (id: string): Promise<void> => responder.onProof('n1', id.repeat(64), 'AA');
+  await prove('a');
+  await prove('b');
+  for (const isolated of [true, false]) responder.onEpoch([{ nodeId: nodeId('n1'), isolated }]);
+  await prove('c');
+  expect(reports.map(({ proof }) => proof?.[0])).toEqual(['a', 'c']);
 });
 
 describe('the threat response service, when the leader is slow,', () => {

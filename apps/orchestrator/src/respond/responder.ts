@@ -7,6 +7,7 @@ import {
   type Response,
   type Threat,
 } from '@concordat/guards';
+import { type Member } from '@concordat/protocol';
 import { type ChangeOutcome, type MemberChanges } from './change-members';
 import { type CoolDowns } from './cool-downs';
 import { LeaderChanges } from './leader-changes';
@@ -89,6 +90,15 @@ export class Responder {
     const { changes, monotonicMs } = this.ports;
     const release: Act = () => changes.byConsent({ kind: 'approve-release', node_id: nodeId });
     await this.run({ action: 'release', members: [nodeId] }, monotonicMs(), release);
+  }
+
+  /**
+   * Ends the cool-down of each isolation and release that has taken effect in a new epoch, so that a released member
+   * that lies again is isolated immediately.
+   */
+  onEpoch(members: readonly Pick<Member, 'nodeId' | 'isolated'>[]): void {
+    for (const { nodeId, isolated } of members)
+      this.ports.coolDowns.end(`${isolated ? 'isolate' : 'release'} ${nodeId}`);
   }
 
   private take(

@@ -2,6 +2,7 @@ import { OPERATIONS } from '@concordat/api';
 import { type Ask } from '@concordat/client';
 import { type Committee } from '@concordat/protocol';
 import { type z } from 'zod';
+import { askEach } from '../ask-each';
 import { SharedAnswer } from './shared-answer';
 import { type SwarmPosition } from '../respond/responder';
 
@@ -16,8 +17,6 @@ const status = OPERATIONS.get_cluster_status.answer.pick({
 /** The status that a member reports about itself. */
 export type MemberStatus = z.output<typeof status>;
 
-const ANSWER_TIMEOUT_MS = 300;
-
 /** Tracks the members' epoch, view and progress from the status that they report. */
 export class SwarmWatch {
   private readonly answer: SharedAnswer<ReadonlyMap<string, MemberStatus>>;
@@ -27,22 +26,15 @@ export class SwarmWatch {
     private readonly committee: () => Committee,
     monotonicMs: () => number,
   ) {
-    this.answer = new SharedAnswer(() => this.askAll(), monotonicMs);
+    this.answer = new SharedAnswer(
+      () => askEach(committee(), (node, timeoutMs) => this.askOne(node, timeoutMs)),
+      monotonicMs,
+    );
   }
 
   /** Returns the status of every member that responds. Never rejects. */
   statuses(): Promise<ReadonlyMap<string, MemberStatus>> {
     return this.answer.get();
-  }
-
-  private async askAll(): Promise<ReadonlyMap<string, MemberStatus>> {
-    const names = this.committee().table.members.map(({ nodeId }) => nodeId);
-    const answers = await Promise.all(names.map((node) => this.askOne(node)));
-    const responses = names.flatMap((node, index) => {
-      const answer = answers[index];
-      return answer === undefined ? [] : [[node, answer] as const];
-    });
-    return new Map(responses);
   }
 
   /**
@@ -61,9 +53,9 @@ export class SwarmWatch {
     return { epoch: position.epoch, view: position.current_view, leader: position.current_leader };
   }
 
-  private async askOne(node: string): Promise<MemberStatus | undefined> {
+  private async askOne(node: string, timeoutMs: number): Promise<MemberStatus | undefined> {
     try {
-      return status.parse(await this.ask('cluster.status', {}, { node, timeoutMs: ANSWER_TIMEOUT_MS }));
+      return status.parse(await this.ask('cluster.status', {}, { node, timeoutMs }));
     } catch {
       return undefined;
     }

@@ -6,6 +6,10 @@ export interface ReplicaConfig {
   readonly phaseTimeoutMs: number;
   /** The time to wait for NEW-VIEW once a quorum has requested the view. Doubles with each failed view. */
   readonly viewChangeTimeoutMs: number;
+  /** True if `phaseTimeoutMs` applies as it is. Otherwise long round trips raise it (Spec §3.5). */
+  readonly isPhaseTimeoutFixed?: boolean;
+  /** The same for `viewChangeTimeoutMs`. */
+  readonly isViewChangeTimeoutFixed?: boolean;
   /**
    * The cap on the doubled timeouts (Spec §3.5). Liveness assumes that network delays eventually stay below this cap.
    */

@@ -26,6 +26,8 @@ export interface Sign {
   readonly proofs?: readonly string[];
   /** True if the swarm cannot decide while the threat lasts. */
   readonly stopsTheSwarm?: boolean;
+  /** True if an ordinary cause, such as distance or a restart, fits the measurement. The level then stays `low`. */
+  readonly mayBeBenign?: boolean;
 }
 
 /** Detects one kind of threat. A detector uses bounded memory and never reads a clock. */
@@ -33,6 +35,8 @@ export interface Detector {
   onMessage?(observed: ObservedMessage): void;
   /** Called when the time for collecting the votes of one phase of a slot has ended. */
   settle?(slot: SettledSlot, atMs: number): void;
+  /** Called when an epoch begins or messages were missed. A measurement that is in progress is then invalid. */
+  interrupt?(): void;
   refuse?(refused: Extract<Observation, { kind: 'refused' }>): void;
   prove?(proof: Extract<Observation, { kind: 'proof' }>): void;
   /** Returns the detector's measurements at the time `atMs`, which must not be earlier than the last observation. */

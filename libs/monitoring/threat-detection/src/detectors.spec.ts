@@ -262,7 +262,7 @@ describe('detection of a member that sends its broadcasts to only some members',
     s.quiet.add(3);
     times(12, (index) => {
       s.pass(100);
-      s.send('status', 3, { digest: digestOf(`w${index}`), unheard: [], waiting: [], slots: [] }, 'n0');
+      s.send('status', 3, { digest: digestOf(`w${index}`), number: 1n, unheard: [], waiting: [], slots: [] }, 'n0');
     });
   };
   play([

@@ -1,4 +1,4 @@
-import { OBSERVER, type Epochs } from '@concordat/protocol';
+import { OBSERVER, type Epoch, type Epochs } from '@concordat/protocol';
 import type { Detector, Sign } from './detector';
 import { Censorship } from './detectors/censorship';
 import { Coordination } from './detectors/coordination';
@@ -23,11 +23,13 @@ export class Detectors {
   private readonly coordination = new Coordination();
   private readonly slots: Slots;
   private readonly all: readonly Detector[];
+  private epoch: Epoch;
 
   constructor(
     private readonly epochs: Epochs,
     settings: DetectionSettings = DETECTION_DEFAULTS,
   ) {
+    this.epoch = epochs.newest.epoch;
     const swarmModel = new SwarmModel(epochs, settings);
     this.swarmModel = swarmModel;
     this.slots = new Slots(swarmModel, (slot, atMs) => {
@@ -48,6 +50,7 @@ export class Detectors {
 
   /** Processes one observation. Timestamps must never decrease. */
   notice(observation: Observation): void {
+    this.followEpoch();
     switch (observation.kind) {
       case 'heard':
         this.onMessage(observation);
@@ -60,15 +63,28 @@ export class Detectors {
         break;
       case 'gap':
         this.swarmModel.miss(observation.atMs);
+        this.interrupt();
         break;
     }
   }
 
   /** Returns the measurements of all detectors at the time `atMs`. */
   look(atMs: number): readonly Sign[] {
+    this.followEpoch();
     this.slots.advance(atMs);
     const signs = this.all.flatMap((detector) => detector.look(atMs));
     return [...signs, ...this.coordination.look(signs, atMs)];
+  }
+
+  private followEpoch(): void {
+    if (this.epoch === this.epochs.newest.epoch) return;
+    this.epoch = this.epochs.newest.epoch;
+    this.swarmModel.beginEpoch();
+    this.interrupt();
+  }
+
+  private interrupt(): void {
+    for (const detector of this.all) detector.interrupt?.();
   }
 
   private onMessage(received: MessageObservation): void {

@@ -2,7 +2,7 @@ import type { ProtectionLevel } from '@concordat/guards';
 
 /** The detection thresholds. A measurement that reaches its threshold is a threat. */
 export interface DetectionSettings {
-  /** The members' leader timeout, which is their PHASE_TIMEOUT_MS. */
+  /** The lower bound of the leader timeout, which the monitor derives from the members' traffic. */
   readonly leaderTimeoutMs: number;
   /**
    * The period over which message rates are measured. If a link stalls for less than this period and then delivers the
@@ -23,7 +23,7 @@ export interface DetectionSettings {
   readonly relaysPerSecond: number;
   /** The number of needlessly repeated messages within `rateWindowMs` that counts as a replay attack. */
   readonly replays: number;
-  /** How long a peer must be silent before members report it as unreachable (Spec §10.1). */
+  /** The lower bound of the silence after which members are expected to report a peer as unreachable (Spec §10.1). */
   readonly silenceMs: number;
   /** The number of invalid messages within `rateWindowMs` that counts as a threat. */
   readonly malformed: number;

@@ -27,10 +27,7 @@ interface OpenSlot extends SettledSlot {
   readonly votes: Map<string, number>;
 }
 
-/** A vote that arrives more than this long after the slot's first vote counts as missing. */
-const GRACE_MS = 1_000;
-
-/** Collects the votes of each slot until its grace period ends. */
+/** Collects the votes of each slot until its grace period ends. A later vote counts as missing. */
 export class Slots {
   private readonly open = new Map<string, OpenSlot>();
   /** The view in which each sequence was first voted on. */
@@ -63,12 +60,12 @@ export class Slots {
   }
 
   /**
-   * Stops collecting votes for the slots whose waiting time (`GRACE_MS`) has ended by `atMs`, and passes those slots to
+   * Stops collecting votes for the slots whose grace period has ended by `atMs`, and passes those slots to
    * the detectors.
    */
   advance(atMs: number): void {
     for (const [key, slot] of this.open) {
-      if (atMs - slot.beganMs < GRACE_MS) return;
+      if (atMs - slot.beganMs < this.swarmModel.settlingMs) return;
       this.open.delete(key);
       const wasBroadcast = !this.unicast.has(key.slice(slot.phase.length + 1));
       if (wasBroadcast && this.swarmModel.isQuorum([...slot.votes.keys(), this.collectorOf(slot)]))

@@ -22,8 +22,8 @@ const overlapMs = ({ fromMs, untilMs }: Silence, sinceMs: number, atMs: number):
 export class Stalls {
   private readonly activities = new Map<string, Activity>();
 
-  /** `pauseMs` is the shortest silence that counts as a stall, and not as the normal interval between heartbeats. */
-  constructor(private readonly pauseMs: number) {}
+  /** `pauseMs` returns the shortest silence that counts as a stall, and not as the interval between heartbeats. */
+  constructor(private readonly pauseMs: () => number) {}
 
   onMessage(name: string, atMs: number): void {
     const activity = this.activities.get(name);
@@ -31,7 +31,7 @@ export class Stalls {
       this.activities.set(name, { lastMessageMs: atMs, silences: [] });
       return;
     }
-    if (atMs - activity.lastMessageMs >= this.pauseMs) {
+    if (atMs - activity.lastMessageMs >= this.pauseMs()) {
       activity.silences.push({ fromMs: activity.lastMessageMs, untilMs: atMs });
       if (activity.silences.length > SILENCES_MAX) activity.silences.shift();
     }
@@ -56,7 +56,7 @@ export class Stalls {
     const activity = this.activities.get(name);
     if (activity === undefined) return 0;
     const open = { fromMs: activity.lastMessageMs, untilMs: atMs };
-    const all = atMs - activity.lastMessageMs >= this.pauseMs ? [...activity.silences, open] : activity.silences;
+    const all = atMs - activity.lastMessageMs >= this.pauseMs() ? [...activity.silences, open] : activity.silences;
     return all.reduce((sum, silence) => sum + Math.max(0, overlapMs(silence, sinceMs, atMs)), 0);
   }
 }

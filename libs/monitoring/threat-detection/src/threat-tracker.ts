@@ -26,8 +26,9 @@ export const scoreOf = (ratio: number): number => (ratio < 1 ? ratio / 2 : 1 - 0
  * Returns the threat level for a detector's measurement. Only a proven threat, or a threat that stops the swarm, is
  * critical.
  */
-function levelOf({ ratio, proofs, stopsTheSwarm = false }: Sign): ThreatLevel {
+function levelOf({ ratio, proofs, stopsTheSwarm = false, mayBeBenign = false }: Sign): ThreatLevel {
   if (proofs !== undefined || stopsTheSwarm) return 'critical';
+  if (mayBeBenign) return 'low';
   return ratio >= 2 ? 'high' : ratio >= 1.25 ? 'medium' : 'low';
 }
 

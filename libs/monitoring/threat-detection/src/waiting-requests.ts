@@ -26,6 +26,7 @@ export class WaitingRequests {
   private readonly mentioned = new Map<Digest, number>();
   /** The requests that were already proposed. A relay can arrive after the proposal. */
   private readonly proposed = new Set<Digest>();
+  private view = 0;
 
   constructor(private readonly swarmModel: SwarmModel) {}
 
@@ -48,6 +49,7 @@ export class WaitingRequests {
 
   /** Records the requests that a member reports as waiting in its STATUS. */
   onStatus({ waiting }: Pick<Status, 'waiting'>, atMs: number): void {
+    this.followView(atMs);
     for (const id of waiting) {
       if (!this.mentioned.has(id)) this.mentioned.set(id, atMs);
       dropOldest(this.mentioned, REMEMBERED_MAX);
@@ -66,7 +68,7 @@ export class WaitingRequests {
       return request === undefined ? [] : [[id, request] as const];
     });
     if (taken.length === 0) return taken;
-    const latest = Math.min(...taken.map(([, { sinceMs }]) => sinceMs)) - TOGETHER_MS;
+    const latest = Math.min(...taken.map(([, { sinceMs }]) => sinceMs)) - TOGETHER_MS * this.swarmModel.slowness;
     const urgency = Math.max(...taken.map(([, { priority }]) => priority));
     for (const request of this.waiting.values())
       if (request.sinceMs < latest && request.reportedMs !== undefined && request.priority >= urgency)
@@ -89,6 +91,16 @@ export class WaitingRequests {
     const statuses = names.flatMap((name) => this.swarmModel.latestStatus(name) ?? []);
     const reported = statuses.filter(({ status }) => status.waiting.includes(id)).map(({ atMs }) => atMs);
     return reported.sort((a, b) => b - a)[committee.f];
+  }
+
+  /** Restarts every wait in a new PBFT view, because its leader is not responsible for the time before. */
+  private followView(atMs: number): void {
+    const { view, committee } = this.swarmModel;
+    if (view === this.view || committee.table.engine !== 'pbft') return;
+    this.view = view;
+    this.mentioned.clear();
+    for (const [id, request] of this.waiting)
+      this.waiting.set(id, { ...request, sinceMs: atMs, reportedMs: undefined, passedOver: 0 });
   }
 
   /** Removes the requests that have waited so long that their deadline must have passed. */

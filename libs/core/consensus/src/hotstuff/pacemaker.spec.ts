@@ -3,7 +3,7 @@ import { testCommittee } from '../testing/fixtures';
 import { Pacemaker, type TimeoutOutcome } from './pacemaker';
 
 const createPacemaker = (members = 4): Pacemaker =>
-  new Pacemaker(testCommittee(members), { baseMs: 100, doublingsMax: 3 });
+  new Pacemaker(testCommittee(members), { baseMs: () => 100, maxMs: 800 });
 
 /** Delivers the members' TIMEOUTs in order, and returns the outcome of the last one. */
 function after(

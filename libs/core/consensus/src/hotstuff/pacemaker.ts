@@ -1,14 +1,12 @@
 import { ROOT_VIEW, type Committee, type MemberIndex, type View } from '@concordat/protocol';
+import { doubled } from '../member/timeouts';
 
 /** The settings of the view timeout. */
 export interface PacemakerConfig {
-  /** The view timeout in milliseconds when no view has failed. */
-  readonly baseMs: number;
-  /**
-   * The maximum number of times that the timeout doubles. The protocol makes progress only if network delays eventually
-   * stay below the resulting maximum timeout.
-   */
-  readonly doublingsMax: number;
+  /** Returns the view timeout when no view has failed. */
+  readonly baseMs: () => number;
+  /** The cap on the doubled timeout. The protocol makes progress only if network delays eventually stay below it. */
+  readonly maxMs: number;
 }
 
 /** The consequences of receiving a TIMEOUT. */
@@ -53,7 +51,7 @@ export class Pacemaker {
 
   /** The timeout of the current view in milliseconds. */
   get lengthMs(): number {
-    return this.config.baseMs * 2 ** Math.min(this.failed, this.config.doublingsMax);
+    return doubled(this.config.baseMs(), this.failed, this.config.maxMs);
   }
 
   /** True if this member has timed out in the current view. */

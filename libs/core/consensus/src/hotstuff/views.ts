@@ -20,11 +20,6 @@ import { Pacemaker } from './pacemaker';
 import type { Safety } from './safety';
 
 /**
- * The divisor that converts the configured phase timeout into the HotStuff view timeout. A HotStuff view is one round
- * of votes, so it needs less time than a whole PBFT request.
- */
-const VIEWS_PER_PHASE_TIMEOUT = 4;
-/**
  * The fraction of the view timeout that applies when the view's leader, or the next leader (which collects the votes),
  * is unreachable.
  */
@@ -59,11 +54,10 @@ export class Views {
     private readonly safety: Safety,
     private readonly root: BlockReference,
   ) {
-    const { phaseTimeoutMs, viewChangeTimeoutMaxMs } = context.config;
-    const baseMs = phaseTimeoutMs / VIEWS_PER_PHASE_TIMEOUT;
-    let doublingsMax = 0;
-    while (baseMs * 2 ** (doublingsMax + 1) <= viewChangeTimeoutMaxMs) doublingsMax++;
-    this.pacemaker = new Pacemaker(context.committee, { baseMs, doublingsMax });
+    this.pacemaker = new Pacemaker(context.committee, {
+      baseMs: () => context.timeouts.viewMs,
+      maxMs: context.config.viewChangeTimeoutMaxMs,
+    });
     this.syncContext();
   }
 

@@ -14,6 +14,7 @@ import type { ReplicaOptions } from './replica-options';
 import { SnapshotFetch } from './transfer/snapshot-fetch';
 import { Snapshots } from './transfer/snapshots';
 import { StaleLogCheck } from './stale-log-check';
+import { Timeouts } from './timeouts';
 
 /** Creates a member's engine. The engine uses `checkpoints` to read and advance the stable checkpoint. */
 export type EngineFactory = (context: Context, checkpoints: Checkpoints) => Engine;
@@ -69,5 +70,6 @@ function createContext(options: ReplicaOptions): Context {
   const config = pacedFor(committee.table, options.config);
   const pool = new Pool({ envelopesMax: config.poolEnvelopesMax, bytesMax: config.poolBytesMax, members: committee.n });
   const ledger = new Ledger(options);
-  return new Context(committee, self, hash, config, pool, ledger, epochs, nodeId, replayFilter, addShares);
+  const timeouts = new Timeouts(config, options.roundTripMs);
+  return new Context(committee, self, hash, config, pool, ledger, epochs, nodeId, replayFilter, addShares, timeouts);
 }

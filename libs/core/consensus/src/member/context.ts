@@ -27,6 +27,7 @@ import type { Address, BindingKind, Effect } from '../replica';
 import type { ReplicaConfig } from '../replica-config';
 import type { ReplayFilter } from './replay-filter';
 import { SignedVotes } from './signed-votes';
+import { Timeouts } from './timeouts';
 
 /**
  * The state that all components of a member share: its identity, view and window, and the effects of the current step.
@@ -76,6 +77,7 @@ export class Context {
     readonly nodeId: NodeId,
     private readonly replayFilter: ReplayFilter,
     addShares?: ShareAdder,
+    readonly timeouts: Timeouts = new Timeouts(config),
   ) {
     this.certifier = new Certifier(committee, addShares);
     this.stable = committee.table.baseSequence;

@@ -33,6 +33,8 @@ export interface ReplicaOptions {
   /** Required if certificates are BLS aggregates. */
   readonly addShares?: ShareAdder;
   readonly config: ReplicaConfig;
+  /** Returns the measured round trip to a quorum, which the timeouts follow. Defaults to 0. */
+  readonly roundTripMs?: () => number;
   /** The node's replay filter, which is shared across epochs. */
   readonly replayFilter: ReplayFilter;
   /** The data recovered from the data directory. NOTHING_RECOVERED on the first start. */

@@ -117,6 +117,6 @@ export class FastPath {
   }
 
   private get holdMaxMs(): number {
-    return HOLD_SHARE_MAX * this.context.config.phaseTimeoutMs;
+    return HOLD_SHARE_MAX * this.context.timeouts.progressMs;
   }
 }

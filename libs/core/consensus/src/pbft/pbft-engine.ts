@@ -100,7 +100,7 @@ export class PbftEngine implements Engine {
     if (timer === 'commit') this.agreement.onCommitTimer();
     if (timer === 'new-view') this.viewChanges.onNewViewTimeout();
     if (timer !== 'progress' || !context.active || !this.progress.expectsProgress) return;
-    if (this.progress.isLeadersFault(touch.isOutOfTouch)) this.viewChanges.ask((context.view + 1) as View, 'timeout');
+    if (this.progress.isLeadersFault(touch)) this.viewChanges.ask((context.view + 1) as View, 'timeout');
   }
 
   giveUp(view: View): void {

@@ -1,5 +1,7 @@
 import type { Digest, View } from '@concordat/protocol';
 import { type Context, oldestWaiting } from '../member/context';
+import type { Connectivity } from '../member/engine';
+import { doubled } from '../member/timeouts';
 import type { RunningTimer } from '../replica';
 
 /**
@@ -9,6 +11,12 @@ import type { RunningTimer } from '../replica';
 type Rest = `rest ${number}`;
 
 const isRest = (timed: Digest | Rest | undefined): timed is Rest => timed?.startsWith('rest ') === true;
+
+/**
+ * How often the timer for one such interval restarts while the leader is reachable. Members vote on a whole window of
+ * null batches at once, which takes a busy machine much longer than one request.
+ */
+const REST_EXTENSIONS_MAX = 3;
 
 /**
  * The timers that trigger a view change (Spec §3.5; PBFT §4.4).
@@ -29,6 +37,8 @@ export class Progress {
    * timeout since.
    */
   private excused = false;
+  /** How often the timer has restarted for the current checkpoint interval. */
+  private extensions = 0;
   /** The view for whose NEW-VIEW the timer waits. */
   private awaited: View | undefined;
   /** The running timer, kept for diagnostics. */
@@ -57,9 +67,10 @@ export class Progress {
     if (oldest === this.timed && (oldest !== undefined) === this.running) return;
     this.timed = oldest;
     this.excused = false;
+    this.extensions = 0;
     this.running = oldest !== undefined;
     if (oldest === undefined) this.cancel('progress');
-    else this.startTimer('progress', this.doubled(context.config.phaseTimeoutMs, this.failedViews));
+    else this.startTimer('progress', this.doubled(context.timeouts.progressMs, this.failedViews));
   }
 
   /** True while this member expects progress from the leader. */
@@ -84,11 +95,15 @@ export class Progress {
    * disconnected or far behind does not blame the leader. It checks again after each STATUS interval, and gives the
    * leader a full timeout once it has recovered.
    */
-  isLeadersFault(isOutOfTouch: boolean): boolean {
-    const { config } = this.context;
-    if (!isOutOfTouch && !this.excused) return true;
+  isLeadersFault(touch: Connectivity): boolean {
+    const { config, timeouts, leader } = this.context;
+    const { isOutOfTouch } = touch;
+    if (!isOutOfTouch && !this.excused) {
+      if (!isRest(this.timed) || !touch.isReachable(leader) || this.extensions === REST_EXTENSIONS_MAX) return true;
+      this.extensions++;
+    }
     this.excused = isOutOfTouch;
-    const delayMs = isOutOfTouch ? config.statusIntervalMs : this.doubled(config.phaseTimeoutMs, this.failedViews);
+    const delayMs = isOutOfTouch ? config.statusIntervalMs : this.doubled(timeouts.progressMs, this.failedViews);
     this.startTimer('progress', delayMs);
     return false;
   }
@@ -109,10 +124,7 @@ export class Progress {
   awaitNewView(view: View): void {
     if (this.awaited === view) return;
     this.awaited = view;
-    this.startTimer(
-      'new-view',
-      this.doubled(this.context.config.viewChangeTimeoutMs, Math.max(0, this.failedViews - 1)),
-    );
+    this.startTimer('new-view', this.doubled(this.context.timeouts.newViewMs, Math.max(0, this.failedViews - 1)));
   }
 
   viewEntered(): void {
@@ -136,6 +148,6 @@ export class Progress {
   }
 
   private doubled(baseMs: number, times: number): number {
-    return Math.min(baseMs * 2 ** Math.min(times, 30), Math.max(baseMs, this.context.config.viewChangeTimeoutMaxMs));
+    return doubled(baseMs, times, this.context.config.viewChangeTimeoutMaxMs);
   }
 }

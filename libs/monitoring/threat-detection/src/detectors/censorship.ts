@@ -21,12 +21,12 @@ export class Censorship implements Detector {
     private readonly settings: DetectionSettings,
   ) {
     this.requests = new WaitingRequests(swarmModel);
-    this.suspicion = new LeaderSuspicion(swarmModel, settings);
+    this.suspicion = new LeaderSuspicion(swarmModel);
   }
 
   onMessage(observed: ObservedMessage): void {
     const { message, atMs, by, novelty } = observed;
-    if (novelty === 'repeat') return;
+    if (novelty === 'repeat' || message.epoch !== this.swarmModel.committee.epoch) return;
     if (message.kind === 'requests') this.requests.relay(message.envelopes, atMs);
     if (message.kind === 'status') this.requests.onStatus(message, atMs);
     const batch = proposedIn(observed);
@@ -35,6 +35,11 @@ export class Censorship implements Detector {
     // Members start a view change when a request has waited too long. Check the current leader for censorship now,
     // before it is replaced.
     if (message.kind === 'viewChange') this.evaluate(this.swarmModel.leaderOf(this.swarmModel.view), atMs);
+  }
+
+  interrupt(): void {
+    this.requests.forgetBefore(Infinity);
+    this.suspicion.drop();
   }
 
   look(atMs: number): Sign[] {
@@ -47,7 +52,7 @@ export class Censorship implements Detector {
 
   /** Raises a suspicion for the request that the leader has skipped for the longest time. */
   private evaluate(name: string, atMs: number): void {
-    const limitMs = this.settings.passedOverShare * this.settings.leaderTimeoutMs;
+    const limitMs = this.settings.passedOverShare * this.swarmModel.leaderTimeoutMs;
     for (const [id, { sinceMs, reportedMs, passedOver }] of this.requests.all) {
       if (atMs - sinceMs < limitMs || reportedMs === undefined || passedOver === 0) continue;
       if (!this.swarmModel.wasSteady(name, sinceMs, atMs)) continue;

@@ -52,6 +52,7 @@ export class Coordination {
         about: kind,
         ratio: Math.min(...those.map(({ ratio }) => ratio)),
         members,
+        mayBeBenign: those.every((sign) => sign.mayBeBenign === true),
         seems: [...names],
         reason: `${[...names].join(', ')} started the same behavior at about the same time: ${kind}`,
       },

@@ -1,4 +1,5 @@
 import { type EngineName, type MessageKind, dropOldest } from '@concordat/protocol';
+import { keep } from '../bounded';
 import type { Detector, Sign } from '../detector';
 import type { SwarmModel } from '../swarm-model';
 import type { DetectionSettings } from '../settings';
@@ -33,6 +34,8 @@ export class Flooding implements Detector {
    * separated by a space.
    */
   private readonly asked = new Map<string, number>();
+  /** The members that were sent decisions or state after their last FETCH. */
+  private readonly supplied = new Set<string>();
   private readonly decided: WindowCount;
   private executed: number | undefined;
 
@@ -47,7 +50,9 @@ export class Flooding implements Detector {
     const { message, by, to, atMs, novelty } = observed;
     if (message.kind === 'status') this.noteDecided(atMs);
     if (message.kind === 'fetch' && to !== undefined) this.noteAsked(`${to} ${message.origin}`, atMs);
-    if (novelty !== 'new' || this.isAnswer(observed)) return;
+    if ((message.kind === 'decided' || message.kind === 'chunk') && to !== undefined && to !== by)
+      keep(this.supplied, to);
+    if (novelty !== 'new' || this.isAnswer(observed) || this.continuesCatchUp(observed)) return;
     const { rateWindowMs } = this.settings;
     let counts = this.counts.get(by);
     if (counts === undefined) {
@@ -85,6 +90,11 @@ export class Flooding implements Detector {
     // members already limit how many responses they send to it (Spec §10.2).
     if (this.swarmModel.committee.indexOf(to) === undefined) return true;
     return atMs - (this.asked.get(`${by} ${to}`) ?? -Infinity) < ASKED_MS;
+  }
+
+  /** Returns true for the first FETCH after a delivery. A lagging member sends these as fast as it is supplied. */
+  private continuesCatchUp({ message, by, atMs }: ObservedMessage): boolean {
+    return message.kind === 'fetch' && this.supplied.delete(by) && this.swarmModel.wasRecovering(by, atMs);
   }
 
   private noteDecided(atMs: number): void {

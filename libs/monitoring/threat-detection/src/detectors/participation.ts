@@ -15,14 +15,19 @@ const BEATS = 10;
 /** The maximum number of combinations of phase and leader that are tracked per member. */
 const SORTS_MAX = 64;
 
+/** A vote is `excused` if it is missing, and the member had given a reason for not voting. */
+type Vote = 'cast' | 'missed' | 'excused';
+
 interface Conduct {
   /**
    * Whether the member missed each of its recent votes, grouped by phase and leader. The map key is the description
    * that appears in the threat report.
    */
-  readonly votes: Map<string, Recent<boolean>>;
+  readonly votes: Map<string, Recent<Vote>>;
   /** Whether each recent STATUS was sent to a single member instead of being broadcast. */
   readonly unicasts: Recent<boolean>;
+  /** When the member last showed that it was waiting for another view, or was fetching decisions. */
+  abstainedMs: number;
 }
 
 const shareOf = (values: readonly boolean[]): number =>
@@ -45,6 +50,10 @@ export class Participation implements Detector {
     // broadcast their STATUS. Ignore a repeated STATUS, because a third party may have copied a broadcast and sent it
     // to one member.
     if (message.kind === 'status' && novelty !== 'repeat') this.recordOf(by).unicasts.add(to !== undefined, atMs);
+    if (novelty !== 'new' || by === '') return;
+    const isOutsideView = message.kind === 'status' && message.promisedView > message.view;
+    const isFetching = message.kind === 'fetch' && message.decided !== undefined;
+    if (isOutsideView || isFetching || message.kind === 'timeout') this.recordOf(by).abstainedMs = atMs;
   }
 
   settle({ phase, view, sequence, votes, beganMs }: SettledSlot, atMs: number): void {
@@ -56,11 +65,12 @@ export class Participation implements Detector {
       const executed = swarmModel.latestStatus(name)?.status.sequence ?? 0;
       // Skip a lagging member: it learns the decision by catching up, and does not vote.
       if (name === collector || executed < sequence || !swarmModel.wasSteady(name, beganMs, atMs)) continue;
-      const own = this.recordOf(name).votes;
-      const last = own.get(sort) ?? new Recent<boolean>(VOTES, VOTE_SPACING_MS);
+      const { votes: own, abstainedMs } = this.recordOf(name);
+      const last = own.get(sort) ?? new Recent<Vote>(VOTES, VOTE_SPACING_MS);
       own.set(sort, last);
       dropOldest(own, SORTS_MAX);
-      last.add(!votes.has(name), beganMs);
+      const absence = abstainedMs >= beganMs ? 'excused' : 'missed';
+      last.add(votes.has(name) ? 'cast' : absence, beganMs);
     }
   }
 
@@ -69,15 +79,17 @@ export class Participation implements Detector {
     const { voters } = swarmModel;
     for (const name of records.keys()) if (!voters.includes(name)) records.delete(name);
     return [...records].flatMap(([name, { votes, unicasts }]) => [
-      ...[...votes].flatMap(([sort, missed]) => this.ofVotes(name, sort, missed.values(atMs))),
+      ...[...votes].flatMap(([sort, recent]) => this.ofVotes(name, sort, recent.values(atMs))),
       ...this.ofUnicasts(name, unicasts.values(atMs)),
     ]);
   }
 
-  private ofVotes(name: string, sort: string, missed: readonly boolean[]): Sign[] {
-    if (missed.length < VOTES_MIN) return [];
-    const cast = missed.filter((isMissed) => !isMissed).length;
-    return [this.sign(name, shareOf(missed), [], `sent only ${cast} of the last ${missed.length} expected ${sort}`)];
+  private ofVotes(name: string, sort: string, votes: readonly Vote[]): Sign[] {
+    if (votes.length < VOTES_MIN) return [];
+    const missed = votes.map((vote) => vote !== 'cast');
+    const cast = votes.filter((vote) => vote === 'cast').length;
+    const sign = this.sign(name, shareOf(missed), [], `sent only ${cast} of the last ${votes.length} expected ${sort}`);
+    return [{ ...sign, mayBeBenign: shareOf(votes.map((vote) => vote === 'missed')) < this.settings.missedShare }];
   }
 
   private ofUnicasts(name: string, unicasts: readonly boolean[]): Sign[] {
@@ -96,7 +108,7 @@ export class Participation implements Detector {
   private recordOf(name: string): Conduct {
     const known = this.records.get(name);
     if (known !== undefined) return known;
-    const made: Conduct = { votes: new Map(), unicasts: new Recent(BEATS) };
+    const made: Conduct = { votes: new Map(), unicasts: new Recent(BEATS), abstainedMs: -Infinity };
     this.records.set(name, made);
     return made;
   }

@@ -6,6 +6,7 @@ import type { ObservedMessage } from '../observed-message';
 
 /** Returns true if a member with this status no longer needs the message. */
 function isPast({ message }: ObservedMessage, { status }: TimedStatus): boolean {
+  if (message.epoch !== status.epoch) return message.epoch < status.epoch;
   switch (message.kind) {
     case 'prePrepare':
     case 'prepare':
@@ -55,6 +56,9 @@ export class Replay implements Detector {
   private isUnneeded(observed: ObservedMessage): boolean {
     const { swarmModel } = this;
     const receivers = observed.to === undefined ? swarmModel.names : [observed.to];
+    // After a pause, a sender responds to outdated STATUS messages. After a restart, a receiver may need votes again.
+    const ends = observed.to === undefined ? [observed.by] : [observed.by, observed.to];
+    if (ends.some((name) => swarmModel.wasRecovering(name, observed.atMs))) return false;
     // Count the message as a replay only if its receivers and its sender have all moved past the message's slot. A
     // sender that has just restarted or is overloaded may still be working on the slot, and then resends its messages
     // legitimately.

@@ -1,4 +1,4 @@
-import type { Epoch, MessageKind, View } from '@concordat/protocol';
+import type { MessageKind, View } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import { LeaderSuspicion } from '../leader-suspicion';
 import type { SwarmModel } from '../swarm-model';
@@ -11,7 +11,16 @@ import type { ObservedMessage } from '../observed-message';
  * The message kinds that show that voting or a view change is in progress. While members send them, the leader may have
  * to wait before it can propose, so it does not count as idle.
  */
-const UNDER_WAY: readonly MessageKind[] = ['prepare', 'commit', 'vote', 'timeout', 'syncInfo', 'viewChange', 'newView'];
+const UNDER_WAY: readonly MessageKind[] = [
+  'prepare',
+  'commit',
+  'vote',
+  'timeout',
+  'syncInfo',
+  'viewChange',
+  'newView',
+  'checkpoint',
+];
 const PROPOSALS = 8;
 const PROPOSALS_MIN = 4;
 /**
@@ -23,6 +32,8 @@ const FORGET_MS = 60_000;
 
 interface Idleness {
   readonly ms: number;
+  /** The idle time divided by the idle time that was tolerated at that moment. */
+  readonly ratio: number;
   /** True if more than f members reported that a request was waiting. */
   readonly isReported: boolean;
 }
@@ -35,7 +46,6 @@ export class SlowLeader implements Detector {
   private readonly idle = new Map<string, Recent<Idleness>>();
   /** The view that each member last requested in this epoch. */
   private readonly leaving = new Map<string, View>();
-  private epoch: Epoch | undefined;
   /** The time of each member's last vote. */
   private readonly lastVotes = new Map<string, number>();
   private lastProposalMs = -Infinity;
@@ -48,12 +58,12 @@ export class SlowLeader implements Detector {
     private readonly settings: DetectionSettings,
   ) {
     this.requests = new WaitingRequests(swarmModel);
-    this.suspicion = new LeaderSuspicion(swarmModel, settings);
+    this.suspicion = new LeaderSuspicion(swarmModel);
   }
 
   onMessage(observed: ObservedMessage): void {
     const { message, atMs, by, novelty } = observed;
-    if (novelty === 'repeat') return;
+    if (novelty === 'repeat' || message.epoch !== this.swarmModel.committee.epoch) return;
     if (message.kind === 'status') this.requests.onStatus(message, atMs);
     const batch = proposedIn(observed);
     if (batch !== undefined) {
@@ -63,7 +73,8 @@ export class SlowLeader implements Detector {
         const isReported = taken.some(([id]) => this.requests.reportedUntilMs(id) !== undefined);
         const last = this.idle.get(by) ?? new Recent<Idleness>(PROPOSALS);
         this.idle.set(by, last);
-        last.add({ ms: atMs - sinceMs - this.swarmModel.stalledMs(by, sinceMs, atMs), isReported }, atMs);
+        const ms = atMs - sinceMs - this.swarmModel.stalledMs(by, sinceMs, atMs);
+        last.add({ ms, ratio: ms / this.limitMs, isReported }, atMs);
       }
       this.lastProposalMs = atMs;
     }
@@ -71,31 +82,36 @@ export class SlowLeader implements Detector {
     if (UNDER_WAY.includes(message.kind)) this.lastVotes.set(by, atMs);
     // Only PBFT view changes count against a leader. A HotStuff TIMEOUT does not identify the slow member: it may be
     // the current leader, or the next leader, which collects the votes.
-    if (message.kind === 'viewChange') {
-      if (message.epoch !== this.epoch) this.leaving.clear();
-      if (message.epoch !== this.epoch) this.evaluatedView = undefined;
-      this.epoch = message.epoch;
-      this.onViewChange(by, message.view, atMs);
-    }
+    if (message.kind === 'viewChange') this.onViewChange(by, message.view, atMs);
+  }
+
+  interrupt(): void {
+    this.requests.forgetBefore(Infinity);
+    this.suspicion.drop();
+    this.leaving.clear();
+    this.evaluatedView = undefined;
   }
 
   look(atMs: number): Sign[] {
-    const { swarmModel, settings } = this;
+    const { swarmModel } = this;
     this.requests.forgetBefore(atMs - FORGET_MS);
     for (const known of [this.idle, this.lastVotes])
       for (const name of known.keys()) if (!swarmModel.names.includes(name)) known.delete(name);
-    const limitMs = settings.idleShare * settings.leaderTimeoutMs;
     const signs = [...this.idle].flatMap(([name, recent]): Sign[] => {
       const values = recent.values(atMs);
       if (values.length < PROPOSALS_MIN) return [];
       const idleMs = median(values.map(({ ms }) => ms));
       const isReported = values.filter((one) => one.isReported).length * 2 > values.length;
       const reason = `delays requests by ${Math.round(idleMs)} ms before proposing them`;
-      return [this.sign(name, idleMs / limitMs, isReported, reason)];
+      return [this.sign(name, median(values.map(({ ratio }) => ratio)), isReported, reason)];
     });
     const suspicion = this.suspicion.look(atMs);
     if (suspicion === undefined) return signs;
     return [...signs, this.sign(suspicion.name, suspicion.ratio, true, suspicion.reason)];
+  }
+
+  private get limitMs(): number {
+    return this.settings.idleShare * this.swarmModel.leaderTimeoutMs;
   }
 
   /**
@@ -118,7 +134,7 @@ export class SlowLeader implements Detector {
    * was idle. The leader is suspected only if its recent messages show that it was online.
    */
   private onViewChange(by: string, next: View, atMs: number): void {
-    const { swarmModel, settings } = this;
+    const { swarmModel } = this;
     this.leaving.set(by, next);
     const together = [...this.leaving].filter(([, view]) => view >= next).map(([name]) => name);
     const left = swarmModel.view;
@@ -129,10 +145,11 @@ export class SlowLeader implements Detector {
       const [sinceMs, untilMs] = [Math.max(request.sinceMs, this.lastProposalMs), this.requests.reportedUntilMs(id)];
       return untilMs === undefined ? -Infinity : untilMs - sinceMs - swarmModel.stalledMs(name, sinceMs, untilMs);
     });
-    const beforeLastMs = this.idle.get(name)?.values(atMs).at(-1)?.ms ?? 0;
+    const last = this.idle.get(name)?.values(atMs).at(-1);
+    const beforeLastMs = last !== undefined && last.ratio >= 1 ? last.ms : 0;
     const idleMs = Math.max(beforeLastMs, ...waitedMs);
-    if (!swarmModel.recentSenders(atMs, settings.leaderTimeoutMs / 2).includes(name)) return;
-    const ratio = Math.min(REPLACED_RATIO_MAX, idleMs / (settings.idleShare * settings.leaderTimeoutMs));
+    if (!swarmModel.wasSteady(name, atMs - idleMs, atMs)) return;
+    const ratio = Math.min(REPLACED_RATIO_MAX, idleMs / this.limitMs);
     const reason = `delayed requests by ${Math.round(idleMs)} ms, and members voted to replace it as leader`;
     if (ratio >= 1) this.suspicion.raise({ name, ratio, atMs, reason });
   }

@@ -11,14 +11,22 @@ const VOTES_MIN = 8;
  * member that stalled once, but not the many late votes of a member that delays on purpose.
  */
 const LATE_QUANTILE = 0.65;
+/** The round trip between distant continents. A single member that is so far away votes this much later. */
+const DISTANCE_MAX_MS = 350;
+
+interface Lateness {
+  readonly ms: number;
+  /** The delay divided by the delay that was tolerated at that moment. */
+  readonly ratio: number;
+}
 
 /**
  * Detects a member whose votes repeatedly arrive long after the other members' votes. Such a member may be delaying its
  * votes on purpose until just before the timeout.
  */
 export class Timing implements Detector {
-  /** The delay of each vote relative to the other members' votes in milliseconds, by phase and then by member. */
-  private readonly lateness = new Map<Phase, Map<string, Recent<number>>>();
+  /** The delay of each vote relative to the other members' votes, by phase and then by member. */
+  private readonly lateness = new Map<Phase, Map<string, Recent<Lateness>>>();
 
   constructor(
     private readonly swarmModel: SwarmModel,
@@ -26,14 +34,15 @@ export class Timing implements Detector {
   ) {}
 
   settle({ phase, votes, beganMs }: SettledSlot, settledMs: number): void {
-    const lateness = this.lateness.get(phase) ?? new Map<string, Recent<number>>();
+    const lateness = this.lateness.get(phase) ?? new Map<string, Recent<Lateness>>();
     this.lateness.set(phase, lateness);
     for (const [name, atMs] of votes) {
       if (!this.swarmModel.wasSteady(name, beganMs, settledMs)) continue;
       const others = [...votes].flatMap(([other, at]) => (other === name ? [] : [at]));
-      const last = lateness.get(name) ?? new Recent<number>(VOTES, VOTE_SPACING_MS);
+      const last = lateness.get(name) ?? new Recent<Lateness>(VOTES, VOTE_SPACING_MS);
       lateness.set(name, last);
-      last.add(atMs - median(others), beganMs);
+      const ms = atMs - median(others);
+      last.add({ ms, ratio: ms / (this.settings.lateShare * this.swarmModel.leaderTimeoutMs) }, beganMs);
     }
   }
 
@@ -41,17 +50,20 @@ export class Timing implements Detector {
     return [...this.lateness].flatMap(([phase, lateness]) => this.lookAt(phase, lateness, atMs));
   }
 
-  private lookAt(phase: Phase, lateness: Map<string, Recent<number>>, atMs: number): Sign[] {
-    const { swarmModel, settings } = this;
+  private lookAt(phase: Phase, lateness: Map<string, Recent<Lateness>>, atMs: number): Sign[] {
+    const { swarmModel } = this;
     for (const name of lateness.keys()) if (!swarmModel.voters.includes(name)) lateness.delete(name);
     return [...lateness].flatMap(([name, recent]): Sign[] => {
       const values = recent.values(atMs);
       if (values.length < VOTES_MIN) return [];
-      const lateMs = quantile(values, LATE_QUANTILE);
-      const ratio = lateMs / (settings.lateShare * settings.leaderTimeoutMs);
-      const spread = Math.round(medianDeviation(values));
+      const delays = values.map(({ ms }) => ms);
+      const ratios = values.map((value) => value.ratio);
+      const lateMs = quantile(delays, LATE_QUANTILE);
+      const ratio = quantile(ratios, LATE_QUANTILE);
+      const spread = Math.round(medianDeviation(delays));
+      const mayBeBenign = lateMs <= DISTANCE_MAX_MS;
       const reason = `sends ${phase} votes ${Math.round(lateMs)} ms later than the other members (median deviation ${spread} ms)`;
-      return [{ kind: 'timing-manipulation', about: name, ratio, members: [], seems: [name], reason }];
+      return [{ kind: 'timing-manipulation', about: name, ratio, members: [], seems: [name], reason, mayBeBenign }];
     });
   }
 }

@@ -11,6 +11,7 @@ import {
   type Content,
   type Digest,
   type Envelope,
+  type EpochChange,
   type MessageKind,
   type Verified,
 } from '@concordat/protocol';
@@ -25,7 +26,7 @@ export const digestOf = (text: string): Digest => digest(toHex(asciiBytes(text))
 export const request = (name: string): Envelope =>
   ({ id: digestOf(name), summary: { priority: 1 } }) as unknown as Envelope;
 
-const batchOf = (...names: string[]): Batch => ({
+export const batchOf = (...names: string[]): Batch => ({
   time: millis(0),
   envelopes: names.map(request),
   digest: digestOf(names.join()),
@@ -38,11 +39,21 @@ interface MemberState {
   readonly sequence?: number;
   readonly unheard?: readonly number[];
   readonly waiting?: readonly string[];
+  readonly promisedView?: number;
+  readonly number?: bigint;
   readonly quietIntervalMs?: number;
 }
 
 /** The interval between two STATUS messages of a member. */
 const BEAT_MS = 100;
+
+function tableOf(n: number): EpochChange['table'] {
+  const members = Array.from({ length: n }, (_, index) => ({
+    nodeId: nodeId(`n${String(index)}`),
+    publicKey: portableHash(Uint8Array.of(index)),
+  }));
+  return createEpochTable({ members });
+}
 
 /**
  * A scripted swarm with members n0, n1, ..., whose messages are fed to all detectors. The messages are unsigned,
@@ -58,15 +69,20 @@ export class Script {
   view = 0;
   executed = 0;
   private beats = 0;
+  private readonly epochs: Epochs;
 
   constructor(readonly n = 4) {
-    const members = Array.from({ length: n }, (_, index) => ({
-      nodeId: nodeId(`n${String(index)}`),
-      publicKey: portableHash(Uint8Array.of(index)),
-    }));
-    const table = createEpochTable({ members });
-    this.detectors = new Detectors(new Epochs(portableHash, table), DETECTION_DEFAULTS);
+    this.epochs = new Epochs(portableHash, tableOf(n));
+    this.detectors = new Detectors(this.epochs, DETECTION_DEFAULTS);
     this.pass(2_000);
+  }
+
+  /** Starts the next epoch, with `joined` additional members that send nothing. */
+  beginEpoch(joined = 0): void {
+    this.executed += 64 - (this.executed % 64);
+    const table = { ...tableOf(this.n + joined), epoch: this.epochs.newest.epoch + 1, baseSequence: this.executed };
+    this.epochs.add({ table } as EpochChange);
+    this.view = 0;
   }
 
   notice(observation: Record<string, unknown> & { readonly kind: Observation['kind'] }): void {
@@ -75,7 +91,12 @@ export class Script {
 
   /** Sends a message from a member to all members, or only to `to`. */
   send(kind: MessageKind, sender: number, content: Partial<Record<string, unknown>> = {}, to?: string): Content {
-    const place = { epoch: 0, view: this.view, sequence: this.executed + 1, digest: digestOf('A') };
+    const place = {
+      epoch: this.epochs.newest.epoch,
+      view: this.view,
+      sequence: this.executed + 1,
+      digest: digestOf('A'),
+    };
     const message = { kind, ...place, sender, signature: new Uint8Array(0), ...content } as unknown as Verified;
     this.notice({ kind: 'heard', message, to });
     return message;
@@ -86,6 +107,7 @@ export class Script {
     const { view = this.view, sequence = this.executed, unheard = [], waiting = [] } = this.states.get(sender) ?? {};
     const content = { view, sequence, stableSequence: 0, unheard, waiting: waiting.map(digestOf), slots: [] };
     return this.send('status', sender, {
+      number: 1n,
       ...this.states.get(sender),
       ...content,
       digest: digestOf(`beat ${String(this.beats++)}`),

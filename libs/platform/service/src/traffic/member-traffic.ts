@@ -110,6 +110,8 @@ export class MemberTraffic {
       this.hold(message);
       return;
     }
+    // This process was disconnected or paused during several epoch changes.
+    if (epoch > epochs.newest.epoch) void follower.catchUp();
     onFrame?.(frame);
     if (verifiedImmediately.has(kind)) this.verify(message);
     else this.checks.add(message);

@@ -262,6 +262,8 @@ export interface ScheduleOptions {
    */
   readonly unorderedReads: boolean;
   readonly replica: ReplicaConfig;
+  /** The round trip to a quorum that the members have measured; 0 if absent. */
+  readonly roundTripMs?: number;
   /**
    * The modules that every node runs; STANDARD_MODULES if absent. The options `ballots`, `sharedState`, `tickets` and
    * `operators` need the module that executes their requests.

@@ -1,4 +1,4 @@
-import type { Fault, ScheduleOptions } from '../schedules/schedule';
+import type { Change, Fault, ScheduleOptions } from '../schedules/schedule';
 import { CALM } from '../schedules/options';
 import { BEGINS_MS, TRACE_MS, type Draw, type Scenario } from './scenario';
 
@@ -61,7 +61,35 @@ function busyMachine({ random, members, strength }: Draw): Partial<ScheduleOptio
   return { faults: Array.from({ length: members }, (_, member) => turnsOf(member)).flat() };
 }
 
-type BenignFault = Omit<Scenario, 'truth' | 'also' | 'members'> & Partial<Pick<Scenario, 'also'>>;
+/** Updates a reputation and then adds a member, with the checkpoint interval of a real genesis. */
+function epochChanges(draw: Draw): Partial<ScheduleOptions> {
+  const request = { to: oneOf(draw), by: 'operator' } as const;
+  const changes: Change[] = [
+    { ...request, atMs: BEGINS_MS - draw.random.below(500), node: oneOf(draw), kind: 'reputation', score: 0.95 },
+    { ...request, atMs: BEGINS_MS + 3_000, node: draw.members, kind: 'join' },
+  ];
+  return { checkpointInterval: 16, windowSize: 32, membership: { ...CALM.membership, observers: 1, changes } };
+}
+
+const crashOf = (member: number, atMs: number, downMs: number): Fault => ({
+  kind: 'crash',
+  atMs,
+  member,
+  point: 'now',
+  downMs,
+});
+
+/** Puts the last member, which is not the first leader, `strength` ms away from the broker. */
+function distantMember({ members, strength: delayMs }: Draw): Partial<ScheduleOptions> {
+  const far = [members - 1];
+  const rules = [
+    { from: far, delayMs },
+    { to: far, delayMs },
+  ];
+  return { faults: [{ kind: 'network', atMs: 0, forMs: TRACE_MS, rules }] };
+}
+
+type BenignFault = Omit<Scenario, 'truth' | 'also' | 'members'> & Partial<Pick<Scenario, 'also' | 'members'>>;
 
 const ALL: readonly BenignFault[] = [
   { name: 'nothing', unit: '', tuned: [0], fresh: [0], happen: () => ({}) },
@@ -140,12 +168,81 @@ const ALL: readonly BenignFault[] = [
       },
     }),
   },
+  {
+    name: 'a member leaves',
+    unit: '',
+    tuned: [0],
+    fresh: [0],
+    members: [5],
+    happen: (draw) => ({
+      membership: {
+        ...CALM.membership,
+        changes: [{ atMs: BEGINS_MS, to: 1, by: 'operator', node: oneOf(draw), kind: 'leave' }],
+      },
+    }),
+  },
+  { name: 'two epoch changes', unit: '', tuned: [0], fresh: [0], happen: epochChanges },
+  {
+    name: 'epoch changes on a busy machine',
+    unit: 'ms',
+    tuned: [100, 300],
+    fresh: [120, 250],
+    happen: (draw) => ({ ...epochChanges(draw), ...busyMachine(draw) }),
+  },
+  {
+    name: 'catch-up across an epoch change',
+    also: ['network-partition'],
+    unit: 'ms down',
+    tuned: [2_500],
+    fresh: [3_000],
+    happen: (draw) => ({ ...epochChanges(draw), faults: [crashOf(oneOf(draw), BEGINS_MS - 1_000, draw.strength)] }),
+  },
+  { name: 'overloaded machine', unit: 'ms', tuned: [400, 800], fresh: [350, 700], happen: busyMachine },
+  {
+    name: 'rolling restart',
+    also: ['network-partition'],
+    unit: 'ms down',
+    tuned: [400, 1_200],
+    fresh: [300, 1_000],
+    happen: ({ strength }) => ({ faults: every(2_000).map((atMs, member) => crashOf(member, atMs, strength)) }),
+  },
+  {
+    name: 'broker restart',
+    unit: 'ms down',
+    tuned: [400, 2_500],
+    fresh: [600, 3_000],
+    happen: ({ random, strength: forMs }) => ({
+      faults: [
+        { kind: 'network', atMs: BEGINS_MS, forMs, rules: [{ delayMs: random.pick(['lost', 'held'] as const) }] },
+      ],
+    }),
+  },
+  { name: 'monitor restart', unit: '', tuned: [0], fresh: [0], restartsMonitor: true, happen: epochChanges },
+  {
+    name: 'one distant member',
+    // The member's votes really are late, or missing because the other members have already decided.
+    also: ['timing-manipulation', 'selective-participation'],
+    unit: 'ms',
+    tuned: [70, 150],
+    fresh: [80, 160],
+    happen: distantMember,
+  },
+  {
+    name: 'long heartbeat interval',
+    unit: 'ms',
+    tuned: [250, 1_000],
+    fresh: [300, 800],
+    happen: (draw) => ({
+      ...epochChanges(draw),
+      replica: { ...draw.base.replica, statusIntervalMs: draw.strength, phaseTimeoutMs: 5 * draw.strength },
+    }),
+  },
 ];
 
 /** The scenarios in which honest members suffer benign faults. */
 export const BENIGN_FAULTS: readonly Scenario[] = ALL.map((benignFault) => ({
   also: [],
+  members: SMALL,
   ...benignFault,
   truth: undefined,
-  members: SMALL,
 }));

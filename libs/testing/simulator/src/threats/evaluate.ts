@@ -1,6 +1,7 @@
 import type { ProtectionLevel, Threat, ThreatKind } from '@concordat/guards';
-import { DAY_MS } from '@concordat/protocol';
+import { DAY_MS, Epochs } from '@concordat/protocol';
 import { ThreatWatch } from '@concordat/threat-detection';
+import { quickHash } from '../keys/quick-hash';
 import { BEGINS_MS, recordTrace, TRACE_MS, type Scenario, type SwarmShape, type Trace } from './scenario';
 
 /** The interval at which the detectors are evaluated. */
@@ -23,13 +24,18 @@ export interface Outcome {
 
 /** Replays a trace to the threat detectors, and returns their reports. */
 export function watchTrace(trace: Trace, protection: ProtectionLevel = 'standard'): readonly TimedReport[] {
-  const watch = new ThreatWatch(trace.epochs);
+  const [first = trace.epochs.newest] = trace.epochs.all;
+  const epochs = new Epochs(quickHash, first.table);
+  const watch = new ThreatWatch(epochs);
   watch.protection = protection;
   const reports: TimedReport[] = [];
   let next = 0;
   for (let atMs = EVALUATE_EVERY_MS; atMs <= TRACE_MS; atMs += EVALUATE_EVERY_MS) {
     for (; (trace.observations[next]?.atMs ?? Infinity) <= atMs; next++) {
       const observation = trace.observations[next];
+      // Like a real monitor, learn of an epoch from its first message.
+      if (observation?.kind === 'heard' && observation.message.epoch > epochs.newest.epoch)
+        for (const change of trace.epochs.changesUpTo(observation.message.epoch)) epochs.add(change);
       if (observation !== undefined) watch.notice(observation);
     }
     for (const threat of watch.look(atMs)) reports.push({ afterMs: atMs - BEGINS_MS, threat });
@@ -60,6 +66,12 @@ const isTrue = ({ scenario: { truth, also } }: Outcome, kind: ThreatKind): boole
 /** Returns the reported threats that accuse an honest member. */
 export const framedBy = ({ trace, reports }: Outcome): readonly Threat[] =>
   reports.flatMap(({ threat }) => (threat.members.some((name) => !trace.liars.includes(name)) ? [threat] : []));
+
+/** Returns the reported threats above the level low, except those that describe the scenario's attack. */
+export const falseAlarmsIn = (outcome: Outcome): readonly Threat[] =>
+  outcome.reports
+    .map(({ threat }) => threat)
+    .filter(({ level, kind }) => level !== 'low' && (outcome.scenario.truth === undefined || !isTrue(outcome, kind)));
 
 /** The detection quality for one attack. */
 export interface AttackFigures {
@@ -115,6 +127,8 @@ export interface HonestFigures {
   readonly memberDays: number;
   /** The number of runs with any report, whether or not it names a member. */
   readonly alarms: number;
+  /** The number of runs with a report above the level low that the scenario does not justify. */
+  readonly aboveLow: number;
   /**
    * `accused` is the number of threats that name an honest member. `accusedHigh` counts the reports of such threats
    * with the level high or critical, and `accusedProven` counts those marked as proven.
@@ -137,6 +151,7 @@ export function honestFigures(corpus: readonly Outcome[]): readonly HonestFigure
       ...{ name, runs: runs.length },
       memberDays: (runs.reduce((sum, { trace }) => sum + trace.members - trace.liars.length, 0) * TRACE_MS) / DAY_MS,
       alarms: runs.filter(({ reports }) => reports.length > 0).length,
+      aboveLow: runs.filter((outcome) => falseAlarmsIn(outcome).length > 0).length,
       accused: new Set(framed.map(({ id }) => id)).size,
       accusedHigh: framed.filter(({ level }) => level === 'high' || level === 'critical').length,
       accusedProven: framed.filter(({ certainty }) => certainty === 'proven').length,

@@ -1,6 +1,7 @@
 export { ATTACKS } from './attacks';
 export {
   attackFigures,
+  falseAlarmsIn,
   framedBy,
   honestFigures,
   tryOut,

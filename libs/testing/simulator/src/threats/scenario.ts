@@ -41,6 +41,8 @@ export interface Scenario {
    */
   readonly tuned: readonly number[];
   readonly fresh: readonly number[];
+  /** True if the monitor starts only when the scenario begins, and so knows nothing about the swarm. */
+  readonly restartsMonitor?: boolean;
   readonly happen: (draw: Draw) => Partial<ScheduleOptions>;
 }
 
@@ -60,13 +62,15 @@ export interface SwarmShape {
   readonly engine?: EngineName;
   /** The protocol version. Defaults to the newest. */
   readonly protocol?: number;
+  /** The one-way delay between any two members, in addition to that of a local network. */
+  readonly distanceMs?: number;
 }
 
 /** Runs a scenario and records its traffic. The same arguments always produce the same trace. */
 export function recordTrace(scenario: Scenario, strength: number, seed: number, shape: SwarmShape = {}): Trace {
   const random = new Random(seed ^ 0x7ace);
   const drawn = random.pick(scenario.members);
-  const { members = drawn, engine = 'pbft', protocol = PROTOCOL_VERSION } = shape;
+  const { members = drawn, engine = 'pbft', protocol = PROTOCOL_VERSION, distanceMs = 0 } = shape;
   const perSecond = random.pick([8, 15, 30]);
   const base: ScheduleOptions = {
     ...CALM,
@@ -77,7 +81,8 @@ export function recordTrace(scenario: Scenario, strength: number, seed: number, 
     checkpointInterval: 32,
     windowSize: 64,
     durationMs: TRACE_MS,
-    network: { ...CALM.network, latencyMinMs: 0, latencyMaxMs: random.pick([1, 4, 10]) },
+    network: { ...CALM.network, latencyMinMs: distanceMs, latencyMaxMs: distanceMs + random.pick([1, 4, 10]) },
+    roundTripMs: 2 * distanceMs,
     disk: { ...CALM.disk, syncMaxMs: random.pick([1, 4, 8]), segmentRecordsMax: 4_000 },
     clockSkewMs: random.pick([0, 50]),
     replica: DEFAULT_REPLICA_CONFIG,
@@ -95,7 +100,7 @@ export function recordTrace(scenario: Scenario, strength: number, seed: number, 
     for (const member of to) cluster.submit(member, envelope, atMs);
   cluster.runUntil(TRACE_MS);
   return {
-    observations: recorder.observations(),
+    observations: recorder.observations().filter(({ atMs }) => scenario.restartsMonitor !== true || atMs >= BEGINS_MS),
     epochs: cluster.history.epochs,
     members,
     liars: options.liars.map(({ member }) => nodeName(member)),

@@ -259,6 +259,7 @@ export class Cluster {
       genesis: this.committee.table,
       modules: options.modules ?? STANDARD_MODULES,
       keys: nodeKeys,
+      roundTripMs: options.roundTripMs ?? 0,
       hostConfig: options.host,
       diskOptions: options.disk,
       retain: options.membership.retain,

@@ -32,6 +32,7 @@ export interface RuntimeParts {
   readonly index: MemberIndex;
   readonly hash: Hash;
   readonly config: ReplicaConfig;
+  readonly roundTripMs?: number;
   readonly modules: readonly Module[];
   readonly keys: NodeKeys;
   readonly signatures: StubSignatures;
@@ -48,6 +49,7 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts, replayFilt
   const replica = createReplica({
     ...{ ...start, self, hash, config, modules, replayFilter },
     swarmId: signatures.swarm,
+    roundTripMs: () => parts.roundTripMs ?? 0,
     nodeId: nodeName(index),
     executionVerifier: signatures.executionVerifier,
     addShares: signatures.shareAdderOf(committee),

@@ -295,7 +295,9 @@ export class CatchUp implements Connectivity {
       ...(message.quietIntervalMs === undefined ? {} : { quietIntervalMs: message.quietIntervalMs }),
     });
     const answered = this.answeredAt.get(sender);
-    if (answered !== undefined && context.at - answered < ANSWER_INTERVAL_MS) return;
+    // A STATUS cannot reflect a response that was sent less than a round trip ago.
+    const intervalMs = Math.max(ANSWER_INTERVAL_MS, context.timeouts.roundTripMs());
+    if (answered !== undefined && context.at - answered < intervalMs) return;
     this.answeredAt.set(sender, context.at);
     this.help.returnViews(message);
     this.returnCheckpoint(message);

@@ -1,0 +1,46 @@
+import { type Committee, type MemberIndex, type NodeId } from '@concordat/protocol';
+
+/** A member's round trip is the shortest of this many measurements, so that a pause does not count as distance. */
+const SAMPLES = 3;
+/** A round trip up to this length raises no default timeout. */
+const NEAR_MS = 40;
+/** Measurements agree if the longest is at most this multiple of the shortest. */
+const SPREAD_MAX = 1.25;
+
+/** The measured round trips to the other members, from which the timeouts follow (Spec §3.5, ADR 50). */
+export class RoundTrips {
+  private readonly samples = new Map<NodeId, readonly number[]>();
+  /** The engine requests the result for every timer that it starts. */
+  private cached: { readonly committee: Committee; readonly ms: number } | undefined;
+
+  add(node: NodeId, ms: number): void {
+    this.samples.set(node, [...(this.samples.get(node) ?? []), ms].slice(-SAMPLES));
+    this.cached = undefined;
+  }
+
+  keepOnly(nodes: readonly NodeId[]): void {
+    for (const node of this.samples.keys()) if (!nodes.includes(node)) this.samples.delete(node);
+  }
+
+  /** Returns true if the last round trip to the member was long, and earlier measurements do not confirm it. */
+  isUncertain(node: NodeId): boolean {
+    const samples = this.samples.get(node) ?? [];
+    if ((samples.at(-1) ?? 0) <= NEAR_MS) return false;
+    return samples.length < SAMPLES || Math.max(...samples) > SPREAD_MAX * Math.min(...samples);
+  }
+
+  /**
+   * Returns the time within which the nearest quorum responds. The honest members form a quorum, so the result never
+   * exceeds the round trip to an honest member. This member, and any member that has never responded, count as 0.
+   */
+  toQuorumMs(committee: Committee): number {
+    if (this.cached?.committee !== committee) this.cached = { committee, ms: this.nearestQuorumMs(committee) };
+    return this.cached.ms;
+  }
+
+  private nearestQuorumMs(committee: Committee): number {
+    const times = committee.table.members.map(({ nodeId }) => Math.min(...(this.samples.get(nodeId) ?? [0])));
+    const within = (ms: number): MemberIndex[] => committee.voters.filter((member) => (times[member] ?? 0) <= ms);
+    return times.toSorted((a, b) => a - b).find((ms) => committee.isQuorum(within(ms))) ?? 0;
+  }
+}

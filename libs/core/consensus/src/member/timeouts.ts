@@ -1,0 +1,47 @@
+import type { ReplicaConfig } from '../replica-config';
+
+/**
+ * A PBFT request can take four round trips: its relay, the rest of the batch before it, and its own batch on the slow
+ * path. The other two are a margin.
+ */
+const ROUND_TRIPS_PER_REQUEST = 6;
+/** A HotStuff view takes two round trips if the request must first reach the leader. The third is a margin. */
+const ROUND_TRIPS_PER_VIEW = 3;
+/** A HotStuff view is one round of votes, so its configured timeout is a fraction of that of a whole PBFT request. */
+const VIEWS_PER_PHASE_TIMEOUT = 4;
+
+/** The timeouts after which a member gives up on a leader, before any doubling (Spec §3.5, §4.6; ADR 50). */
+export class Timeouts {
+  constructor(
+    private readonly config: ReplicaConfig,
+    readonly roundTripMs: () => number = () => 0,
+  ) {}
+
+  /** PBFT: the time that a request may wait for execution. */
+  get progressMs(): number {
+    const { phaseTimeoutMs, isPhaseTimeoutFixed } = this.config;
+    return this.adapted(phaseTimeoutMs, ROUND_TRIPS_PER_REQUEST, isPhaseTimeoutFixed);
+  }
+
+  /** PBFT: the time to wait for NEW-VIEW. */
+  get newViewMs(): number {
+    const { viewChangeTimeoutMs, isViewChangeTimeoutFixed } = this.config;
+    return this.adapted(viewChangeTimeoutMs, ROUND_TRIPS_PER_REQUEST, isViewChangeTimeoutFixed);
+  }
+
+  /** HotStuff: the time that a view may take. */
+  get viewMs(): number {
+    const { phaseTimeoutMs, isPhaseTimeoutFixed } = this.config;
+    return this.adapted(phaseTimeoutMs / VIEWS_PER_PHASE_TIMEOUT, ROUND_TRIPS_PER_VIEW, isPhaseTimeoutFixed);
+  }
+
+  private adapted(configuredMs: number, roundTrips: number, isFixed = false): number {
+    if (isFixed) return configuredMs;
+    const neededMs = Math.ceil(roundTrips * this.roundTripMs());
+    return Math.max(configuredMs, Math.min(neededMs, this.config.viewChangeTimeoutMaxMs));
+  }
+}
+
+/** Doubles a timeout `times` times, up to `maxMs`. A timeout that is already longer stays unchanged. */
+export const doubled = (baseMs: number, times: number, maxMs: number): number =>
+  Math.min(baseMs * 2 ** Math.min(times, 30), Math.max(baseMs, maxMs));
