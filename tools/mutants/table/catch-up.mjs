@@ -9,6 +9,13 @@ import { attack, liveness, patch, test } from './build.mjs';
  */
 export const CATCH_UP = [
   {
+    name: 'only-first-epoch-proofs-are-sent',
+    section: '7.8',
+    rule: 'A node receives the proofs of all epochs that it has missed.',
+    patches: [patch('member/reconfiguration', 'this.provedThrough.set(to, change.table.epoch);', '')],
+    killers: [test('simulator/scenarios/epoch-schedules', 'a member and an observer catch up after missing 20 epochs')],
+  },
+  {
     name: 'decisions-unverified',
     section: '10',
     rule: 'A fetched decision requires a valid certificate of a quorum.',

@@ -138,7 +138,12 @@ export const THREATS = [
     killers: [test('member/timeouts', 'ignore the round trip if an operator has set them')],
   },
   {
- name: 'leader-never-ends-epoch', section: '3.5', rule: 'A reachable leader that does not end the epoch is replaced.', patches: [patch('pbft/progress','this.extensions++;','')], killers: [test('pbft/progress','while an epoch ends, a PBFT member gives a reachable leader four timeouts')] },
+    name: 'leader-never-ends-epoch',
+    section: '3.5',
+    rule: 'A reachable leader that does not end the epoch is replaced.',
+    patches: [patch('pbft/progress', 'this.extensions++;', '')],
+    killers: [test('pbft/progress', 'while an epoch ends, a PBFT member gives a reachable leader four timeouts')],
+  },
   {
     name: 'epoch-end-is-censorship',
     section: '12.3',

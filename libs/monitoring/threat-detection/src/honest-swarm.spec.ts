@@ -13,10 +13,11 @@ function relay(script: Script, name: string): void {
 function reportsWithin(script: Script, forMs: number): string[] {
   const tracker = new ThreatTracker();
   const reports = new Set<string>();
-  for (const endMs = script.atMs + forMs; script.atMs < endMs; ) {
+  for (const endMs = script.atMs + forMs; script.atMs < endMs;) {
     for (const { kind, level } of tracker.update(script.detectors.look(script.atMs), script.atMs))
       reports.add(`${kind} ${level}`);
- script.pass(100); }
+    script.pass(100);
+  }
   return [...reports];
 }
 

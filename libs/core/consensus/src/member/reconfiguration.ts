@@ -1,4 +1,5 @@
 import {
+  dropOldest,
   OBSERVER,
   reject,
   type Committee,
@@ -55,6 +56,8 @@ interface EpochEnd {
 
 /** The maximum number of epoch proofs in the response to one STATUS or FETCH from an older epoch. */
 const PROOFS_PER_ANSWER = 8;
+/** The maximum number of nodes for which the last sent proof is remembered. */
+const PROOF_RECEIVERS_MAX = 256;
 
 /**
  * Handles the end of an epoch (Spec §7.5) and messages between nodes in different epochs (Spec §7.8). A node in an old
@@ -64,6 +67,8 @@ export class Reconfiguration {
   /** The progress that nodes in later epochs last reported. Used to choose suppliers. */
   private readonly ahead = new Map<NodeId, { readonly executed: Sequence; readonly oldest: Sequence }>();
   private readonly rateLimit = new FetchRateLimit<NodeId | 'observers'>();
+  /** The epoch of the last proof that was sent to each node. */
+  private readonly provedThrough = new Map<NodeId, Status['epoch']>();
   private end: EpochEnd | undefined;
 
   constructor(
@@ -207,12 +212,20 @@ export class Reconfiguration {
     context.emit({ kind: 'supply', to: node, from: decided.from, through, isObserver: sender === OBSERVER });
   }
 
+  /**
+   * Sends the next proofs, and starts again after the last one. A node accepts decisions only once it has all proofs,
+   * and until then its messages name the same old epoch.
+   */
   private sendProofs(to: NodeId, epoch: Status['epoch']): void {
     const { context } = this;
-    for (const change of context.epochs.changesAfter(epoch, PROOFS_PER_ANSWER)) {
+    const last = this.provedThrough.get(to) ?? epoch;
+    const after = last > epoch && last < context.committee.epoch ? last : epoch;
+    for (const change of context.epochs.changesAfter(after, PROOFS_PER_ANSWER)) {
       // Send no proofs of epochs that this member has not entered yet, because this member could not supply the
       // decisions of those epochs.
       if (change.table.epoch > context.committee.epoch) return;
+      this.provedThrough.set(to, change.table.epoch);
+      dropOldest(this.provedThrough, PROOF_RECEIVERS_MAX);
       const sequence = change.certificate.sequence;
       context.emit({ kind: 'send', to, draft: { kind: 'epochChange', view: 0 as View, sequence, change } });
     }

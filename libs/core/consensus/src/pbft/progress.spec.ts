@@ -10,7 +10,17 @@ function progressAtEpochEnd(): Progress {
   const committee = testCommittee();
   const pool = new Pool({ envelopesMax: 1, bytesMax: 1, members: committee.n });
   const epochs = new Epochs(portableHash, committee.table);
-  const context = new Context(committee, memberIndex(1), portableHash, DEFAULT_REPLICA_CONFIG, pool, testLedger(committee), epochs, nodeId('node-1'), new ReplayFilter(1n));
+  const context = new Context(
+    committee,
+    memberIndex(1),
+    portableHash,
+    DEFAULT_REPLICA_CONFIG,
+    pool,
+    testLedger(committee),
+    epochs,
+    nodeId('node-1'),
+    new ReplayFilter(1n),
+  );
   context.certifiedBoundary = sequence(48);
   const progress = new Progress(context);
   progress.update();

@@ -53,6 +53,18 @@ describe('simulated membership changes', () => {
     },
   );
 
+  it('a member and an observer catch up after missing 20 epochs', () => {
+    const scene = new Scene(CHANGING);
+    for (const node of [3, 4]) scene.cluster.crash(node, 'for-good');
+    for (let epoch = 1; epoch <= 20; epoch++) {
+      scene.change({ kind: 'reputation', node: 2, score: epoch % 2 });
+      scene.untilEpoch(epoch, 0, 1, 2);
+    }
+    scene.cluster.heal();
+    scene.until(() => scene.epoch(3) === 20 && scene.epoch(4) === 20, 30_000);
+    expect([scene.executed(3), scene.executed(4)]).toEqual([scene.executed(0), scene.executed(0)]);
+  });
+
   it('a member that left can rejoin only with a new key', () => {
     const scene = new Scene(CHANGING);
     scene.change({ kind: 'join', node: 4 });
