@@ -193,7 +193,7 @@ describe('tickets in the audit log', () => {
       const all = await notesThrough(kept);
       return all.some(({ about }) => about === 'change-gap') ? all : undefined;
     });
-    expect(notes.filter(({ about }) => about !== 'change-gap').slice(-3)).toMatchObject([
+    expect(notes.filter(({ about }) => about !== 'change-gap' && about !== 'request').slice(-3)).toMatchObject([
       { about: 'terms', name: 'halt/kind/brief' },
       { about: 'gap', from: missed, through: missed },
       { about: 'ticket', id: kept, state: 'asked' },

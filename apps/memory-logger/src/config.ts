@@ -22,11 +22,11 @@ export const SCHEMAS = {
   LOG_KEY_FILE: z.string(),
   /** Number of days for which entries are retained, measured by the members' log time. */
   RETENTION_DAYS: integerSetting(1, 3_650),
-  /** Number of days for which critical entries are retained. */
+  /** Number of days for which evidence, operators' changes and critical threats are retained. */
   CRITICAL_RETENTION_DAYS: integerSetting(1, 3_650),
   /**
-   * Size limit of the log in MiB. Above this size, the logger prunes the oldest entries before their retention ends,
-   * but only entries that the members have witnessed. At twice this size, the logger stops logging.
+   * Size limit in MiB of the log files, and separately of the archive. Above it, the logger prunes the oldest witnessed
+   * files, and moves their tickets, changes, evidence and reports to the archive.
    */
   LOG_MEBIBYTES_MAX: integerSetting(16, 65_536),
   /**

@@ -1,14 +1,15 @@
-import { type LogEvent, ticketEvent, ticketNoteIn, type ChainError } from '@concordat/audit-log';
+import { classOf, type LogEvent, ticketEvent, type ChainError } from '@concordat/audit-log';
 import { askMembers, EpochFollower, type SwarmClient, type VerifierPrimitives } from '@concordat/client';
 import { clientOnBus } from '@concordat/client/internal';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
-import { DAY_MS, subjectsOf, type Epochs, hasOperatorThreshold } from '@concordat/protocol';
+import { subjectsOf, type Epochs, hasOperatorThreshold } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceLogger, GuardStanding } from '@concordat/service';
-import { type AuditLogFiles, StorageFailure } from '@concordat/storage';
+import { type AuditLogFiles, LogDamage, StorageFailure } from '@concordat/storage';
 import { type LoggerPort } from './api/log-api';
 import { type LoggerSettings } from './config';
 import { DecisionFeed } from './feeds/decision-feed';
+import { EpochFeed } from './feeds/epoch-feed';
 import { ProofSearch } from './feeds/proof-search';
 import { ThreatFeed } from './feeds/threat-feed';
 import { TicketFeed } from './feeds/ticket-feed';
@@ -18,11 +19,12 @@ import { HeadWitness, type WitnessedHead } from './log/head-witness';
 import { Journal } from './log/journal';
 import { loggedProofs } from './log/logged-proofs';
 import { findPosition, savePosition } from './log/decision-position';
+import { Pruner } from './log/pruner';
 import { Restores } from './log/restores';
 import { StreamCopy } from './log/stream-copy';
 import { findRevision, rememberRevision } from './log/ticket-position';
 import { Unwitnessed } from './log/unwitnessed';
-import { type LoggerMetrics } from './metrics';
+import { countedKindOf, type LoggerMetrics } from './metrics';
 import { PeriodicTask, type Schedule } from './periodic-task';
 
 /** The dependencies of a MemoryLogger. The caller owns them and must close them. */
@@ -39,12 +41,12 @@ export interface MemoryLoggerOptions {
   readonly onFatal: (message: string) => void;
 }
 
-const MEBIBYTE = 1 << 20;
 const SCHEDULES = {
   // A decision wakes these three tasks. They poll in case a notice was lost, or a member withheld data.
   decisions: { periodMs: 1_000, periodMaxMs: 5_000, restMs: 100 },
   tickets: { periodMs: 1_000, periodMaxMs: 30_000, restMs: 100 },
   changes: { periodMs: 5_000, periodMaxMs: 30_000, restMs: 500 },
+  epochs: { periodMs: 30_000 },
   heads: { periodMs: 10_000 },
   firstHead: { periodMs: 60_000, restMs: 1_000 },
   proofs: { periodMs: 10_000 },
@@ -68,6 +70,7 @@ export class MemoryLogger implements LoggerPort {
   private readonly restores: Restores;
   private readonly witness: HeadWitness;
   private readonly streamCopy: StreamCopy;
+  private readonly pruner: Pruner;
   private readonly alarm: Alarm;
   private readonly running = new Map<keyof typeof SCHEDULES, PeriodicTask>();
   private readonly gate: Gate;
@@ -93,7 +96,10 @@ export class MemoryLogger implements LoggerPort {
       primitives: this.primitives,
       ask: (after) => this.ask('cluster.epochs', { after }),
       monotonicMs: () => performance.now(),
-      onEpoch: () => logger.info({ epoch: this.follower.epochs.newest.epoch }, 'a new epoch has started'),
+      onEpoch: () => {
+        logger.info({ epoch: this.follower.epochs.newest.epoch }, 'a new epoch has started');
+        this.wake('epochs');
+      },
       onFailed: (reason) => logger.warn({ reason }, 'could not fetch new epochs'),
     });
     this.standing = new GuardStanding({
@@ -111,10 +117,10 @@ export class MemoryLogger implements LoggerPort {
     });
     const write = (event: LogEvent, critical: boolean): void => {
       this.journal.record(event, critical);
-      const about = ticketNoteIn(event)?.about;
-      options.metrics.entries.inc(about === undefined || about.startsWith('change') ? event.kind : 'ticket');
+      options.metrics.entries.inc(countedKindOf(event));
     };
-    this.gate = new Gate(write, () => this.hasRoom);
+    this.pruner = new Pruner(options);
+    this.gate = new Gate(write, () => files.bytes / (2 * this.pruner.bounds.bytesMax));
     this.restores = new Restores({
       identity,
       files,
@@ -129,7 +135,7 @@ export class MemoryLogger implements LoggerPort {
       ask: this.ask,
       members: () => this.members,
     });
-    this.streamCopy = new StreamCopy({ identity, bus, files, ...this.bounds() });
+    this.streamCopy = new StreamCopy({ identity, bus, files, ...this.pruner.bounds });
     this.alarm = new Alarm({ identity, bus, logger });
     this.measure();
   }
@@ -158,6 +164,10 @@ export class MemoryLogger implements LoggerPort {
     return this.follower.epochs;
   }
 
+  get droppedEarly(): Readonly<Record<string, number>> {
+    return this.pruner.droppedEarly;
+  }
+
   get copyMissing(): string | undefined {
     return this.streamCopy.missing;
   }
@@ -183,7 +193,7 @@ export class MemoryLogger implements LoggerPort {
       {
         ...{ swarmId, follower, primitives, ask },
         monotonicMs: () => performance.now(),
-        record: (event) => this.record(event, false),
+        record: (event) => this.record(event),
         settle: async (at) => {
           await this.journal.flush();
           await savePosition(this.files, at);
@@ -211,12 +221,14 @@ export class MemoryLogger implements LoggerPort {
     });
     this.repeat('heads', () => this.witnessHeads(), { restMs: this.options.settings.HEAD_INTERVAL_MS });
     this.repeat('decisions', async () => {
-      if (!this.gate.isOpen || !(await feed.pull())) return false;
-      this.wakeFeeds();
+      if (!this.gate.isOpen || this.gate.isNearlyFull || !(await feed.pull())) return false;
+      // Under heavy traffic the feeds do not pause, because members soon discard what the logger has not fetched.
+      this.wakeFeeds(feed.isBehind);
       return true;
     });
     this.followHistory('tickets');
     this.followHistory('changes');
+    this.followEpochs();
     const search = new ProofSearch({ ask, threats, members: () => this.members.nodeIds });
     this.repeat('proofs', () => search.askNext());
     this.repeat('copy', () => this.streamCopy.copy());
@@ -250,7 +262,7 @@ export class MemoryLogger implements LoggerPort {
       confirmedEpoch: () => this.client.confirmedEpoch(),
       findPlace: () => findRevision(files, of),
       mayRecord: () => this.gate.isOpen,
-      record: (note) => this.record(ticketEvent(note), note.about === 'change'),
+      record: (note) => this.record(ticketEvent(note)),
       settle: async (revision) => {
         // No change is applied before protocol 3, so those revisions must not count as a gap after an upgrade.
         const hasNoChanges = !hasOperatorThreshold(follower.epochs.newest.table);
@@ -270,10 +282,26 @@ export class MemoryLogger implements LoggerPort {
     });
   }
 
+  private followEpochs(): void {
+    const { files, epochs } = this;
+    const feed = new EpochFeed({
+      epochs,
+      findPlace: () => findRevision(files, 'epochs'),
+      mayRecord: () => this.gate.isOpen,
+      record: (note) => this.record(ticketEvent(note)),
+      settle: async (epoch) => {
+        await this.journal.flush();
+        await rememberRevision(files, epoch, 'epochs');
+      },
+    });
+    this.repeat('epochs', () => feed.pull());
+  }
+
   private repeat(name: keyof typeof SCHEDULES, task: () => Promise<boolean>, more: Partial<Schedule> = {}): void {
     const runLoggingErrors = (): Promise<boolean> =>
       task().catch((error: unknown) => {
         if (error instanceof StorageFailure) this.onDiskFailed(error);
+        if (error instanceof LogDamage) this.found = error.message;
         this.options.logger.warn({ err: error, task: name }, 'a background task failed and will be retried');
         return true;
       });
@@ -284,14 +312,14 @@ export class MemoryLogger implements LoggerPort {
     this.running.get(name)?.wake(isUrgent);
   }
 
-  private wakeFeeds(): void {
-    this.wake('decisions');
-    this.wake('tickets');
-    this.wake('changes');
+  private wakeFeeds(isUrgent = false): void {
+    for (const feed of ['decisions', 'tickets', 'changes'] as const) this.wake(feed, isUrgent);
   }
 
-  private record(...[event, critical]: Parameters<Gate['pass']>): void {
-    if (!this.gate.pass(event, critical)) this.options.metrics.refused.inc();
+  private record(event: LogEvent, critical = classOf(event) === 'change'): void {
+    if (this.gate.pass(event, critical)) return;
+    this.options.metrics.refused.inc();
+    if (this.damage === undefined) this.pruner.onDroppedEarly(classOf(event));
   }
 
   /** Ends the process. After one failure the log files reject every operation, and only a restart reopens them. */
@@ -315,7 +343,9 @@ export class MemoryLogger implements LoggerPort {
       if (!this.gate.isOpen) {
         this.gate.open();
         this.wakeFeeds();
+        this.wake('epochs');
       }
+      if (this.files.bytes > this.pruner.bounds.bytesMax) this.wake('upkeep');
       return this.witness.propose();
     }
     this.gate.close();
@@ -346,22 +376,15 @@ export class MemoryLogger implements LoggerPort {
   }
 
   private async prune(): Promise<boolean> {
-    const { swarmId, signer } = this.identity;
-    const { ageMaxMs, criticalAgeMaxMs, bytesMax } = this.bounds();
-    const now = Date.now();
-    // Use the earlier of the local clock and the members' log time, so that one wrong clock cannot cause entries to be
-    // pruned early.
-    const agreed = Math.min(now, this.logTime);
-    const retention = { before: agreed - ageMaxMs, criticalBefore: agreed - criticalAgeMaxMs, bytesMax };
     const witnessed = this.witnessed?.size ?? 0;
-    const receipt = await this.files.prune({ ...retention, witnessed }, { swarmId, log: this.logName, signer, now });
-    if (receipt !== undefined) this.options.logger.info({ size: receipt.value.size }, 'pruned old entries');
-    if (!this.hasRoom)
+    const hasPruned = await this.pruner.prune({ log: this.logName, witnessed, now: Date.now(), logTime: this.logTime });
+    if (hasPruned) this.wake('upkeep');
+    else if (this.gate.isNearlyFull)
       this.options.logger.error(
         { witnessed },
         'the audit log is full, and its entries cannot be pruned until the members witness them',
       );
-    return receipt !== undefined;
+    return hasPruned;
   }
 
   private get members() {
@@ -373,19 +396,6 @@ export class MemoryLogger implements LoggerPort {
     return this.feed?.logTime ?? 0;
   }
 
-  private get hasRoom(): boolean {
-    return this.files.bytes < 2 * this.bounds().bytesMax;
-  }
-
-  private bounds() {
-    const { RETENTION_DAYS, CRITICAL_RETENTION_DAYS, LOG_MEBIBYTES_MAX } = this.options.settings;
-    return {
-      ageMaxMs: RETENTION_DAYS * DAY_MS,
-      criticalAgeMaxMs: CRITICAL_RETENTION_DAYS * DAY_MS,
-      bytesMax: LOG_MEBIBYTES_MAX * MEBIBYTE,
-    };
-  }
-
   private measure(): void {
     const { metrics } = this.options;
     const unwitnessed = new Unwitnessed();
@@ -394,6 +404,7 @@ export class MemoryLogger implements LoggerPort {
       metrics.standing.setAppointmentEnd(this.standing.until);
       metrics.size.set(this.files.durableSize);
       metrics.bytes.set(this.files.bytes);
+      metrics.archiveBytes.set(this.files.archive.usage.bytes);
       metrics.witnessed.set(witnessed);
       metrics.unwitnessed.set(unwitnessed.sample(this.files.durableSize, witnessed, performance.now()));
       metrics.sequence.set(this.sequence);

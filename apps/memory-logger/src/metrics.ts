@@ -1,8 +1,16 @@
+import { ENTRY_CLASSES, type LogEvent, ticketNoteIn } from '@concordat/audit-log';
 import { createDiskMetrics, createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
 import { type Registry } from 'prom-client';
 
 /** The metrics of the memory logger. */
 export type LoggerMetrics = ReturnType<typeof createLoggerMetrics>;
+
+/** Returns the label under which `audit_log_entries_total` counts an event. */
+export function countedKindOf(event: LogEvent): LogEvent['kind'] | 'ticket' {
+  const about = ticketNoteIn(event)?.about;
+  if (about === 'gap' || about === 'change-gap') return 'gap';
+  return about === 'ticket' || about === 'terms' ? 'ticket' : event.kind;
+}
 
 /** Creates the metrics of one memory logger. */
 export function createLoggerMetrics(registry?: Registry, options: MeterOptions = {}) {
@@ -25,6 +33,13 @@ export function createLoggerMetrics(registry?: Registry, options: MeterOptions =
     ),
     size: gauge('audit_log_size', 'Entries written to disk, including those that were later pruned.'),
     bytes: gauge('audit_log_bytes', 'Size of the log files in bytes.'),
+    archiveBytes: gauge('audit_log_archive_bytes', 'Size of the archived entries and their proofs in bytes.'),
+    droppedEarly: closed(
+      'audit_log_dropped_early_total',
+      'Entries that a size limit dropped before their retention time, by class.',
+      'class',
+      ENTRY_CLASSES,
+    ),
     witnessed: gauge(
       'audit_log_witnessed_size',
       'Entries covered by the latest log head that the members have recorded.',

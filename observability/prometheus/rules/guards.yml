@@ -27,6 +27,42 @@ groups:
           summary: 'The members have not witnessed the audit log of {{ $labels.node }} for {{ $value | humanizeDuration }}'
           description: 'Until the members witness the newest entries, anyone who has the key of the logger could rewrite them.'
           runbook: https://concordat.example/docs/operating/alerts.md#lognotwitnessed
+      - alert: LogRetentionShortened
+        # The second condition covers a count that rose before the first scrape.
+        expr: >-
+          increase(audit_log_dropped_early_total{class=~"routine|report"}[1h]) > 0
+          or (audit_log_dropped_early_total{class=~"routine|report"} > 0 unless last_over_time(audit_log_dropped_early_total{class=~"routine|report"}[1d] offset 1h))
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.node }} drops {{ $labels.class }} entries of the audit log before their retention time'
+          description: 'The audit log has reached LOG_MEBIBYTES_MAX. Tickets, changes and evidence move to its archive.'
+          runbook: https://concordat.example/docs/operating/alerts.md#logretentionshortened
+      - alert: LogArchiveFull
+        # The second condition covers a count that rose before the first scrape.
+        expr: >-
+          increase(audit_log_dropped_early_total{class!~"routine|report"}[1h]) > 0
+          or (audit_log_dropped_early_total{class!~"routine|report"} > 0 unless last_over_time(audit_log_dropped_early_total{class!~"routine|report"}[1d] offset 1h))
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.node }} drops {{ $labels.class }} entries of the audit log before their retention time'
+          description: 'These entries alone exceed their part of LOG_MEBIBYTES_MAX. Export the log, and raise the limit.'
+          runbook: https://concordat.example/docs/operating/alerts.md#logarchivefull
+      - alert: LogHasGap
+        # The second condition covers a count that rose before the first scrape.
+        expr: >-
+          increase(audit_log_entries_total{kind="gap"}[1h]) > 0
+          or (audit_log_entries_total{kind="gap"} > 0 unless last_over_time(audit_log_entries_total{kind="gap"}[1d] offset 1h))
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The audit log of {{ $labels.node }} has a new gap'
+          description: 'The members had deleted decisions or changes before the memory logger fetched them.'
+          runbook: https://concordat.example/docs/operating/alerts.md#loghasgap
       - alert: AppointmentEnding
         expr: guard_appointment_end_timestamp_seconds - time() < 14 * 86400
         for: 1h

@@ -29,6 +29,45 @@ tests:
         exp_samples:
           - { labels: '{alertname="LogDamaged"}', value: 1 }
 
+  - name: the audit log drops decisions early
+    interval: 1m
+    input_series:
+      - { series: 'audit_log_dropped_early_total{class="routine", swarm="s", node="log"}', values: '0x4 9000x70' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LogRetentionShortened"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+
+  - name: the audit log drops tickets early
+    interval: 1m
+    input_series:
+      - { series: 'audit_log_dropped_early_total{class="ticket", swarm="s", node="log"}', values: '0x4 3x70' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LogArchiveFull"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+
+  - name: the memory logger records a gap before its first scrape
+    interval: 1m
+    input_series:
+      - { series: 'audit_log_entries_total{kind="gap", swarm="s", node="log"}', values: '1x75' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LogHasGap"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+
   - name: the members stop witnessing the audit log
     interval: 15s
     input_series:

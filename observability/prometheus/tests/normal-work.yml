@@ -360,6 +360,8 @@ tests:
           values: '0x240',
         }
       - { series: 'audit_log_damaged{swarm="s", service="memory-logger", node="memory-logger"}', values: '0x240' }
+      - { series: 'audit_log_dropped_early_total{swarm="s", node="memory-logger", class="routine"}', values: '0x240' }
+      - { series: 'audit_log_entries_total{swarm="s", node="memory-logger", kind="decision"}', values: '0+50x240' }
       - {
           series: 'audit_log_unwitnessed_seconds{swarm="s", service="memory-logger", node="memory-logger"}',
           values: '0 15 0 0 30 0x240',
@@ -368,7 +370,10 @@ tests:
           series: 'guard_appointment_end_timestamp_seconds{swarm="s", service="memory-logger", node="memory-logger"}',
           values: '31536000x240',
         }
-      - { series: 'storage_free_bytes{swarm="s", service="consensus-node", node="n0"}', values: '8000000000-500000x240' }
+      - {
+          series: 'storage_free_bytes{swarm="s", service="consensus-node", node="n0"}',
+          values: '8000000000-500000x240',
+        }
       - { series: 'storage_size_bytes{swarm="s", service="consensus-node", node="n0"}', values: '10000000000x240' }
       - {
           series: 'tls_certificate_end_timestamp_seconds{swarm="s", service="consensus-node", node="n0", use="http"}',

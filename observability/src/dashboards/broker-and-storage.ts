@@ -44,7 +44,10 @@ const now = [
       'How long audit log entries have waited without the members witnessing any. See the alert LogNotWitnessed.',
     width: 5,
     unit: Seconds,
-    queries: [{ expr: 'max(audit_log_unwitnessed_seconds{swarm="$swarm"})', legend: 'log' }],
+    queries: [
+      { expr: 'max(audit_log_unwitnessed_seconds{swarm="$swarm"})', legend: 'log' },
+      { expr: 'audit_log_archive_bytes{swarm="$swarm"}', legend: 'archive' },
+    ],
     colors: lowIsGood(60, 300),
   }),
   figure({
@@ -163,14 +166,14 @@ const storage = [
   lines({
     title: 'Audit log entries by kind',
     description:
-      'Entries written since the logger started. A gap entry records decisions that no member stores any more.',
+      'Entries written since the logger started. A gap entry records decisions or changes that no member stores any more.',
     unit: Count,
     queries: [{ expr: 'audit_log_entries_total{swarm="$swarm"}', legend: '{{kind}}' }],
   }),
   lines({
     title: 'Audit log size',
     description:
-      'The size of the audit log files. Witnessed entries are pruned according to LOG_MEBIBYTES_MAX and RETENTION_DAYS.',
+      'The size of the audit log files and of the archive. Witnessed entries are pruned according to LOG_MEBIBYTES_MAX and RETENTION_DAYS.',
     unit: BytesIEC,
     queries: [{ expr: 'audit_log_bytes{swarm="$swarm"}', legend: 'log' }],
   }),

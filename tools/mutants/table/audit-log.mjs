@@ -124,6 +124,62 @@ export const AUDIT_LOG = [
     ],
   },
   {
+    name: 'tickets-pruned-as-routine',
+    section: '12',
+    rule: 'Pruning archives tickets.',
+    patches: [patch('audit-log/entry-class', "return 'ticket';", "return 'routine';")],
+    killers: [
+      test('storage/audit-log/log-archive', 'keeps tickets, changes and evidence when decisions exceed the size limit'),
+    ],
+  },
+  {
+    name: 'archive-without-shares',
+    section: '12',
+    rule: 'A full archive drops no entry of a class that is within its share.',
+    patches: [patch('storage/audit-log/archive-catalog', ' || used <= share * bytesMax', '')],
+    killers: [
+      test(
+        'storage/audit-log/log-archive',
+        'drops and reports only entries of the class change when that class fills it',
+      ),
+    ],
+  },
+  {
+    name: 'altered-file-pruned',
+    section: '12',
+    rule: 'An altered log file is not pruned.',
+    patches: [patch('storage/audit-log/audit-log-files', 'if (altered !== undefined) throw altered;', '')],
+    killers: [test('storage/audit-log/audit-log-files', 'refuses to delete a file that was altered')],
+  },
+  {
+    name: 'archived-entry-with-any-root',
+    section: '12',
+    rule: "An archived entry's proof must lead to the root of a pruning receipt.",
+    patches: [patch('audit-log/receipt', 'value.size === kept.size && value.root === kept.root', 'value.size > 0')],
+    killers: [
+      test('client/protection/verify-log', 'is invalid if one of them is proven for a root that no receipt has'),
+    ],
+  },
+  {
+    name: 'operator-request-unproven',
+    section: '12',
+    rule: "An operator's request is logged only with a proof that it was ordered.",
+    patches: [patch('client/decisions/operator-envelopes', 'must(isInBatch,', 'must(true,')],
+    killers: [
+      test(
+        'memory-logger/feeds/decision-feed',
+        'does not enter the audit log if its envelope is not part of its batch',
+      ),
+    ],
+  },
+  {
+    name: 'any-request-logged-as-operators',
+    section: '12',
+    rule: "Only an operator's request is logged as a change.",
+    patches: [patch('client/decisions/operator-envelopes', ' && caller.isOperator', '')],
+    killers: [test('memory-logger/feeds/decision-feed', 'enters the audit log only if an operator sent it')],
+  },
+  {
     name: 'decisions-hidden-as-heads',
     section: '9',
     rule: 'A batch may be omitted from the audit log only if it contains only log heads.',

@@ -74,7 +74,7 @@ function gapFields({ gaps = [], earlier = 0, oldest }: CheckedLog): [string, str
 
 /** Describes a valid log for people. */
 export function describeLog(checked: CheckedLog): string {
-  const { log, oldest, size, root, restores } = checked;
+  const { log, oldest, size, root, restores, archived } = checked;
   const headline =
     restores === undefined
       ? 'The log is valid.'
@@ -82,6 +82,7 @@ export function describeLog(checked: CheckedLog): string {
   return `${headline}\n${renderFields([
     ['log', log],
     ['entries', `${oldest} to ${size - 1}`],
+    ...(archived === undefined ? [] : [['archive', `${archived} earlier entries, each with a valid proof`] as const]),
     ['root', root],
     ['witnessed', describeWitnessed(checked)],
     ...gapFields(checked),

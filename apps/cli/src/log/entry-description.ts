@@ -1,4 +1,4 @@
-import { type LogEntry, type TicketNote, ticketNoteIn, lostHeadIn } from '@concordat/audit-log';
+import { type LogEntry, type TicketNote, ticketNoteIn, lostHeadIn, Repetitions } from '@concordat/audit-log';
 import { type OperatorChange } from '@concordat/shared-state';
 import { z } from 'zod';
 import { summaryOf } from '../changes/change-text';
@@ -56,6 +56,13 @@ function describeTicketNote(note: TicketNote): EntryDescription {
       about: 'change',
       what: `${short(note.id)}, approved by the ${note.role}s ${note.approvers.join(', ')}: ${describeChange(note.change)}`,
     };
+  if (note.about === 'epoch')
+    return {
+      about: 'epoch',
+      what: `${note.epoch} begins at sequence ${note.first_sequence}: ${note.changed === null ? 'too large to record' : JSON.stringify(note.changed)}`,
+    };
+  if (note.about === 'request')
+    return { about: 'request', what: `by the operator ${short(note.operator)}: ${JSON.stringify(note.request)}` };
   if ('through' in note)
     return {
       about: 'gap',
@@ -126,17 +133,6 @@ export function describeEntry({ event }: UnverifiedEntry): EntryDescription {
  * orchestrator repeats the protection level, for subscribers that were disconnected.
  */
 export function withoutRepetitions(entries: readonly UnverifiedEntry[]): UnverifiedEntry[] {
-  const levels = new Map<string, string>();
-  return entries.filter(({ event }) => {
-    const response = responseNote.safeParse(event).data?.note.value.content;
-    if (response !== undefined) return response.action !== 'level' || response.operator !== undefined;
-    const threat = threatNote.safeParse(event).data;
-    if (threat === undefined) return true;
-    const { id, level, over } = threat.note.value.content;
-    const name = `${threat.speaker} ${id}`;
-    const state = over ? 'over' : level;
-    const isNews = levels.get(name) !== state;
-    levels.set(name, state);
-    return isNews;
-  });
+  const repetitions = new Repetitions();
+  return entries.filter(({ event, at }) => event.kind !== 'note' || repetitions.classify(event, at) !== 'routine');
 }

@@ -1,6 +1,8 @@
 import { type RequestOf } from '@concordat/api';
+import { readEntry } from '@concordat/audit-log';
 import { CliError, EXIT, type HttpApi } from '@concordat/tooling';
 import { withoutRepetitions, type UnverifiedEntry } from './entry-description';
+import { archivedEntries } from './fetch-log';
 
 /** The maximum number of entries that a memory logger returns per request. */
 const PAGE_MAX = 256;
@@ -34,6 +36,18 @@ export async function newestDistinct(api: HttpApi, limit: number): Promise<Entri
     distinct = withoutRepetitions(entries);
   }
   return { ...answer, entries: distinct.slice(-limit) };
+}
+
+/** Returns the newest entries of the archive. Rejects with a CliError on failure. */
+export async function newestArchived(api: HttpApi, limit: number): Promise<EntriesPage> {
+  const entries: UnverifiedEntry[] = [];
+  for await (const kept of archivedEntries(api)) {
+    const entry = readEntry(kept.entry);
+    if (typeof entry === 'string')
+      throw new CliError(EXIT.no, 'NO_LOG', `archived entry ${kept.index} from ${api.server} is invalid: ${entry}.`);
+    if (entries.push(entry) > limit) entries.shift();
+  }
+  return { entries };
 }
 
 /** Fetches up to one page of entries before index `end`. Large entries may need several requests. */

@@ -1,9 +1,10 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { encodeGrowth, growthIn } from '@concordat/audit-log';
 import { batchCertificate, type BatchCertificate } from '@concordat/client';
-import { nativeHash } from '@concordat/crypto';
+import { type OperatorEnvelope, OperatorEnvelopes, UNWATCHED_OPERATIONS } from '@concordat/client/internal';
+import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import type { WitnessedHead } from '@concordat/modules';
-import { type Sequence } from '@concordat/protocol';
+import { type Batch, type Sequence } from '@concordat/protocol';
 import { invalidFields, LongWork } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { ordered } from './proposed';
@@ -15,6 +16,15 @@ import { ordered } from './proposed';
 const READ_BYTES_MAX = 256 * 1024;
 /** The size limit of the response, which must stay below the broker's message limit of 1 MiB. */
 const ANSWER_BYTES_MAX = 512 * 1024;
+/** The size limit of the operators' envelopes of one batch, which must fit into a response with its certificate. */
+const ENVELOPES_BYTES_MAX = 384 * 1024;
+
+/** State requests are canonical JSON, so an operation has only one spelling. */
+const OPERATION_MARKERS = UNWATCHED_OPERATIONS.map((op) => Buffer.from(`${op}"`));
+const hasOperationMarker = ({ buffer, byteOffset, length }: Uint8Array): boolean =>
+  OPERATION_MARKERS.some((marker) => Buffer.from(buffer, byteOffset, length).includes(marker));
+
+type SequencedEnvelope = OperatorEnvelope & { readonly sequence: number };
 
 const headRefused = (reason: string): ApiError => new ApiError(409, 'HEAD_REFUSED', reason);
 
@@ -75,15 +85,36 @@ export class LogHeadsApi {
     const { nodeId, epochs } = this.member;
     const { executed, oldest } = this.member.state();
     const decisions: BatchCertificate[] = [];
+    const envelopes: SequencedEnvelope[] = [];
     let bytes = 0;
     const records = await this.member.decisions.read(from, Math.min(executed, from + limit - 1), READ_BYTES_MAX);
     for (const { certificate, batch } of records) {
       const decision = batchCertificate(nativeHash, epochs.at(certificate.sequence), certificate, batch);
-      bytes += JSON.stringify(decision).length;
+      const ofOperators = batch === undefined ? [] : this.operatorEnvelopes(certificate.sequence, batch);
+      bytes += JSON.stringify([decision, ofOperators]).length;
       if (decisions.length > 0 && bytes > ANSWER_BYTES_MAX) break;
       decisions.push(decision);
+      envelopes.push(...ofOperators);
     }
-    return { node_id: nodeId, executed, oldest, decisions };
+    return {
+      node_id: nodeId,
+      executed,
+      oldest,
+      decisions,
+      ...(envelopes.length > 0 && { operator_envelopes: envelopes }),
+    };
+  }
+
+  private operatorEnvelopes(sequence: Sequence, batch: Batch): SequencedEnvelope[] {
+    if (!batch.envelopes.some(({ bytes }) => hasOperationMarker(bytes))) return [];
+    const { swarmId, epochs } = this.member;
+    const committee = epochs.at(sequence);
+    const { hash, verifySignature: verify } = verifierPrimitives(committee.table.signatureScheme);
+    let bytes = 0;
+    return new OperatorEnvelopes({ hash, verify, swarmId, committee })
+      .find(batch, hasOperationMarker)
+      .map((envelope) => ({ sequence, ...envelope }))
+      .filter((envelope) => (bytes += JSON.stringify(envelope).length) <= ENVELOPES_BYTES_MAX);
   }
 
   /** Throws an ApiError if the members would currently reject the log head. */

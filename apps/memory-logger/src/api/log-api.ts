@@ -1,10 +1,10 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { type LogEntry, type LogHead, signHead } from '@concordat/audit-log';
+import { type KeptEntry, type LogEntry, type LogHead, signHead } from '@concordat/audit-log';
 import { ENTRY_PROOF_FORMAT, LOG_FORMAT } from '@concordat/client';
 import { type Signed } from '@concordat/guards';
 import { toHex, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type HandlersOf, healthHandler, type GuardStanding } from '@concordat/service';
-import { type AuditLogFiles } from '@concordat/storage';
+import { type AuditLogFiles, RECENT_RECEIPTS } from '@concordat/storage';
 import { type WitnessedHead } from '../log/head-witness';
 import { credentialsOf } from './credentials';
 
@@ -19,6 +19,8 @@ export interface LoggerPort {
   readonly standing?: GuardStanding;
   /** The verified epochs. Absent if the log was found damaged at startup. */
   readonly epochs?: Epochs;
+  /** The entries that were dropped before their retention time, by class. Absent if the log was damaged at startup. */
+  readonly droppedEarly?: Readonly<Record<string, number>>;
   readonly damage: string | undefined;
   readonly witnessed: WitnessedHead | undefined;
   readonly sequence: number;
@@ -63,6 +65,9 @@ export class LogApi {
       oldest: files?.chain.tree.base.size ?? 0,
       root: files === undefined ? null : toHex(files.chain.tree.root(size)),
       bytes: files?.bytes ?? 0,
+      archived: files?.archive.usage.count ?? 0,
+      archive_bytes: files?.archive.usage.bytes ?? 0,
+      dropped_early: this.logger.droppedEarly ?? {},
       witnessed: witnessed ?? null,
       sequence,
       copy: copyMissing ?? 'kept',
@@ -70,13 +75,13 @@ export class LogApi {
   }
 
   /**
-   * Returns entries from index `from`, or the newest entries if `from` is omitted. With `kept`, returns the critical
-   * entries that were retained when older entries were pruned.
+   * Returns entries from index `from`, or the newest entries if `from` is omitted. With `kept`, returns archived
+   * entries, by default the oldest.
    */
   async entries({ from, limit, kept }: InputOf<'list_log_entries'>): Promise<AnswerOf<'list_log_entries'>> {
     const { durableSize, archive } = this.files;
     if (kept) {
-      const found = await archive.kept(from ?? 0, Math.min(limit, KEPT_PAGE_MAX));
+      const found = withinPage(await this.files.readArchived(from ?? 0, limit));
       const sizes = new Set(found.map(({ size }) => size));
       return { kept: found, receipts: archive.receipts.filter(({ value }) => sizes.has(value.size)) };
     }
@@ -93,17 +98,15 @@ export class LogApi {
       ...page,
       head: this.headAt(page.from + page.entries.length),
       ...credentialsOf(this.logger.identity, page.next === null ? this.logger.epochs : undefined),
-      receipts: this.files.archive.receipts.slice(-RECEIPTS_MAX),
+      receipts: this.files.archive.receipts.slice(-RECENT_RECEIPTS),
+      archived: this.files.archive.usage.count,
     };
   }
 
   /** Returns a Merkle proof that the log contains the entry at `index`. */
   async prove({ index, size = this.provenSize }: InputOf<'prove_log_entry'>): Promise<AnswerOf<'prove_log_entry'>> {
-    const [text] = await this.files.read(index, 1);
-    if (text === undefined) throw unknown('index', `entry ${index}`);
     this.checkDurable('size', size);
-    const { tree } = this.files.chain;
-    const path = this.within('size', () => tree.path(index, size)).map(toHex);
+    const { entry: text, path } = await this.inclusionOf(index, size);
     return {
       format: ENTRY_PROOF_FORMAT,
       entry: JSON.parse(text) as LogEntry,
@@ -130,6 +133,18 @@ export class LogApi {
   async verify(): Promise<AnswerOf<'verify_log'>> {
     const reason = await this.logger.verify();
     return { holds: reason === undefined, reason: reason ?? null, size: this.logger.files?.durableSize ?? 0 };
+  }
+
+  private async inclusionOf(index: number, size: number): Promise<{ entry: string; path: string[] }> {
+    const { files } = this;
+    const [entry] = await files.read(index, 1);
+    if (entry !== undefined && index >= this.oldest)
+      return { entry, path: this.within('size', () => files.chain.tree.path(index, size)).map(toHex) };
+    const [kept] = await files.readArchived(index, 1, size).catch((error: unknown) => {
+      throw error instanceof RangeError ? unknown('size', error.message) : error;
+    });
+    if (kept?.index !== index) throw unknown('index', `entry ${index}`);
+    return { entry: kept.entry, path: [...kept.path] };
   }
 
   private get files(): AuditLogFiles {
@@ -192,15 +207,14 @@ export class LogApi {
   }
 }
 
-/** The maximum number of pruning receipts in an export. The verifier starts from the last one. */
-const RECEIPTS_MAX = 16;
-/**
- * The maximum number of retained critical entries in one response. The limit is low because one entry can be large: 80
- * KiB if it names a thousand members.
- */
-const KEPT_PAGE_MAX = 8;
 /** The size limit of a page. The broker limits a message to 1 MiB. */
 const PAGE_BYTES_MAX = 512 * 1024;
+
+/** Returns the first entries that fit into a page. The largest possible entry fits. */
+function withinPage(entries: readonly KeptEntry[]): KeptEntry[] {
+  let bytes = 0;
+  return entries.filter((kept) => (bytes += Buffer.byteLength(JSON.stringify(kept))) <= PAGE_BYTES_MAX);
+}
 
 const unknown = (field: string, what: string): ApiError =>
   new ApiError(404, 'UNKNOWN_ENTRY', `${what}: not found in this log, or already pruned`, [

@@ -1,7 +1,10 @@
 import { type LogEvent } from '@concordat/audit-log';
 import { batchCertificate } from '@concordat/client';
+import { OperatorEnvelopes } from '@concordat/client/internal';
 import { createSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import {
+  type Batch,
+  clientId,
   Committee,
   createBatch,
   createEpochTable,
@@ -15,13 +18,18 @@ import {
   nodeId,
   assembleEnvelope,
   sequence,
+  utf8Bytes,
   view,
 } from '@concordat/protocol';
 import { DecisionFeed, type FeedPosition } from './decision-feed';
 
 const suite = signatureSuite('ed25519');
 const keys = [0, 1, 2, 3].map(() => suite.generate());
-const table = createEpochTable({ members: keys.map(({ publicKey }, at) => ({ nodeId: nodeId(`n${at}`), publicKey })) });
+const operator = suite.generate().publicKey;
+const table = createEpochTable({
+  operators: [operator],
+  members: keys.map(({ publicKey }, at) => ({ nodeId: nodeId(`n${at}`), publicKey })),
+});
 const committee = new Committee(table, nativeHash);
 const swarmId = digest('a'.repeat(64));
 const primitives = verifierPrimitives('ed25519');
@@ -33,7 +41,10 @@ function decided(at: number, category: 'general' | 'log_head' = 'general', signe
   const request = { ...content, value: Uint8Array.of(0x31), expiresAt: millis(9_999) };
   const body = { signer, firstNonce: BigInt(at), requests: [request] };
   const envelope = assembleEnvelope(nativeHash, body, encodeEnvelopeBody(body), new Uint8Array(64));
-  const batch = createBatch(nativeHash, millis(1_000 + at), [envelope]);
+  return certified(at, createBatch(nativeHash, millis(1_000 + at), [envelope]), signers);
+}
+
+function certified(at: number, batch: Batch, signers = [0, 1, 2]) {
   const slot = { view: view(0), sequence: sequence(at), digest: batch.digest };
   const domain = { swarmId, tableHash: committee.hash };
   const signatures = signers.map((index) => {
@@ -48,6 +59,7 @@ interface Told {
   readonly executed: number;
   readonly oldest: number;
   readonly decisions: readonly object[];
+  readonly operator_envelopes?: readonly object[];
 }
 
 /**
@@ -158,4 +170,51 @@ it('after a restart, the audit logger does not report batches as missing that it
   const next = feedOf({ '': later, n0: later, n1: later, n2: later, n3: later }, first.places.at(-1)?.next);
   await next.feed.pull();
   expect(next.events).toEqual([]);
+});
+
+it('the audit logger catches up with members that keep pruning while one member is down', async () => {
+  const prunedTo = (oldest: number) =>
+    Object.fromEntries(['', 'n0', 'n1', 'n2'].map((node) => [node, told([], 9, oldest)]));
+  const answers = prunedTo(5);
+  const { feed, events, clock } = feedOf(answers);
+  await feed.pull();
+  clock.ms = 30_000;
+  await feed.pull();
+  Object.assign(answers, prunedTo(9));
+  await feed.pull();
+  expect(feed.isBehind).toBe(true);
+  answers[''] = told([decided(9)]);
+  await feed.pull();
+  expect(events).toMatchObject([{ from: 1, through: 4 }, { from: 5, through: 8 }, { sequence: 9 }]);
+  expect(feed.isBehind).toBe(false);
+});
+
+describe('a request that sets limits', () => {
+  const request = { history_bytes: 5, op: 'set_limits' };
+  const envelopeOf = (publicKey: Uint8Array) => {
+    const content = { category: 'state', priority: 'normal', proposer: '', metadata: new Uint8Array(0) } as const;
+    const requests = [{ ...content, value: utf8Bytes(JSON.stringify(request)), expiresAt: millis(9_999) }];
+    const body = { signer: { kind: 'client', publicKey } as const, firstNonce: 1n, requests };
+    return assembleEnvelope(nativeHash, body, encodeEnvelopeBody(body), new Uint8Array(64));
+  };
+  const batch = createBatch(nativeHash, millis(1_001), [suite.generate().publicKey, operator].map(envelopeOf));
+  const found = new OperatorEnvelopes({ swarmId, committee, hash: nativeHash, verify: primitives.verifySignature })
+    .find(batch, () => true)
+    .map((envelope) => ({ ...envelope, sequence: 1 }));
+
+  it('enters the audit log only if an operator sent it', async () => {
+    const { feed, events } = feedOf({ '': { ...told([certified(1, batch)]), operator_envelopes: found } });
+    await feed.pull();
+    const note = { about: 'request', sequence: 1, operator: clientId(nativeHash, operator), request };
+    expect(events).toMatchObject([{ note }, { kind: 'decision' }]);
+  });
+
+  it.each([
+    ['is not part of its batch', decided(1), found],
+    ['is repeated', certified(1, batch), [...found, ...found]],
+  ])('does not enter the audit log if its envelope %s', async (reason, certificate, envelopes) => {
+    const { feed, events, failures } = feedOf({ '': { ...told([certificate]), operator_envelopes: envelopes } });
+    await feed.pull();
+    expect([events, failures]).toEqual([[], [expect.stringContaining(reason)]]);
+  });
 });

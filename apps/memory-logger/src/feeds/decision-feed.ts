@@ -1,12 +1,14 @@
 import {
   type Ask,
+  type BatchCertificate,
   type DecidedBatch,
   type EpochFollower,
   verifyBatch,
   type VerifierPrimitives,
 } from '@concordat/client';
-import { type LogEvent } from '@concordat/audit-log';
-import { errorMessage, type Digest } from '@concordat/protocol';
+import { OperatorEnvelopes } from '@concordat/client/internal';
+import { type LogEvent, ticketEvent } from '@concordat/audit-log';
+import { errorMessage, type Digest, type Sequence } from '@concordat/protocol';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
 
@@ -37,6 +39,9 @@ const answerSchema = z.looseObject({
   executed: z.number().int().min(0),
   oldest: z.number().int().min(1),
   decisions: z.array(z.unknown()).max(256),
+  operator_envelopes: z
+    .array(z.object({ sequence: z.number(), index: z.number().int(), envelope: z.string(), path: z.array(z.string()) }))
+    .default([]),
 });
 type Answer = z.output<typeof answerSchema>;
 /** The number of batches to verify before yielding to the event loop. API requests wait during that time. */
@@ -58,6 +63,8 @@ export class DecisionFeed {
   private next: number;
   private time: number;
   private done: number;
+  /** The last executed sequence that a member has reported. */
+  private executed = 0;
   /**
    * When the logger first found that no responding member has the next decision. Undefined while no decision is
    * missing.
@@ -77,6 +84,11 @@ export class DecisionFeed {
     return this.done;
   }
 
+  /** Whether the last response had fewer decisions than its member had executed. */
+  get isBehind(): boolean {
+    return this.executed >= this.next;
+  }
+
   /** The latest batch timestamp seen, in milliseconds since 1970, or 0 if there is none. */
   get logTime(): number {
     return this.time;
@@ -87,6 +99,7 @@ export class DecisionFeed {
     const before = this.next;
     try {
       const answer = await this.fetchDecisions();
+      this.executed = answer.executed;
       if (answer.decisions.length > 0) await this.verifyAndLog(answer);
       else if (answer.executed >= this.next) await this.askAllMembers();
     } catch (error) {
@@ -101,7 +114,7 @@ export class DecisionFeed {
     );
   }
 
-  private async verifyAndLog({ decisions }: Answer): Promise<void> {
+  private async verifyAndLog({ decisions, operator_envelopes: envelopes }: Answer): Promise<void> {
     const { swarmId, follower, primitives } = this.options;
     for (const [at, certificate] of decisions.entries()) {
       const batch = verifyBatch(certificate, swarmId, follower.epochs, primitives);
@@ -112,6 +125,7 @@ export class DecisionFeed {
       }
       if (batch.sequence !== this.next)
         throw new Error(`requested decision ${this.next}, but received ${batch.sequence}`);
+      this.logOperatorRequests(batch, certificate as BatchCertificate, envelopes);
       this.log(batch);
       if (at % BATCHES_PER_YIELD === BATCHES_PER_YIELD - 1) await setImmediate();
     }
@@ -137,10 +151,26 @@ export class DecisionFeed {
     const { next, time } = this;
     await this.options.settle({ next, time });
     this.done = next - 1;
-    this.missedMs = undefined;
+  }
+
+  /** Runs before the decision is logged, so that a crash between the two repeats a request instead of losing it. */
+  private logOperatorRequests(
+    { sequence, batch }: DecidedBatch,
+    certificate: BatchCertificate,
+    all: Answer['operator_envelopes'],
+  ): void {
+    const envelopes = all.filter((envelope) => envelope.sequence === sequence);
+    if (envelopes.length === 0) return;
+    const { swarmId, follower, primitives, record } = this.options;
+    const committee = follower.epochs.at(sequence as Sequence);
+    const basis = { swarmId, committee, hash: primitives.hash, verify: primitives.verifySignature };
+    for (const request of new OperatorEnvelopes(basis).verify(envelopes, batch, certificate.batch?.count ?? 0))
+      record(ticketEvent({ about: 'request', sequence, ...request }));
   }
 
   private log({ epoch, sequence, view, batch, time, isIdle }: DecidedBatch): void {
+    // A gap does not restart the wait for a silent member. The others would prune further during each wait.
+    this.missedMs = undefined;
     this.next = sequence + 1;
     this.time = Math.max(this.time, time ?? 0);
     if (!isIdle) this.options.record({ kind: 'decision', epoch, sequence, view, batch, time: this.time });

@@ -1,4 +1,4 @@
-import { type LogEvent } from '@concordat/audit-log';
+import { classOf, type LogEvent, Repetitions } from '@concordat/audit-log';
 import { type EpochFollower } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
 import {
@@ -46,6 +46,7 @@ export class ThreatFeed {
   private readonly reader: NoteReader;
   private readonly rateLimit: SenderRateLimit;
   private readonly known = new Set<string>();
+  private readonly repetitions = new Repetitions();
   private waiting = 0;
 
   constructor(private readonly options: ThreatFeedOptions) {
@@ -78,12 +79,15 @@ export class ThreatFeed {
     const { sender: speaker, content, isOperator } = verified;
     // An operator is identified by a public key, which is too long for the `speaker` field.
     const sender = isOperator ? 'operator' : speaker;
-    if (!this.rateLimit.allows(sender, bytes.length)) {
+    const event: LogEvent = { kind: 'note', subject, speaker: sender, note: note as Readonly<Record<string, unknown>> };
+    const isOverride = classOf(event) === 'change';
+    // Overrides have their own limit, so that the orchestrator's other notes cannot keep them out of the log.
+    if (!this.rateLimit.allows(isOverride ? `${sender} overrides` : sender, bytes.length)) {
       onRefused(`${sender} exceeded the rate limit for logged notes`);
       return;
     }
-    const critical = 'level' in content && content.level === 'critical';
-    record({ kind: 'note', subject, speaker: sender, note: note as Readonly<Record<string, unknown>> }, critical);
+    const isNew = this.repetitions.classify(event, this.options.now()) !== 'routine';
+    record(event, isOverride || (isNew && 'level' in content && content.level === 'critical'));
   }
 
   /** Returns whether a valid proof of this fault has already been received. */

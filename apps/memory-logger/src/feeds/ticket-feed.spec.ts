@@ -72,7 +72,8 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
     settle: (revision) => Promise.resolve(void settled.push(revision)),
     onFailed: (reason) => void failures.push(reason),
   });
-  const logged = (): unknown[] => notes.map((note) => ('through' in note ? [note.from, note.through] : note.revision));
+  const logged = (): unknown[] =>
+    notes.map((note) => ('through' in note ? [note.from, note.through] : 'revision' in note && note.revision));
   return { swarm, feed, notes, logged, settled, failures };
 }
 

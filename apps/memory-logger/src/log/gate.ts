@@ -1,4 +1,4 @@
-import { type LogEvent, ticketNoteIn } from '@concordat/audit-log';
+import { classOf, type LogEvent, ticketNoteIn } from '@concordat/audit-log';
 
 interface Held {
   readonly event: LogEvent;
@@ -6,13 +6,17 @@ interface Held {
 }
 
 const HELD_MAX = 1_024;
+/** The part of the log, and of the buffer, that decisions and reports may fill. The rest is reserved. */
+const ROUTINE_FILL_MAX = 0.75;
 
 /**
- * Returns whether an event comes from the decision feed or the ticket feed. Such an event is logged even when the log
- * is full. Its feed has already moved past the event, so a dropped event would be lost.
+ * Returns whether an event is logged even when the log is full. Its feed has already moved past the event, so a dropped
+ * event would be lost. The number of proofs is bounded, and the other feeds stop polling while the log is full.
  */
-const isFromPolledFeed = (event: LogEvent): boolean =>
-  event.kind === 'decision' || event.kind === 'gap' || ticketNoteIn(event) !== undefined;
+const isFromPolledFeed = (event: LogEvent): boolean => event.kind !== 'note' || ticketNoteIn(event) !== undefined;
+
+/** Returns the fill level up to which an event is accepted. */
+const fillMaxOf = (event: LogEvent): number => (['routine', 'report'].includes(classOf(event)) ? ROUTINE_FILL_MAX : 1);
 
 /**
  * Buffers events until the log on disk is confirmed to match the log head that the members have recorded. The log on
@@ -26,15 +30,20 @@ export class Gate {
   constructor(
     private readonly write: (event: LogEvent, critical: boolean) => void,
     /**
-     * Returns whether the log is below its hard size limit. Entries are pruned only after the members have recorded a
-     * log head that covers them. If the members stop doing so, this limit keeps the disk from filling up.
+     * Returns the log's size as a fraction of its hard limit. Entries are pruned only after the members have recorded
+     * a log head that covers them. If the members stop doing so, this limit keeps the disk from filling up.
      */
-    private readonly hasRoom: () => boolean,
+    private readonly fill: () => number,
   ) {}
 
-  /** Whether the feeds may fetch decisions and ticket changes. */
+  /** Whether the feeds may fetch tickets and operators' changes. */
   get isOpen(): boolean {
-    return this.state === 'open' && this.hasRoom();
+    return this.state === 'open' && this.fill() < 1;
+  }
+
+  /** Whether only the reserved part of the log is left, so that no decisions may be fetched. */
+  get isNearlyFull(): boolean {
+    return this.fill() >= ROUTINE_FILL_MAX;
   }
 
   /** Whether the log has not yet been compared with the members' head. */
@@ -44,9 +53,10 @@ export class Gate {
 
   /** Writes or buffers an event. Returns false if the event is dropped. */
   pass(event: LogEvent, critical: boolean): boolean {
-    if (!this.hasRoom() && !isFromPolledFeed(event)) return false;
+    const fillMax = fillMaxOf(event);
+    if (this.fill() >= fillMax && !isFromPolledFeed(event)) return false;
     if (this.state === 'open') this.write(event, critical);
-    else if (this.state === 'closed' || this.held.length >= HELD_MAX) return false;
+    else if (this.state === 'closed' || this.held.length >= fillMax * HELD_MAX) return false;
     else this.held.push({ event, critical });
     return true;
   }

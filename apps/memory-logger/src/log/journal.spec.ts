@@ -53,7 +53,7 @@ describe("the audit logger's startup buffer", () => {
   const gateOf = () => {
     const written: boolean[] = [];
     const write = (_: LogEvent, critical: boolean): void => void written.push(critical);
-    return { written, gate: new Gate(write, () => true) };
+    return { written, gate: new Gate(write, () => 0) };
   };
 
   it('holds events back until writing to the audit log is enabled', () => {
@@ -71,9 +71,10 @@ describe("the audit logger's startup buffer", () => {
     expect([gate.pass(event, true), written]).toEqual([false, []]);
   });
 
-  it('buffers at most 1,024 events', () => {
+  it('buffers at most 1,024 events, of which reports may take 768', () => {
     const { gate } = gateOf();
-    const passed = Array.from({ length: 1_025 }, () => gate.pass(event, false));
-    expect(passed.filter((each) => !each)).toHaveLength(1);
+    const proof = { kind: 'proof', proof: '', member: 'n1', fault: 'equivocation', epoch: 0 } as const;
+    const passed = [event, proof].map((each) => Array.from({ length: 1_025 }).filter(() => gate.pass(each, false)));
+    expect(passed.map(({ length }) => length)).toEqual([768, 256]);
   });
 });

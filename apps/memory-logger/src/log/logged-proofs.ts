@@ -4,8 +4,7 @@ import { type AuditLogFiles } from '@concordat/storage';
 const PAGE = 1_024;
 
 /**
- * Returns the ids of all proofs in the log, including critical entries retained after pruning. Rejects with a
- * StorageFailure.
+ * Returns the ids of all proofs in the log, including the archive. Rejects with a StorageFailure.
  */
 export async function loggedProofs(files: AuditLogFiles): Promise<ReadonlySet<string>> {
   const ids = new Set<string>();
@@ -15,10 +14,7 @@ export async function loggedProofs(files: AuditLogFiles): Promise<ReadonlySet<st
     if (typeof entry !== 'string' && entry.event.kind === 'proof') ids.add(entry.event.proof);
   };
   const { archive, chain, durableSize } = files;
-  for (let from = 0, kept = await archive.kept(from, PAGE); kept.length > 0; kept = await archive.kept(from, PAGE)) {
-    for (const { entry } of kept) take(entry);
-    from = (kept.at(-1)?.index ?? from) + 1;
-  }
+  for await (const page of archive.pages()) for (const { entry } of page) take(entry);
   for (let at = chain.tree.base.size; at < durableSize;) {
     const texts = await files.read(at, PAGE);
     texts.forEach(take);

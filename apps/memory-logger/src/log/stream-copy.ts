@@ -1,4 +1,4 @@
-import { readEntry } from '@concordat/audit-log';
+import { classOf, type LogEntry, readEntry } from '@concordat/audit-log';
 import { DurableStream, type NatsBus } from '@concordat/nats';
 import { errorMessage, utf8Bytes, utf8Text } from '@concordat/protocol';
 import { type GuardIdentity } from '@concordat/service';
@@ -8,7 +8,7 @@ import { type AuditLogFiles } from '@concordat/storage';
 export interface StreamCopyOptions {
   readonly identity: Pick<GuardIdentity, 'nodeId' | 'genesis'>;
   readonly bus: Pick<NatsBus, 'connection' | 'stats' | 'status'>;
-  readonly files: Pick<AuditLogFiles, 'read' | 'durableSize' | 'chain'>;
+  readonly files: Pick<AuditLogFiles, 'read' | 'durableSize' | 'chain' | 'archive'>;
   readonly ageMaxMs: number;
   readonly criticalAgeMaxMs: number;
   readonly bytesMax: number;
@@ -18,21 +18,26 @@ const KINDS = ['decision', 'gap', 'note', 'proof'] as const;
 const PAGE = 256;
 
 /**
- * One of the two JetStream streams (ordinary or critical entries), with the index of the first log entry that the
- * stream may lack.
+ * A subject of the critical stream may store one message per this many bytes of the stream's limit. A ticket's entry
+ * takes less than half of that, so tickets cannot fill the stream and displace evidence.
  */
+const BYTES_PER_MESSAGE = 2_048;
+
+/** A group of subjects in a JetStream stream, with the index of the first log entry that the group may lack. */
 interface Copy {
   readonly stream: DurableStream;
   readonly next: number;
 }
+type Copies = Readonly<Record<'all' | 'critical' | 'retained', Copy>>;
 
 /**
  * Publishes a copy of the log to JetStream, on `swarm.byzantine.security.<swarm>.<log>.<kind>`. Critical entries use
- * `critical` as the kind. The local files are authoritative: the copy may be unavailable, and is refilled from the
- * files.
+ * `critical` as the kind, and have their own stream. Tickets are also published to that stream, as `retained`, where
+ * routine entries cannot displace them. The local files are authoritative: the copy may be unavailable, and is refilled
+ * from the files and the archive.
  */
 export class StreamCopy {
-  private copies: { readonly all: Copy; readonly critical: Copy } | undefined;
+  private copies: Copies | undefined;
   private next = 0;
   private trouble: string | undefined = 'copying has not started';
   /** The number of reconnections to the broker at the time when the copy was last checked. */
@@ -69,49 +74,75 @@ export class StreamCopy {
   }
 
   /** Returns the open streams if the broker still has every entry that it acknowledged, and undefined otherwise. */
-  private async intactCopies(): Promise<StreamCopy['copies']> {
+  private async intactCopies(): Promise<Copies | undefined> {
     const { copies } = this;
     if (copies === undefined) return undefined;
     const lost = await Promise.all([copies.all.stream.hasLost(), copies.critical.stream.hasLost()]);
     return lost.includes(true) ? undefined : copies;
   }
 
-  private async copyNew({ all, critical }: NonNullable<StreamCopy['copies']>): Promise<void> {
-    const { files, identity } = this.options;
-    this.next = Math.max(this.next, files.chain.tree.base.size);
+  private async copyNew(copies: Copies): Promise<void> {
+    const { files } = this.options;
+    const pruned = files.chain.tree.base.size;
+    if (this.next < pruned) {
+      for await (const page of files.archive.pages(this.next))
+        for (const { index, entry } of page) if (index < pruned) await this.publish(copies, entry, true);
+      this.next = pruned;
+    }
     while (this.next < files.durableSize) {
       const texts = await files.read(this.next, PAGE);
       if (texts.length === 0) return;
       for (const text of texts) {
-        const [index, entry] = [this.next, readEntry(text)];
-        if (typeof entry !== 'string') {
-          const copy = entry.critical ? critical : all;
-          const subject = this.subject(entry.critical ? 'critical' : entry.event.kind);
-          // A restored log reuses indexes, and the broker would drop those entries as duplicates.
-          const id = `${identity.nodeId}:${index}:${entry.at}`;
-          // Append strictly in order, so that the last entry in the stream shows how far the copy has progressed.
-          if (index >= copy.next) await copy.stream.append(subject, id, utf8Bytes(text));
-        }
+        await this.publish(copies, text, false);
         this.next++;
       }
     }
   }
 
-  private async open(): Promise<NonNullable<StreamCopy['copies']>> {
+  private async publish({ all, critical, retained }: Copies, text: string, isArchived: boolean): Promise<void> {
+    const entry = readEntry(text);
+    if (typeof entry === 'string') return;
+    if (entry.critical) return this.append(critical, 'critical', entry, text);
+    if (['ticket', 'change'].includes(classOf(entry.event))) await this.append(retained, 'retained', entry, text);
+    if (!isArchived) await this.append(all, entry.event.kind, entry, text);
+  }
+
+  private async append({ stream, next }: Copy, kind: string, { index, at }: LogEntry, text: string): Promise<void> {
+    // A restored log reuses indexes, and the broker would drop those entries as duplicates.
+    const id = `${this.options.identity.nodeId}:${index}:${at}`;
+    // Append strictly in order, so that the last entry in the stream shows how far the copy has progressed.
+    if (index >= next) await stream.append(this.subject(kind), id, utf8Bytes(text));
+  }
+
+  private async open(): Promise<Copies> {
     const { identity, bus, ageMaxMs, criticalAgeMaxMs, bytesMax } = this.options;
     const { swarm } = identity.genesis;
-    const root = `swarm.byzantine.security.${swarm}.*`;
-    const open = async (name: string, kinds: readonly string[], ageMs: number): Promise<Copy> => {
-      const subjects = kinds.map((kind) => `${root}.${kind}`);
-      const stream = await DurableStream.open(bus, { name: `${name}_${swarm}`, subjects, ageMaxMs: ageMs, bytesMax });
-      const last = await Promise.all(kinds.map((kind) => stream.last(this.subject(kind))));
-      return { stream, next: Math.max(0, ...(await Promise.all(last.map((bytes) => this.indexAfter(bytes))))) };
+    const ofAnyLog = (kind: string): string => `swarm.byzantine.security.${swarm}.*.${kind}`;
+    const ordinary = await DurableStream.open(bus, {
+      name: `security_${swarm}`,
+      subjects: KINDS.map(ofAnyLog),
+      ageMaxMs,
+      bytesMax,
+    });
+    const longTerm = await DurableStream.open(bus, {
+      name: `security_critical_${swarm}`,
+      subjects: ['critical', 'retained'].map(ofAnyLog),
+      ageMaxMs: criticalAgeMaxMs,
+      bytesMax,
+      messagesPerSubjectMax: Math.ceil(bytesMax / BYTES_PER_MESSAGE),
+    });
+    this.copies = {
+      all: await this.resume(ordinary, KINDS),
+      critical: await this.resume(longTerm, ['critical']),
+      retained: await this.resume(longTerm, ['retained']),
     };
-    const all = await open('security', KINDS, ageMaxMs);
-    const critical = await open('security_critical', ['critical'], criticalAgeMaxMs);
-    this.next = Math.min(all.next, critical.next);
-    this.copies = { all, critical };
+    this.next = Math.min(...Object.values(this.copies).map(({ next }) => next));
     return this.copies;
+  }
+
+  private async resume(stream: DurableStream, kinds: readonly string[]): Promise<Copy> {
+    const last = await Promise.all(kinds.map((kind) => stream.last(this.subject(kind))));
+    return { stream, next: Math.max(0, ...(await Promise.all(last.map((bytes) => this.indexAfter(bytes))))) };
   }
 
   /**
@@ -122,7 +153,8 @@ export class StreamCopy {
     const text = bytes === undefined ? '' : utf8Text(bytes);
     const entry = readEntry(text);
     if (typeof entry === 'string') return 0;
-    const [own] = await this.options.files.read(entry.index, 1);
+    const { files } = this.options;
+    const own = (await files.read(entry.index, 1))[0] ?? (await files.archive.kept(entry.index, 1))[0]?.entry;
     return own === text ? entry.index + 1 : 0;
   }
 

@@ -64,7 +64,7 @@ it('the audit logger writes all ticket changes that it has already fetched, even
   const written: LogEvent[] = [];
   const gate = new Gate(
     (event) => written.push(event),
-    () => written.length === 0,
+    () => written.length,
   );
   gate.open();
   for (const revision of [1, 2]) gate.pass(resumed(revision), false);

@@ -4,10 +4,14 @@ import { type AuditLogFiles } from '@concordat/storage';
 import { z } from 'zod';
 import { newestFinding } from './newest-finding';
 
-/** The part of the shared state's history that a position refers to. It is also the name of the bookmark. */
-type Source = 'tickets' | 'changes';
+/** The feed that a position refers to, and the name of its bookmark. The revision of `epochs` is an epoch's number. */
+type Source = 'tickets' | 'changes' | 'epochs';
 
-const BEGINNING = { revision: 0, size: 0 };
+interface Position {
+  readonly revision: number;
+  readonly size: number;
+}
+
 const bookmarkSchema = z.object({
   revision: z.number().int().min(0),
   /**
@@ -34,16 +38,27 @@ export async function findRevision(files: AuditLogFiles, of: Source = 'tickets')
   return (await newestFinding(files, size, (text) => revisionIn(text, of))) ?? revision;
 }
 
-async function remembered(files: AuditLogFiles, of: Source): Promise<typeof BEGINNING> {
+async function remembered(files: AuditLogFiles, of: Source): Promise<Position> {
   const bookmark = bookmarkSchema.safeParse(JSON.parse((await files.bookmark(of)) ?? 'null')).data;
-  return bookmark !== undefined && validateAgainstHeads(files.chain, [bookmark]) === undefined ? bookmark : BEGINNING;
+  return bookmark !== undefined && validateAgainstHeads(files.chain, [bookmark]) === undefined
+    ? bookmark
+    : lastArchived(files, of);
+}
+
+/** An imported log has no bookmarks, and its last entry of a feed may be in the archive. */
+async function lastArchived({ archive }: AuditLogFiles, of: Source): Promise<Position> {
+  let revision = 0;
+  for await (const page of archive.pages()) for (const { entry } of page) revision = revisionIn(entry, of) ?? revision;
+  return { revision, size: 0 };
 }
 
 function revisionIn(text: string, of: Source): number | undefined {
   // A substring search is cheaper than parsing every entry.
   const entry = text.includes(`"speaker":"${TICKET_SOURCE}"`) ? readEntry(text) : '';
   const note = typeof entry === 'string' ? undefined : ticketNoteIn(entry.event);
-  const source = note?.about === 'change' || note?.about === 'change-gap' ? 'changes' : 'tickets';
-  if (note === undefined || source !== of) return undefined;
+  if (note === undefined || note.about === 'request') return undefined;
+  if (note.about === 'epoch') return of === 'epochs' ? note.epoch : undefined;
+  const source = note.about === 'change' || note.about === 'change-gap' ? 'changes' : 'tickets';
+  if (source !== of) return undefined;
   return 'through' in note ? note.through : note.revision;
 }

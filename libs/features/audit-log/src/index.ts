@@ -1,6 +1,8 @@
 export { agreedHeadsOf } from './agreed-head';
+export { ArchiveProver } from './archive-prover';
 export { FIRST, isChainError, LogChain, readEntry, type ChainBase, type ChainError } from './chain';
 export { type LogEntry, type LogEvent } from './entry';
+export { classOf, ENTRY_CLASSES, type EntryClass, Repetitions } from './entry-class';
 export {
   encodeGrowth,
   validateGrowth,
@@ -17,6 +19,7 @@ export {
   baseOf,
   validateReceipts,
   isIncluded,
+  isProvenBy,
   keptShape,
   pruningReceipt,
   signedReceipt,

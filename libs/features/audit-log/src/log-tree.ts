@@ -1,5 +1,6 @@
 import { leafHash, nodeHash, splitOf, type Hash } from '@concordat/protocol';
 import { HashList } from './hash-list';
+import { consistencyRanges, isComplete, pathSteps } from './tree-ranges';
 
 /**
  * The hashes that remain of the first `size` leaves after those leaves are pruned: the roots of the largest complete
@@ -144,7 +145,7 @@ export class LogTree {
       throw new RangeError(
         `leaf ${String(index)} is outside the available range from ${String(this.base.size)} to ${String(size)}`,
       );
-    return this.pathIn(index, 0, size);
+    return pathSteps(index, [0, size]).map(({ sibling }) => this.range(...sibling));
   }
 
   /**
@@ -156,29 +157,13 @@ export class LogTree {
     this.check(size);
     if (earlier === 0 || earlier > size)
       throw new RangeError(`there is no consistency proof from size ${String(earlier)} to size ${String(size)}`);
-    return this.prove(earlier, 0, size, true);
+    return consistencyRanges(earlier, [0, size]).map((range) => this.range(...range));
   }
 
-  private pathIn(index: number, start: number, end: number): Uint8Array[] {
-    if (end - start === 1) return [];
-    const split = start + splitOf(end - start);
-    return index < split
-      ? [...this.pathIn(index, start, split), this.range(split, end)]
-      : [...this.pathIn(index, split, end), this.range(start, split)];
-  }
-
-  private prove(earlier: number, start: number, end: number, known: boolean): Uint8Array[] {
-    if (earlier === end) return known ? [] : [this.range(start, end)];
-    const split = start + splitOf(end - start);
-    return earlier <= split
-      ? [...this.prove(earlier, start, split, known), this.range(split, end)]
-      : [...this.prove(earlier, split, end, false), this.range(start, split)];
-  }
-
-  /** Returns the root of the leaves from `start` to `end`, which must form a subtree. */
-  private range(start: number, end: number): Uint8Array {
+  /** Returns the root of the subtree with the leaves from `start` to `end`. Throws a RangeError if it was pruned. */
+  range(start: number, end: number): Uint8Array {
     const width = end - start;
-    if (width === 1 || splitOf(width) * 2 === width) return this.node(width, start / width);
+    if (isComplete([start, end])) return this.node(width, start / width);
     const split = start + splitOf(width);
     return nodeHash(this.hash, this.range(start, split), this.range(split, end));
   }

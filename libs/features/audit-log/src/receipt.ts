@@ -101,9 +101,13 @@ export const keptShape = record({
   /** The entry's text. */
   entry: text(ENTRY_BYTES_MAX),
 });
-/** A critical entry that is retained after its file was pruned. */
+/** An entry that was archived when its file was pruned. */
 export type KeptEntry = Shaped<typeof keptShape>;
 
 /** Returns true if the inclusion proof shows that the entry is in the tree with the given size and root. */
 export const isIncluded = (hash: Hash, { index, size, path, root, entry }: KeptEntry): boolean =>
   verifyMerklePath(hash, entryLeaf(entry), index, size, path.map(fromHex), fromHex(root));
+
+/** Returns true if an archived entry's proof leads to the root of one of the receipts. */
+export const isProvenBy = (hash: Hash, receipts: readonly Signed<PruningReceipt>[], kept: KeptEntry): boolean =>
+  receipts.some(({ value }) => value.size === kept.size && value.root === kept.root) && isIncluded(hash, kept);

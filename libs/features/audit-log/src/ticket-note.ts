@@ -49,8 +49,12 @@ const ticketNoteShape = variants('about', {
   },
   /** Like `gap`, for applied changes. */
   'change-gap': { from: integer(1), through: integer(1) },
+  /** The start of an epoch, with the differences from the previous member table. `changed` is null if it is large. */
+  epoch: { epoch: integer(1), first_sequence: integer(1), table_hash: hex, changed: orNull(anyObject) },
+  /** An ordered request with which one operator sets limits or a namespace. `operator` is a client id. */
+  request: { sequence: integer(1), operator: name, request: anyObject },
 });
-/** A change of a ticket, policy, budget or halt, a change that operators approved, or a gap between such changes. */
+/** A change of a ticket, policy, budget, halt or member table, a change by operators, or a gap between such changes. */
 export type TicketNote = Shaped<typeof ticketNoteShape>;
 
 /**

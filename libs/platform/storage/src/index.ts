@@ -1,4 +1,5 @@
 export { AuditLogFiles } from './audit-log/audit-log-files';
+export { RECENT_RECEIPTS } from './audit-log/log-archive';
 export { endImport, isImported, OtherLog, restoreAuditLog } from './audit-log/restore';
 export { readLogKey } from './audit-log/log-key';
 export { LogDamage } from './audit-log/log-segment';

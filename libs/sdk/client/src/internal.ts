@@ -7,6 +7,7 @@ export { ageMs, type Moment, now, RESUME_CHECK_MS } from './swarm/moment';
 export { quickFetch } from './swarm/links/local-fetch';
 export { createStateClient, type StateClient } from './swarm/state-client';
 export { pendingMessage } from './changes/approvals';
+export { type OperatorEnvelope, OperatorEnvelopes, UNWATCHED_OPERATIONS } from './decisions/operator-envelopes';
 export { provenEpochs } from './epochs/epoch-chain';
 export {
   addSuccessionSignature,

@@ -25,7 +25,7 @@ import { genesisOption, PartOption } from '../../discovery/parts';
 import { checkLog, describeLog, type LogTrust } from '../../log/check-log';
 import { type EntryDescription, type UnverifiedEntry, describeEntry } from '../../log/entry-description';
 import { fetchLog, LOG_BYTES_MAX } from '../../log/fetch-log';
-import { newestDistinct, newestOf } from '../../log/newest-entries';
+import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
 import { httpUrl, integer } from '../../arguments/options';
 import { apiAt } from '../../member-api';
 import { type Session } from '../../session';
@@ -67,6 +67,7 @@ export function registerLog(program: Command, session: Session): void {
   command('tail', 'Show the newest audit log entries: decisions, tickets, threats and the responses to threats.')
     .option('--limit <n>', 'maximum number of entries to show', integer(1, 256), 20)
     .option('--all', 'show the raw entries, including those that only repeat earlier ones')
+    .option('--archive', 'show the archive: the tickets, changes, evidence and reports of the pruned part of the log')
     .action(session.action((options: TailOptions) => tail(options, session)));
   verifyingCommand(
     'verify',
@@ -77,7 +78,8 @@ export function registerLog(program: Command, session: Session): void {
     .action(session.action((file: string | undefined, options: LogOptions) => verify(file, options, session)));
   verifyingCommand('export', 'Download the whole audit log, verify it, and write it to a file.')
     .argument('<file>', 'file to write the log to')
-    .action(session.action((file: string, options: LogOptions) => exportLog(file, options, session)));
+    .option('--without-archive', 'omit the archived entries, which releases before 0.4.0 cannot verify')
+    .action(session.action((file: string, options: ExportOptions) => exportLog(file, options, session)));
   verifyingCommand(
     'import',
     'Verify an exported audit log, and restore it into the data directory of a stopped memory logger.',
@@ -100,11 +102,13 @@ const loggerOf = ({ server }: LogOptions, session: Session): HttpApi =>
 interface TailOptions extends LogOptions {
   readonly limit: number;
   readonly all?: boolean;
+  readonly archive?: boolean;
 }
 
-async function tail({ limit, all, ...options }: TailOptions, session: Session): Promise<ExitCode> {
+async function tail({ limit, all, archive, ...options }: TailOptions, session: Session): Promise<ExitCode> {
   const api = loggerOf(options, session);
-  const page = await (all === true ? newestOf(api, limit) : newestDistinct(api, limit));
+  const newest = all === true ? newestOf : newestDistinct;
+  const page = await (archive === true ? newestArchived : newest)(api, limit);
   const rawEntry = ({ event: { kind, ...event } }: UnverifiedEntry): EntryDescription => ({
     about: kind,
     what: JSON.stringify(event),
@@ -135,9 +139,13 @@ async function verify(file: string | undefined, given: LogOptions, session: Sess
   return printVerdict(checkLog(log, trust), session);
 }
 
-async function exportLog(file: string, options: LogOptions, session: Session): Promise<ExitCode> {
+interface ExportOptions extends LogOptions {
+  readonly withoutArchive?: boolean;
+}
+
+async function exportLog(file: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session);
-  const log = await fetchLog(loggerOf(options, session));
+  const log = await fetchLog(loggerOf(options, session), options.withoutArchive !== true);
   const verdict = checkLog(log, trust);
   if (verdict.holds) write(file, logText(log));
   return printVerdict(verdict, session);
@@ -154,11 +162,11 @@ async function importLog(file: string, options: ImportOptions, session: Session)
   if (!verdict.holds) return printVerdict(verdict, session);
   const { data: folder, logKey = join(folder, 'log-key') } = options;
   try {
-    const { header, entries: texts } = log;
+    const { header, entries: texts, archive } = log;
     const key = readLogKey(logKey);
     const added = await restoreAuditLog(
       { folder, hash: nativeHash, key },
-      { receipts: header.receipts, entries: texts },
+      { receipts: header.receipts, entries: texts, archive },
     );
     session.output.result(
       { ...verdict, added },

@@ -14,6 +14,11 @@ const ofMember = z.object({
 const batchCertificates = ofMember.extend({
   oldest: whole.describe('The member stores all decisions from this sequence onward.'),
   decisions: z.array(specified('9.11', { epoch: whole, sequence: whole, batch_digest: digest })),
+  operator_envelopes: added(
+    '0.4.0',
+    z.array(z.object({ sequence: whole, index: whole, envelope: text, path: texts })),
+    'The envelopes of these batches with which one operator sets limits or a namespace, each with its Merkle path.',
+  ),
 });
 
 export const WITNESSES = topic('Audit log', ['member'], {
@@ -50,6 +55,7 @@ export const WITNESSES = topic('Audit log', ['member'], {
   },
 });
 
+const archived = added('0.4.0', whole, 'The number of entries in the archive, which `kept` lists.');
 const status = z.object({
   log: text,
   swarm_id: text,
@@ -61,6 +67,13 @@ const status = z.object({
   oldest: whole.describe('The index of the oldest entry that has not been pruned.'),
   root: text.nullable(),
   bytes: whole,
+  archived,
+  archive_bytes: added('0.4.0', whole, 'The size of the archived entries with their proofs.'),
+  dropped_early: added(
+    '0.4.0',
+    z.record(z.string(), whole),
+    'The number of entries, by class, that a size limit has dropped before their retention time since the logger started.',
+  ),
   witnessed: witnessed.nullable(),
   sequence: whole.describe(
     "The last sequence that the memory logger has processed. That batch's log entries are on disk.",
@@ -105,7 +118,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   },
   list_log_entries: {
     summary:
-      'Lists audit log entries, by default the newest. With `kept`, lists the critical entries retained from pruned files.',
+      'Lists audit log entries, by default the newest. With `kept`, lists the archive: the tickets, changes, evidence and reports of pruned files.',
     since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/log/entries',
@@ -123,7 +136,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     verb: 'log.export',
     request: ofPage,
     example: { from: 0 },
-    answer: named('LogExport', page.extend({ entries: z.array(unchecked(entry)), ...signedHead, receipts })),
+    answer: named('LogExport', page.extend({ entries: z.array(unchecked(entry)), ...signedHead, receipts, archived })),
     errors: [...errors, 'FUTURE_CURSOR'],
   },
   prove_log_entry: {

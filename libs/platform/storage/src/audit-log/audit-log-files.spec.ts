@@ -13,7 +13,6 @@ import { digest, toHex, type Hash } from '@concordat/protocol';
 import { platformError, MemoryFileSystem } from '../testing/memory-file-system';
 import { removeTemporaryFolders, temporaryFolder } from '../testing/temporary-folder';
 import { AuditLogFiles, type Retention } from './audit-log-files';
-import { LogArchive } from './log-archive';
 import { LogDamage } from './log-segment';
 
 afterAll(removeTemporaryFolders);
@@ -207,20 +206,15 @@ describe('audit log pruning', () => {
     expect((await bench.texts()).map((text) => (readEntry(text) as LogEntry).index)[0]).toBe(size);
   });
 
-  it('deletes entries from the long-term archive when they are too old or the archive exceeds its size limit', async () => {
-    bench = await begun(40);
-    for (const before of [12, 24]) await bench.log.prune({ ...retention, before, witnessed: 40 }, signer);
-    const indexes = async (): Promise<number[]> => (await bench.log.archive.kept(0, 100)).map(({ index }) => index);
-    const all = await indexes();
-    expect([all.slice(0, 3), bench.log.archive.receipts.length]).toEqual([[0, 4, 8], 2]);
-    await bench.log.archive.expire(12);
-    expect([await indexes(), bench.log.archive.receipts.length]).toEqual([all.slice(3), 1]);
-    await bench.log.archive.close();
-    const archive = await LogArchive.open(bench.folder, 1);
-    await archive.expire(0);
-    expect((await archive.kept(0, 100)).map(({ index }) => index)).toEqual(all.slice(-1));
-    await archive.close();
-    await bench.open();
+  it('refuses to delete a file that was altered', async () => {
+    bench = await begun(20);
+    const path = bench.files[0]!;
+    bench.disk.put(
+      path,
+      Buffer.from(Buffer.from(bench.disk.contents(path)).toString().replace('"from":2', '"from":9')),
+    );
+    await expect(bench.log.prune(retention, signer)).rejects.toBeInstanceOf(LogDamage);
+    expect(bench.files).toContain(path);
   });
 
   it('removes only entries that the cluster has confirmed, and only if they are old or the log is too large', async () => {

@@ -1,11 +1,15 @@
 import {
+  ArchiveProver,
   baseOf,
   FIRST,
   isChainError,
   LogChain,
   pruningReceipt,
   readEntry,
+  Repetitions,
   type ChainBase,
+  type EntryClass,
+  type LogEntry,
   type KeptEntry,
   type LogEvent,
   type PruningReceipt,
@@ -18,6 +22,7 @@ import { FailureLatch } from '../failure-latch';
 import { untilSynced, type FileSystem, type StorageFile } from '../file-system';
 import { nodeFileSystem } from '../node-file-system';
 import { listSegments, segmentName } from '../segment-names';
+import { hasExpired, type RetentionLimits } from './archive-catalog';
 import { LogArchive } from './log-archive';
 import { verifyBookmark, encodeBookmark } from './log-bookmark';
 import { encodeLine } from './log-line';
@@ -37,17 +42,11 @@ export interface AuditLogOptions {
 }
 
 /** The rules that determine which entries may be pruned. */
-export interface Retention {
-  /**
-   * Entries older than this time (milliseconds since 1970) may be pruned. Critical entries are kept until they are
-   * older than `criticalBefore`.
-   */
-  readonly before: number;
-  readonly criticalBefore: number;
-  /** The maximum total size of the files. Above it, the oldest files are pruned regardless of their age. */
-  readonly bytesMax: number;
+export interface Retention extends RetentionLimits {
   /** The number of entries covered by a log head that the members have ordered. Later entries are never pruned. */
   readonly witnessed: number;
+  /** Called for each entry that a size limit deletes before its retention time has ended. */
+  readonly onDroppedEarly?: (entryClass: EntryClass) => void;
 }
 
 /** The identity and signer with which the logger signs a pruning receipt. */
@@ -61,6 +60,10 @@ export interface PruningSigner {
 const PREFIX = 'entries';
 const PENDING_MAX = 65_536;
 const READ_BYTES = 1 << 20;
+/** One pruning ends after this many bytes of files, because it holds the entries to archive in memory. */
+const PRUNING_BYTES_MAX = 16 << 20;
+/** Above this number, old receipts are deleted. That rewrites the whole archive, so it must be rare. */
+const RECEIPTS_MAX = 256;
 
 /**
  * Stores an audit log in append-only files, one line per entry (Spec §12.6). A MAC binds each line to its position in
@@ -70,6 +73,7 @@ const READ_BYTES = 1 << 20;
 export class AuditLogFiles {
   private readonly latch = new FailureLatch();
   private readonly flushing = new Coalesced(() => this.write());
+  private readonly repetitions = new Repetitions();
   private pending: { readonly text: string; readonly previous: string }[] = [];
   private file: StorageFile | undefined;
   private durable: number;
@@ -94,7 +98,7 @@ export class AuditLogFiles {
     const { folder, hash, key, fileSystem } = options;
     fileSystem.createFolder(folder);
     const all = listSegments(fileSystem, folder, PREFIX);
-    const archive = await LogArchive.open(folder, undefined, all[0]?.number === 1).catch((error: unknown) => {
+    const archive = await LogArchive.open(folder, all[0]?.number === 1).catch((error: unknown) => {
       throw error instanceof StorageCorruption ? new LogDamage(error.path, 0, error.reason) : error;
     });
     try {
@@ -197,6 +201,20 @@ export class AuditLogFiles {
   }
 
   /**
+   * Returns at most `limit` archived entries from index `from`, with proofs for the log of `size` entries (default: the
+   * last receipt). Rejects with a RangeError if the log has no root for that size, or with a StorageFailure.
+   */
+  async readArchived(from: number, limit: number, size?: number): Promise<KeptEntry[]> {
+    const { receipts } = this.archive;
+    const found = await this.archive.kept(from, limit);
+    // A concurrent pruning may have deleted receipts that these proofs need.
+    if (receipts !== this.archive.receipts) return this.readArchived(from, limit, size);
+    const pruned = receipts.at(-1)?.value.size ?? 0;
+    const prover = this.proverFor(size ?? pruned);
+    return found.filter(({ index }) => index < pruned).map((kept) => prover.extend(kept));
+  }
+
+  /**
    * Rereads one file, a different one on each call, and compares it with the hashes in memory. Returns a LogDamage for
    * the first entry that differs. Rejects with a StorageFailure.
    */
@@ -206,7 +224,7 @@ export class AuditLogFiles {
   }
 
   /**
-   * Rereads all files, and the critical entries archived from pruned files. Returns a LogDamage for the first entry
+   * Rereads all files, and the entries archived from pruned files. Returns a LogDamage for the first entry
    * that differs. Rejects with a StorageFailure.
    */
   async verify(): Promise<LogDamage | undefined> {
@@ -249,18 +267,36 @@ export class AuditLogFiles {
   }
 
   /**
-   * Deletes the oldest files that `retention` allows, after archiving their critical entries. Returns the signed
-   * pruning receipt, if any file was deleted. Rejects with a StorageFailure.
+   * Deletes the oldest files that `retention` allows, after archiving their entries that are not routine. Returns the
+   * signed pruning receipt if any file was deleted; a further call may then delete more. Rejects with a LogDamage if
+   * one of those files was altered, or with a StorageFailure.
    */
   async prune(retention: Retention, signer: PruningSigner): Promise<Signed<PruningReceipt> | undefined> {
-    await this.archive.expire(retention.criticalBefore);
+    const { archive, chain } = this;
+    const receipt = await this.pruneFiles(retention, signer);
+    if (archive.receipts.length > RECEIPTS_MAX) await archive.deleteOldReceipts(this.proverFor(chain.tree.base.size));
+    for (const { entryClass } of await archive.expire(retention)) retention.onDroppedEarly?.(entryClass);
+    return receipt;
+  }
+
+  private proverFor(size: number): ArchiveProver {
+    const receipts = this.archive.receipts.map(({ value }) => value);
+    return new ArchiveProver(this.options.hash, this.chain.tree, receipts, size);
+  }
+
+  private async pruneFiles(retention: Retention, signer: PruningSigner): Promise<Signed<PruningReceipt> | undefined> {
     const count = await this.countToDrop(retention);
     const size = this.segments[count]?.first ?? 0;
     if (count === 0 || size === 0) return undefined;
     const { swarmId, log, signer: messageSigner, now: at } = signer;
     const receipt = pruningReceipt(swarmId, log, this.chain, { size, at }, messageSigner);
-    await this.archive.keep(receipt, await this.criticalBefore(size, retention.criticalBefore));
     const dropped = this.segments.slice(0, count);
+    // An entry that was altered to look routine would otherwise be deleted together with the trace of the alteration.
+    for (const segment of dropped) {
+      const altered = await this.checkSegment(segment);
+      if (altered !== undefined) throw altered;
+    }
+    await this.archive.keep(receipt, await this.selectForArchive(size, retention));
     this.segments = this.segments.slice(count);
     this.chain.tree.forget(size);
     const { fileSystem } = this.options;
@@ -285,6 +321,7 @@ export class AuditLogFiles {
       // Never prune the last file, which is still being written. Also keep any file with entries that no ordered log
       // head covers yet.
       if (at === this.segments.length - 1 || segment.end > witnessed) return at;
+      if (this.bytes - bytes >= PRUNING_BYTES_MAX) return at;
       const [last] = await this.read(segment.end - 1, 1);
       const entry = readEntry(last ?? '');
       if (!isOver && (typeof entry === 'string' || entry.at >= before)) return at;
@@ -293,18 +330,19 @@ export class AuditLogFiles {
     return 0;
   }
 
-  private async criticalBefore(size: number, since: number): Promise<KeptEntry[]> {
+  private async selectForArchive(size: number, retention: Retention): Promise<KeptEntry[]> {
     const { tree } = this.chain;
     const root = toHex(tree.root(size));
     const kept: KeptEntry[] = [];
     for (let at = tree.base.size; at < size;) {
       const texts = await this.read(at, size - at);
       for (const text of texts) {
-        // A substring search is cheaper than parsing every entry.
-        const entry = text.includes('"critical":true') ? readEntry(text) : '';
-        if (typeof entry !== 'string' && entry.critical && entry.at >= since)
-          kept.push({ size, root, index: at, path: tree.path(at, size).map(toHex), entry: text });
-        at++;
+        const index = at++;
+        const entry = JSON.parse(text) as LogEntry;
+        const entryClass = this.repetitions.classify(entry.event, entry.at);
+        if (hasExpired({ ...entry, entryClass }, retention)) continue;
+        if (entryClass === 'routine') retention.onDroppedEarly?.(entryClass);
+        else kept.push({ size, root, index, path: tree.path(index, size).map(toHex), entry: text });
       }
       if (texts.length === 0) throw new LogDamage(this.options.folder, at, 'the entry is missing');
     }

@@ -1,45 +1,49 @@
 import { join } from 'node:path';
 import {
-  isIncluded,
+  type ArchiveProver,
+  isProvenBy,
   keptShape,
-  readEntry,
   signedReceipt,
   type KeptEntry,
+  type LogEntry,
   type PruningReceipt,
 } from '@concordat/audit-log';
 import type { Signed } from '@concordat/guards';
-import { asciiBytes, utf8Bytes, utf8Text, type Hash } from '@concordat/protocol';
+import { asciiBytes, errorMessage, utf8Bytes, utf8Text, type Hash } from '@concordat/protocol';
+import { StorageCorruption, StorageFailure } from '../errors';
 import { FailureLatch } from '../failure-latch';
-import { openLevel, openOrRecreateLevel, type Level, writeDurably } from '../level';
+import { isLevelDamage, openLevel, openOrRecreateLevel, type Level, writeDurably } from '../level';
+import { ArchiveCatalog, type CatalogItem, type RetentionLimits } from './archive-catalog';
 
 const CACHE_BYTES = 1 << 20;
-/** The maximum number of critical entries that are archived from pruned files. */
-const KEPT_MAX = 100_000;
+/** The number of receipts that remain when old ones are deleted. An export contains this many. */
+export const RECENT_RECEIPTS = 16;
 const PAGE = 256;
 const BEGUN = asciiBytes('begun');
 const bookmarkKey = (name?: string): Uint8Array => asciiBytes(name === undefined ? 'bookmark' : `bookmark/${name}`);
 const keyOf = (sort: 'kept' | 'receipt', index: number): Uint8Array =>
   asciiBytes(`${sort}/${String(index).padStart(16, '0')}`);
 const rangeOf = (sort: 'kept' | 'receipt') => ({ gte: keyOf(sort, 0), lt: asciiBytes(`${sort}0`) });
-const atOf = (text: string): number => {
-  const entry = readEntry(text);
-  return typeof entry === 'string' ? 0 : entry.at;
-};
+const decodeKept = (bytes: Uint8Array): KeptEntry => keptShape(JSON.parse(utf8Text(bytes)), '');
+const decodeReceipt = (bytes: Uint8Array): Signed<PruningReceipt> => signedReceipt(JSON.parse(utf8Text(bytes)), '');
 const encode = (value: object): Uint8Array => utf8Bytes(JSON.stringify(value));
 
 /**
- * A LevelDB that stores the pruning receipts, and the critical entries of pruned log files. The database's lock also
- * prevents a second process from using the log's directory.
+ * A LevelDB that stores the pruning receipts, and the entries of pruned log files that are not routine. Each entry has
+ * a proof for one of the stored receipts. The database's lock also prevents a second process from using the log's
+ * directory.
  */
 export class LogArchive {
   private readonly latch = new FailureLatch();
+  private readonly catalog = new ArchiveCatalog();
+  /** The bytes that were deleted or replaced since the last compaction. */
+  private obsoleteBytes = 0;
 
   private constructor(
     private readonly level: Level,
     private known: readonly Signed<PruningReceipt>[],
     /** True if the audit log has ever had files. Missing files then mean damage, not a new log. */
     readonly isBegun: boolean,
-    private readonly keptMax: number,
   ) {}
 
   /**
@@ -47,12 +51,23 @@ export class LogArchive {
    * with a FolderInUse, a StorageCorruption or a StorageFailure. Rejects with a validation error if a stored receipt is
    * malformed.
    */
-  static async open(folder: string, keptMax = KEPT_MAX, canRecreate = false): Promise<LogArchive> {
+  static async open(folder: string, canRecreate = false): Promise<LogArchive> {
     const openArgs = [join(folder, 'archive'), CACHE_BYTES, folder] as const;
     const level = canRecreate ? (await openOrRecreateLevel(...openArgs)).level : await openLevel(...openArgs);
     const stored = await level.values(rangeOf('receipt')).all();
-    const receipts = stored.map((bytes) => signedReceipt(JSON.parse(utf8Text(bytes)), ''));
-    return new LogArchive(level, receipts, (await level.get(BEGUN)) !== undefined, keptMax);
+    const receipts = stored.map(decodeReceipt);
+    const archive = new LogArchive(level, receipts, (await level.get(BEGUN)) !== undefined);
+    await archive.loadCatalog().catch(async (error: unknown) => {
+      await level.close();
+      if (error instanceof StorageFailure && !isLevelDamage(error.cause)) throw error;
+      throw new StorageCorruption(level.location, 0, `an archived entry is unreadable: ${errorMessage(error)}`);
+    });
+    return archive;
+  }
+
+  /** The number of archived entries, and their size with their proofs. */
+  get usage(): Pick<ArchiveCatalog, 'count' | 'bytes'> {
+    return this.catalog;
   }
 
   /** The pruning receipts, oldest first. */
@@ -78,27 +93,31 @@ export class LogArchive {
   }
 
   /**
-   * Stores a pruning receipt and the critical entries of the pruned files, atomically and durably. Rejects with a
+   * Stores a pruning receipt and entries with proofs for that receipt, atomically and durably. Rejects with a
    * StorageFailure.
    */
   async keep(receipt: Signed<PruningReceipt>, entries: readonly KeptEntry[]): Promise<void> {
-    const puts = entries.map((entry) => ({
-      type: 'put' as const,
-      key: keyOf('kept', entry.index),
-      value: encode(entry),
-    }));
-    const put = { type: 'put' as const, key: keyOf('receipt', receipt.value.size), value: encode(receipt) };
-    await this.latch.runLater(this.level.location, 'index', () =>
-      writeDurably(this.level, (sync) => this.level.batch([...puts, put], sync)),
-    );
+    await this.store(entries, [{ key: keyOf('receipt', receipt.value.size), value: encode(receipt) }]);
     this.known = [...this.known, receipt];
   }
 
-  /** Returns at most `limit` archived critical entries, starting at index `from`. Rejects with a StorageFailure. */
+  /** Returns at most `limit` archived entries, starting at index `from`. Rejects with a StorageFailure. */
   async kept(from: number, limit: number): Promise<KeptEntry[]> {
     const range = { ...rangeOf('kept'), gte: keyOf('kept', from), limit };
     const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.values(range).all());
-    return stored.map((bytes) => keptShape(JSON.parse(utf8Text(bytes)), ''));
+    return stored.map(decodeKept);
+  }
+
+  /** Yields the archived entries from index `from` on, in pages. Rejects with a StorageFailure. */
+  async *pages(from = 0): AsyncGenerator<KeptEntry[]> {
+    for (let next = from; ;) {
+      const page = await this.kept(next, PAGE);
+      const last = page.at(-1);
+      if (last === undefined) return;
+      if (last.index < next) throw new RangeError(`entry ${String(last.index)} is stored under another index`);
+      yield page;
+      next = last.index + 1;
+    }
   }
 
   /**
@@ -106,42 +125,83 @@ export class LogArchive {
    * StorageFailure.
    */
   async findInvalidEntry(hash: Hash): Promise<KeptEntry | undefined> {
-    const roots = new Map(this.known.map(({ value }) => [value.size, value.root]));
-    for await (const bytes of this.level.values(rangeOf('kept'))) {
-      const entry = keptShape(JSON.parse(utf8Text(bytes)), '');
-      if (roots.get(entry.size) !== entry.root || !isIncluded(hash, entry)) return entry;
+    // One iterator reads one snapshot, so a concurrent pruning cannot separate entries from their receipts. In reverse
+    // order, the receipts come first.
+    const range = { gte: rangeOf('kept').gte, lt: rangeOf('receipt').lt, reverse: true };
+    const receipts: Signed<PruningReceipt>[] = [];
+    let invalid: KeptEntry | undefined;
+    for await (const [key, bytes] of this.level.iterator(range)) {
+      const kept = utf8Text(key).startsWith('kept/') ? decodeKept(bytes) : undefined;
+      if (kept === undefined) receipts.push(decodeReceipt(bytes));
+      else if (!isProvenBy(hash, receipts, kept)) invalid = kept;
     }
-    return undefined;
+    return invalid;
   }
 
   /**
-   * Deletes the archived entries that were logged before `since`, and the oldest entries that exceed the archive's
-   * limit. Rejects with a StorageFailure.
+   * Deletes the expired entries, and then those that exceed the size limit. Returns the latter. Rejects with a
+   * StorageFailure.
    */
-  async expire(since: number): Promise<void> {
-    const range = { ...rangeOf('kept'), reverse: true, limit: this.keptMax + 1 };
-    const newest = await this.latch.runLater(this.level.location, 'index', () => this.level.keys(range).all());
-    const beyond = newest[this.keptMax];
-    if (beyond !== undefined) await this.forget(Number(utf8Text(beyond).slice('kept/'.length)) + 1);
-    for (let page = await this.kept(0, PAGE); page.length > 0; page = await this.kept(0, PAGE)) {
-      const young = page.find(({ entry }) => atOf(entry) >= since);
-      if (young === page[0]) return;
-      await this.forget(young?.index ?? (page.at(-1)?.index ?? 0) + 1);
+  async expire(limits: RetentionLimits): Promise<readonly CatalogItem[]> {
+    await this.delete(this.catalog.expired(limits));
+    const excess = this.catalog.excess(limits.bytesMax);
+    await this.delete(excess);
+    // LevelDB frees space only when it compacts, and rarely compacts a range that gets no new keys.
+    if (this.obsoleteBytes > limits.bytesMax / 4) {
+      const { gte, lt } = rangeOf('kept');
+      await this.latch.runLater(this.level.location, 'index', () => this.level.compactRange(gte, lt));
+      this.obsoleteBytes = 0;
     }
+    return excess;
   }
 
-  /** Deletes the archived entries below an index, and the receipts that only those entries needed. */
-  private async forget(before: number): Promise<void> {
-    const [oldest] = await this.kept(before, 1);
-    const needed = oldest?.size ?? this.known.at(-1)?.value.size ?? 0;
-    await this.latch.runLater(this.level.location, 'index', async () => {
-      await this.level.clear({ ...rangeOf('kept'), lt: keyOf('kept', before) });
-      await this.level.clear({ ...rangeOf('receipt'), lt: keyOf('receipt', needed) });
-    });
-    this.known = this.known.filter(({ value }) => value.size >= needed);
+  /**
+   * Deletes all but the recent receipts, after `prover` has extended every proof to the last receipt. An interruption
+   * is harmless, because the old receipts remain until all new proofs are durable. Rejects with a StorageFailure.
+   */
+  async deleteOldReceipts(prover: ArchiveProver): Promise<void> {
+    for await (const page of this.pages()) await this.store(page.map((kept) => prover.extend(kept)));
+    this.obsoleteBytes += this.catalog.bytes;
+    this.known = this.known.slice(-RECENT_RECEIPTS);
+    const old = { ...rangeOf('receipt'), lt: keyOf('receipt', this.known[0]?.value.size ?? 0) };
+    await this.latch.runLater(this.level.location, 'index', () => this.level.clear(old));
   }
 
   close(): Promise<void> {
     return this.level.close();
+  }
+
+  private async loadCatalog(): Promise<void> {
+    for await (const page of this.pages()) this.addToCatalog(page);
+  }
+
+  private addToCatalog(entries: readonly KeptEntry[]): void {
+    for (const kept of entries)
+      this.catalog.set(JSON.parse(kept.entry) as LogEntry, Buffer.byteLength(JSON.stringify(kept)));
+  }
+
+  private async store(
+    entries: readonly KeptEntry[],
+    others: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[] = [],
+  ): Promise<void> {
+    const records = entries.map((kept) => ({ key: keyOf('kept', kept.index), value: encode(kept) }));
+    const puts = [...records, ...others].map((record) => ({ type: 'put' as const, ...record }));
+    await this.latch.runLater(this.level.location, 'index', () =>
+      writeDurably(this.level, (sync) => this.level.batch(puts, sync)),
+    );
+    this.addToCatalog(entries);
+  }
+
+  /** Deletes durably: an entry that came back after a power loss could refer to a deleted receipt. */
+  private async delete(items: readonly CatalogItem[]): Promise<void> {
+    if (items.length === 0) return;
+    const deletions = items.map(({ index }) => ({ type: 'del' as const, key: keyOf('kept', index) }));
+    await this.latch.runLater(this.level.location, 'index', () =>
+      writeDurably(this.level, (sync) => this.level.batch(deletions, sync)),
+    );
+    for (const item of items) {
+      this.catalog.delete(item);
+      this.obsoleteBytes += item.bytes;
+    }
   }
 }

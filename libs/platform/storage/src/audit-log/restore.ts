@@ -1,4 +1,4 @@
-import type { PruningReceipt } from '@concordat/audit-log';
+import type { KeptEntry, PruningReceipt } from '@concordat/audit-log';
 import type { Signed } from '@concordat/guards';
 import { equalBytes, leafHash, utf8Bytes, toHex } from '@concordat/protocol';
 import { AuditLogFiles, type AuditLogOptions } from './audit-log-files';
@@ -10,6 +10,8 @@ export interface WrittenLog {
   readonly receipts: readonly Signed<PruningReceipt>[];
   /** The texts of the entries. */
   readonly entries: readonly string[];
+  /** The archived entries, each with a proof for one of the receipts. */
+  readonly archive?: readonly KeptEntry[] | undefined;
 }
 
 /** The directory already contains a log that is not a prefix of the log being restored. */
@@ -34,8 +36,9 @@ export const endImport = (files: AuditLogFiles): Promise<void> => files.setBookm
  * added. Any existing log must be a prefix of the restored one. Rejects with an OtherLog if the directory contains a
  * newer or different log, and otherwise like `AuditLogFiles.open`.
  */
-export async function restoreAuditLog(options: AuditLogOptions, { receipts, entries }: WrittenLog): Promise<number> {
-  await restoreReceipts(options.folder, receipts);
+export async function restoreAuditLog(options: AuditLogOptions, log: WrittenLog): Promise<number> {
+  const { receipts, entries } = log;
+  await restoreArchive(options.folder, log);
   const files = await AuditLogFiles.open(options);
   try {
     const { chain } = files;
@@ -62,12 +65,16 @@ export async function restoreAuditLog(options: AuditLogOptions, { receipts, entr
   }
 }
 
-/** Stores the pruning receipts if the directory has no log yet. An existing log keeps its own receipts. */
-async function restoreReceipts(folder: string, receipts: readonly Signed<PruningReceipt>[]): Promise<void> {
+/** Stores the receipts and archived entries if the directory has no log yet. An existing log keeps its own. */
+async function restoreArchive(folder: string, { receipts, archive: entries = [] }: WrittenLog): Promise<void> {
   const archive = await LogArchive.open(folder);
   try {
     if (archive.isBegun) return;
-    for (const receipt of receipts.slice(archive.receipts.length)) await archive.keep(receipt, []);
+    for (const receipt of receipts.slice(archive.receipts.length))
+      await archive.keep(
+        receipt,
+        entries.filter(({ size }) => size === receipt.value.size),
+      );
   } finally {
     await archive.close();
   }

@@ -147,3 +147,30 @@ describe('inclusion proof of an audit log entry under a log head (the signed siz
     expect(verifyEntry(proof, genesis, primitives, heads)).toMatchObject({ holds: false });
   });
 });
+
+describe('an audit log file with archived entries', () => {
+  const keptAt = (index: number, size = 5) => ({
+    index,
+    size,
+    root: toHex(chain.tree.root(size)),
+    path: chain.tree.path(index, size).map(toHex),
+    entry: entries[index]!,
+  });
+  const file = { header: { ...header, receipts: [receipt], archived: 2 }, entries: entries.slice(5) };
+
+  it('is read back unchanged, and is valid', () => {
+    const written = { ...file, archive: [keptAt(1), keptAt(3)] };
+    expect(readLogText(logText(written))).toEqual(written);
+    expect(verifyLogFile(written, genesis, primitives)).toMatchObject({ holds: true, oldest: 5, archived: 2 });
+  });
+
+  it.each([
+    ['altered', [{ ...keptAt(3), entry: entries[3]!.replace('"from":4', '"from":1') }], 'does not match the root'],
+    ['proven for a root that no receipt has', [keptAt(3, 4)], 'does not match the root'],
+    ['repeated', [keptAt(1)], 'is repeated'],
+    ['missing', [], 'has 1 of 2 archived entries'],
+  ])('is invalid if one of them is %s', (_, rest, reason) => {
+    const verdict = verifyLogFile({ ...file, archive: [keptAt(1), ...rest] }, genesis, primitives);
+    expect(verdict).toEqual({ holds: false, reason: expect.stringContaining(reason) as string });
+  });
+});

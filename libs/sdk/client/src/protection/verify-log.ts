@@ -1,6 +1,9 @@
 import {
   baseOf,
   FIRST,
+  isProvenBy,
+  keptShape,
+  type KeptEntry,
   validateReceipts,
   readEntry,
   signedHead,
@@ -17,6 +20,7 @@ import {
 } from '@concordat/audit-log';
 import {
   hex,
+  integer,
   isSignedByItsKey,
   listOf,
   oneOf,
@@ -65,7 +69,11 @@ const headerShape = recordWith(
      */
     receipts: listOf(signedReceipt, RECEIPTS_MAX),
   },
-  chainField,
+  {
+    ...chainField,
+    /** The number of archived entries, which follow the header. Absent if there are none. */
+    archived: integer(1),
+  },
 );
 const proofShape = recordWith(
   {
@@ -82,6 +90,8 @@ const proofShape = recordWith(
 export interface LogFile {
   readonly header: Shaped<typeof headerShape>;
   readonly entries: readonly string[];
+  /** The tickets, changes, evidence and reports from the pruned part of the log, each with its inclusion proof. */
+  readonly archive?: readonly KeptEntry[];
 }
 
 /** The content of a valid audit log: it contains every entry that the logger wrote from index `oldest` up to `size`. */
@@ -91,6 +101,11 @@ export interface LogProof {
   readonly oldest: number;
   readonly size: number;
   readonly root: string;
+  /**
+   * The number of archived entries before `oldest`, if any. Each is proven to be part of the log, but nothing proves
+   * that the archive is complete.
+   */
+  readonly archived?: number;
   /**
    * Present if the log was restored from an export that lacked witnessed entries: the number of such restores. The
    * members' heads then no longer prove that the entries before the last gap are unchanged; only your `heads` do.
@@ -110,7 +125,19 @@ export interface EntryProof {
 }
 
 /** Formats an audit log for a file: one line of JSON for the header, and one for each entry. */
-export const logText = ({ header, entries }: LogFile): string => `${[JSON.stringify(header), ...entries].join('\n')}\n`;
+export const logText = ({ header, archive = [], entries }: LogFile): string =>
+  `${[JSON.stringify(header), ...archive.map(archivedLine), ...entries].join('\n')}\n`;
+
+/** An archived entry is written like any other, with the additional field `inclusion`. */
+const archivedLine = ({ entry, size, root, path }: KeptEntry): string =>
+  canonicalJson({ ...(JSON.parse(entry) as object), inclusion: { size, root, path } });
+
+function archivedIn(line: string, at: number): KeptEntry {
+  const name = `archive[${String(at)}]`;
+  const { inclusion, ...entry } = anyObject(JSON.parse(line), name);
+  const proof = anyObject(inclusion, `${name}.inclusion`);
+  return keptShape({ ...proof, index: entry['index'], entry: canonicalJson(entry) }, name);
+}
 
 /**
  * Parses an exported audit log, and converts each entry to canonical JSON. It verifies nothing; use
@@ -118,8 +145,12 @@ export const logText = ({ header, entries }: LogFile): string => `${[JSON.string
  */
 export const readLogText = (text: string): LogFile | DecisionRefusal =>
   shaped(() => {
-    const [first = '', ...entries] = valuesIn(text);
-    return { header: headerShape(parseExactly(first), ''), entries: entries.map(entryIn) };
+    const [first = '', ...rest] = valuesIn(text);
+    const header = headerShape(parseExactly(first), '');
+    const lines = rest.map(entryIn);
+    const { archived } = header;
+    if (archived === undefined) return { header, entries: lines };
+    return { header, archive: lines.slice(0, archived).map(archivedIn), entries: lines.slice(archived) };
   });
 
 /** Splits a file into its consecutive JSON texts. */
@@ -155,7 +186,7 @@ function entryIn(text: string, index: number): string {
  * logger's appointment was removed, or that the operator threshold was raised.
  */
 export const verifyLogFile = (
-  { header, entries }: LogFile,
+  { header, entries, archive = [] }: LogFile,
   genesis: Genesis,
   primitives: VerifierPrimitives,
   heads: KnownHeads = [],
@@ -170,11 +201,13 @@ export const verifyLogFile = (
     must(verdict.holds, verdict.holds ? '' : `entry ${String(verdict.index)}: ${verdict.reason}`);
     const { log, size, root } = head.value;
     must(verdict.size === size, `the log has ${String(verdict.size)} entries, but its head covers ${String(size)}`);
-    const gaps = entries.flatMap((text) => restoreGapIn(text) ?? []);
+    checkArchive(archive, header, primitives);
+    const gaps = [...archive.map(({ entry }) => entry), ...entries].flatMap((text) => restoreGapIn(text) ?? []);
     const error = validateGaps(log, gaps, base.size > 0);
     must(error === undefined, error ?? '');
     const { restores } = parseLogName(log);
-    return { holds: true, log, oldest: base.size, size, root, ...(restores > 0 && { restores, gaps }) };
+    const archived = archive.length > 0 && { archived: archive.length };
+    return { holds: true, log, oldest: base.size, size, root, ...archived, ...(restores > 0 && { restores, gaps }) };
   });
 
 /**
@@ -209,6 +242,21 @@ export const verifyEntry = (
     must(isIncluded, 'the Merkle proof in path does not show the entry at its index in the log');
     return { holds: true, log, size, root, entry: read };
   });
+
+function checkArchive(
+  archive: readonly KeptEntry[],
+  { receipts, archived = 0 }: LogFile['header'],
+  { hash }: VerifierPrimitives,
+): void {
+  must(archive.length === archived, `the log has ${String(archive.length)} of ${String(archived)} archived entries`);
+  for (const [at, kept] of archive.entries()) {
+    const name = `archived entry ${String(kept.index)}`;
+    must(kept.index > (archive[at - 1]?.index ?? -1), `${name} is repeated or out of order`);
+    must(isProvenBy(hash, receipts, kept), `${name} does not match the root of a pruning receipt`);
+    const entry = readEntry(kept.entry);
+    must(typeof entry !== 'string' && entry.index === kept.index, `${name} is malformed`);
+  }
+}
 
 function checkReceipts(
   receipts: readonly Signed<PruningReceipt>[],
