@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .answers import Json
-from .back_off import is_overload
+from .back_off import is_overload, retry_overloads
 from .connections import Connections
 from .errors import NotSent, SwarmError
 from .operations import OPERATIONS, http_call
@@ -118,7 +118,12 @@ class Members:
             asked = fields.get("timeout_ms", fields.get("wait_ms"))
             timeout = 5 + (0 if not route.waits else min(max(asked, 0), 60000) / 1000 if type(asked) is int else 30)
         once = body is not None and not route.idempotent
-        return self.ask(path, body, timeout, once, headers, spread, once or name in IDEMPOTENT_WRITES, signed)
+
+        def attempt(seconds: float) -> Any:
+            return self.ask(path, body, seconds, once, headers, spread, once or name in IDEMPOTENT_WRITES, signed)
+
+        # The callers repeat these writes themselves, because a request contains its deadline.
+        return attempt(timeout) if signed or "timeout_ms" in fields else retry_overloads(attempt, timeout)
 
     def ask(
         self,

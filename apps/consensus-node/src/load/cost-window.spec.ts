@@ -47,6 +47,14 @@ describe('a window for the cost of work in flight', () => {
     expect(outcomes).toEqual(['put', 'renewal']);
   });
 
+  it('admits one small call of an idle caller while it is full', async () => {
+    enter('heavy', 64);
+    enter('modest', 0.5);
+    enter('modest', 0.5);
+    await jest.advanceTimersByTimeAsync(0);
+    expect(outcomes).toEqual(['heavy', 'modest']);
+  });
+
   it('refuses a call of the caller with the most waiting calls when its queue is full', async () => {
     for (let index = 0; index <= WAITING_CALLS_MAX; index++) enter('heavy', 64);
     enter('modest', 1);

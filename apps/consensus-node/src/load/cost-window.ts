@@ -15,7 +15,10 @@ interface Request extends WaitingJob {
   readonly start: (release: Release) => void;
 }
 
+type Work = Pick<Request, 'flow' | 'cost'>;
+
 interface Hold {
+  readonly instance: string;
   readonly cost: number;
   readonly startMs: number;
   /** The cost in flight just after this work started. */
@@ -39,6 +42,7 @@ export class CostWindow {
   private readonly queue: CallQueue<Request>;
   /** Oldest first. */
   private readonly holds = new Set<Hold>();
+  private readonly holdsByInstance = new Map<string, number>();
   private inFlight = 0;
   private limit: number;
   private unloadedMs = Infinity;
@@ -57,7 +61,7 @@ export class CostWindow {
 
   /** Waits until the cost fits. Rejects with OVERLOADED. */
   enter({ flow, refuseAtMs }: Job, cost: number): Promise<Release> {
-    if (this.queue.size === 0 && this.fits({ flow, cost })) return Promise.resolve(this.hold(cost));
+    if (this.queue.size === 0 && this.fits({ flow, cost })) return Promise.resolve(this.hold({ flow, cost }));
     return new Promise((start, refuse) => {
       this.queue.push({ flow, refuseAtMs, cost, start, refuse });
       this.serve();
@@ -75,8 +79,11 @@ export class CostWindow {
     }
   }
 
-  private fits({ flow: [priority], cost }: Pick<Request, 'flow' | 'cost'>): boolean {
-    const reserve = priority === 'urgent' ? this.limits.least : 0;
+  /** Renewals, and a small call of a caller with nothing in flight, need not wait until other work ends. */
+  private fits({ flow: [priority, , , instance], cost }: Work): boolean {
+    const { least } = this.limits;
+    const isModest = cost <= least / 16 && !this.holdsByInstance.has(instance);
+    const reserve = (priority === 'urgent' ? least : 0) + (isModest ? least / 4 : 0);
     return this.holds.size === 0 || this.inFlight + cost <= this.limit + reserve;
   }
 
@@ -90,15 +97,16 @@ export class CostWindow {
       const request = this.queue.shift((next) => this.fits(next));
       if (request === undefined) break;
       this.queue.charge(request.flow, request.cost);
-      request.start(this.hold(request.cost));
+      request.start(this.hold(request));
     }
     this.queue.startSweeping();
   }
 
-  private hold(cost: number): Release {
+  private hold({ flow: [, , , instance], cost }: Work): Release {
     this.inFlight += cost;
-    const hold = { cost, startMs: performance.now(), inFlight: this.inFlight };
+    const hold = { instance, cost, startMs: performance.now(), inFlight: this.inFlight };
     this.holds.add(hold);
+    this.count(instance, 1);
     return (isComplete) => {
       this.end(hold, isComplete);
       this.serve();
@@ -109,6 +117,13 @@ export class CostWindow {
     if (!this.holds.delete(hold)) return;
     if (isMeasured) this.adapt(hold, performance.now() - hold.startMs);
     this.inFlight -= hold.cost;
+    this.count(hold.instance, -1);
+  }
+
+  private count(instance: string, more: 1 | -1): void {
+    const holds = (this.holdsByInstance.get(instance) ?? 0) + more;
+    if (holds === 0) this.holdsByInstance.delete(instance);
+    else this.holdsByInstance.set(instance, holds);
   }
 
   private adapt({ cost, inFlight }: Hold, latencyMs: number): void {

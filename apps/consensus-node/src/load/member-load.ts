@@ -12,6 +12,7 @@ import { TimeSlices } from './time-slices';
 export const QUEUE_WAIT_MS = { normal: 2_000, urgent: 2_000, peer: 400 } as const;
 /** How long a member counts as overloaded after it has refused a call. */
 const OVERLOADED_MS = 1_000;
+const COST_IN_FLIGHT = { least: 256, first: 1_024, most: 8_192 };
 const SELF: CallSource = { client: '', instance: '' };
 
 /** Returns the job of a call that arrives now. It waits for at most half of the call's own timeout. */
@@ -29,9 +30,9 @@ export function createJob(
 export class MemberLoad {
   readonly thread = new TimeSlices(() => this.onRefused('thread'));
   /** The requests that this member has submitted, and that are not executed yet. For the unit, see `costs.ts`. */
-  readonly ordering = new CostWindow({ least: 256, first: 1_024, most: 8_192 }, () => this.onRefused('ordering'));
+  readonly ordering = new CostWindow(COST_IN_FLIGHT, () => this.onRefused('ordering'));
   /** The results that other members are computing and signing for this member's callers, in the same unit. */
-  readonly rounds = new CostWindow({ least: 512, first: 1_024, most: 8_192 }, () => this.onRefused('rounds'));
+  readonly rounds = new CostWindow(COST_IN_FLIGHT, () => this.onRefused('rounds'));
   /** The calls that are reading stored decisions. Each costs 1. */
   readonly disk = new CostWindow({ least: 4, first: 4, most: 4 }, () => this.onRefused('disk'));
   private refusedMs = -Infinity;

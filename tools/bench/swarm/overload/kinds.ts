@@ -1,6 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import type { SwarmClient } from '@concordat/client';
+import { RefusedRequest, type SwarmClient } from '@concordat/client';
+import { nativeHash, signatureSuite } from '@concordat/crypto';
+import { type Genesis, swarmId } from '@concordat/protocol';
+import { signKeepAlive } from '@concordat/shared-state';
 import { WebSocket } from 'ws';
 import { VALUE } from '../measured-swarm';
 
@@ -19,7 +22,7 @@ export interface Kind {
   /** The number of clients among which the calls are divided. Default: 4. */
   readonly clients?: number;
   /** `url` is the address of the client's member. */
-  readonly prepare: (client: SwarmClient, url: string) => Call | Promise<Call>;
+  readonly prepare: (client: SwarmClient, url: string, genesis: Genesis) => Call | Promise<Call>;
 }
 
 const { prefix } = JOBS;
@@ -61,6 +64,21 @@ async function snapshot(client: SwarmClient): Promise<Call> {
 async function renew(client: SwarmClient): Promise<Call> {
   const leases = [await client.state.grant(60_000)];
   return () => client.call('renew_leases', { leases });
+}
+
+/** Misuses the priority of keep-alives. All members verify each of them, although its signer has no lease. */
+function keepAlive(client: SwarmClient, _: string, genesis: Genesis): Call {
+  const suite = signatureSuite(genesis.table.signatureScheme);
+  const { publicKey, privateKey } = suite.generate();
+  const signed = signKeepAlive(
+    { hash: nativeHash, swarmId: swarmId(nativeHash, genesis) },
+    { publicKey, sign: suite.prepareSigner(privateKey) },
+    { leases: [1], counter: 1, expires_at: 0 },
+  );
+  return () =>
+    client.call('keep_alive', signed).catch((error: unknown) => {
+      if (!(error instanceof RefusedRequest && error.code === 'NO_RENEWAL_QUORUM')) throw error;
+    });
 }
 
 const peerRound: Kind['prepare'] = (client) => () => {
@@ -125,4 +143,5 @@ export const KINDS: Readonly<Record<string, Kind>> = {
         state.put(`large/${count % 50}`, LARGE_VALUE),
   },
   renew: { from: 64, over: 'nats', keyless: true, prepare: renew },
+  'keep-alive': { from: 32, over: 'nats', prepare: keepAlive },
 };

@@ -98,7 +98,11 @@ async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): 
   const calls = await Promise.all(
     Array.from({ length: kind.clients ?? 4 }, async (_, index) => {
       const keyless = kind.keyless && { genesis: undefined, swarm: swarm.genesis.swarm };
-      return kind.prepare(await connectClient({ servers: serversOf(index), ...keyless }), swarm.member(index).url);
+      return kind.prepare(
+        await connectClient({ servers: serversOf(index), ...keyless }),
+        swarm.member(index).url,
+        swarm.genesis,
+      );
     }),
   );
   const options = { servers: serversOf(1), genesis: genesisToJson(swarm.genesis) };

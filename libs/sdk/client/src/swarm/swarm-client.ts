@@ -16,6 +16,7 @@ import type { CallOptions } from '../state/types';
 import { UnsignedChannel } from '../state/unsigned-channel';
 import { SwarmChanges } from '../changes/swarm-changes';
 import { SwarmTickets } from '../tickets/swarm-tickets';
+import { retryOverloads } from './back-off';
 import { SwarmBallots } from './ballots';
 import { parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
 import { Envelopes, type Placed } from './envelopes';
@@ -255,7 +256,11 @@ export class SwarmClient extends Closable {
    * values in it are `JsonText` objects. Rejects with a TypeError if the transport does not support the operation.
    */
   call<N extends CallName>(name: N, ...rest: CallArguments<N, Partial<LinkOptions>>): Promise<AnswerOf<N>> {
-    return call(this.parts.link, name, ...rest);
+    const [request, options] = rest;
+    return retryOverloads(options?.timeoutMs ?? ANSWER_MS, options?.signal, (leftMs) => {
+      const limits = leftMs === undefined ? options : { ...options, timeoutMs: leftMs };
+      return call(this.parts.link, name, ...([request, limits] as typeof rest));
+    });
   }
 
   /**

@@ -3,12 +3,12 @@ import { ANSWER_MS } from '@concordat/api/routes';
 import { type JsonText, writeJson } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
-import { backOffMs, isOverload } from './back-off';
+import { retryOverloads } from './back-off';
 import { isJsonObject } from './links/answer-body';
 import { UnknownOutcomeError, UnreachableError } from './errors';
 import type { SwarmLink } from './links/link';
 import { SendWindow } from './send-window';
-import { pause, PAUSE_MS, SLACK_MS, TIMEOUT_MS, unlessAborted } from './waiting';
+import { SLACK_MS, TIMEOUT_MS, unlessAborted } from './waiting';
 import { asWriteFailure, isRefusal } from './write-outcome';
 
 /** All fields of a proposal except its value. */
@@ -66,19 +66,10 @@ export class UnsignedProposals {
    * Submits a value. The value is never resent if a member may have accepted it, because it could then be decided
    * twice.
    */
-  async propose(value: JsonText, terms: Terms, signal: AbortSignal | undefined): Promise<AnswerOf<'propose'>> {
-    const endMs = performance.now() + (terms.timeout_ms ?? TIMEOUT_MS);
-    for (let current = terms; ;) {
-      try {
-        return await this.attempt(value, current, signal);
-      } catch (thrown) {
-        const leftMs = endMs - performance.now();
-        const pauseMs = backOffMs(thrown, PAUSE_MS.first, leftMs);
-        if (!isOverload(thrown) || leftMs - pauseMs < TIMEOUT_MIN_MS) throw thrown;
-        current = { ...terms, timeout_ms: Math.floor(leftMs - pauseMs) };
-        await pause(pauseMs, signal);
-      }
-    }
+  propose(value: JsonText, terms: Terms, signal: AbortSignal | undefined): Promise<AnswerOf<'propose'>> {
+    return retryOverloads(terms.timeout_ms ?? TIMEOUT_MS, signal, (leftMs) =>
+      this.attempt(value, leftMs === undefined ? terms : { ...terms, timeout_ms: leftMs }, signal),
+    );
   }
 
   private async attempt(value: JsonText, terms: Terms, signal: AbortSignal | undefined): Promise<AnswerOf<'propose'>> {
