@@ -1,3 +1,6 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { connect } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { metric } from './testing/metrics';
@@ -20,21 +23,16 @@ describe.each(['pbft', 'hotstuff'] as const)('a %s swarm in which 800 readers li
     await Promise.all(Array.from({ length: 1_000 }, (_, index) => state.put(`jobs/${index}`, 'x'.repeat(100))));
     const lock = await state.lock('deploy', { ttlMs: TTL_MS });
     const endMs = performance.now() + 2 * TTL_MS;
-    const outcomes = new Set<string>();
-    const read = async (_: unknown, index: number): Promise<void> => {
-      while (performance.now() < endMs) {
-        const response = await fetch(`${swarm.member(index % 4).url}/api/v1/state/keys?prefix=jobs/`);
-        await response.arrayBuffer();
-        outcomes.add(`${response.status} ${response.headers.get('retry-after')}`);
-      }
-    };
+    const urls = swarm.members.map(({ url }) => `${url}/api/v1/state/keys?prefix=jobs/`);
+    // The readers have their own process, so that they do not delay the lock's holder.
+    const args = [join(__dirname, 'testing/busy-readers.mjs'), String(READERS), String(2 * TTL_MS), ...urls];
     const write = async (): Promise<void> => {
       while (performance.now() < endMs) await state.put('progress', 'x');
     };
     try {
-      await Promise.all([write(), ...Array.from({ length: READERS }, read)]);
-      expect(lock.signal.aborted).toBe(false);
-      expect([...outcomes].filter((outcome) => outcome !== '429 1')).toEqual(['200 null']);
+      const [{ stdout }] = await Promise.all([promisify(execFile)(process.execPath, args), write()]);
+      expect(lock.signal.reason).toBeUndefined();
+      expect(stdout.split('\n').filter((outcome) => outcome !== '429 1')).toEqual(['200 null']);
       for (const member of swarm.members)
         expect(await metric(member, 'state_unordered_reads_total{result="no_quorum"}')).toBe(0);
     } finally {

@@ -31,6 +31,7 @@ import { DecisionPublisher } from './start/decision-publisher';
 import { MemberDrain } from './start/member-drain';
 import { MemberRunner } from './start/member-runner';
 import { memberProvider, tracesProvider } from './start/member.providers';
+import { NewConnections } from './start/new-connections';
 import { PeriodicChecks } from './start/periodic-checks';
 import { WebSockets } from './start/web-sockets';
 
@@ -87,6 +88,7 @@ import { WebSockets } from './start/web-sockets';
     // The providers with lifecycle hooks. Their order in this list has no effect.
     MemberRunner,
     WebSockets,
+    NewConnections,
     DecisionPublisher,
     PeriodicChecks,
     { provide: DRAIN, useClass: MemberDrain },

@@ -71,7 +71,7 @@ export const UNORDERED_READS = [
   mutant(
     'read-range-ignores-later-keys',
     'The range of a page accounts for the keys after it.',
-    [EVALUATION, 'more ? last.revision : ', ''],
+    [EVALUATION, 'Math.max(moreSince, ', 'Math.max('],
     [EVALUATION, TRUE_RANGE],
   ),
   mutant(

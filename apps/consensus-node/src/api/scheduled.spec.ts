@@ -39,6 +39,17 @@ describe("calls on a member's main thread", () => {
     await calls;
   });
 
+  it('get less time, but still some, while connections keep arriving', async () => {
+    const list = listing(1);
+    const calls = Promise.all(Array.from({ length: 90 }, () => list({}, from('a'))));
+    for (let turn = 0; turn < 16; turn++) {
+      member.load.thread.shortenNextSlice();
+      await nextTurn();
+    }
+    expect(nowMs).toBe(2 * SLICE_MS);
+    await calls;
+  });
+
   it('do not wait behind the backlog of another caller at the same address', async () => {
     const list = listing(10);
     const backlog = Promise.all(Array.from({ length: 50 }, () => list({}, from('heavy'))));

@@ -39,6 +39,8 @@ const SMOOTHING = 1 / 16;
  * Like delay-based congestion control, the limit follows the latency, so it suits slow machines and distant members.
  */
 export class CostWindow {
+  /** The latest time, from `performance.now()`, at which a call was waiting. */
+  backlogAtMs = -Infinity;
   private readonly queue: CallQueue<Request>;
   /** Oldest first. */
   private readonly holds = new Set<Hold>();
@@ -89,6 +91,7 @@ export class CostWindow {
 
   private serve(): void {
     if (this.queue.size === 0) return;
+    this.backlogAtMs = performance.now();
     for (const hold of this.holds) {
       if (performance.now() - hold.startMs < HOLD_MS_MAX) break;
       this.end(hold, true);

@@ -10,8 +10,8 @@ import { TimeSlices } from './time-slices';
  * member gives its peers 1 s for a round. A refusal must arrive earlier than that.
  */
 export const QUEUE_WAIT_MS = { normal: 2_000, urgent: 2_000, peer: 400 } as const;
-/** How long a member counts as overloaded after it has refused a call. */
-const OVERLOADED_MS = 1_000;
+/** How long a member counts as overloaded after a backlog. It exceeds the duration of a read round. */
+const OVERLOADED_MS = 1_500;
 const COST_IN_FLIGHT = { least: 256, first: 1_024, most: 8_192 };
 const SELF: CallSource = { client: '', instance: '' };
 
@@ -47,9 +47,10 @@ export class MemberLoad {
     return this.thread.current ?? createJob('');
   }
 
-  /** True if calls wait for other members, or if one was just refused. A timeout is then probably caused by load. */
+  /** True if calls have just waited for other members, or were refused. Load is then the probable cause of a timeout. */
   get isOverloaded(): boolean {
-    return this.ordering.waiting + this.rounds.waiting > 0 || performance.now() - this.refusedMs < OVERLOADED_MS;
+    const latestMs = Math.max(this.ordering.backlogAtMs, this.rounds.backlogAtMs, this.refusedMs);
+    return performance.now() - latestMs < OVERLOADED_MS;
   }
 
   /** Waits for a result, and then for the running call's next step. One event can end the waits of thousands of calls. */

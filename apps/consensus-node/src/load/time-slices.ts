@@ -7,6 +7,7 @@ interface Step extends WaitingJob {
 
 /** The time that callers get in each turn of the event loop. The replica host gets as much. */
 export const SLICE_MS = 4;
+const SHORT_SLICE_MS = SLICE_MS / 16;
 const CREDIT_MS = 20;
 /**
  * A caller is charged at most this multiple of the operation's average step. A pause of the whole process, such as a
@@ -31,6 +32,7 @@ export class TimeSlices {
   private readonly queue: CallQueue<Step>;
   private readonly averageMs = new Map<string, number>();
   private leftMs = SLICE_MS;
+  private nextSliceMs = SLICE_MS;
   private isServing = false;
   private isRefilling = false;
 
@@ -50,6 +52,11 @@ export class TimeSlices {
   /** Waits for a further step of a call that has waited for something else. Never rejects. */
   resume(job: Job): Promise<void> | undefined {
     return this.current === job ? undefined : this.wait(job, Infinity);
+  }
+
+  /** Gives callers less time in the next turn of the event loop, because other work needs many turns. */
+  shortenNextSlice(): void {
+    this.nextSliceMs = SHORT_SLICE_MS;
   }
 
   private wait(job: Job, refuseAtMs: number): Promise<void> {
@@ -91,7 +98,8 @@ export class TimeSlices {
     this.isRefilling = true;
     setImmediate(() => {
       this.isRefilling = false;
-      this.leftMs = Math.min(SLICE_MS, this.leftMs + SLICE_MS);
+      this.leftMs = Math.min(SLICE_MS, this.leftMs + this.nextSliceMs);
+      this.nextSliceMs = SLICE_MS;
       if (!this.isServing) this.serve();
     });
   }

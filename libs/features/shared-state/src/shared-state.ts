@@ -198,7 +198,9 @@ export class SharedState implements StateView {
   }
 
   evaluate(questions: readonly ReadQuestion[]): Evaluation[] {
-    const last = { revision: this.revision, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
+    const nextKey = (prefix: string, after: string): number =>
+      this.keys.list({ prefix, after, limit: 1, keys_only: true }).entries[0]?.revision ?? this.revision;
+    const last = { nextKey, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
     const roundLimit = new WorkLimit('batch');
     return questions.map(({ reads }) => {
       const workLimits = [new WorkLimit('envelope'), roundLimit];

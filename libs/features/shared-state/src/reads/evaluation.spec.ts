@@ -70,6 +70,15 @@ describe('a member that answers reads locally, without consensus', () => {
     expect(evaluate(bench, ...READS, { op: 'get', key: 'absent' }).since).toBe(5);
   });
 
+  it('reports a full page of a list as unchanged despite later writes to other keys', () => {
+    const bench = new Bench();
+    bench.batch('operator', [put('a/1'), put('a/2'), put('a/3'), put('b')]);
+    expect(evaluate(bench, { op: 'list', prefix: 'a/', limit: 1 })).toMatchObject({
+      results: [{ more: true }],
+      since: 2,
+    });
+  });
+
   it('never changes the state, even if the request contains a write', () => {
     const bench = new Bench();
     bench.batch('operator', WRITES.slice(0, 5));

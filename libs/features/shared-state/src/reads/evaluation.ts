@@ -14,8 +14,9 @@ export interface Evaluation {
  * start at the restored revision.
  */
 export interface LastChanges {
-  readonly revision: number;
   readonly keyDeleted: number;
+  /** Returns the latest change to the first key with this prefix that follows the key `after`. */
+  readonly nextKey: (prefix: string, after: string) => number;
   /** The latest change to anything other than keys. */
   readonly other: number;
 }
@@ -32,8 +33,9 @@ export function unchangedSince(read: UnorderedRead, result: object, last: LastCh
       return (result as Outcomes['get']).entry?.revision ?? last.keyDeleted;
     case 'list': {
       const { entries, more } = result as Outcomes['list'];
-      // `more` depends on a key outside the page, which any write may have created.
-      return more ? last.revision : Math.max(last.keyDeleted, ...entries.map(({ revision }) => revision));
+      // `more` has been true at least since the key after the page was written.
+      const moreSince = more ? last.nextKey(read.prefix, entries.at(-1)?.key ?? '') : 0;
+      return Math.max(moreSince, last.keyDeleted, ...entries.map(({ revision }) => revision));
     }
     case 'get_ticket':
       return (result as Outcomes['get_ticket']).ticket.revision;

@@ -1,0 +1,15 @@
+// `node busy-readers.mjs READERS DURATION_MS URL...` requests the URLs continuously, and prints each distinct pair of
+// status and `Retry-After` on one line.
+const [readers, durationMs, ...urls] = process.argv.slice(2);
+const endMs = performance.now() + Number(durationMs);
+const outcomes = new Set();
+await Promise.all(
+  Array.from({ length: Number(readers) }, async (_, index) => {
+    while (performance.now() < endMs) {
+      const response = await fetch(String(urls[index % urls.length]));
+      await response.arrayBuffer();
+      outcomes.add(`${response.status} ${response.headers.get('retry-after')}`);
+    }
+  }),
+);
+process.stdout.write([...outcomes].join('\n'));
