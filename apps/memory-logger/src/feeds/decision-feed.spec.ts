@@ -70,6 +70,7 @@ function feedOf(answers: Readonly<Record<string, Told>>, next = 1) {
   const events: LogEvent[] = [];
   const failures: string[] = [];
   const places: FeedPosition[] = [];
+  const questions: unknown[] = [];
   const clock = { ms: 0 };
   const feed = new DecisionFeed(
     {
@@ -77,7 +78,8 @@ function feedOf(answers: Readonly<Record<string, Told>>, next = 1) {
       monotonicMs: () => clock.ms,
       settle: (place) => Promise.resolve(void places.push(place)),
       follower: { epochs: new Epochs(nativeHash, table), catchUp: () => Promise.resolve() },
-      ask: (_, __, { node = '' } = {}) => {
+      ask: (_, question, { node = '' } = {}) => {
+        questions.push(question);
         const answer = answers[node];
         return answer === undefined ? Promise.reject(new Error('away')) : Promise.resolve(answer);
       },
@@ -85,7 +87,7 @@ function feedOf(answers: Readonly<Record<string, Told>>, next = 1) {
     },
     { next, time: 0 },
   );
-  return { feed, events, failures, places, clock };
+  return { feed, events, failures, places, clock, questions };
 }
 const told = (decisions: readonly object[], executed = 9, oldest = 1): Told => ({ executed, oldest, decisions });
 const logged = (at: number, batch: Digest | string): LogEvent => ({
@@ -187,6 +189,15 @@ it('the audit logger catches up with members that keep pruning while one member 
   await feed.pull();
   expect(events).toMatchObject([{ from: 1, through: 4 }, { from: 5, through: 8 }, { sequence: 9 }]);
   expect(feed.isBehind).toBe(false);
+});
+
+it('the audit logger requests fewer decisions after a failed request, and more after each quick response', async () => {
+  const answers: Record<string, Told> = {};
+  const { feed, questions } = feedOf(answers);
+  await feed.pull();
+  answers[''] = told([], 0);
+  for (let pulls = 0; pulls < 6; pulls++) await feed.pull();
+  expect(questions).toMatchObject([256, 16, 32, 64, 128, 256, 256].map((limit) => ({ limit })));
 });
 
 describe('a request that sets limits', () => {

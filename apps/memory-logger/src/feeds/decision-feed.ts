@@ -35,10 +35,16 @@ export interface DecisionFeedOptions {
   readonly onFailed: (reason: string) => void;
 }
 
+/**
+ * The range of the number of decisions per request. A busy member may need longer than the request timeout for a large
+ * page. The feed therefore uses the smallest page after a failure, and doubles the page after each quick response.
+ */
+const PAGE = { min: 16, max: 256, quickMs: 500 };
+
 const answerSchema = z.looseObject({
   executed: z.number().int().min(0),
   oldest: z.number().int().min(1),
-  decisions: z.array(z.unknown()).max(256),
+  decisions: z.array(z.unknown()).max(PAGE.max),
   operator_envelopes: z
     .array(z.object({ sequence: z.number(), index: z.number().int(), envelope: z.string(), path: z.array(z.string()) }))
     .default([]),
@@ -63,6 +69,7 @@ export class DecisionFeed {
   private next: number;
   private time: number;
   private done: number;
+  private limit = PAGE.max;
   /** The last executed sequence that a member has reported. */
   private executed = 0;
   /**
@@ -98,11 +105,14 @@ export class DecisionFeed {
   async pull(): Promise<boolean> {
     const before = this.next;
     try {
+      const startMs = this.options.monotonicMs();
       const answer = await this.fetchDecisions();
+      if (this.options.monotonicMs() - startMs < PAGE.quickMs) this.limit = Math.min(2 * this.limit, PAGE.max);
       this.executed = answer.executed;
       if (answer.decisions.length > 0) await this.verifyAndLog(answer);
       else if (answer.executed >= this.next) await this.askAllMembers();
     } catch (error) {
+      this.limit = PAGE.min;
       this.options.onFailed(errorMessage(error));
     }
     return this.next > before;
@@ -110,7 +120,11 @@ export class DecisionFeed {
 
   private async fetchDecisions(node?: string): Promise<Answer> {
     return answerSchema.parse(
-      await this.options.ask('cluster.decisions', { from: this.next }, node === undefined ? {} : { node }),
+      await this.options.ask(
+        'cluster.decisions',
+        { from: this.next, limit: this.limit },
+        node === undefined ? {} : { node },
+      ),
     );
   }
 
