@@ -1,4 +1,5 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type NatsServer, startNatsServer } from '@concordat/nats';
@@ -18,12 +19,10 @@ const SAMPLES = 360;
 const SAMPLE_INTERVAL_MIN_MS = 5_000;
 const MINUTES_MAX = 7 * 24 * 60;
 
-/**
- * The memory options of a deployment, except `--initial-old-space-size`. With that option, a process with little load
- * collects old garbage so rarely that the garbage would look like a leak.
- */
+const LIVE_HEAP = join(ROOT, 'tools/bench/endurance/live-heap.cjs');
+/** The memory options of a deployment, as far as the environment can set them. */
 const MEMORY = {
-  NODE_OPTIONS: '--max-semi-space-size=4',
+  NODE_OPTIONS: `--max-semi-space-size=4 --require ${JSON.stringify(LIVE_HEAP)}`,
   MALLOC_MMAP_THRESHOLD_: '65536',
   MALLOC_TRIM_THRESHOLD_: '131072',
 };
@@ -34,6 +33,7 @@ interface Setup {
   readonly durationMs: number;
   readonly disruptionIntervalMs: number;
   readonly broker: NatsServer;
+  /** The temporary directory for the broker's streams and the measured heap sizes. */
   readonly storeDir: string;
 }
 
@@ -65,7 +65,7 @@ async function endure(swarm: Swarm, connectClient: ConnectClient, setup: Setup):
   const samples: Sample[] = [];
   const takeSample = async (): Promise<void> => {
     const resources = measureResources(
-      [...services, { name: 'broker', pid: setup.broker.pid }],
+      [...services, { name: 'broker', pid: setup.broker.pid }, { name: 'clients', pid: process.pid }],
       [
         ...services.map(
           ({ name }) => [name, join(swarm.folder, name, name === 'validator' ? 'proofs' : 'data')] as const,
@@ -74,6 +74,7 @@ async function endure(swarm: Swarm, connectClient: ConnectClient, setup: Setup):
           ([name, path]) => [`stream ${name}`, path] as const,
         ),
       ],
+      setup.storeDir,
     );
     const sample: Sample = { atMs: run.elapsedMs, ...resources, latency: workload.takeLatencies() };
     samples.push(sample);
@@ -109,9 +110,10 @@ export async function main(minutes = '60', engine = 'pbft', seconds = '60'): Pro
   if (engine !== 'pbft' && engine !== 'hotstuff')
     throw new Error(`there is no engine "${engine}". Pass pbft or hotstuff.`);
   if (process.platform !== 'linux') throw new Error('this benchmark reads /proc. Run it on Linux.');
-  // Members and guards inherit the environment.
-  Object.assign(process.env, MEMORY);
   const storeDir = mkdtempSync(join(tmpdir(), 'concordat-endurance-'));
+  // Members and guards inherit the environment. The clients run in this process.
+  Object.assign(process.env, MEMORY, { LIVE_HEAP_DIR: storeDir });
+  createRequire(LIVE_HEAP)(LIVE_HEAP);
   try {
     const broker = await startNatsServer({ binary: natsServerBinary(), storeDir });
     const passed = await withSwarm({ engine, broker, environment: MEMBER_LIMITS }, (swarm, connectClient) =>

@@ -1,13 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import type { Sample } from '../../../e2e/src/testing/endurance/levels';
 
 const MIB = 1024 * 1024;
-
-setFlagsFromString('--expose-gc');
-const collectGarbage = runInNewContext('gc') as () => void;
 
 interface NamedProcess {
   readonly name: string;
@@ -34,25 +29,25 @@ function bytesIn(path: string): number {
   return pathsIn(path).reduce((sum, [, child]) => sum + bytesIn(child), 0);
 }
 
-/** Measures processes, directories, and the clients, which run in this process. */
+/** Measures processes and directories. `heapDir` contains the files of live-heap.cjs. */
 export function measureResources(
   processes: readonly NamedProcess[],
   folders: readonly (readonly [name: string, path: string])[],
+  heapDir: string,
 ): Omit<Sample, 'atMs' | 'latency'> {
   const memory: Record<string, number> = {};
+  const heap: Record<string, number> = {};
   const files: Record<string, number> = {};
   for (const { name, pid } of processes) {
     const status = unlessGone(() => readFileSync(`/proc/${String(pid)}/status`, 'utf8'));
     const kibibytes = /^VmRSS:\s+(\d+)/m.exec(status ?? '')?.[1];
     if (kibibytes === undefined) continue;
-    memory[name] = Number(kibibytes) / 1024;
+    // The resident memory of this process would mostly show the bundler that loaded the benchmark.
+    if (pid !== process.pid) memory[name] = Number(kibibytes) / 1024;
     files[name] = pathsIn(`/proc/${String(pid)}/fd`).length;
+    const heapBytes = unlessGone(() => readFileSync(join(heapDir, String(pid)), 'utf8'));
+    if (heapBytes !== undefined) heap[name] = Number(heapBytes) / MIB;
   }
-  // The resident memory of this process would mostly show the bundler that loaded the benchmark.
-  collectGarbage();
-  const { heapUsed, external } = process.memoryUsage();
-  memory['clients (live heap)'] = (heapUsed + external) / MIB;
-  files['clients'] = pathsIn('/proc/self/fd').length;
   const disk = Object.fromEntries(folders.map(([name, path]) => [name, bytesIn(path) / MIB]));
-  return { memory, disk, 'open files': files };
+  return { 'live heap': heap, 'resident memory': memory, disk, 'open files': files };
 }

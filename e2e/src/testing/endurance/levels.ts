@@ -9,11 +9,12 @@ interface Rule {
 }
 
 /**
- * Memory and disk use rise and fall with garbage collection and pruning, so their peaks are compared. Other programs on
- * the machine can only add latency, so its low values are compared.
+ * Files grow until they are pruned, so the peaks of disk use are compared. Other programs on the machine can
+ * only add latency, so its low values are compared.
  */
 export const RULES = {
-  memory: { unit: 'MiB', quantile: 0.9, riseShare: 0.05, riseMin: 4 },
+  'live heap': { unit: 'MiB', quantile: 0.5, riseShare: 0.05, riseMin: 2 },
+  'resident memory': { unit: 'MiB', quantile: 0.75, riseShare: 0.1, riseMin: 8 },
   disk: { unit: 'MiB', quantile: 0.95, riseShare: 0.05, riseMin: 0.5 },
   'open files': { unit: 'descriptors', quantile: 0.5, riseShare: 0.05, riseMin: 3 },
   latency: { unit: 'ms', quantile: 0.1, riseShare: 0.5, riseMin: 2 },

@@ -9,8 +9,8 @@ const hourOf = (curve: Curve): Point[] =>
 
 describe('the verdict on a series of a one-hour endurance run', () => {
   it.each<[Quantity, string, Curve]>([
-    ['memory', 'rises only in the first half', (minute) => 100 + 3 * Math.min(minute, 30)],
-    ['memory', 'has one short peak near the end', (minute) => (Math.floor(minute) === 55 ? 300 : 150)],
+    ['live heap', 'rises only in the first half', (minute) => 100 + 3 * Math.min(minute, 30)],
+    ['live heap', 'has one short peak near the end', (minute) => (Math.floor(minute) === 55 ? 300 : 150)],
     ['disk', 'is pruned to the same size every 19 minutes', (minute) => 10 + (minute % 19)],
     ['latency', 'is ten times as high in the last 10 minutes', (minute) => (minute > 50 ? 100 : 10)],
   ])('is "levels off" for %s that %s', (quantity, _, curve) => {
@@ -18,8 +18,9 @@ describe('the verdict on a series of a one-hour endurance run', () => {
   });
 
   it.each<[Quantity, string, Curve]>([
-    ['memory', '0.7 MiB a minute', (minute) => 150 + 0.7 * minute],
-    ['memory', '1 MiB a minute after a higher peak at startup', (minute) => (minute < 10 ? 400 : 150 + minute)],
+    ['live heap', '0.3 MiB a minute', (minute) => 60 + 0.3 * minute],
+    ['resident memory', '2 MiB a minute', (minute) => 150 + 2 * minute],
+    ['live heap', '1 MiB a minute after a higher peak at startup', (minute) => (minute < 10 ? 400 : 150 + minute)],
     ['disk', '0.2 MiB a minute despite regular pruning', (minute) => 20 + (minute % 5) + 0.2 * minute],
     ['open files', 'one descriptor every two minutes', (minute) => 30 + Math.floor(minute / 2)],
     ['latency', '1 ms a minute in the second half', (minute) => 10 + Math.max(0, minute - 30)],
@@ -36,12 +37,13 @@ describe('the verdict on a series of a one-hour endurance run', () => {
   it('uses no point for a process that was stopped during a sample', () => {
     const samples = [{ member: 7 }, {}].map((memory, atMs) => ({
       atMs,
-      memory,
+      'live heap': memory,
+      'resident memory': {},
       disk: {},
       'open files': {},
       latency: {},
     }));
-    expect([...seriesOf(samples, 'memory')]).toEqual([['member', [{ atMs: 0, value: 7 }]]]);
+    expect([...seriesOf(samples, 'live heap')]).toEqual([['member', [{ atMs: 0, value: 7 }]]]);
   });
 });
 
