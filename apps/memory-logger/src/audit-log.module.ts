@@ -13,7 +13,9 @@ export const AUDIT_LOG = Symbol('audit log');
 async function openLog({ settings }: LoggerConfig, cleanup: Cleanup): Promise<AuditLog> {
   try {
     const key = readLogKey(settings.LOG_KEY_FILE);
-    const files = await AuditLogFiles.open({ folder: settings.DATA_DIR, hash: nativeHash, key });
+    // Pruning deletes whole files, so a file takes at most a quarter of the limit.
+    const segmentBytesMax = Math.min(4, settings.LOG_MEBIBYTES_MAX / 4) * 2 ** 20;
+    const files = await AuditLogFiles.open({ folder: settings.DATA_DIR, hash: nativeHash, key, segmentBytesMax });
     cleanup.add(() => files.close());
     return files;
   } catch (error) {

@@ -28,7 +28,7 @@ export const SCHEMAS = {
    * Size limit in MiB of the log files, and separately of the archive. Above it, the logger prunes the oldest witnessed
    * files, and moves their tickets, changes, evidence and reports to the archive.
    */
-  LOG_MEBIBYTES_MAX: integerSetting(16, 65_536),
+  LOG_MEBIBYTES_MAX: integerSetting(4, 65_536),
   /**
    * Interval in milliseconds at which the logger submits the log's size and Merkle root to the members, who record
    * them. After a critical entry, the logger submits them immediately.

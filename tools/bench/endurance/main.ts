@@ -27,7 +27,7 @@ const MEMORY = {
   MALLOC_TRIM_THRESHOLD_: '131072',
 };
 const MEMBER_LIMITS = { RETAIN_MEBIBYTES: '32', DECISION_STREAM_BYTES: String(2 * 1024 * 1024) };
-const LOGGER_LIMITS = { LOG_MEBIBYTES_MAX: '16' };
+const LOGGER_LIMITS = { LOG_MEBIBYTES_MAX: '4' };
 
 interface Setup {
   readonly durationMs: number;
