@@ -63,7 +63,9 @@ export class ServiceLifecycle {
       const kept = subscriptions.add(subject, options, (message) => void callback(null, message));
       return { closed: new Promise(() => undefined), drain: () => kept.drain() };
     };
-    const facade = { subscribe, closed: () => connection.closed(), isClosed: () => connection.isClosed() };
+    // The connection's own promise would keep every stopped service in memory until the connection closes.
+    const closed = (): Promise<void> => new Promise(() => undefined);
+    const facade = { subscribe, closed, isClosed: () => connection.isClosed() };
     return facade as unknown as NatsConnection;
   }
 

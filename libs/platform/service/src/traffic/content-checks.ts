@@ -15,7 +15,7 @@ const SLICE_MS = 3;
  */
 export class ContentChecks<T extends { readonly bytes: Uint8Array }> {
   /** The entries from index `next` onward are waiting. Processed entries are removed in bulk. */
-  private queue: T[] = [];
+  private queue: (T | undefined)[] = [];
   private next = 0;
   private bytes = 0;
   private timer: NodeJS.Immediate | undefined;
@@ -53,8 +53,10 @@ export class ContentChecks<T extends { readonly bytes: Uint8Array }> {
   private work(): void {
     const endMs = performance.now() + SLICE_MS;
     while (this.next < this.queue.length && performance.now() < endMs) {
-      const message = this.queue[this.next++];
+      const message = this.queue[this.next];
       if (message === undefined) break;
+      // Release the message now, because it no longer counts against `bytesMax`.
+      this.queue[this.next++] = undefined;
       this.bytes -= message.bytes.length;
       this.check(message);
     }
