@@ -10,7 +10,7 @@ import {
   type Scan,
   type WatchQuestion,
 } from '@concordat/shared-state';
-import { resultCost, SIGNATURES_COST } from '../load/costs';
+import { FULL_RESULT_COST, resultCost, SIGNATURES_COST } from '../load/costs';
 import { QUEUE_WAIT_MS } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, type Attested, type EarlyResponses } from '../state/attesters';
@@ -68,6 +68,8 @@ export class AttestedApi {
     if (lease !== undefined) return this.turns.wait(lease, question);
     const untilMs = member.monotonicMs() + waitMs;
     if (after > member.shared.view.revision) await reachRevision(member, after, Math.max(waitMs, VERDICT_MS));
+    const past = attest ? await load.after(this.pastChanges({ of, prefix, after })) : undefined;
+    if (past !== undefined) return past;
     // Limit how many bytes of non-matching changes the watch skips before it responds. Other members must scan all
     // skipped changes to sign the response, and they refuse if there are too many. At the limit, the watch responds
     // early with no changes, which advances the watcher's revision. Without such responses, a watcher whose prefix
@@ -101,6 +103,23 @@ export class AttestedApi {
     if (attestation === undefined)
       throw new ApiError(503, 'NOT_A_MEMBER', 'this node is not currently a member of the swarm');
     return attestation;
+  }
+
+  /**
+   * Returns the attested changes that have already happened, if there are any. The scan starts only after the call has
+   * its place in the window, so that an overloaded member does not scan for calls that it then refuses.
+   */
+  private async pastChanges(question: WatchQuestion): Promise<AnswerOf<'watch_state'> | undefined> {
+    const { load, shared } = this.member;
+    const { job } = load;
+    const revisions = shared.view.revision - question.after;
+    if (revisions <= 0) return undefined;
+    return load.rounds.run(job, Math.min(FULL_RESULT_COST, SIGNATURES_COST + revisions), async () => {
+      await load.thread.resume(job);
+      const { found } = this.scan(question);
+      if (found.changes.length === 0) return undefined;
+      return { ...found, ...(await this.gather({ ...question, through: found.revision }, found)) };
+    });
   }
 
   private async answerTo(question: Question): Promise<unknown> {
