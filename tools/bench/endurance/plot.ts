@@ -10,7 +10,7 @@ const QUARTERS = [0, 0.25, 0.5, 0.75, 1];
 const MARKS: Partial<Record<EventKind, string>> = { restart: 'black', 'epoch change': 'blue' };
 
 /** The golden angle gives neighbouring series very different hues. */
-const colourOf = (index: number): string => `hsl(${(index * 137.5) % 360},70%,${index < 6 ? 32 : 52}%)`;
+const colourOf = (index: number): string => `hsl(${(index * 137) % 360},70%,${index < 6 ? 32 : 52}%)`;
 
 const text = (x: number, y: number, content: string | number, attributes = ''): string =>
   `<text x="${x}" y="${y}" ${attributes}>${content}</text>`;
