@@ -92,6 +92,13 @@ describe('a member whose disk is full', () => {
     expect(await metric(member, 'storage_free_bytes')).toBeLessThan(200 << 20);
   });
 
+  it('prunes a file that exceeds the limit when restarted with RETAIN_MEBIBYTES', async () => {
+    const member = swarm.member(1);
+    await fillUntilExit(member, await moveToSmallDisk(member));
+    member.start({ RETAIN_MEBIBYTES: '48' });
+    await expectRecovery(member);
+  });
+
   it('prunes old decisions when restarted with RETAIN_SEQUENCES, and votes again', async () => {
     const member = swarm.member(2);
     await fillUntilExit(member, await moveToSmallDisk(member));

@@ -127,13 +127,15 @@ const plateau = (engine: EngineName): Promise<Row[]> =>
 export async function main(engines?: string, calls = '150'): Promise<void> {
   if (!/^[1-9]\d*$/.test(calls)) throw new Error(`CALLS must be a positive integer, not "${calls}".`);
   const errorOf = ({ predicted, measured }: Row): number => predicted / measured - 1;
-  const rows: (Row & { readonly engine: EngineName })[] = [];
+  const rows: Row[] = [];
   for (const engine of enginesOf(engines)) {
-    const found: Row[] = [];
-    for (const workload of WORKLOADS) found.push(...(await growth(engine, workload, Number(calls))));
-    rows.push(...[...found, ...(await plateau(engine))].map((row) => ({ engine, ...row })));
+    const runs = WORKLOADS.map((workload) => () => growth(engine, workload, Number(calls)));
+    for (const run of [...runs, () => plateau(engine)])
+      for (const row of await run()) {
+        rows.push(row);
+        console.log(JSON.stringify({ engine, ...row, 'error, %': Math.round(100 * errorOf(row)) }));
+      }
   }
-  console.table(rows.map((row) => ({ ...row, 'error, %': Math.round(100 * errorOf(row)) })));
   if (!rows.every((row) => Math.abs(errorOf(row)) <= ERROR_MAX))
     throw new Error(`a prediction is wrong by more than ${100 * ERROR_MAX} %: correct docs/operating/capacity.md`);
 }

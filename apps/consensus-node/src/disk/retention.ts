@@ -18,10 +18,12 @@ export function firstWithin(usage: FolderUsage, limitBytes: number, indexShare: 
   let keptBytes = usage.decisionBytes;
   for (const { firstSequence, bytes } of usage.decisionFiles) {
     const fits = keptBytes + usage.indexBytes * indexShare(firstSequence) <= budget;
+    // A file that was written without this limit can be too large to keep.
+    const isNeeded = keptBytes - bytes < limitBytes * DECISION_SHARE_MIN && bytes <= limitBytes / 2;
+    if (fits || isNeeded) return firstSequence;
     keptBytes -= bytes;
-    if (fits || keptBytes < limitBytes * DECISION_SHARE_MIN) return firstSequence;
   }
-  return 1;
+  return usage.decisionFiles.at(-1)?.firstSequence ?? 1;
 }
 
 /** The functions through which retention uses its member. */
