@@ -83,12 +83,13 @@ const growth = (engine: EngineName, workload: Workload, calls: number): Promise<
       none: { genesis: undefined, swarm: swarm.genesis.swarm },
       loaded: { privateKey: swarm.operator.privateKey },
     };
-    const caller = async (): Promise<void> => {
-      const client = await connectClient(key && options[key]);
+    const connected: SwarmClient[] = [];
+    while (connected.length < clients) connected.push(await connectClient(key && options[key]));
+    const caller = async (client: SwarmClient): Promise<void> => {
       const send = (): Promise<unknown> => call(client, randomBytes(valueBytes / 2).toString('hex'));
       for (let round = 0; round < rounds; round++) await Promise.all(Array.from({ length: requestsPerEnvelope }, send));
     };
-    await Promise.all(Array.from({ length: clients }, caller));
+    await Promise.all(connected.map(caller));
     const sequences = await agreed(swarm.members, (member) => metric(member, 'consensus_executed_sequence'));
     await swarm.member(1).end('SIGTERM');
     const folder = join(swarm.folder, swarm.member(1).name, 'data');
