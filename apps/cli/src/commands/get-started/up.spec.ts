@@ -126,6 +126,7 @@ describe('`concordat up` (runs a local cluster)', () => {
       MALLOC_TRIM_THRESHOLD_: '131072',
       HTTP_HOST: '127.0.0.1',
       CLIENT_REQUESTS_PER_SECOND: '0',
+      RETAIN_NEW_PERCENT: '5',
       LOCAL_OPERATOR_KEY_FILE: join(data, 'operator.json'),
       NODE_ID: 'node-1',
       DATA_DIR: join(data, 'node-1', 'data'),
@@ -172,6 +173,7 @@ describe('`concordat up` (runs a local cluster)', () => {
       HTTP API reference: http://127.0.0.1:PORT/api/docs
       Add a member: concordat add-node --detach --swarm TMP/people
       Logs are in TMP/people/node-0/member.log, and in the other members' directories. Ctrl-C (or kill N) stops everything.
+      Members of a new swarm limit their disk use by deleting old decisions. Show the limit: concordat status --swarm TMP/people
       Stop it from another terminal: concordat down --swarm TMP/people
       "
     `);
