@@ -86,9 +86,11 @@ describe('a security monitor', () => {
     await member.healthy();
     await decideSome();
     await load.stop();
-    const { body } = await monitor.get('/api/v1/threats/status');
+    const body = await until('the monitor has processed 300 messages', async () => {
+      const status = (await monitor.get('/api/v1/threats/status')).body;
+      return Number(status['messages_processed']) > 300 ? status : undefined;
+    });
     expect(body).toMatchObject({ protection_level: 'standard', monitored_nodes: 4 });
-    expect(body['messages_processed']).toBeGreaterThan(300);
     // On a busy machine, the monitor may report the leader as slow. But no report against a member may have the
     // certainty `proven` or the level `high`.
     const grave = reports.filter(({ certainty, level }) => certainty === 'proven' || level === 'high');

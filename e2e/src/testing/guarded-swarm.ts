@@ -23,7 +23,6 @@ export const untilVotes = (member: MemberProcess): Promise<unknown> =>
 
 /** Honest members and guards with default settings. Every message between two processes is delayed. */
 export class GuardedSwarm {
-  private readonly changes: Changes;
   private epoch = 0;
 
   private constructor(
@@ -31,9 +30,7 @@ export class GuardedSwarm {
     readonly broker: Broker,
     readonly monitor: MemberProcess,
     private readonly orchestrator: MemberProcess,
-  ) {
-    this.changes = new Changes(swarm);
-  }
+  ) {}
 
   /** Starts the processes, calls `use`, and stops them. */
   static async run<T>(engine: EngineName, delayMs: number, use: (guarded: GuardedSwarm) => Promise<T>): Promise<T> {
@@ -54,19 +51,19 @@ export class GuardedSwarm {
 
   async updateReputation(): Promise<void> {
     const change = { node_id: 'node-3', behavior_score: 0.9 + 0.05 * (this.epoch % 2), reason: 'consistent_voting' };
-    await this.untilEffective(await this.changes.ask(this.swarm.member(0), { kind: 'reputation', ...change }, ''));
+    await this.change((changes) => changes.ask(this.swarm.member(0), { kind: 'reputation', ...change }, ''));
   }
 
   async join(): Promise<MemberProcess> {
     const node = await this.swarm.add(`node-${this.swarm.members.length}`);
     node.start();
-    await this.untilEffective(await this.changes.join(this.swarm.member(0), node, ''));
+    await this.change((changes) => changes.join(this.swarm.member(0), node, ''));
     await untilVotes(node);
     return node;
   }
 
   async leave(node: MemberProcess): Promise<void> {
-    await this.untilEffective(await this.changes.ask(this.swarm.member(0), { kind: 'leave', node_id: node.name }, ''));
+    await this.change((changes) => changes.ask(this.swarm.member(0), { kind: 'leave', node_id: node.name }, ''));
     await node.end('SIGTERM');
   }
 
@@ -76,7 +73,13 @@ export class GuardedSwarm {
     return (body['events'] as SecurityEvent[]).filter(({ detail }) => detail !== 'it is over').reverse();
   }
 
-  private async untilEffective({ status, body }: Answer): Promise<void> {
+  /** Requests a membership change, again if the member lacks a quorum, and waits for the next epoch. */
+  private async change(request: (changes: Changes) => Promise<Answer>): Promise<void> {
+    const attempt = async (): Promise<Answer | undefined> => {
+      const answer = await request(new Changes(this.swarm, undefined, this.epoch));
+      return answer.status === 503 ? undefined : answer;
+    };
+    const { status, body } = await until('a member accepts the change', attempt, EPOCH_DEADLINE_MS);
     if (status >= 300) throw new Error(`the change failed: ${JSON.stringify(body)}`);
     const epoch = ++this.epoch;
     const hasBegun = async (): Promise<boolean> =>

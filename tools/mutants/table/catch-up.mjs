@@ -13,7 +13,9 @@ export const CATCH_UP = [
     section: '7.8',
     rule: 'A node receives the proofs of all epochs that it has missed.',
     patches: [patch('member/reconfiguration', 'this.provedThrough.set(to, change.table.epoch);', '')],
-    killers: [test('simulator/scenarios/epoch-schedules', 'a member and an observer catch up after missing 20 epochs')],
+    killers: [
+      test('simulator/scenarios/epoch-schedules', 'a member and an observer catch up after missing ten epochs'),
+    ],
   },
   {
     name: 'decisions-unverified',

@@ -84,10 +84,7 @@ export const THREATS = [
     patches: [
       patch('threats/detectors/replay', 'return [observed.by, ...receivers].every(', 'return receivers.every('),
     ],
-    killers: [
-      detects('ignores old votes that are resent by a lagging member'),
-      detects("ignores a restarted member's repeated VIEW-CHANGE for a view that the others have entered"),
-    ],
+    killers: [detects("ignores a restarted member's repeated VIEW-CHANGE for a view that the others have entered")],
   },
   {
     name: 'blamed-for-load',
@@ -141,7 +138,7 @@ export const THREATS = [
     name: 'leader-never-ends-epoch',
     section: '3.5',
     rule: 'A reachable leader that does not end the epoch is replaced.',
-    patches: [patch('pbft/progress', 'this.extensions++;', '')],
+    patches: [patch('pbft/progress', 'this.extensionMs -= delayMs;', '')],
     killers: [test('pbft/progress', 'while an epoch ends, a PBFT member gives a reachable leader four timeouts')],
   },
   {

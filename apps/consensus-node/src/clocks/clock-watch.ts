@@ -158,7 +158,9 @@ export class ClockWatch {
     const due = others.filter((node) => {
       const seen = this.seen.get(node);
       if (seen === undefined) return true;
-      const isFrequent = isUrgent || seen.isDoubted || this.roundTrips.isUncertain(node);
+      const isUncertain = this.roundTrips.isUncertain(node);
+      if (isUncertain && !this.roundTrips.isMeasured(node)) return nowMs - seen.askedAtMs >= DOUBT_MS;
+      const isFrequent = isUrgent || seen.isDoubted || isUncertain;
       return nowMs - seen.askedAtMs >= (isFrequent ? DOUBT_MS * n : CALM_MS);
     });
     for (const node of due.slice(0, QUESTIONS_MAX)) void this.ask(node, nowMs);

@@ -16,9 +16,14 @@ function after(measured: Readonly<Record<string, readonly number[]>>): RoundTrip
 }
 
 it.each([
-  ['is that of the farthest member that a quorum needs', { n0: [2], n2: [160], n3: [320] }, 160],
-  ['is not raised by one slow member', { n0: [900], n2: [2], n3: [3] }, 3],
-  ['is not raised by one slow member while another has never responded', { n0: [900], n2: [2] }, 2],
+  [
+    'is that of the farthest member that a quorum needs',
+    { n0: [2, 2, 2], n2: [160, 160, 160], n3: [320, 320, 320] },
+    160,
+  ],
+  ['is not raised by one slow member', { n0: [900, 900, 900], n2: [2, 2, 2], n3: [3, 3, 3] }, 3],
+  ['is not raised by one slow member while another has never responded', { n0: [900, 900, 900], n2: [2, 2, 2] }, 2],
+  ['is not raised by slow first responses', { n0: [400, 200], n2: [400, 200] }, 0],
   ['is not raised by a pause', { n0: [2, 700, 800], n2: [2, 700, 800] }, 2],
   ['rises after three long measurements', { n0: [2, 300, 300, 300], n2: [2, 300, 300, 300] }, 300],
   ['falls after one short measurement', { n0: [300, 300, 2], n2: [300, 300, 2] }, 2],

@@ -22,16 +22,21 @@ export class RoundTrips {
     for (const node of this.samples.keys()) if (!nodes.includes(node)) this.samples.delete(node);
   }
 
+  /** Returns true if there are enough measurements. The first responses of a process that has just started are slow. */
+  isMeasured(node: NodeId): boolean {
+    return this.samples.get(node)?.length === SAMPLES;
+  }
+
   /** Returns true if the last round trip to the member was long, and earlier measurements do not confirm it. */
   isUncertain(node: NodeId): boolean {
     const samples = this.samples.get(node) ?? [];
     if ((samples.at(-1) ?? 0) <= NEAR_MS) return false;
-    return samples.length < SAMPLES || Math.max(...samples) > SPREAD_MAX * Math.min(...samples);
+    return !this.isMeasured(node) || Math.max(...samples) > SPREAD_MAX * Math.min(...samples);
   }
 
   /**
    * Returns the time within which the nearest quorum responds. The honest members form a quorum, so the result never
-   * exceeds the round trip to an honest member. This member, and any member that has never responded, count as 0.
+   * exceeds the round trip to an honest member. This member, and any member with too few measurements, count as 0.
    */
   toQuorumMs(committee: Committee): number {
     if (this.cached?.committee !== committee) this.cached = { committee, ms: this.nearestQuorumMs(committee) };
@@ -39,7 +44,9 @@ export class RoundTrips {
   }
 
   private nearestQuorumMs(committee: Committee): number {
-    const times = committee.table.members.map(({ nodeId }) => Math.min(...(this.samples.get(nodeId) ?? [0])));
+    const times = committee.table.members.map(({ nodeId }) =>
+      this.isMeasured(nodeId) ? Math.min(...(this.samples.get(nodeId) ?? [])) : 0,
+    );
     const within = (ms: number): MemberIndex[] => committee.voters.filter((member) => (times[member] ?? 0) <= ms);
     return times.toSorted((a, b) => a - b).find((ms) => committee.isQuorum(within(ms))) ?? 0;
   }

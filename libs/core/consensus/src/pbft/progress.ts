@@ -13,10 +13,10 @@ type Rest = `rest ${number}`;
 const isRest = (timed: Digest | Rest | undefined): timed is Rest => timed?.startsWith('rest ') === true;
 
 /**
- * How often the timer for one such interval restarts while the leader is reachable. Members vote on a whole window of
- * null batches at once, which takes a busy machine much longer than one request.
+ * The number of timeouts that one such interval may take. Members vote on a whole window of null batches at once, which
+ * takes a busy machine much longer than one request.
  */
-const REST_EXTENSIONS_MAX = 3;
+const TIMEOUTS_PER_REST = 4;
 
 /**
  * The timers that trigger a view change (Spec §3.5; PBFT §4.4).
@@ -37,8 +37,8 @@ export class Progress {
    * timeout since.
    */
   private excused = false;
-  /** How often the timer has restarted for the current checkpoint interval. */
-  private extensions = 0;
+  /** The part of the timeout that remains after the running timer. It applies only while the leader is reachable. */
+  private extensionMs = 0;
   /** The view for whose NEW-VIEW the timer waits. */
   private awaited: View | undefined;
   /** The running timer, kept for diagnostics. */
@@ -67,10 +67,9 @@ export class Progress {
     if (oldest === this.timed && (oldest !== undefined) === this.running) return;
     this.timed = oldest;
     this.excused = false;
-    this.extensions = 0;
     this.running = oldest !== undefined;
     if (oldest === undefined) this.cancel('progress');
-    else this.startTimer('progress', this.doubled(context.timeouts.progressMs, this.failedViews));
+    else this.startProgressTimer();
   }
 
   /** True while this member expects progress from the leader. */
@@ -96,15 +95,13 @@ export class Progress {
    * leader a full timeout once it has recovered.
    */
   isLeadersFault(touch: Connectivity): boolean {
-    const { config, timeouts, leader } = this.context;
+    const { config, leader } = this.context;
     const { isOutOfTouch } = touch;
-    if (!isOutOfTouch && !this.excused) {
-      if (!isRest(this.timed) || !touch.isReachable(leader) || this.extensions === REST_EXTENSIONS_MAX) return true;
-      this.extensions++;
-    }
+    if (isOutOfTouch) this.startTimer('progress', config.statusIntervalMs);
+    else if (this.excused) this.startProgressTimer();
+    else if (this.extensionMs > 0 && touch.isReachable(leader)) this.extend();
+    else return true;
     this.excused = isOutOfTouch;
-    const delayMs = isOutOfTouch ? config.statusIntervalMs : this.doubled(timeouts.progressMs, this.failedViews);
-    this.startTimer('progress', delayMs);
     return false;
   }
 
@@ -135,10 +132,25 @@ export class Progress {
     this.cancel('progress');
   }
 
-  private startTimer(timer: RunningTimer['timer'], delayMs: number): void {
+  /** Distance does not interrupt heartbeats, so a leader that has crashed gets only the configured timeout. */
+  private startProgressTimer(): void {
+    const { config, timeouts } = this.context;
+    const configuredMs = this.doubled(config.phaseTimeoutMs, this.failedViews);
+    const lengthMs = this.doubled(timeouts.progressMs, this.failedViews) * (isRest(this.timed) ? TIMEOUTS_PER_REST : 1);
+    this.extensionMs = lengthMs - configuredMs;
+    this.startTimer('progress', configuredMs, lengthMs);
+  }
+
+  private extend(): void {
+    const delayMs = Math.min(this.extensionMs, this.context.config.statusIntervalMs);
+    this.extensionMs -= delayMs;
+    this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
+  }
+
+  private startTimer(timer: RunningTimer['timer'], delayMs: number, lengthMs = delayMs): void {
     const { at } = this.context;
     const envelope = timer === 'progress' && !isRest(this.timed) ? this.timed : undefined;
-    this.started = { timer, startedAt: at, lengthMs: delayMs, envelope };
+    this.started = { timer, startedAt: at, lengthMs, envelope };
     this.context.emit({ kind: 'startTimer', timer, delayMs });
   }
 

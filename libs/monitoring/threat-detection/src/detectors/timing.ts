@@ -61,7 +61,7 @@ export class Timing implements Detector {
       const lateMs = quantile(delays, LATE_QUANTILE);
       const ratio = quantile(ratios, LATE_QUANTILE);
       const spread = Math.round(medianDeviation(delays));
-      const mayBeBenign = lateMs <= DISTANCE_MAX_MS;
+      const mayBeBenign = lateMs <= DISTANCE_MAX_MS * swarmModel.slowness;
       const reason = `sends ${phase} votes ${Math.round(lateMs)} ms later than the other members (median deviation ${spread} ms)`;
       return [{ kind: 'timing-manipulation', about: name, ratio, members: [], seems: [name], reason, mayBeBenign }];
     });

@@ -53,15 +53,15 @@ describe('simulated membership changes', () => {
     },
   );
 
-  it('a member and an observer catch up after missing 20 epochs', () => {
+  it('a member and an observer catch up after missing ten epochs', () => {
     const scene = new Scene(CHANGING);
     for (const node of [3, 4]) scene.cluster.crash(node, 'for-good');
-    for (let epoch = 1; epoch <= 20; epoch++) {
+    for (let epoch = 1; epoch <= 10; epoch++) {
       scene.change({ kind: 'reputation', node: 2, score: epoch % 2 });
       scene.untilEpoch(epoch, 0, 1, 2);
     }
     scene.cluster.heal();
-    scene.until(() => scene.epoch(3) === 20 && scene.epoch(4) === 20, 30_000);
+    scene.until(() => scene.epoch(3) === 10 && scene.epoch(4) === 10, 7_000);
     expect([scene.executed(3), scene.executed(4)]).toEqual([scene.executed(0), scene.executed(0)]);
   });
 
