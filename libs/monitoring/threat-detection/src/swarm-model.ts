@@ -32,6 +32,9 @@ const SETTLING_MIN_MS = 1_000;
 /** A restart skips many message numbers (Spec §10.4). It can be too quick to show as a silence. */
 const RESTART_JUMP_MIN = 1_000_000n;
 
+/** The round trip between distant continents. */
+const DISTANCE_MAX_MS = 350;
+
 interface Member {
   latest: TimedStatus;
   /**
@@ -199,6 +202,11 @@ export class SwarmModel {
   /** Returns true if, at `atMs` or later, a member was still recovering from a crash, a pause or a partition. */
   wasRecovering(name: string, atMs: number): boolean {
     return atMs - (this.members.get(name)?.returnedAtMs ?? atMs) <= this.settlingMs;
+  }
+
+  /** Returns true if a single member could have this delay merely by being far from the others. */
+  fitsDistance(delayMs: number): boolean {
+    return delayMs <= DISTANCE_MAX_MS * this.slowness;
   }
 
   /** Returns a member's latest status. */

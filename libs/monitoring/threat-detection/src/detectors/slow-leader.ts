@@ -103,7 +103,10 @@ export class SlowLeader implements Detector {
       const idleMs = median(values.map(({ ms }) => ms));
       const isReported = values.filter((one) => one.isReported).length * 2 > values.length;
       const reason = `delays requests by ${Math.round(idleMs)} ms before proposing them`;
-      return [this.sign(name, median(values.map(({ ratio }) => ratio)), isReported, reason)];
+      const mayBeBenign = swarmModel.fitsDistance(idleMs);
+      // Replacing a distant PBFT leader speeds up the swarm. HotStuff replaces every leader anyway.
+      const isAccused = isReported && (!mayBeBenign || swarmModel.committee.table.engine === 'pbft');
+      return [{ ...this.sign(name, median(values.map(({ ratio }) => ratio)), isAccused, reason), mayBeBenign }];
     });
     const suspicion = this.suspicion.look(atMs);
     if (suspicion === undefined) return signs;

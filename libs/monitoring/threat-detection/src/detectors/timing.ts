@@ -11,8 +11,6 @@ const VOTES_MIN = 8;
  * member that stalled once, but not the many late votes of a member that delays on purpose.
  */
 const LATE_QUANTILE = 0.65;
-/** The round trip between distant continents. A single member that is so far away votes this much later. */
-const DISTANCE_MAX_MS = 350;
 
 interface Lateness {
   readonly ms: number;
@@ -61,7 +59,7 @@ export class Timing implements Detector {
       const lateMs = quantile(delays, LATE_QUANTILE);
       const ratio = quantile(ratios, LATE_QUANTILE);
       const spread = Math.round(medianDeviation(delays));
-      const mayBeBenign = lateMs <= DISTANCE_MAX_MS * swarmModel.slowness;
+      const mayBeBenign = swarmModel.fitsDistance(lateMs);
       const reason = `sends ${phase} votes ${Math.round(lateMs)} ms later than the other members (median deviation ${spread} ms)`;
       return [{ kind: 'timing-manipulation', about: name, ratio, members: [], seems: [name], reason, mayBeBenign }];
     });
