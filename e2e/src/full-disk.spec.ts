@@ -67,9 +67,9 @@ describe('a member whose disk is full', () => {
     disk.fill();
   }
 
-  async function expectRecovery(member: MemberProcess): Promise<void> {
+  async function expectRecovery(member: MemberProcess, error: object = { code: 'PRUNED' }): Promise<void> {
     await until(`${member.name} ready`, async () => (await member.get('/readyz')).status === 200);
-    expect((await member.get(`/api/v1/consensus/${oldest}`)).body).toMatchObject({ error: { code: 'PRUNED' } });
+    expect((await member.get(`/api/v1/consensus/${oldest}`)).body).toMatchObject({ error });
     expect(member.log()).not.toContain('has lost');
   }
 
@@ -96,7 +96,8 @@ describe('a member whose disk is full', () => {
     const member = swarm.member(1);
     await fillUntilExit(member, await moveToSmallDisk(member));
     member.start({ RETAIN_MEBIBYTES: '48' });
-    await expectRecovery(member);
+    // The code depends on whether the index is already pruned too.
+    await expectRecovery(member, { message: expect.stringContaining('has pruned') as unknown });
   });
 
   it('prunes old decisions when restarted with RETAIN_SEQUENCES, and votes again', async () => {
