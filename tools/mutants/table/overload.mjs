@@ -34,7 +34,7 @@ export const OVERLOAD = [
     name: 'false-overload-blocks-read',
     section: '14.10',
     rule: 'One member cannot keep a read from being ordered by claiming overload.',
-    patches: [patch('node/state/round-responses', 'if (this.committee.isQuorum(this.answered)) return false;', '')],
+    patches: [patch('node/state/round-responses', 'this.committee.isQuorum(this.answered)', 'false')],
     killers: [test(MEMBER, 'lets a read be ordered if a quorum disagrees, even if one peer claims to be overloaded')],
   },
   {

@@ -9,14 +9,21 @@ export class RoundResponses {
   private hasOlderPeer = false;
   private isPeerOverloaded = false;
 
-  constructor(private readonly committee: Committee) {}
+  constructor(
+    private readonly committee: Committee,
+    private readonly self: MemberIndex,
+  ) {}
 
   beginAttempt(): void {
     this.answered = new Set();
   }
 
   /** Returns this member's statement, if it has one. */
-  async observeOwn<T>(member: MemberIndex, answering: Promise<T>): Promise<T> {
+  observeOwn<T>(answering: Promise<T>): Promise<T> {
+    return this.record(this.self, answering);
+  }
+
+  private async record<T>(member: MemberIndex, answering: Promise<T>): Promise<T> {
     const { answered } = this;
     const response = await answering;
     if (response !== undefined) answered.add(member);
@@ -25,7 +32,7 @@ export class RoundResponses {
 
   /** Returns another member's response, or undefined after a refusal or a timeout. */
   observe(member: MemberIndex, asking: Promise<unknown>): Promise<unknown> {
-    return this.observeOwn(member, asking).catch((thrown: unknown) => {
+    return this.record(member, asking).catch((thrown: unknown) => {
       if (!(thrown instanceof RefusedRequest)) return;
       if (thrown.code === 'OVERLOADED') this.isPeerOverloaded = true;
       if (thrown.status === 400) this.hasOlderPeer = true;
@@ -37,7 +44,8 @@ export class RoundResponses {
    * results. A Byzantine member therefore cannot keep such reads from being ordered by claiming to be overloaded.
    */
   lacksQuorumFromLoad(isSelfOverloaded: boolean): boolean {
-    if (this.committee.isQuorum(this.answered)) return false;
+    // The others send only digests, so a quorum without this member proves nothing.
+    if (this.answered.has(this.self) && this.committee.isQuorum(this.answered)) return false;
     // With a member of an older release, a quorum may be impossible without the member that claims to be overloaded.
     return !this.hasOlderPeer && (this.isPeerOverloaded || isSelfOverloaded);
   }

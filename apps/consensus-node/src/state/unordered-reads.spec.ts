@@ -119,6 +119,13 @@ describe('a member that coordinates quorum reads', () => {
     },
   );
 
+  it('refuses a read that all peers answer if it is overloaded and does not reach its own barrier', async () => {
+    jest.spyOn(member.load, 'isOverloaded', 'get').mockReturnValue(true);
+    member.readers.barrier = 1;
+    const failure = read().catch((error: unknown) => error);
+    expect(await after(1_000, failure)).toMatchObject({ code: 'OVERLOADED' });
+  });
+
   it('lets a read be ordered if a quorum disagrees, even if one peer claims to be overloaded', async () => {
     member.readers.overloaded = ['n2'];
     member.sharing.faults = { n3: 'lies' };

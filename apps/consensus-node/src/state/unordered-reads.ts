@@ -120,7 +120,7 @@ export class UnorderedReads {
     const timers: NodeJS.Timeout[] = [];
     let isOver = false;
     let unanswered = callers.length;
-    const responses = new RoundResponses(committee);
+    const responses = new RoundResponses(committee, self);
     await new Promise<void>((resolve, reject) => {
       const perform = ({ answered, next }: RoundStep): void => {
         for (const [index, response] of answered) callers[index]?.resolve({ epoch, ...response });
@@ -141,7 +141,7 @@ export class UnorderedReads {
           take(asking, (response) => round.onResponse(attempt, voter, response));
         }
         const answering = this.signer.answer(epoch, questions, createJob('attest_reads', 'peer'));
-        take(responses.observeOwn(self, answering), (own) => round.onOwn(attempt, own));
+        take(responses.observeOwn(answering), (own) => round.onOwn(attempt, own));
       };
       timers.push(setTimeout(resolve, ROUND_MS));
       askAll(round.attempt);
