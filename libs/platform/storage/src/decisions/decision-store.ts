@@ -355,8 +355,14 @@ export class DecisionStore {
   private async readRun(first: number, last: number, bytesMax: number): Promise<DecisionRecord[]> {
     const locations: BlockLocation[] = [];
     let bytes = 0;
+    let ahead: (BlockLocation | undefined)[] = [];
     for (let sequence = first; sequence <= last; sequence++) {
-      const location = await this.index.locate(sequence);
+      if (ahead.length === 0) {
+        // Each wait for the index takes a turn of the event loop, which is long in a busy member.
+        const length = Math.min(last - sequence + 1, locations.length === 0 ? 16 : 256);
+        ahead = await Promise.all(Array.from({ length }, (_, at) => this.index.locate(sequence + at)));
+      }
+      const location = ahead.shift();
       if (location === undefined) throw this.indexError(sequence);
       bytes += location.length;
       if (locations.length > 0 && bytes > bytesMax) break;
