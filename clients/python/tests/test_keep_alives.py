@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import threading
+import time
 import unittest
 from collections.abc import Callable
 from typing import Any
@@ -43,6 +44,15 @@ class Acknowledgements(unittest.TestCase):
             with self.subTest(name):
                 self.assertRaises(VerificationError, check_acknowledged, EPOCH, digest, acknowledgements)
 
+    def test_weighted_voting_needs_four_of_five_members_even_if_three_are_a_quorum_by_weight(self) -> None:
+        members = [{**member, "weight": 100} for member in GENESIS["members"]]
+        members.append({**members[0], "node_id": "light", "public_key": base64url(Key().public), "weight": 1})
+        epoch = Epochs({**GENESIS, "weighted_voting": True, "members": members}).numbered(0)
+        digest = b"a" * 32
+        check_acknowledged(epoch, digest, acknowledged(digest, SIGNERS[:4], epoch))
+        with self.assertRaisesRegex(VerificationError, "n - f"):
+            check_acknowledged(epoch, digest, acknowledged(digest, epoch=epoch))
+
 
 class Renewals(unittest.TestCase):
     """The tests make a renewal due by advancing the clock that times leases."""
@@ -57,6 +67,7 @@ class Renewals(unittest.TestCase):
             self.addCleanup(patch.stop)
         self.ordered: list[Json] = []
         self.counters: list[int] = []
+        self.deadlines: list[int] = []
         self.ended: list[int] = []
         self.acknowledge: Callable[[bytes], Any] = acknowledged
         self.members = [Member(self), Member(self)]
@@ -75,6 +86,7 @@ class Renewals(unittest.TestCase):
         content = {**call.body, "counter": int(call.path.split("/")[-1])}
         del content["signature"]
         self.counters.append(content["counter"])
+        self.deadlines.append(content["expires_at"])
         return {"epoch": 0, "acknowledgements": self.acknowledge(H("keep-alive", canonical(content)))}
 
     def ordered_until_renewed(self, ttl: float = 30) -> list[str]:
@@ -86,6 +98,12 @@ class Renewals(unittest.TestCase):
     def test_a_short_lease_is_renewed_by_keep_alives_with_increasing_counters(self) -> None:
         self.ordered_until_renewed()
         self.assertEqual((self.ordered_until_renewed(), self.counters), (["lock", "revoke", "lock"], [1, 2]))
+
+    def test_the_deadlines_of_keep_alives_do_not_decrease_when_the_wall_clock_is_set_back(self) -> None:
+        self.ordered_until_renewed()
+        with mock.patch("time.time", return_value=time.time() - 15):
+            self.ordered_until_renewed()
+        self.assertLessEqual(self.deadlines[0], self.deadlines[1])
 
     def test_the_renewal_of_a_lease_of_more_than_30_seconds_is_ordered(self) -> None:
         self.assertEqual((self.ordered_until_renewed(31), self.counters), (["lock", "renew"], []))

@@ -107,7 +107,7 @@ export const KEEP_ALIVES = [
   ),
   mutant(
     'timer-kept-with-new-members',
-    'Timers restart in an epoch with other quorums.',
+    'Timers restart in an epoch with other members.',
     [VOTER, ' && quorumSystemOf(previous) === quorumSystemOf(next)', ''],
     [VOTER, 'gets a whole new TTL if a member was replaced'],
   ),
@@ -119,7 +119,7 @@ export const KEEP_ALIVES = [
   ),
   mutant(
     'timer-restarted-in-every-epoch',
-    'Timers continue in an epoch with the same quorums.',
+    'Timers continue in an epoch with the same members.',
     [VOTER, '!hasSameQuorums', 'true'],
     [VOTER, 'ends on time during frequent epoch changes that keep the members and their weights'],
   ),
@@ -171,6 +171,12 @@ export const KEEP_ALIVES = [
     'A holder needs a quorum of acknowledgements.',
     [ACKNOWLEDGEMENT, 'committee.isQuorum(', 'committee.hasHonest('],
     [ACKNOWLEDGEMENT, 'is not confirmed if the third acknowledgement repeats the second'],
+  ),
+  mutant(
+    'confirmed-by-weight',
+    'With weighted voting, a holder needs n - f acknowledgements.',
+    [ACKNOWLEDGEMENT, 'committee.table.weightedVoting ?', 'false ?'],
+    [ACKNOWLEDGEMENT, 'needs four of five members with weighted voting, even if three are a quorum by weight'],
   ),
   mutant(
     'confirmed-by-another',

@@ -6,6 +6,7 @@ import {
   type Acknowledgement,
   acknowledgementBytes,
   type Basis,
+  isRenewalQuorum,
   type KeepAlive,
   ROUND_BOUNDS,
   type VerifiedKeepAlive,
@@ -116,8 +117,8 @@ export class KeepAlives {
       if (acknowledgement !== undefined) received.set(voter, acknowledgement);
       for (const caller of open) {
         const signed = new Map([...received].filter(([, { digests }]) => digests.includes(caller.digest)));
-        const hasQuorum = committee.isQuorum(signed.keys());
-        if (!hasQuorum && committee.isQuorum([...signed.keys(), ...awaited])) continue;
+        const hasQuorum = isRenewalQuorum(committee, signed.keys());
+        if (!hasQuorum && isRenewalQuorum(committee, [...signed.keys(), ...awaited])) continue;
         open.delete(caller);
         caller.resolve(hasQuorum ? { epoch: committee.epoch, acknowledgements: [...signed.values()] } : undefined);
       }
@@ -125,7 +126,10 @@ export class KeepAlives {
     const keepAlives = callers.map(({ keepAlive }) => keepAlive);
     await Promise.all(
       committee.voters.map(async (voter) => {
-        if (voter === this.ports.self()) return take(voter, await this.acknowledge(committee.hash, callers));
+        if (voter === this.ports.self()) {
+          take(voter, await this.acknowledge(committee.hash, callers));
+          return;
+        }
         const node = committee.member(voter)?.nodeId as NodeId;
         const response = await this.ports.ask(node, committee.hash, keepAlives).catch(() => undefined);
         const verified = open.size === 0 ? undefined : verifyAcknowledgement(this.basisOf(committee), response);

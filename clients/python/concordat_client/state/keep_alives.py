@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 import time
 from collections.abc import Callable
 
@@ -43,6 +44,8 @@ def check_acknowledged(epoch: Epoch, digest: bytes, acknowledgements: list[Json]
         if name in voters and digest in digests and signed_by(epoch.key_of(name), signed, unbase64(each["signature"])):
             signers.add(epoch.names.index(name))
     epoch.check_weight(sorted(signers))
+    if epoch.table["weighted_voting"]:
+        must(len(signers) >= len(epoch.names) - epoch.table["f"], "fewer than n - f members have acknowledged")
 
 
 class KeepAlives:
@@ -55,11 +58,17 @@ class KeepAlives:
         self._turns = turns
         self._key = key
         self._counters = itertools.count(1)
+        # The latest deadline that members accepted, minus the monotonic time of its signing. If the wall clock is set
+        # back, deadlines continue from it.
+        self._accepted_offset = -math.inf
 
     def renew(self, leases: list[int], lifetime: float, timeout: float, order: Callable[[float], Json]) -> Json:
         """Returns the result of a renewal. Calls `order` with the remaining time if no quorum acknowledges it soon."""
-        deadline = time.monotonic() + timeout
-        keep_alive, digest = self._signed(leases, lifetime)
+        expires_at = time.time() + lifetime
+        start = time.monotonic()
+        deadline = start + timeout
+        offset = max(expires_at - start, self._accepted_offset)
+        keep_alive, digest = self._signed(leases, start + offset)
         attempts: Attempts[Json] = Attempts()
         asked: list[str] = []
 
@@ -70,6 +79,7 @@ class KeepAlives:
             self._confirmer.verify(
                 lambda: check_acknowledged(newest(response["epoch"]), digest, response["acknowledgements"]), deadline
             )
+            self._accepted_offset = offset
             return {"ended": []}
 
         # An attempt continues beside the later ones, because its member may only be far away.
@@ -83,12 +93,12 @@ class KeepAlives:
             attempts.start(lambda: order(deadline - time.monotonic()))
         return attempts.result()
 
-    def _signed(self, leases: list[int], lifetime: float) -> tuple[Json, bytes]:
+    def _signed(self, leases: list[int], expires_at: float) -> tuple[Json, bytes]:
         content = {
             "key": base64url(self._key.public),
             "leases": leases,
             "counter": next(self._counters),
-            "expires_at": int((time.time() + lifetime) * 1000),
+            "expires_at": int(expires_at * 1000),
         }
         digest = H("keep-alive", canonical(content))
         signature = self._key.sign(b"concordat/1 keep-alive\n" + self._proofs.epochs.known.swarm_id + digest)

@@ -96,6 +96,7 @@ export {
   type Acknowledgement,
   acknowledgementBytes,
   isAcknowledged,
+  isRenewalQuorum,
   verifyAcknowledgement,
 } from './keep-alive/acknowledgement';
 export {

@@ -1,6 +1,6 @@
 import { digest, toBase64Url } from '@concordat/protocol';
 import { basisOf, signatureOf } from '../testing/bench';
-import { LeaseScene } from '../testing/lease-scene';
+import { LeaseScene, weightedCommittee } from '../testing/lease-scene';
 import { acknowledgementBytes, isAcknowledged } from './acknowledgement';
 import { verifyKeepAlive } from './keep-alive';
 
@@ -17,6 +17,14 @@ const isProvenWith = (third: unknown) => isAcknowledged(scene.basis, own.keepAli
 describe('the keep-alive of a lease', () => {
   it('is confirmed by the acknowledgements of three of four members', () => {
     expect(isProvenWith(by('n2', [later.digest, own.digest]))).toBe(true);
+  });
+
+  it('needs four of five members with weighted voting, even if three are a quorum by weight', () => {
+    const committee = weightedCommittee([100, 100, 100, 50, 50], scene.basis);
+    const basis = { ...scene.basis, committee };
+    const signed = ['n0', 'n1', 'n2', 'n3'].map((node) => by(node, undefined, basis));
+    expect(committee.isQuorum(committee.voters.slice(0, 3))).toBe(true);
+    expect([3, 4].map((count) => isAcknowledged(basis, own.keepAlive, signed.slice(0, count)))).toEqual([false, true]);
   });
 
   it.each([

@@ -1,4 +1,11 @@
-import { asciiBytes, concatBytes, digestBytes, type Digest, type MemberIndex } from '@concordat/protocol';
+import {
+  asciiBytes,
+  concatBytes,
+  digestBytes,
+  type Committee,
+  type Digest,
+  type MemberIndex,
+} from '@concordat/protocol';
 import { attesterOf, type Attestation } from '../attestation';
 import type { Basis } from '../callers';
 import { hexDigest, list } from '../checks';
@@ -35,11 +42,23 @@ export function verifyAcknowledgement(basis: Basis, input: unknown): VerifiedAck
   return signer === undefined ? undefined : { signer, acknowledgement: { node_id: node, digests, signature } };
 }
 
+/**
+ * Returns true if the acknowledgements of these members renew a lease. With weighted voting, that takes n - f members.
+ * A quorum has at least 2f + 1 members whatever the weights are, so the promise outlasts a change of weights.
+ */
+export function isRenewalQuorum(committee: Committee, members: Iterable<MemberIndex>): boolean {
+  const voters = [...new Set(members)].filter((member) => committee.isVoter(member));
+  return committee.table.weightedVoting ? voters.length >= committee.n - committee.f : committee.isQuorum(voters);
+}
+
 /** Returns true if untrusted acknowledgements prove that a quorum has accepted the caller's own keep-alive. */
 export function isAcknowledged(basis: Basis, keepAlive: KeepAlive, acknowledgements: unknown): boolean {
   if (!Array.isArray(acknowledgements) || acknowledgements.length > basis.committee.n) return false;
   const digest = keepAliveDigest(basis.hash, keepAlive);
   const verified = acknowledgements.flatMap((each) => verifyAcknowledgement(basis, each) ?? []);
   const matching = verified.filter(({ acknowledgement }) => acknowledgement.digests.includes(digest));
-  return basis.committee.isQuorum(matching.map(({ signer }) => signer));
+  return isRenewalQuorum(
+    basis.committee,
+    matching.map(({ signer }) => signer),
+  );
 }

@@ -65,6 +65,14 @@ describe('a lease that is renewed by keep-alives', () => {
     expect(scene.isAlive).toBe(false);
   });
 
+  it('ends on time during frequent changes of the voting weights', () => {
+    for (let epoch = 0; epoch <= 4; epoch++) {
+      scene.nextEpoch('n3', [100, 100, 100, 90 - epoch]);
+      scene.pass(TTL_MS / 4);
+    }
+    expect(scene.isAlive).toBe(false);
+  });
+
   it('ends on time during frequent epoch changes that keep the members and their weights', () => {
     for (let epoch = 0; epoch < 4; epoch++) {
       scene.nextEpoch();

@@ -13,9 +13,9 @@ export interface VoterInput {
   readonly nowMs: number;
 }
 
-/** If two epochs have equal values, each quorum of one shares an honest member with each quorum of the other. */
-const quorumSystemOf = ({ table, f, quorumWeight }: Committee): string =>
-  [f, quorumWeight, ...table.members.map(({ publicKey, weight }) => `${toHex(publicKey)} ${weight}`)].join();
+/** If two epochs have equal values, each renewal quorum of one shares an honest member with each quorum of the other. */
+const quorumSystemOf = ({ table, f }: Committee): string =>
+  [f, table.weightedVoting, ...table.members.map(({ publicKey }) => toHex(publicKey))].join();
 
 /** Decides when one member votes to expire a lease, and which keep-alives it acknowledges (Spec §14.5, §14.12). */
 export class LeaseVoter {
@@ -82,7 +82,7 @@ export class LeaseVoter {
 
   /**
    * Restarts the timers in a new epoch, whose quorums may miss all honest members that acknowledged a keep-alive. An
-   * epoch with the same quorums keeps the timers, so that frequent reputation updates do not prolong abandoned leases.
+   * epoch with the same members keeps the timers, so that frequent reputation updates do not prolong abandoned leases.
    */
   private follow(next: Committee): void {
     const previous = this.committee;

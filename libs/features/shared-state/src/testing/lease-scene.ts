@@ -1,4 +1,5 @@
-import { Committee, type Epoch } from '@concordat/protocol';
+import { Committee, type Epoch, type Member, type NodeId } from '@concordat/protocol';
+import type { Basis } from '../callers';
 import { signKeepAlive, verifyKeepAlive, type KeepAliveTerms, type VerifiedKeepAlive } from '../keep-alive/keep-alive';
 import { LeaseVoter, type VoterInput } from '../keep-alive/lease-voter';
 import type { StateOperation } from '../requests';
@@ -8,6 +9,17 @@ export const TTL_MS = 1000;
 export const DEADLINE_MS = 10_000;
 /** The member n3 is Byzantine, so tests act in its place. */
 export const HONEST = ['n0', 'n1', 'n2'] as const;
+
+/** Returns the members n0, n1, … with the given weights, in the epoch of `basis`. */
+export function weightedCommittee(weights: readonly number[], { committee: { table }, hash }: Basis): Committee {
+  const members = weights.map((weight, index) => ({
+    ...(table.members[0] as Member),
+    nodeId: `n${index}` as NodeId,
+    publicKey: keyOf(`n${index}`),
+    weight,
+  }));
+  return new Committee({ ...table, weightedVoting: true, members }, hash);
+}
 
 /** The unordered lease 1 of the client `alice`, and three honest members that have begun their vote generations. */
 export class LeaseScene extends Bench {
@@ -34,9 +46,9 @@ export class LeaseScene extends Bench {
     this.voters.set(node, new LeaseVoter(node, String(++this.runs).padStart(16, '0'), saved));
   }
 
-  /** Begins the next epoch, optionally with another key for n3. */
-  nextEpoch(keyName = 'n3'): void {
-    const { table } = this.basis.committee;
+  /** Begins the next epoch, optionally with another key for n3, or with weighted voting. */
+  nextEpoch(keyName = 'n3', weights?: readonly number[]): void {
+    const { table } = weights === undefined ? this.basis.committee : weightedCommittee(weights, this.basis);
     const members = table.members.map((each) => (each.nodeId === 'n3' ? { ...each, publicKey: keyOf(keyName) } : each));
     const committee = new Committee({ ...table, members, epoch: (table.epoch + 1) as Epoch }, this.basis.hash);
     this.basis = { ...this.basis, committee };

@@ -31,9 +31,9 @@ export interface Channel {
   execute(request: StateOperation, limits: CallLimits): Promise<AtRevision>;
   /**
    * Renews unordered leases with a keep-alive, or else with an ordered request. The timeout must not exceed their ttls.
-   * Absent if the client has no signing key.
+   * The first of them expires in `remainingMs`. Absent if the client has no signing key.
    */
-  keepAlive?(leases: readonly number[], limits: CallLimits): Promise<Outcomes['renew']>;
+  keepAlive?(leases: readonly number[], limits: CallLimits, remainingMs: number): Promise<Outcomes['renew']>;
   /**
    * Verifies a member's response to a watch, and resolves with its changes. Rejects with an UnprovenError if it is
    * invalid.

@@ -56,6 +56,22 @@ describe('a client that holds a lock', () => {
     expect(orderedRenewals().length).toBeGreaterThan(5);
   });
 
+  it('signs increasing deadlines after its wall clock was set back', async () => {
+    await expectHeldFor(5_000);
+    jest.setSystemTime(Date.now() - 15_000);
+    await jest.advanceTimersByTimeAsync(3_000);
+    const [before, after] = link.asked.flatMap(({ question }) => question['expires_at'] ?? []);
+    expect(Number(after) - Number(before)).toBeGreaterThan(3_000);
+  });
+
+  it('orders a renewal in time if a keep-alive gets no response shortly before the lease expires', async () => {
+    const lock = await expectHeldFor(0);
+    link.all(onKeepAlive(({ silence }) => silence()));
+    jest.setSystemTime(Date.now() + 8_000);
+    await jest.advanceTimersByTimeAsync(3_000);
+    expect(lock.signal.aborted).toBe(false);
+  });
+
   it('orders its renewals in protocol 3', async () => {
     link = linkOfProtocol(3);
     await expectHeldFor(15_000);

@@ -14,13 +14,20 @@ export interface SenderParts extends Pick<ReaderParts, 'trust' | 'proofs' | 'swa
 /** Renews leases without ordering the renewal, and verifies a quorum's acknowledgements (Spec §14.12). */
 export class KeepAliveSender {
   private counter = 0;
+  /**
+   * The latest deadline that members accepted, minus the monotonic time of its signing. If the wall clock is set back,
+   * deadlines continue from it. An ordered renewal could fail then, because an idle swarm cannot prove its time.
+   */
+  private acceptedOffsetMs = -Infinity;
 
   constructor(private readonly parts: SenderParts) {}
 
   /** Resolves when a quorum has acknowledged the renewal. After a rejection, the caller must order the renewal. */
   async send(signer: SigningKey, leases: readonly number[], expiresAt: number, limits: CallLimits): Promise<void> {
     const { trust, swarmId, members } = this.parts;
-    const terms = { leases, counter: ++this.counter, expires_at: expiresAt };
+    const signedMs = Math.floor(performance.now());
+    const deadline = Math.max(expiresAt, signedMs + this.acceptedOffsetMs);
+    const terms = { leases, counter: ++this.counter, expires_at: deadline };
     const keepAlive = signKeepAlive({ hash: trust.primitives.hash, swarmId }, signer, terms);
     const switchMember = members.link.leaver?.();
     // The first attempt continues beside the second, because its member may only be far away.
@@ -28,6 +35,7 @@ export class KeepAliveSender {
       switchMember?.();
       return this.ask(keepAlive, limits);
     });
+    this.acceptedOffsetMs = deadline - signedMs;
   }
 
   private ask(keepAlive: KeepAlive, limits: CallLimits): Promise<void> {

@@ -182,7 +182,9 @@ export class Leases {
     for (const lease of leases) lease.askedAt = askedAt;
     const timeoutMs = Math.min(TIMEOUT_MS, ...leases.map(({ ttlMs }) => ttlMs));
     const request = { op: 'renew', leases: leases.map(({ id }) => id) } as const;
-    const keepAlive = isUnordered ? this.channel.keepAlive?.(request.leases, callLimitsOf({ timeoutMs })) : undefined;
+    const keepAlive = isUnordered
+      ? this.channel.keepAlive?.(request.leases, callLimitsOf({ timeoutMs }), Math.min(...leases.map(remainingMs)))
+      : undefined;
     // Ignore a failed renewal. If no later one succeeds, each lease's signal aborts when the lease expires.
     const answer = await (keepAlive ?? order(this.channel, request, { timeoutMs })).catch(() => undefined);
     if (answer === undefined) return;

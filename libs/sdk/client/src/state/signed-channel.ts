@@ -165,14 +165,14 @@ export class SignedChannel implements Channel {
     return this.order(operation, limits);
   }
 
-  keepAlive(leases: readonly number[], limits: CallLimits): Promise<Outcomes['renew']> {
+  keepAlive(leases: readonly number[], limits: CallLimits, remainingMs: number): Promise<Outcomes['renew']> {
     let ordering: Promise<Outcomes['renew']> | undefined;
     const order = (): Promise<Outcomes['renew']> =>
       (ordering ??= this.order({ op: 'renew', leases }, limits) as Promise<Outcome<'renew'>>);
     const briefly = { ...limits, timeoutMs: limits.timeoutMs * KEEP_ALIVE_SHARE.total };
     const sending = this.keepAlives.send(this.usualLane().signer, leases, this.deadlineIn(HARMLESS_MS), briefly);
     const renewing = sending.then(() => ({ ended: [] }), order);
-    return hedged(renewing, limits.timeoutMs * KEEP_ALIVE_SHARE.alone, order);
+    return hedged(renewing, Math.min(limits.timeoutMs * KEEP_ALIVE_SHARE.alone, remainingMs / 2), order);
   }
 
   /**
