@@ -370,6 +370,7 @@ tests:
           series: 'guard_appointment_end_timestamp_seconds{swarm="s", service="memory-logger", node="memory-logger"}',
           values: '31536000x240',
         }
+      - { series: 'storage_rejecting_writes{swarm="s", service="consensus-node", node="n0"}', values: '0x240' }
       - {
           series: 'storage_free_bytes{swarm="s", service="consensus-node", node="n0"}',
           values: '8000000000-500000x240',

@@ -44,9 +44,9 @@ export class FakeReaders {
       ...this.portsOf(owner.nodeId),
       self: () => owner.self,
       barrier: this.reads.signer,
-      accept: (keepAlive) => sharing.member.acceptKeepAlive(keepAlive, Date.now()),
+      accept: (keepAlive) => sharing.member.acceptKeepAlive(keepAlive, performance.timeOrigin + performance.now()),
       ask: (node, _, keepAlives) => this.acknowledge(node, keepAlives),
-      counts: { inc: (result) => void this.counted[result]++ },
+      counts: { inc: (result) => void (this.counted[result] += 1) },
     });
   }
 

@@ -219,7 +219,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
     storageUsed: gauge('storage_used_bytes', "Size of the member's data directory."),
     storageFull: gauge(
       'storage_rejecting_writes',
-      '1 while the member rejects new writes because its disk is nearly full.',
+      'Whether the member rejects new writes because its disk is nearly full: 1 or 0.',
     ),
     epoch: gauge('consensus_epoch', 'The current epoch of this member.'),
     epochChangeSeconds: histogram(

@@ -41,7 +41,7 @@ export const KEEP_ALIVES = topic('Shared state', ['member'], {
       epoch: whole.describe('The epoch whose members signed the acknowledgements.'),
       acknowledgements: z.array(acknowledgement),
     }),
-    errors: ['NO_RENEWAL_QUORUM', 'NOT_SUPPORTED', 'NO_QUORUM', 'LEAVING'],
+    errors: ['INVALID_FIELD', 'NO_RENEWAL_QUORUM', 'NOT_SUPPORTED', 'NO_QUORUM', 'LEAVING'],
     idempotent: true,
   },
   attest_renewals: {
@@ -54,7 +54,7 @@ export const KEEP_ALIVES = topic('Shared state', ['member'], {
     request: fields({ table_hash: hexDigest, keep_alives: listOf(keepAlive, ROUND_BOUNDS.keepAlives) }),
     example: { table_hash: '5f'.repeat(32), keep_alives: [example] },
     answer: acknowledgement,
-    errors: ['BEHIND'],
+    errors: ['INVALID_FIELD', 'BEHIND'],
     idempotent: true,
   },
 });

@@ -33,6 +33,8 @@ it('the API error table lists exactly the codes and HTTP statuses that the servi
   expect([...new Set([...named, ...ofState])].sort()).toEqual(
     Object.entries(ERRORS)
       .map(([code, [status]]) => `${code} ${status}`)
+      // A full NATS endpoint keeps the status that released clients expect.
+      .concat('OVERLOADED 503')
       .sort(),
   );
 });

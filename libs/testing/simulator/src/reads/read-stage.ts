@@ -57,7 +57,10 @@ export class ReadStage {
     if (runtime === undefined) return;
     const { replica, committee } = runtime;
     this.afterBarrier(member, (isReached) => {
-      if (!isReached) return done(undefined);
+      if (!isReached) {
+        done(undefined);
+        return;
+      }
       const view = replica.moduleView(sharedStateModule);
       const evaluations = view.evaluate(questions);
       const statement = this.sign(member, committee, questions, view.revision, evaluations);

@@ -7,7 +7,7 @@ const TIMEOUT_MS = 120_000;
 
 describe('a simulation that combines several client workloads', () => {
   it.each([
-    ['pbft', 3],
+    ['pbft', 12],
     ['hotstuff', 32],
   ] as const)(
     'makes progress in every workload and violates no invariant, with %s',
