@@ -3,6 +3,8 @@ import { runSchedule } from '../schedules/run-schedule';
 import { runSweep } from '../schedules/sweep';
 
 const SEEDS = 8;
+/** Few schedules give the lock to another client before a paused holder writes again. */
+const STALE_WRITE_SEED = { pbft: 2, hotstuff: 94 };
 
 describe.each(['pbft', 'hotstuff'] as const)('simulations of keys, leases and locks with %s', (engine) => {
   it('violate no invariant, and cover held locks and expired leases', () => {
@@ -11,8 +13,13 @@ describe.each(['pbft', 'hotstuff'] as const)('simulations of keys, leases and lo
     expect(state.answered / SEEDS).toBeGreaterThan(10);
     expect(state.holds / SEEDS).toBeGreaterThan(0.5);
     expect(state.expired).toBeGreaterThan(SEEDS / 2);
-    const events = ['unknown', 'paged', 'deep', 'fenced', 'misled', 'crossed', 'acknowledged'] as const;
+    const events = ['unknown', 'paged', 'deep', 'misled', 'crossed', 'acknowledged'] as const;
     expect(events.filter((name) => state[name] === 0)).toEqual([]);
+  }, 120_000);
+
+  it('cover a write with the fencing token of a lost lock', () => {
+    const { state, failures } = runSweep(STALE_WRITE_SEED[engine], 1, engine, undefined, { sharedState: true });
+    expect([failures, state.fenced]).toEqual([[], 1]);
   }, 120_000);
 
   it('violate no invariant when locks are acquired in a single request', () => {
