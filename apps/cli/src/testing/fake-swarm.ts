@@ -19,6 +19,8 @@ export interface FakeBehaviour {
   readonly logs?: string;
   /** If set, members return this response to `propose?wait=true`, instead of a decision with a valid certificate. */
   readonly proposeAnswer?: object;
+  /** The HTTP status of all responses to `propose`. */
+  readonly proposeStatus?: number;
   /** The member that returns `proposeAnswer`. By default, all members do. */
   readonly proposeAnswerOf?: string;
 }
@@ -105,6 +107,7 @@ export class FakeSystem implements SupervisorSystem {
           return { body: epochChainToJson(epochs, swarmId(nativeHash, genesis), epoch(0), 1) };
         },
         'POST /api/v1/propose': () => ({
+          status: this.behaviour.proposeStatus ?? 200,
           body: (proposeAnswerOf === nodeId ? proposeAnswer : undefined) ?? answer(),
         }),
       },

@@ -11,7 +11,7 @@ import { selectorOf } from '../../discovery/choose-swarm';
  */
 function leaderOf({ first, state: { genesis } }: Ready): string | undefined {
   const { table } = genesis;
-  if (table.engine === 'hotstuff') return undefined;
+  if (table.engine === 'hotstuff' || first === undefined) return undefined;
   const committee = new Committee(table, nativeHash);
   return committee.member(committee.leaderOf(toView(first.proof.view)))?.nodeId;
 }
@@ -50,7 +50,7 @@ export function readyValue(ready: Ready): object {
       pid: pid ?? null,
       log_file: logFile,
     })),
-    first_decision: {
+    first_decision: first && {
       proposal_id: first.state.proposal_id,
       decided_value: first.proof.decided_value,
       view: first.proof.view,
@@ -77,10 +77,13 @@ export function describeReady(ready: Ready): string {
   const subject = subjectsOf(state.genesis.swarm).api('propose');
   const selector = selectorOf({ name: state.genesis.swarm, folder: dirname(state.genesisFile) });
   const command = (...args: readonly string[]): string => commandLine(...args, '--swarm', selector);
+  const result =
+    first === undefined
+      ? 'It rejects new writes because the disk is nearly full: free some space, or lower RETAIN_MEBIBYTES.'
+      : `As a test, it decided this sample value (proposal id ${first.state.proposal_id}):\n  ${JSON.stringify(first.proof.decided_value)}`;
   return [
     '',
-    `Swarm ${state.genesis.swarm} is up${ENGINE_TEXTS[state.genesis.table.engine]}. As a test, it decided this sample value (proposal id ${first.state.proposal_id}):`,
-    `  ${JSON.stringify(first.proof.decided_value)}`,
+    `Swarm ${state.genesis.swarm} is up${ENGINE_TEXTS[state.genesis.table.engine]}. ${result}`,
     renderTable(['node', 'url', 'pid', 'role'], [...rows, ...guardRows]),
     ...ready.missing.map(missingText),
     ...ready.repaired,

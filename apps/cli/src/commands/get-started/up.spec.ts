@@ -413,6 +413,14 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect(system.watched.size).toBe(0);
   });
 
+  it('keeps the swarm running if its test proposal is rejected because the disk is nearly full', async () => {
+    const rejection = { proposeStatus: 507, proposeAnswer: { error: { code: 'DISK_FULL', message: 'full' } } };
+    const { system, ended, says } = up(['--data', join(folder.path, 'full'), '--nodes', '1'], rejection);
+    await says('is up. It rejects new writes because the disk is nearly full');
+    system.stop();
+    expect(await ended).toBe(EXIT.done);
+  });
+
   it('reports a port in use before it starts any member', async () => {
     const blocker = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => blocker.listen(port + 2, '127.0.0.1', resolve));

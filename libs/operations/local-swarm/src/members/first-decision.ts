@@ -17,13 +17,13 @@ export interface FirstDecision {
 /**
  * Submits a first proposal and verifies its certificate offline. Tries the members in turn, because one member may fail
  * where others succeed, for example if its gateway's nonce counter is damaged. If all fail, rejects with the first
- * member's CliError.
+ * member's CliError. If their disks are nearly full, there is no decision: the swarm must still serve reads and deletes.
  */
 export async function decideFirst<Asked extends { readonly url: string }>(
   members: readonly Asked[],
   genesis: Genesis,
   token?: string,
-): Promise<{ readonly first: FirstDecision; readonly asked: Asked }> {
+): Promise<{ readonly first: FirstDecision | undefined; readonly asked: Asked }> {
   const failures: unknown[] = [];
   const deadlineMs = performance.now() + TIMEOUT_MS;
   for (const asked of members) {
@@ -35,7 +35,9 @@ export async function decideFirst<Asked extends { readonly url: string }>(
       failures.push(thrown);
     }
   }
-  throw failures[0];
+  const full = members[failures.findIndex((thrown) => thrown instanceof CliError && thrown.code === 'DISK_FULL')];
+  if (full === undefined) throw failures[0];
+  return { first: undefined, asked: full };
 }
 
 async function decideAt(api: HttpApi, genesis: Genesis, timeoutMs: number): Promise<FirstDecision> {

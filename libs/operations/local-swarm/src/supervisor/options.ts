@@ -35,7 +35,8 @@ export interface Ready {
   readonly state: SwarmState;
   readonly natsUrl: string;
   readonly members: LocalSwarm['members'];
-  readonly first: FirstDecision;
+  /** Undefined if the disk is nearly full. */
+  readonly first: FirstDecision | undefined;
   readonly guards: readonly RunningGuard[];
   /** The members that do not take part in decisions. */
   readonly missing: readonly Missing[];

@@ -38,7 +38,7 @@ import { realSystem, type SupervisorSystem } from './system';
 
 /** The result of starting a swarm and making its first decision. */
 interface Started {
-  readonly first: FirstDecision;
+  readonly first: FirstDecision | undefined;
   /** The members that do not take part in decisions. */
   readonly missing: readonly Missing[];
   /** The member that returned the first decision. */
@@ -217,7 +217,8 @@ export class Supervisor {
     });
     const who =
       missing.length === 0 ? `${total} members are healthy` : `${total - missing.length} of ${total} members take part`;
-    progress.succeed(`${who}, and the certificate of a test proposal is valid`);
+    if (first === undefined) progress.stop();
+    else progress.succeed(`${who}, and the certificate of a test proposal is valid`);
     return { first, missing, asked };
   }
 
