@@ -40,6 +40,8 @@ const REFUSED: Readonly<Record<string, string>> = {
   get_ballot: 'UNKNOWN_BALLOT',
   get_ballot_record: 'UNKNOWN_BALLOT',
   get_evidence: 'UNKNOWN_EVIDENCE',
+  keep_alive: 'INVALID_FIELD',
+  attest_renewals: 'INVALID_FIELD',
   revoke_lease: 'LEASE_ENDED',
   acquire_lock: 'LEASE_ENDED',
   release_lock: 'LEASE_ENDED',

@@ -58,9 +58,9 @@ export async function proposeMany(swarm: Swarm, bus: NatsBus, load: SignedLoad):
         async () => {
           const reply = await bus.request(subject, bytes, { timeoutMs: DECISION_TIMEOUT_MS + 5_000 });
           const response = JSON.parse(Buffer.from(reply.bytes).toString('utf8')) as Answered;
-          // On a busy machine a member may briefly miss heartbeats and return NO_QUORUM. It has not accepted the
-          // envelope, so retry.
-          return response.error?.code === 'NO_QUORUM' ? undefined : response;
+          // On a busy machine a member may briefly miss heartbeats or be overloaded. It has not accepted the envelope, so
+          // retry.
+          return ['NO_QUORUM', 'OVERLOADED'].includes(response.error?.code ?? '') ? undefined : response;
         },
         DECISION_TIMEOUT_MS,
       );
