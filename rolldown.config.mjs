@@ -57,6 +57,8 @@ const external = [
   ...[...NATIVE, ...OPTIONAL, ...UNUSED].map((name) => new RegExp(`^${name.replaceAll('.', String.raw`\.`)}(/|$)`)),
 ];
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
+/** Our libraries have no import side effects, so unused modules can be dropped. */
+const treeshake = { moduleSideEffects: [{ test: /\/libs\/[a-z-]+\/[a-z-]+\/src\//, sideEffects: false }] };
 
 /** Fails the build on an unresolved import, and filters out irrelevant warnings. */
 function onLog(level, log, handle) {
@@ -89,6 +91,7 @@ const PAGE = defineConfig({
   cwd: here('.'),
   input: { page: 'apps/dashboard/src/main.tsx' },
   platform: 'browser',
+  treeshake,
   tsconfig: here('apps/dashboard/tsconfig.json'),
   transform: { target: 'es2023' },
   logLevel: 'warn',
@@ -109,8 +112,7 @@ const forNode = (input, tsconfig, dir) =>
     input,
     platform: 'node',
     external,
-    // Our libraries have no import side effects, so unused modules can be dropped.
-    treeshake: { moduleSideEffects: [{ test: /\/libs\/[a-z-]+\/[a-z-]+\/src\//, sideEffects: false }] },
+    treeshake,
     // The tsconfig enables decorators and their metadata, which Nest needs for dependency injection.
     tsconfig: here(tsconfig),
     transform: { target: 'node20' },
@@ -173,6 +175,8 @@ const COMMAND_CHUNKS = [
   // No chunk may import the entry file. With `--preserve-symlinks-main`, that import would run the command again.
   { name: 'start', tags: ['$initial'], test: (id) => !/cli.src.main\.ts$/.test(id) },
   { name: 'cache', test: /cli.src.cached-chunks/ },
+  // The supervisor of `concordat lock` needs only this module of the client.
+  { name: 'clock', test: /client.src.swarm.moment/ },
   { name: 'program', test: /cli.src.program/ },
   { name: 'state-client', test: /cli.src.state.(connection|user-input)/ },
 ];
