@@ -104,7 +104,7 @@ export const HOST = [
         'if (refused === undefined) continue;',
       ),
     ],
-    killers: [epochSeeds(200, ['liveness'], { disk: SLOW_DISK })],
+    killers: [test('host/epochs', 'passes requests submitted during the change to the next epoch, in order')],
   },
   {
     name: 'closed-gap-kept',
