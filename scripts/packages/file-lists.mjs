@@ -30,11 +30,11 @@ const EXPECTED = {
     'dist/apps/cli/mcp.cjs',
     ...below('dist/apps/consensus-node', ['demo.cjs', 'tracing.cjs', 'worker.cjs']),
     ...below('dist/apps/dashboard', [
-      'browser.mjs',
       'icon.svg',
       'index.html',
       'page.css',
       'page.mjs',
+      'verify-decision.mjs',
       'verify.mjs',
       'voter.mjs',
     ]),
