@@ -80,6 +80,8 @@ describe('tracing and graceful shutdown', () => {
       await until('readiness is polled while the member is down', () => readiness.looks > looks + 5);
       member.start();
       await ready(member);
+      // A ready member may lag by up to a window, and then fall behind again. The chart has `minReadySeconds` for this.
+      await swarm.decideEverywhere(`${member.name} has caught up`);
     }
     await load.more();
     await Promise.all([load.stop(), readiness.stop()]);
