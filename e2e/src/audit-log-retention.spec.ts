@@ -151,8 +151,10 @@ describe('after routine entries have exceeded the size limit of the audit log', 
     logger.start();
     await settled();
     expect(await exportImportant()).toMatchObject(important);
-    await until('the stream is refilled', async () => (await streams.info(STREAM)).state.messages === 4);
-    const copied = await Promise.all([1, 2, 3, 4].map((seq) => streams.getMessage(STREAM, { seq })));
-    expect(copied.map((message) => message.json())).toEqual(important);
+    await until('the stream is refilled', async () => (await streams.info(STREAM)).state.messages === 3);
+    const copied = await Promise.all([1, 2, 3].map((seq) => streams.getMessage(STREAM, { seq })));
+    expect(copied.map((message) => message.json())).toEqual(
+      important.filter(({ event }) => ticketNoteIn(event)?.about !== 'ticket'),
+    );
   });
 });

@@ -17,12 +17,6 @@ export interface StreamCopyOptions {
 const KINDS = ['decision', 'gap', 'note', 'proof'] as const;
 const PAGE = 256;
 
-/**
- * A subject of the critical stream may store one message per this many bytes of the stream's limit. A ticket's entry
- * takes less than half of that, so tickets cannot fill the stream and displace evidence.
- */
-const BYTES_PER_MESSAGE = 2_048;
-
 /** A group of subjects in a JetStream stream, with the index of the first log entry that the group may lack. */
 interface Copy {
   readonly stream: DurableStream;
@@ -32,9 +26,9 @@ type Copies = Readonly<Record<'all' | 'critical' | 'retained', Copy>>;
 
 /**
  * Publishes a copy of the log to JetStream, on `swarm.byzantine.security.<swarm>.<log>.<kind>`. Critical entries use
- * `critical` as the kind, and have their own stream. Tickets are also published to that stream, as `retained`, where
- * routine entries cannot displace them. The local files are authoritative: the copy may be unavailable, and is refilled
- * from the files and the archive.
+ * `critical` as the kind, and have their own stream. Operators' changes are also published to that stream, as
+ * `retained`, where routine entries cannot displace them. The local files are authoritative: the copy may be
+ * unavailable, and is refilled from the files and the archive.
  */
 export class StreamCopy {
   private copies: Copies | undefined;
@@ -103,7 +97,8 @@ export class StreamCopy {
     const entry = readEntry(text);
     if (typeof entry === 'string') return;
     if (entry.critical) return this.append(critical, 'critical', entry, text);
-    if (['ticket', 'change'].includes(classOf(entry.event))) await this.append(retained, 'retained', entry, text);
+    // Tickets would displace evidence there. With a limit per subject, nats-server 2.9 does not free all their disk space.
+    if (classOf(entry.event) === 'change') await this.append(retained, 'retained', entry, text);
     if (!isArchived) await this.append(all, entry.event.kind, entry, text);
   }
 
@@ -129,7 +124,6 @@ export class StreamCopy {
       subjects: ['critical', 'retained'].map(ofAnyLog),
       ageMaxMs: criticalAgeMaxMs,
       bytesMax,
-      messagesPerSubjectMax: Math.ceil(bytesMax / BYTES_PER_MESSAGE),
     });
     this.copies = {
       all: await this.resume(ordinary, KINDS),

@@ -17,8 +17,6 @@ export interface DurableStreamOptions {
   readonly subjects: readonly string[];
   readonly ageMaxMs: number;
   readonly bytesMax: number;
-  /** Above this number, the broker deletes the oldest messages of a subject. Default: no limit. */
-  readonly messagesPerSubjectMax?: number;
 }
 
 /** A message stored in a stream. */
@@ -98,7 +96,6 @@ export class DurableStream {
     const inDomain = (): { domain?: string } => (bus.jetStreamDomain ? { domain: bus.jetStreamDomain } : {});
     const manager = await bus.connection.jetstreamManager(inDomain());
     const config: Config = { name, subjects: [...subjects], max_age: nanos(ageMaxMs), max_bytes: bytesMax };
-    if (options.messagesPerSubjectMax !== undefined) config.max_msgs_per_subject = options.messagesPerSubjectMax;
     let info: StreamInfo | undefined;
     try {
       info = await manager.streams.info(name);
