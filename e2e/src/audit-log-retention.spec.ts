@@ -141,7 +141,7 @@ describe('after routine entries have exceeded the size limit of the audit log', 
     expect(await log('verify', file('log.json'))).toMatchObject({ exitCode: 0, body: { archived: 4 } });
   });
 
-  it('an import restores the ticket and the changes once, also in JetStream', async () => {
+  it('an import restores the ticket and the changes once, and copies the changes to JetStream', async () => {
     await exportImportant();
     await logger.end('SIGKILL');
     const { streams } = await broker.jetstreamManager();
