@@ -142,6 +142,18 @@ export const THREATS = [
     killers: [test('pbft/progress', 'while an epoch ends, a PBFT member gives a reachable leader four timeouts')],
   },
   {
+    name: 'busy-member-waits-for-crashed-leader',
+    section: '4.6',
+    rule: 'A busy member extends a view only while its leaders are reachable.',
+    patches: [patch('hotstuff/views', 'leftMs <= 0 || !this.areLeadersReachable(touch)', 'leftMs <= 0')],
+    killers: [
+      test(
+        'hotstuff/views',
+        'a HotStuff member abandons a view as soon as the leader is unreachable, even if it is busy',
+      ),
+    ],
+  },
+  {
     name: 'epoch-end-is-censorship',
     section: '12.3',
     rule: 'The null batches at the end of an epoch are not censorship.',

@@ -4,6 +4,7 @@ import { type LoadResource } from '@concordat/telemetry';
 import { type Job } from './call-queue';
 import { CostWindow } from './cost-window';
 import { TimeSlices } from './time-slices';
+import { Utilization } from './utilization';
 
 /**
  * How long a call may wait in this member's queues. Clients give a member 3 s before they try another one, and a
@@ -35,6 +36,7 @@ export class MemberLoad {
   readonly rounds = new CostWindow(COST_IN_FLIGHT, () => this.onRefused('rounds'));
   /** The calls that are reading stored decisions. Each costs 1. */
   readonly disk = new CostWindow({ least: 4, first: 4, most: 4 }, () => this.onRefused('disk'));
+  readonly utilization = new Utilization();
   private refusedMs = -Infinity;
 
   constructor(private readonly refusals?: { inc(resource: LoadResource): void }) {}

@@ -393,6 +393,7 @@ export class ConsensusMember implements MemberPort {
     this.shared.look();
     this.clientSweeper.check();
     this.clocks.look();
+    this.load.utilization.sample();
     void this.disk.check();
     this.proposals.sweep(this.monotonicMs(), this.now());
     this.epochWaiters.look(this.monotonicMs(), () => false);
@@ -411,6 +412,7 @@ export class ConsensusMember implements MemberPort {
       settings,
       replayFilter: this.replays.filter,
       roundTripMs: () => this.clocks.roundTrips.toQuorumMs(start.committee),
+      isBusy: () => this.load.utilization.isBusy,
       onReceived: (message) => {
         for (const envelope of envelopesIn(message)) this.proposals.track(envelope);
         if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();

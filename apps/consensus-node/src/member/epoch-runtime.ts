@@ -41,6 +41,7 @@ export interface RuntimeParts {
   readonly replayFilter: ReplayFilter;
   /** Returns the measured round trip to a quorum. */
   readonly roundTripMs: () => number;
+  readonly isBusy: () => boolean;
   /** Called for each valid message from another member. */
   readonly onReceived: (message: Verified) => void;
   /** Called for each message that this member signs. */
@@ -82,6 +83,7 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts): MemberRun
     ...(aggregated ? { addShares: createShareAdder(committee, domain) } : {}),
     config: settings.replica,
     roundTripMs: parts.roundTripMs,
+    isBusy: parts.isBusy,
     replayFilter,
   });
   // A node that has no key in this epoch's member table signs with the key from `KEY_FILE`. The members do not count

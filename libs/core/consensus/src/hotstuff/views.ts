@@ -267,7 +267,17 @@ export class Views {
   onTimer(touch: Connectivity): void {
     if (!this.expectsProgress) this.timedView = undefined;
     else if (touch.isOutOfTouch) this.startTimer(this.context.config.statusIntervalMs);
-    else this.giveUp(this.context.view, 'timeout');
+    else if (!this.extendTimer(touch)) this.giveUp(this.context.view, 'timeout');
+  }
+
+  /** Extends the view of a busy member in short steps, so that it ends as soon as a leader is unreachable. */
+  private extendTimer(touch: Connectivity): boolean {
+    const { at, timeouts } = this.context;
+    const leftMs = (this.timed?.startedAt ?? -Infinity) + timeouts.busyViewMs - at;
+    if (leftMs <= 0 || !this.areLeadersReachable(touch)) return false;
+    const delayMs = Math.ceil(Math.min(leftMs, timeouts.viewMs * ABSENT_SHARE));
+    this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
+    return true;
   }
 
   /**

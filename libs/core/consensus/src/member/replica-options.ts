@@ -35,6 +35,8 @@ export interface ReplicaOptions {
   readonly config: ReplicaConfig;
   /** Returns the measured round trip to a quorum, which the timeouts follow. Defaults to 0. */
   readonly roundTripMs?: () => number;
+  /** Returns true if this member's own process is under load (Spec §4.6). */
+  readonly isBusy?: () => boolean;
   /** The node's replay filter, which is shared across epochs. */
   readonly replayFilter: ReplayFilter;
   /** The data recovered from the data directory. NOTHING_RECOVERED on the first start. */

@@ -15,6 +15,7 @@ export class Timeouts {
   constructor(
     private readonly config: ReplicaConfig,
     readonly roundTripMs: () => number = () => 0,
+    private readonly isBusy: () => boolean = () => false,
   ) {}
 
   /** PBFT: the time that a request may wait for execution. */
@@ -33,6 +34,11 @@ export class Timeouts {
   get viewMs(): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed } = this.config;
     return this.adapted(phaseTimeoutMs / VIEWS_PER_PHASE_TIMEOUT, ROUND_TRIPS_PER_VIEW, isPhaseTimeoutFixed);
+  }
+
+  /** HotStuff: the least time for a view with reachable leaders. Under load, a pause can exceed `viewMs`. */
+  get busyViewMs(): number {
+    return this.config.isPhaseTimeoutFixed !== true && this.isBusy() ? this.config.phaseTimeoutMs : 0;
   }
 
   private adapted(configuredMs: number, roundTrips: number, isFixed = false): number {

@@ -1,31 +1,11 @@
-import { Epochs, memberIndex, nodeId, portableHash, sequence } from '@concordat/protocol';
-import { Context } from '../member/context';
-import { ReplayFilter } from '../member/replay-filter';
 import { Timeouts } from '../member/timeouts';
-import { Pool } from '../pool';
 import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
-import { testCommittee, testLedger } from '../testing/fixtures';
+import { contextOfEndingEpoch } from '../testing/ending-epoch';
 import { Progress } from './progress';
 
 /** Returns how long a member waits before it blames the leader, while an epoch ends. */
 function waitedMs(roundTripMs: number, isReachable: boolean): number {
-  const committee = testCommittee();
-  const pool = new Pool({ envelopesMax: 1, bytesMax: 1, members: committee.n });
-  const epochs = new Epochs(portableHash, committee.table);
-  const context = new Context(
-    committee,
-    memberIndex(1),
-    portableHash,
-    DEFAULT_REPLICA_CONFIG,
-    pool,
-    testLedger(committee),
-    epochs,
-    nodeId('node-1'),
-    new ReplayFilter(1n),
-    undefined,
-    new Timeouts(DEFAULT_REPLICA_CONFIG, () => roundTripMs),
-  );
-  context.certifiedBoundary = sequence(48);
+  const context = contextOfEndingEpoch(new Timeouts(DEFAULT_REPLICA_CONFIG, () => roundTripMs));
   const progress = new Progress(context);
   progress.update();
   const touch = { isOutOfTouch: false, isReachable: () => isReachable };
