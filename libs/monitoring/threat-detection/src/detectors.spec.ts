@@ -289,6 +289,12 @@ describe('detection of delayed votes', () => {
       play: (s) => lag(s, 400),
       threats: ['timing-manipulation (n1)'],
     },
+    {
+      name: 'ignores a vote that has no other vote to be compared with',
+      members: 2,
+      play: (s) => lag(s, 100),
+      threats: [],
+    },
     { name: 'ignores delays of 100 ms, which a slow disk can cause', play: (s) => lag(s, 100), threats: [] },
   ]);
 });

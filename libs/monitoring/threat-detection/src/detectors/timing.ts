@@ -32,6 +32,7 @@ export class Timing implements Detector {
   ) {}
 
   settle({ phase, votes, beganMs }: SettledSlot, settledMs: number): void {
+    if (votes.size < 2) return;
     const lateness = this.lateness.get(phase) ?? new Map<string, Recent<Lateness>>();
     this.lateness.set(phase, lateness);
     for (const [name, atMs] of votes) {
