@@ -291,8 +291,8 @@ describe('detection of delayed votes', () => {
     },
     {
       name: 'ignores a vote that has no other vote to be compared with',
-      members: 2,
-      play: (s) => lag(s, 100),
+      members: 1,
+      play: (s) => times(40, (index) => s.decide([`r${index}`])),
       threats: [],
     },
     { name: 'ignores delays of 100 ms, which a slow disk can cause', play: (s) => lag(s, 100), threats: [] },
