@@ -96,7 +96,7 @@ describe('members whose disks have only their reserve left', () => {
     const ticket = await tickets.request({ ...action, key: 'first' });
     await operator.tickets.vote(ticket, true);
     await tickets.start(ticket.id, { ...action, store: 'bank' });
-    await state.put('a', '1');
+    await Promise.all([state.put('a', '1'), state.put('c', '1')]);
     const lock = await state.lock('deploy');
 
     await fill(4);
@@ -109,10 +109,12 @@ describe('members whose disks have only their reserve left', () => {
       tickets.finish(ticket.id, { outcome: 'done' }),
     ]);
     expect(settled).toMatchObject([{ status: 'rejected' }, { status: 'fulfilled' }, { status: 'fulfilled' }]);
+    const retried = await Promise.allSettled([state.put('b', '1'), state.delete('c')]);
+    expect(retried).toMatchObject([{ status: 'rejected' }, { status: 'fulfilled' }]);
     await operator.state.setLimits({ history_bytes: 1 << 20 });
 
     await fill(0);
     await (await state.lock('deploy', { waitMs: 0 })).release();
-    expect([(await state.get('a')).entry, (await state.get('b')).entry]).toEqual([null, null]);
+    for (const key of ['a', 'b', 'c']) expect((await state.get(key)).entry).toBeNull();
   });
 });

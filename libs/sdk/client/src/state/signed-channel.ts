@@ -119,6 +119,8 @@ const RESERVED_AFTER_MS = 1_000;
 const KEEP_ALIVE_SHARE = { alone: 1 / 4, total: 1 / 2 };
 /** The writes that a member with a full disk accepts, and that are harmless if they are executed twice. */
 const REPEATED_ALONE: ReadonlySet<string> = new Set(['renew', 'revoke', 'cancel_lock', 'finish', 'revoke_ticket']);
+/** How long after a DISK_FULL only puts share envelopes, so that they cannot block the deletes that free space. */
+const ALONE_AFTER_DISK_FULL_MS = 60_000;
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
 const reads = new WeakSet<Uint8Array>();
@@ -140,6 +142,7 @@ export class SignedChannel implements Channel {
   private urgent: Lane | undefined;
   /** The queue of an operator's or member's own key, which always has room in the client table (Spec §9.5). */
   private reserved: Lane | undefined;
+  private diskFullAtMs = -Infinity;
 
   constructor(private readonly parts: SignedParts) {
     const { link, trust, proofs, closed } = parts;
@@ -221,16 +224,13 @@ export class SignedChannel implements Channel {
     // The swarm's protocol may be too old for the shared state. Test this with a read first, because the client cannot
     // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
     else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.order(SMALLEST_READ, limits);
-    let isAlone = false;
+    let isAlone = operation.op !== 'put' && limits.startMs - this.diskFullAtMs < ALONE_AFTER_DISK_FULL_MS;
     for (let terms = { ...limits, wait: true }; ;) {
       const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms, isAlone);
       // A member with a full disk rejects a whole envelope if it contains one new write.
-      if (
-        !isAlone &&
-        'doubt' in outcome &&
-        isDiskFull(outcome.doubt) &&
-        (isReading || REPEATED_ALONE.has(operation.op))
-      ) {
+      const hadNoSpace = 'doubt' in outcome && isDiskFull(outcome.doubt);
+      if (hadNoSpace) this.diskFullAtMs = performance.now();
+      if (hadNoSpace && !isAlone && (isReading || REPEATED_ALONE.has(operation.op))) {
         isAlone = true;
         continue;
       }
