@@ -97,7 +97,8 @@ export class StreamCopy {
     const entry = readEntry(text);
     if (typeof entry === 'string') return;
     if (entry.critical) return this.append(critical, 'critical', entry, text);
-    // Tickets would displace evidence there. With a limit per subject, nats-server 2.9 does not free all their disk space.
+    // Tickets stay out of the critical stream, where they would displace evidence. A message limit per subject is no
+    // alternative: with nats-server 2.9, the stream's files keep growing.
     if (classOf(entry.event) === 'change') await this.append(retained, 'retained', entry, text);
     if (!isArchived) await this.append(all, entry.event.kind, entry, text);
   }

@@ -119,7 +119,10 @@ const RESERVED_AFTER_MS = 1_000;
 const KEEP_ALIVE_SHARE = { alone: 1 / 4, total: 1 / 2 };
 /** The writes that a member with a full disk accepts, and that are harmless if they are executed twice. */
 const REPEATED_ALONE: ReadonlySet<string> = new Set(['renew', 'revoke', 'cancel_lock', 'finish', 'revoke_ticket']);
-/** How long after a DISK_FULL only puts share envelopes, so that they cannot block the deletes that free space. */
+/**
+ * For this time after a DISK_FULL, the client sends each request other than a put in its own envelope. A rejected put
+ * then cannot block the deletes that free space.
+ */
 const ALONE_AFTER_DISK_FULL_MS = 60_000;
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
