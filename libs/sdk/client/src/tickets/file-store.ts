@@ -93,14 +93,23 @@ class TicketFiles {
 
   async once(work: () => Promise<StoredOutcome>, signal: AbortSignal | undefined): Promise<StoredOutcome | 'begun'> {
     for (;;) {
+      const record = (await this.inspect()) ?? (await this.tryRun(work));
+      if (record === 'running') await pause(POLL_MS, signal);
+      else if (record !== undefined) return record;
+    }
+  }
+
+  async inspect(): Promise<StoredOutcome | 'begun' | 'running' | undefined> {
+    for (;;) {
       const [marker] = (await textOf(this.begun))?.split('\n') ?? [];
+      if (marker === undefined) return undefined;
       // Check whether the other call is still running before reading its outcome. That call writes the outcome and then
       // removes its marker, so the opposite order could miss both.
-      const isLive = marker !== undefined && (await isRunning(this.folder, marker));
-      const ended = marker === undefined ? await this.tryRun(work) : await this.readEnd();
+      const isLive = await isRunning(this.folder, marker);
+      const ended = await this.readEnd();
       if (ended !== undefined) return ended;
-      if (isLive) await pause(POLL_MS, signal);
-      else if (marker !== undefined && (await textOf(this.begun))?.startsWith(marker) === true) return 'begun';
+      if (isLive) return 'running';
+      if ((await textOf(this.begun))?.startsWith(marker) === true) return 'begun';
     }
   }
 
@@ -171,6 +180,7 @@ export async function fileStore(path: string): Promise<TicketStore> {
   return {
     id,
     rollsBack: false,
+    inspect: (grant) => new TicketFiles(folder, grant).inspect(),
     async once(grant, work, signal) {
       // If the directory was emptied, its ticket records are lost. Continuing with the old store id could repeat an
       // effect, or wrongly report that an effect never happened.

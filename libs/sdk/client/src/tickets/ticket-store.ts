@@ -75,6 +75,13 @@ export interface TicketStore<Transaction = undefined> {
    * use up the approval.
    */
   check?(): Promise<void>;
+  /**
+   * Reads the record of a ticket without writing or waiting. Resolves with `running` while a call runs its effect, with
+   * `begun` after an interrupted run, and with undefined if there is no record.
+   */
+  inspect?(grant: StoredGrant): Promise<StoredOutcome | 'begun' | 'running' | undefined>;
+  /** The same database as a store that runs effects outside transactions. `requireApproval` uses it. */
+  readonly withoutTransaction?: TicketStore;
 }
 
 /** The outcome that a store records for a ticket whose resource has already seen a higher fence. */
