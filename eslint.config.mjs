@@ -193,7 +193,7 @@ const TIME_STAMPS = [
   'apps/cli/src/{guards/keep-guards,guards/until-option,commands/threats/override,protect/operator-signer}.ts',
   'apps/cli/src/commands/changes/offline.ts',
   'libs/sdk/client/src/changes/{approvals,swarm-changes}.ts',
-  'libs/sdk/tooling/src/change-requester.ts',
+  'libs/sdk/tooling/src/{change-requester,retry-after}.ts',
   'libs/sdk/agent-tools/src/proxy/{call-records,host}.ts',
   'apps/cli/src/ticket/webhook-headers.ts',
   'apps/cli/src/snapshot/found-successor.ts',

@@ -144,12 +144,104 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-timeout-without-effect',
     section: '15',
     rule: 'A call that the server may have processed is unsure.',
-    patches: [patch('agent-tools/proxy/http-exchange', '!REFUSALS.includes(statusCode)', 'false')],
+    patches: [patch('agent-tools/proxy/http-errors', '!isRefusal(response)', 'false')],
     killers: [
       test(
         'agent-tools/proxy/http-upstream',
         'sends an approved tool call only once if the server responds with a gateway timeout (resulting ticket state: "unsure")',
       ),
     ],
+  },
+  {
+    name: 'mcp-proxy-start-during-outage',
+    section: '15',
+    rule: 'A ticket does not start while its server is unavailable.',
+    patches: [patch('agent-tools/proxy/server-check', '!this.own.isRemote', 'true')],
+    killers: [test('agent-tools/proxy/call-sender', 'keeps its ticket granted after a gateway error')],
+  },
+  {
+    name: 'mcp-proxy-resend-in-doubt',
+    section: '15',
+    rule: 'A call that may have run is not sent again.',
+    patches: [patch('agent-tools/proxy/call-sender', ' || thrown.mayHaveRun', '')],
+    killers: [test('agent-tools/proxy/call-sender', 'is unsure if the connection breaks during the second attempt')],
+  },
+  {
+    name: 'mcp-proxy-resend-during-halt',
+    section: '15',
+    rule: 'A refused call is not sent again during a halt.',
+    patches: [patch('agent-tools/proxy/call-sender', 'if (isResend)', 'if (false)')],
+    killers: [test('agent-tools/proxy/call-sender', 'is not sent again during a halt')],
+  },
+  {
+    name: 'mcp-proxy-resend-cancelled',
+    section: '15',
+    rule: 'A refused call is not sent again after its cancellation.',
+    patches: [patch('agent-tools/proxy/call-sender', 'this.calls.size > 0 && this.leftMs()', 'this.leftMs()')],
+    killers: [
+      test('agent-tools/proxy/call-sender', 'is not sent in the new session if the host cancels it during the renewal'),
+    ],
+  },
+  {
+    name: 'mcp-proxy-resend-late',
+    section: '15',
+    rule: "A refused call is not sent again after the ticket's time.",
+    patches: [patch('agent-tools/proxy/call-sender', ' && this.leftMs() > 0', '')],
+    killers: [
+      test(
+        'agent-tools/proxy/call-sender',
+        "is not sent in the new session if the ticket's time ends during the renewal",
+      ),
+    ],
+  },
+  {
+    name: 'mcp-proxy-resend-input',
+    section: '15',
+    rule: 'A round that may have run is not sent again.',
+    patches: [patch('agent-tools/proxy/follow-up', 'if (outcome.mayHaveRun)', 'if (false)')],
+    killers: [test('agent-tools/proxy/follow-up', "sends the user's input again only after a refusal (HTTP 502)")],
+  },
+  {
+    name: 'mcp-proxy-resend-unprotected',
+    section: '15',
+    rule: 'An unprotected call that may have run is not sent again.',
+    patches: [patch('agent-tools/proxy/http-upstream', ' || !isSafe', '')],
+    killers: [
+      test(
+        'agent-tools/proxy/http-upstream',
+        'sends an approved tool call only once if the server responds with HTTP 503 (resulting ticket state: "unsure")',
+      ),
+    ],
+  },
+  {
+    name: 'mcp-proxy-refused-resumption',
+    section: '15',
+    rule: 'A refusal to resume a stream does not prove that the tool did not run.',
+    patches: [patch('agent-tools/proxy/http-upstream', 'new UpstreamError(cause.message, true, cause)', 'cause')],
+    killers: [
+      test(
+        'agent-tools/proxy/http-upstream',
+        'does not send a tool call again if the server refuses to resume its event stream',
+      ),
+    ],
+  },
+  {
+    name: 'mcp-proxy-redirect-after-run',
+    section: '15',
+    rule: 'A call does not follow a redirect that may come after its run.',
+    patches: [patch('agent-tools/proxy/http-endpoint', ' || !mayFollow', '')],
+    killers: [
+      test(
+        'agent-tools/proxy/http-upstream',
+        'sends an approved tool call only once if the server responds with HTTP 303 (resulting ticket state: "unsure")',
+      ),
+    ],
+  },
+  {
+    name: 'mcp-proxy-other-origin',
+    section: '15',
+    rule: 'Credentials do not reach another origin.',
+    patches: [patch('agent-tools/proxy/http-endpoint', 'target.origin !== this.url.origin', 'false')],
+    killers: [test('agent-tools/proxy/http-endpoint', 'do not follow a redirect to another origin')],
   },
 ];

@@ -15,6 +15,14 @@ describe('the command line of the MCP proxy', () => {
     expect(plan({}, ['/bin/bank', 'hunter2']).server.shown).toEqual({ name: 'bank', cwd: process.cwd() });
   });
 
+  it('identifies a server by the absolute path of its credentials file', () => {
+    const flags = { requireApproval: ['pay'], wait: 0, url: 'https://bank.example/' };
+    expect(planProxy(flags, [], {}).server.identity).toBe('{"url":"https://bank.example/","headers":{}}');
+    expect(planProxy({ ...flags, authFile: '~/token' }, [], { HOME: '/user' }).server.identity).toContain(
+      '"/user/token"',
+    );
+  });
+
   it.each([
     ['npx -y @acme/bank@1.2 hunter2', 'npx @acme/bank@1.2'],
     ['/usr/bin/python3 -m bank hunter2', 'python3 bank'],
@@ -43,6 +51,7 @@ describe('the command line of the MCP proxy', () => {
     [{ url, header: ['Bearer hunter2'] }, [], 'Name: value'],
     [{ url, header: ['A: hunter2${UNSET}'] }, [], 'UNSET is not set'],
     [{ header: ['A: hunter2'] }, ['bank'], 'requires --url'],
+    [{ authFile: 'hunter2' }, ['bank'], 'requires --url'],
     [{ name: 'n'.repeat(101) }, ['bank'], '1 to 100'],
   ])(
     'rejects the invalid combination of options %j and server command %j, without revealing a secret',

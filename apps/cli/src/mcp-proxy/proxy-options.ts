@@ -1,4 +1,5 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
+import { resolve } from 'node:path';
 import { readRules, type Rule, rulesForTools, type ServerDescription } from '@concordat/agent-tools';
 import { cellText, usageError } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
@@ -12,6 +13,7 @@ export interface ProxyFlags {
   readonly rules?: string;
   readonly url?: string;
   readonly header?: readonly string[];
+  readonly authFile?: string;
   readonly name?: string;
   readonly wait: number;
 }
@@ -20,14 +22,14 @@ export interface ProxyPlan {
   readonly rules: readonly Rule[];
   readonly requiredTools: readonly string[];
   readonly server: ServerDescription;
-  readonly http?: { readonly url: URL; readonly headers: Readonly<Record<string, string>> };
+  readonly http?: { readonly url: URL; readonly headers: Readonly<Record<string, string>>; readonly authFile?: string };
 }
 
 /** With the default of `--timeout-ms`, a call ends before the timeout of the official MCP clients, which is 60 s. */
 const WAIT_MS = 45_000;
 const WAIT_MS_MAX = 24 * 3_600_000;
 const NAME_LENGTH_MAX = 100;
-const FLAGS: readonly (keyof ProxyFlags)[] = ['requireApproval', 'rules', 'url', 'header', 'name', 'wait'];
+const FLAGS: readonly (keyof ProxyFlags)[] = ['requireApproval', 'rules', 'url', 'header', 'authFile', 'name', 'wait'];
 
 export const proxyOptions = (command: Command): Command =>
   command
@@ -39,6 +41,7 @@ export const proxyOptions = (command: Command): Command =>
     .option('--rules <file>', 'act as a proxy, with a rules file in the format of `concordat hook`')
     .option('--url <url>', 'Streamable HTTP address of the MCP server behind the proxy, instead of a command')
     .option('--header <header...>', "HTTP headers for --url, as 'Name: value'; ${NAME} inserts an environment variable")
+    .option('--auth-file <file>', "file with a bearer token or 'Name: value' headers for --url, read for each request")
     .option('--name <name>', "the server's name in tickets (default: the name of its program or host)")
     .addOption(
       new Option('--wait <time>', 'how long the proxy waits for votes before it answers that the call is waiting')
@@ -76,6 +79,10 @@ function urlIn(text: string): URL {
   return new URL(text);
 }
 
+/** Hosts start the proxy without a shell, which would replace the tilde. */
+const pathIn = (text: string, env: Surroundings['env']): string =>
+  resolve(text.replace(/^~(?=[/\\])/, () => env['HOME'] ?? env['USERPROFILE'] ?? '~'));
+
 function rulesOf({ requireApproval, rules: file }: ProxyFlags): readonly Rule[] {
   if ((requireApproval === undefined) === (file === undefined))
     throw usageError('the proxy needs either --require-approval TOOL or --rules FILE, and not both.');
@@ -100,10 +107,13 @@ export function planProxy(flags: ProxyFlags, argv: readonly string[], env: Surro
     throw usageError(`--name must have 1 to ${NAME_LENGTH_MAX} characters.`);
   if (flags.url === undefined) {
     if (flags.header !== undefined) throw usageError('--header requires --url.');
+    if (flags.authFile !== undefined) throw usageError('--auth-file requires --url.');
     return { ...selection, server: describeCommand(argv, env, flags.name) };
   }
   const headers = Object.fromEntries((flags.header ?? []).map((header) => headerIn(expanded(header, env))));
-  const http = { url: urlIn(expanded(flags.url, env)), headers };
+  // The identity contains the file's path and not its content, so that a ticket remains valid after a refresh.
+  const file = flags.authFile !== undefined && { authFile: pathIn(expanded(flags.authFile, env), env) };
+  const http = { url: urlIn(expanded(flags.url, env)), headers, ...file };
   return {
     ...selection,
     http,

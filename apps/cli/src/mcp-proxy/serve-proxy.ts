@@ -29,7 +29,7 @@ export async function serveProxy(
   const { upstream, status } =
     http === undefined
       ? await startServer(command.args, session.env)
-      : { upstream: new HttpUpstream(http.url, http.headers), status: () => 'closed' };
+      : { upstream: new HttpUpstream(http.url, http.headers, http.authFile), status: () => 'closed' };
   const lifetime = processLifetime(process);
   try {
     const endedBy = await runProxy({

@@ -1,4 +1,5 @@
-import { readSigningKey, retryAfterMs, webhookHeaders } from './webhook-headers';
+import { retryAfterMs } from '@concordat/tooling';
+import { readSigningKey, webhookHeaders } from './webhook-headers';
 
 const keyOf = (secret: string, file?: string) => readSigningKey(file, { setting: () => secret });
 const secretOf = (bytes: number): string => `whsec_${Buffer.alloc(bytes, 'key').toString('base64')}`;

@@ -2,11 +2,11 @@ import { type KeyObject } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
-import { systemCode, usageError } from '@concordat/tooling';
+import { systemCode, usageError, retryAfterMs } from '@concordat/tooling';
 import { type Output } from '../output/output';
 import { durationText } from '../arguments/duration';
 import { type LinkOf } from './links';
-import { retryAfterMs, webhookHeaders } from './webhook-headers';
+import { webhookHeaders } from './webhook-headers';
 
 /** The address of a webhook. Any part of it may be secret, including the host, so messages never quote it. */
 export interface WebhookAddress {

@@ -29,6 +29,7 @@ export { createMemberKeys, keyFileOf, localNodeId, makeKey, OPERATOR_KEY, readMe
 export { offlineEnvironment } from './offline-environment';
 export { renderTable } from './render-table';
 export type { Progress, Reporter } from './reporter';
+export { retryAfterMs } from './retry-after';
 export { sha256 } from './sha256';
 export { checkSnapshotStart, keepSnapshot, type SnapshotStart } from './snapshot-start';
 export { cellText, oneLine, renderFields, shortened } from './table';

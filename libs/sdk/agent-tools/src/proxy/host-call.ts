@@ -15,6 +15,8 @@ export class HostCall {
   constructor(
     readonly request: Message,
     private readonly host: Host,
+    /** The value of `performance.now()` at which the request stops waiting for votes or for the server. */
+    readonly endMs: number,
   ) {
     this.progressToken = textAt(request.text, 'params', '_meta', 'progressToken');
   }

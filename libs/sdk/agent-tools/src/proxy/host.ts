@@ -6,6 +6,7 @@ import { type CallRecord, CONFIRM_MS } from './call-records';
 import {
   errorReply,
   type Fields,
+  INVALID_PARAMS,
   isFields,
   type Message,
   type Reply,
@@ -19,7 +20,6 @@ import { writeLine } from './lines';
 
 const RESPONSES_REMEMBERED_MAX = 1024;
 const TASKS_MAX = 256;
-const INVALID_PARAMS = -32_602;
 
 interface Delivery {
   readonly record: CallRecord;

@@ -1,9 +1,10 @@
-import { type IncomingMessage, request as httpRequest, type RequestOptions } from 'node:http';
-import { request as httpsRequest } from 'node:https';
-import { systemCode } from '@concordat/tooling';
+import * as http from 'node:http';
+import * as https from 'node:https';
 import { createParser } from 'eventsource-parser';
+import { connectionError } from './http-errors';
+import { type HeaderValues } from './http-headers';
 import { MESSAGE_BYTES_MAX, tooLong } from './lines';
-import { UpstreamError } from './upstream';
+import { type Attempt, UpstreamError } from './upstream';
 
 // `fetch` is not used, because it ends a response that is silent for five minutes, and a tool may run longer.
 
@@ -13,43 +14,68 @@ export interface StreamPosition {
   retryMs: number;
 }
 
-/** The statuses with which a server refuses a request without processing it. */
-const REFUSALS = [301, 307, 308, 400, 401, 403, 404, 405, 406, 413, 415, 429];
+export interface Exchange {
+  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly headers: HeaderValues;
+  readonly signal: AbortSignal;
+  readonly body?: string;
+  readonly attempt?: Attempt | undefined;
+}
 
-export const isSuccess = ({ statusCode = 0 }: IncomingMessage): boolean => statusCode >= 200 && statusCode < 300;
+const CONNECT_MS = 10_000;
+/** Below the time after which common servers close an idle connection: 2 s in Gunicorn, and 5 s in Uvicorn. */
+const IDLE_MS = 1000;
 
-export const isEventStream = ({ headers }: IncomingMessage): boolean =>
+function createAgents({ Agent, globalAgent }: typeof http | typeof https): Record<'pooled' | 'fresh', http.Agent> {
+  // These options include the HTTP proxy that Node.js has read from the environment.
+  const { options } = globalAgent as https.Agent;
+  return {
+    pooled: new Agent({ ...options, timeout: IDLE_MS }),
+    fresh: new Agent({ ...options, keepAlive: false }),
+  };
+}
+
+const AGENTS = { plain: createAgents(http), secure: createAgents(https) };
+
+export const isEventStream = ({ headers }: http.IncomingMessage): boolean =>
   /^text\/event-stream/i.test(headers['content-type'] ?? '');
 
-export function statusError({ statusCode = 0 }: IncomingMessage): UpstreamError {
-  const advice = statusCode < 500 ? ': check --url and --header' : '';
-  const message = `the MCP server responded with HTTP status ${statusCode}${advice}`;
-  return new UpstreamError(message, !REFUSALS.includes(statusCode));
-}
-
-/** Converts an error. Only its code is kept, because its message may contain the URL or a header. */
-export function connectionError(thrown: unknown, mayHaveRun = true): UpstreamError {
-  if (thrown instanceof UpstreamError) return thrown;
-  const reason = systemCode(thrown) ?? (thrown instanceof RangeError ? thrown.message : 'invalid response');
-  return new UpstreamError(`the connection to the MCP server failed (${reason})`, mayHaveRun);
-}
-
-/** Sends one HTTP request. Follows no redirect, which could pass the credentials to another server. */
-export function exchange(url: URL, options: RequestOptions, body?: string): Promise<IncomingMessage> {
+/**
+ * Sends one HTTP request. An `attempt` gets a new connection: on one that the server has already closed, the failure
+ * would look like a crash during the run.
+ */
+export function exchange(url: URL, { body, attempt, ...options }: Exchange): Promise<http.IncomingMessage> {
   return new Promise((resolve, reject) => {
     const isSecure = url.protocol === 'https:';
-    let isConnected = false;
-    const request = (isSecure ? httpsRequest : httpRequest)(url, options, resolve);
+    const { pooled, fresh } = isSecure ? AGENTS.secure : AGENTS.plain;
+    const agent = attempt === undefined ? pooled : fresh;
+    const request = (isSecure ? https : http).request(url, { ...options, agent, timeout: CONNECT_MS }, resolve);
+    let isSent = false;
+    const giveUp = (reason: string): void =>
+      void request.destroy(new UpstreamError(reason, false, { isTransient: true }));
+    const send = (): void => {
+      isSent = attempt?.isWanted?.() ?? true;
+      if (isSent) request.end(body);
+      else giveUp('the call was cancelled, or its ticket expired, before it was sent');
+    };
     request.once('socket', (socket) => {
-      if (socket.connecting) socket.once(isSecure ? 'secureConnect' : 'connect', () => (isConnected = true));
-      else isConnected = true;
+      if (!socket.connecting) {
+        send();
+        return;
+      }
+      const timer = setTimeout(giveUp, CONNECT_MS, `the MCP server accepted no connection in ${CONNECT_MS} ms`);
+      socket.once('close', () => clearTimeout(timer));
+      socket.once(isSecure ? 'secureConnect' : 'connect', () => {
+        clearTimeout(timer);
+        send();
+      });
     });
-    request.on('error', (error) => reject(connectionError(error, isConnected))).end(body);
+    request.on('error', (error) => reject(connectionError(error, isSent)));
   });
 }
 
 /** Yields the body of a response, or the data of each of its server-sent events. Updates `position`. */
-export async function* textsOf(response: IncomingMessage, position: StreamPosition): AsyncGenerator<string> {
+export async function* textsOf(response: http.IncomingMessage, position: StreamPosition): AsyncGenerator<string> {
   const isStream = isEventStream(response);
   const texts: string[] = [];
   let bytes = 0;

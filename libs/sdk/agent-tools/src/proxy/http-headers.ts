@@ -1,5 +1,7 @@
 import { type Fields, fieldsOf, itemsOf, type Message, statedVersion } from './json-rpc';
 
+export type HeaderValues = Readonly<Record<string, string>>;
+
 /** The parameter that the header Mcp-Name repeats, by method. */
 const NAME_SOURCES: readonly (readonly [RegExp, string])[] = [
   [/^(tools\/call|prompts\/get|events\/\w+)$/, 'name'],

@@ -1,20 +1,14 @@
 import { type IncomingMessage } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { aborted } from '@concordat/tooling';
-import {
-  connectionError,
-  exchange,
-  isEventStream,
-  isSuccess,
-  statusError,
-  type StreamPosition,
-  textsOf,
-} from './http-exchange';
-import { RequestHeaders } from './http-headers';
+import { Backoff } from './backoff';
+import { HttpEndpoint } from './http-endpoint';
+import { connectionError, StatusError } from './http-errors';
+import { isEventStream, type StreamPosition, textsOf } from './http-exchange';
+import { type HeaderValues, RequestHeaders } from './http-headers';
+import { HttpSession, INITIALIZED } from './http-session';
 import { CANCELLED, fieldsOf, idOf, isRequest, type Message, messagesIn, statedVersion } from './json-rpc';
-import { type Upstream, UpstreamError, type UpstreamListener } from './upstream';
-
-type Headers = Readonly<Record<string, string>>;
+import { type Attempt, RESPONSE_MS, type Upstream, UpstreamError, type UpstreamListener } from './upstream';
 
 /** One POST request, until all JSON-RPC requests in it have a response. */
 interface Post {
@@ -22,50 +16,61 @@ interface Post {
   readonly first: Message;
   readonly unanswered: Map<string | undefined, Message>;
   readonly stop: AbortController;
-  /** True if the message is repeated for a new session. The host already has its response. */
-  readonly isReplay: boolean;
+  readonly isRepeatable: boolean;
+  readonly attempt: Attempt | undefined;
+  /** True if the message checks or renews the session, so that the listener expects no response. */
+  readonly isInternal: boolean;
 }
 
-const INITIALIZED = 'notifications/initialized';
+/** The methods that do no harm if the server processes them twice. */
+const REPEATABLE =
+  /^(initialize|notifications\/initialized|ping|server\/discover|(tools|prompts|resources(\/templates)?|tasks)\/list|resources\/read|prompts\/get|tasks\/(get|result))$/;
+const RETRIES_MS = 10_000;
 const RETRY_MS = 1000;
 const RESUME_FAILURES_MAX = 3;
 const CLOSE_MS = 1000;
 
+const createPost = (line: string, first: Message, messages: readonly Message[], attempt?: Attempt): Post => ({
+  line,
+  first,
+  attempt,
+  unanswered: new Map(messages.filter(isRequest).map((request) => [request.id, request])),
+  stop: new AbortController(),
+  isRepeatable: messages.every(({ method }) => typeof method === 'string' && REPEATABLE.test(method)),
+  isInternal: false,
+});
+
 /** The Streamable HTTP transport. */
 export class HttpUpstream implements Upstream {
+  readonly isRemote = true;
   private listener: UpstreamListener | undefined;
   private readonly requestHeaders = new RequestHeaders();
-  private session: Headers = {};
-  /** The messages that created the session's state, in their order. */
-  private readonly setup = new Map<string, Message>();
-  private isExpired = false;
-  private renewal: Promise<void> | undefined;
+  private readonly endpoint: HttpEndpoint;
+  private readonly session = new HttpSession((message) => this.postInternal(message));
   /** Later messages wait for the handshake, because separate HTTP requests can overtake each other. */
   private handshake: Promise<void> | undefined;
   private readonly posts = new Set<Post>();
   private notifications = new AbortController();
   private readonly closed = new AbortController();
 
-  constructor(
-    private readonly url: URL,
-    private readonly headers: Headers,
-  ) {}
+  constructor(url: URL, headers: HeaderValues, authFile?: string) {
+    this.endpoint = new HttpEndpoint(url, headers, authFile);
+  }
 
   listen(listener: UpstreamListener): Promise<void> {
     this.listener = listener;
     return aborted(this.closed.signal);
   }
 
-  send(line: string, messages: readonly Message[]): Promise<void> {
+  send(line: string, messages: readonly Message[], attempt?: Attempt): Promise<void> {
     const [first] = messages;
     if (first === undefined || (first.method === CANCELLED && this.cancel(first))) return Promise.resolve();
-    const post = this.createPost(line, first, messages);
-    const sent = this.postInSession(post).catch((thrown: unknown) => {
-      if (post.stop.signal.aborted) return;
+    const post = createPost(line, first, messages, attempt);
+    const sent = this.track(post, this.postWithRetries(post)).catch((thrown: unknown) => {
+      if (this.closed.signal.aborted) return;
       for (const message of messages.some(isRequest) ? post.unanswered.values() : messages)
         this.listener?.onFailure(message, connectionError(thrown));
     });
-    void sent.then(() => this.posts.delete(post));
     if (first.method === 'initialize' || first.method === INITIALIZED) this.handshake = sent;
     return Promise.resolve();
   }
@@ -74,123 +79,138 @@ export class HttpUpstream implements Upstream {
     this.closed.abort();
     this.notifications.abort();
     for (const { stop } of this.posts) stop.abort();
-    if (!('mcp-session-id' in this.session)) return;
+    const { headers } = this.session;
+    if (!('mcp-session-id' in headers)) return;
+    const request = { method: 'DELETE', headers, signal: AbortSignal.timeout(CLOSE_MS), isRepeatable: true } as const;
     // If this request fails, the session expires by itself.
-    (await this.request('DELETE', this.session, AbortSignal.timeout(CLOSE_MS)).catch(() => undefined))?.destroy();
+    (await this.endpoint.request(request).catch(() => undefined))?.destroy();
   }
 
-  private createPost(line: string, first: Message, messages: readonly Message[], isReplay = false): Post {
-    const unanswered = new Map(messages.filter(isRequest).map((request) => [request.id, request]));
-    const post = { line, first, unanswered, stop: new AbortController(), isReplay };
+  /** Waits for the work on a post, until the post is cancelled or times out. */
+  private async track(post: Post, work: Promise<void>): Promise<void> {
+    const { timeoutMs, signal } = post.attempt ?? {};
+    const stop = (): void => post.stop.abort();
+    const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs);
+    const stopped = aborted(post.stop.signal).then(() => {
+      throw new UpstreamError('the MCP server did not respond in time', true, { isTransient: true });
+    });
+    signal?.addEventListener('abort', stop);
     this.posts.add(post);
-    return post;
+    if (this.closed.signal.aborted || signal?.aborted) stop();
+    try {
+      await Promise.race([stopped, work]);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', stop);
+      this.posts.delete(post);
+    }
   }
 
   /** Closes the stream of a cancelled request. Returns true if that is the cancellation, as since MCP 2026-07-28. */
   private cancel({ params }: Message): boolean {
     const post = [...this.posts].find(({ unanswered }) => unanswered.delete(idOf(params['requestId'])));
     if (post?.unanswered.size === 0) post.stop.abort();
-    return !this.setup.has('initialize') && (post === undefined || statedVersion(post.first) !== undefined);
+    return !this.session.isInitialized && (post === undefined || statedVersion(post.first) !== undefined);
   }
 
-  private request(method: string, own: Headers, signal: AbortSignal, body?: string): Promise<IncomingMessage> {
-    const headers = { ...this.headers, accept: 'application/json, text/event-stream', ...own };
-    return exchange(this.url, { method, headers, signal }, body);
-  }
-
-  private post({ line, first, stop }: Post): Promise<IncomingMessage> {
-    const session = first.method === 'initialize' ? {} : this.session;
-    const headers = { ...session, ...this.requestHeaders.of(first), 'content-type': 'application/json' };
-    return this.request('POST', headers, stop.signal, line);
-  }
-
-  /** Status 404 means that the session has expired and the message was not processed. Nothing else is sent twice. */
-  private async postInSession(post: Post): Promise<void> {
-    const isResponse = post.first.method === undefined;
-    for (let mayRepeat = isRequest(post.first); ; mayRepeat = false) {
-      if (!isResponse) await this.handshake;
-      if (this.isExpired && !isResponse)
-        await (this.renewal ??= this.renew().finally(() => (this.renewal = undefined)));
-      const { session } = this;
-      const response = await this.post(post);
-      const isExpired = response.statusCode === 404 && 'mcp-session-id' in session;
-      if (!isExpired || !mayRepeat || post.first.method === 'initialize') return this.receive(post, response);
-      response.destroy();
-      if (this.session === session) this.isExpired = true;
+  private async postWithRetries(post: Post): Promise<void> {
+    const { first, attempt, stop } = post;
+    const backoff = new Backoff(RETRIES_MS);
+    if (first.method !== undefined) await this.handshake;
+    // A later session needs this notification, also if the current session does not receive it.
+    if (first.method === INITIALIZED && this.session.isInitialized) this.session.remember(first);
+    try {
+      for (;;) {
+        const failure = await this.postInSession(post).then(() => undefined, connectionError);
+        if (failure === undefined) return;
+        const isSafe = post.isRepeatable || !failure.mayHaveRun;
+        if (attempt !== undefined || !failure.isTransient || !isSafe) throw failure;
+        await backoff.wait(failure, stop.signal);
+      }
+    } catch (thrown) {
+      // A refusal may contain the JSON-RPC error. If it denies access, it must not become the outcome of a ticket.
+      if (!(thrown instanceof StatusError) || (thrown.deniesAccess && attempt !== undefined)) throw thrown;
+      for (const text of thrown.texts) await this.relayText(text, post, false);
+      throw thrown;
     }
   }
 
-  /** Starts a new session on behalf of the host, whose transport has no sessions. */
-  private async renew(): Promise<void> {
-    for (const message of [...this.setup.values()]) {
-      const post = this.createPost(message.text, message, [message], true);
+  /** Sends a request once more in a new session, if the server refuses it because it does not know the old one. */
+  private async postInSession(post: Post): Promise<void> {
+    const { session } = this;
+    const { first } = post;
+    for (let isRenewed = false; ; isRenewed = true) {
+      if (first.method !== undefined) await session.ready();
+      const used = session.headers;
       try {
-        await this.receive(post, await this.post(post));
+        await this.post(post);
+        return;
       } catch (thrown) {
-        throw new UpstreamError(`the expired session cannot be renewed: ${connectionError(thrown).message}`, false);
-      } finally {
-        this.posts.delete(post);
+        const mayBeLost = thrown instanceof StatusError && isRequest(first) && first.method !== 'initialize';
+        if (!mayBeLost || !(await session.isLost(used, first, thrown))) throw thrown;
+        if (isRenewed) throw new UpstreamError(thrown.message, false, thrown);
+        session.expire(used);
       }
     }
-    this.isExpired = false;
   }
 
-  private remember(message: Message): void {
-    const { method, params } = message;
-    if (method === 'initialize' || method === INITIALIZED || method === 'logging/setLevel')
-      this.setup.set(method, message);
-    if (method === 'resources/subscribe') this.setup.set(idOf(params['uri']), message);
-    if (method === 'resources/unsubscribe') this.setup.delete(idOf(params['uri']));
+  private postInternal(message: Message): Promise<void> {
+    const post = { ...createPost(message.text, message, [message], { timeoutMs: RESPONSE_MS }), isInternal: true };
+    return this.track(post, this.post(post));
   }
 
-  private async receive(post: Post, response: IncomingMessage): Promise<void> {
-    const position: StreamPosition = { retryMs: RETRY_MS };
-    if (!isSuccess(response)) {
-      // A refusal may contain the JSON-RPC error. A status of 500 or more may come from a gateway, while the tool runs.
-      const error = statusError(response);
-      if (error.mayHaveRun || post.isReplay || post.unanswered.size === 0) response.destroy();
-      else if (await this.relay(response, position, post)) return;
-      throw error;
-    }
+  private async post(post: Post): Promise<void> {
+    const { session, endpoint } = this;
+    const { line: body, first, stop, attempt, isRepeatable } = post;
+    const used = first.method === 'initialize' ? {} : session.headers;
+    const headers = { ...used, ...this.requestHeaders.of(first), 'content-type': 'application/json' };
+    const response = await endpoint.request({
+      method: 'POST',
+      headers,
+      body,
+      signal: stop.signal,
+      attempt,
+      isRepeatable,
+    });
     const id = response.headers['mcp-session-id'];
-    if (post.first.method === 'initialize') this.session = typeof id === 'string' ? { 'mcp-session-id': id } : {};
-    if (post.first.method === INITIALIZED) void this.followNotifications();
-    this.remember(post.first);
+    if (first.method === 'initialize') session.headers = typeof id === 'string' ? { 'mcp-session-id': id } : {};
+    if (first.method === INITIALIZED) void this.followNotifications();
+    session.remember(first);
     if (post.unanswered.size === 0) response.resume();
-    else await this.readResponses(post, response, position);
+    else await this.readResponses(post, response, { retryMs: RETRY_MS });
   }
 
   /** Relays a response stream, and resumes it after an interruption if its events have ids. */
   private async readResponses(post: Post, first: IncomingMessage, position: StreamPosition): Promise<void> {
     const { signal } = post.stop;
-    const { session } = this;
+    const session = this.session.headers;
     let failure = new UpstreamError('the MCP server ended its HTTP response without a result', true);
     for (let next = Promise.resolve(first), failures = 0; ; next = this.openStream(session, position, signal)) {
       try {
         if (await this.relay(await next, position, post)) return;
         failures = 0;
       } catch (thrown) {
-        failure = new UpstreamError(connectionError(thrown).message, true);
+        // The server has accepted the request, so a refusal of the resumed stream proves nothing.
+        const cause = connectionError(thrown);
+        failure = new UpstreamError(cause.message, true, cause);
         failures++;
       }
       if (post.unanswered.size === 0) return;
       if (position.lastEventId === undefined || failures > RESUME_FAILURES_MAX) throw failure;
-      await pause(position.retryMs, undefined, { signal });
+      await pause(Math.max(position.retryMs, failures > 0 ? failure.retryAfterMs : 0), undefined, { signal });
     }
   }
 
   private async openStream(
-    session: Headers,
+    session: HeaderValues,
     { lastEventId }: StreamPosition,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
     const headers = lastEventId === undefined ? session : { ...session, 'last-event-id': lastEventId };
-    const response = await this.request('GET', headers, signal);
-    if (isSuccess(response) && isEventStream(response)) return response;
+    const response = await this.endpoint.request({ method: 'GET', headers, signal, isRepeatable: true });
+    if (isEventStream(response)) return response;
     response.destroy();
-    // Status 409 means that the server has not yet noticed the end of the previous stream.
-    const { statusCode = 0 } = response;
-    throw Object.assign(statusError(response), { isFinal: statusCode < 500 && ![409, 429].includes(statusCode) });
+    throw new StatusError(response, { advice: 'the response is not an event stream' });
   }
 
   /** Relays the messages that belong to no request, until the session ends or the server refuses such a stream. */
@@ -198,13 +218,20 @@ export class HttpUpstream implements Upstream {
     this.notifications.abort();
     const { signal } = (this.notifications = new AbortController());
     const position: StreamPosition = { retryMs: RETRY_MS };
+    let backoff = new Backoff();
     while (!signal.aborted && !this.closed.signal.aborted) {
+      let delayMs = 0;
       try {
-        await this.relay(await this.openStream(this.session, position, signal), position);
+        const stream = await this.openStream(this.session.headers, position, signal);
+        backoff = new Backoff();
+        await this.relay(stream, position);
       } catch (thrown) {
-        if (fieldsOf(thrown)['isFinal'] === true) return;
+        // Status 409 means that the server has not yet noticed the end of the previous stream.
+        if (thrown instanceof StatusError && !thrown.isTransient && thrown.status < 500 && thrown.status !== 409)
+          return;
+        delayMs = backoff.nextMs(connectionError(thrown));
       }
-      await pause(position.retryMs, undefined, { ref: false });
+      await pause(Math.max(position.retryMs, delayMs), undefined, { ref: false });
     }
   }
 
@@ -212,15 +239,19 @@ export class HttpUpstream implements Upstream {
   private async relay(response: IncomingMessage, position: StreamPosition, post?: Post): Promise<boolean> {
     let timer: NodeJS.Timeout | undefined;
     for await (const text of textsOf(response, position)) {
-      const messages = messagesIn(text) ?? [];
-      const hasResponse = messages.filter((message) => post && this.takeResponse(post, message)).length > 0;
-      const isForHost = hasResponse ? post?.isReplay === false : isSuccess(response) && messages.length > 0;
-      if (isForHost) await this.listener?.onLine(text, messages);
+      await this.relayText(text, post, true);
       // The connection can be reused if the server ends the stream now, which it does not have to do.
       if (post?.unanswered.size === 0) timer ??= setTimeout(() => response.destroy(), CLOSE_MS).unref();
     }
     clearTimeout(timer);
     return post?.unanswered.size === 0;
+  }
+
+  private async relayText(text: string, post: Post | undefined, isSuccess: boolean): Promise<void> {
+    const messages = messagesIn(text) ?? [];
+    const hasResponse = messages.filter((message) => post && this.takeResponse(post, message)).length > 0;
+    const isForListener = hasResponse ? post?.isInternal === false : isSuccess && messages.length > 0;
+    if (isForListener) await this.listener?.onLine(text, messages);
   }
 
   private takeResponse({ unanswered }: Post, { id, method, fields }: Message): boolean {
@@ -229,7 +260,7 @@ export class HttpUpstream implements Upstream {
     const version = result['protocolVersion'];
     if (request?.method === 'tools/list') this.requestHeaders.learnTools(result);
     if (request?.method === 'initialize' && typeof version === 'string')
-      this.session = { ...this.session, 'mcp-protocol-version': version };
+      this.session.headers = { ...this.session.headers, 'mcp-protocol-version': version };
     return request !== undefined && unanswered.delete(id);
   }
 }

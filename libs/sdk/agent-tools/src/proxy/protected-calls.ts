@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   actionDigest,
@@ -6,14 +7,17 @@ import {
   StateError,
   type StoredOutcome,
   type SwarmTickets,
+  type Ticket,
 } from '@concordat/client';
 import { messageOf, sha256, systemCode } from '@concordat/tooling';
 import { type SwarmSource } from '../lasting-connection';
 import { ELSEWHERE, notice, OVERTAKEN, REPEAT, stillRunning, storedReply } from './answers';
 import { type CallRecord, CallRecords } from './call-records';
+import { type Permit } from './call-sender';
 import { type HostCall } from './host-call';
 import { type Reply } from './json-rpc';
 import { type ProtectedCall } from './screening';
+import { ServerCheck } from './server-check';
 import { TicketedCall, type TicketOptions } from './ticketed-call';
 import { ToolRun } from './tool-run';
 import { type OwnRequests } from './upstream';
@@ -50,12 +54,16 @@ export class ProtectedCalls {
   /** The tools that this process is running, by ticket key. */
   private readonly runs = new Map<string, ToolRun>();
   private readonly stopping = new AbortController();
+  private readonly serverCheck: ServerCheck;
   private opened: { readonly storeId: string; readonly records: CallRecords } | undefined;
 
   constructor(
     private readonly own: OwnRequests,
     private readonly options: ProtectionOptions,
-  ) {}
+  ) {
+    this.serverCheck = new ServerCheck(own, options.timeoutMs);
+    setMaxListeners(CALLS_MAX, this.stopping.signal);
+  }
 
   /** Answers the call within the sum of `waitMs` and `timeoutMs`. */
   handle(call: HostCall, wanted: ProtectedCall): void {
@@ -64,14 +72,13 @@ export class ProtectedCalls {
       call.answer(failure(`the proxy is already handling its maximum of ${CALLS_MAX} protected calls`));
       return;
     }
-    const endMs = performance.now() + waitMs;
     const timer = setTimeout(() => {
       const ticket = call.runningTicket;
       call.answer(ticket === undefined ? failure('the swarm did not respond in time') : stillRunning(ticket));
     }, waitMs + timeoutMs);
     call.signal.addEventListener('abort', () => clearTimeout(timer));
     const handled = swarm
-      .use(({ tickets }) => this.withTickets(tickets, call, wanted, endMs), call.signal)
+      .use(({ tickets }) => this.withTickets(tickets, call, wanted), call.signal)
       .catch((thrown: unknown) => {
         if (!call.signal.aborted) log(`a call of ${wanted.tool} failed: ${messageOf(thrown)}`);
         const isInvalid = thrown instanceof StateError && thrown.code === 'INVALID_FIELD';
@@ -87,13 +94,8 @@ export class ProtectedCalls {
     await Promise.all(this.active);
   }
 
-  private async withTickets(
-    tickets: SwarmTickets,
-    call: HostCall,
-    wanted: ProtectedCall,
-    endMs: number,
-  ): Promise<void> {
-    const { server, storeFolder } = this.options;
+  private async withTickets(tickets: SwarmTickets, call: HostCall, wanted: ProtectedCall): Promise<void> {
+    const { server, storeFolder, timeoutMs } = this.options;
     const store = await fileStore(storeFolder());
     if (this.opened?.storeId !== store.id)
       this.opened = { storeId: store.id, records: new CallRecords(storeFolder(), server.identity, server.environment) };
@@ -109,9 +111,16 @@ export class ProtectedCalls {
     if (running !== undefined) return;
 
     let run: ToolRun | undefined;
-    const effect = (ticket: number): Promise<Reply> => {
+    const beforeStart = (ticket: number): Promise<void> => this.serverCheck.ready(call, tool, ticket);
+    const effect = (ticket: Ticket): Promise<Reply> => {
       if (foreign !== undefined) throw new EffectError('no_effect', 'the ticket is for another environment');
-      run = this.startRun(call, ticket, record, () => records.markRun(hash, record, ticket));
+      const markRun = (): void => records.markRun(hash, record, ticket.id);
+      const permit: Permit = {
+        ticket,
+        confirm: () => tickets.start(ticket.id, { ...action, store: store.id }, { timeoutMs }).then(markRun),
+        onRefusal: (refusal) => this.serverCheck.noteFailure(tool, refusal),
+      };
+      run = this.startRun(call, permit, record, markRun);
       return run.run(call, wanted);
     };
     const request = {
@@ -121,7 +130,7 @@ export class ProtectedCalls {
       purpose: `a tool call for the MCP server ${server.shown.name}`,
     };
     try {
-      const ticketed = new TicketedCall({ tickets, store, request, call, endMs, effect }, this.options);
+      const ticketed = new TicketedCall({ tickets, store, request, call, beforeStart, effect }, this.options);
       const { reply, isFinal, resultOf, unreported } = await ticketed.answer();
       const doubt = foreign === undefined ? (records.isOvertaken(record) ? OVERTAKEN : undefined) : ELSEWHERE;
       for (const [each, isRetry] of run?.calls ?? [[call, true] as const]) {
@@ -157,7 +166,7 @@ export class ProtectedCalls {
     }
   }
 
-  private startRun(call: HostCall, ticket: number, record: CallRecord, markRun: () => void): ToolRun {
+  private startRun(call: HostCall, permit: Permit, record: CallRecord, markRun: () => void): ToolRun {
     if (call.signal.aborted) throw new EffectError('no_effect', 'the call was cancelled before it reached the tool');
     try {
       markRun();
@@ -167,7 +176,7 @@ export class ProtectedCalls {
         `the proxy cannot write to its store (${systemCode(thrown) ?? 'unknown error'})`,
       );
     }
-    const run = new ToolRun(this.own, ticket, this.stopping.signal);
+    const run = new ToolRun(this.own, permit, this.stopping.signal);
     this.runs.set(record.key, run);
     return run;
   }

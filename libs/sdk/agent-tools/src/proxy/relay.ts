@@ -167,7 +167,7 @@ class Relay {
   }
 
   private protect(request: Message, id: string, wanted: ProtectedCall): void {
-    const call = new HostCall(request, this.host);
+    const call = new HostCall(request, this.host, performance.now() + this.options.waitMs);
     this.pending.set(id, call);
     call.signal.addEventListener('abort', () => this.pending.delete(id));
     this.host.confirmAll();

@@ -32,9 +32,8 @@ export interface TicketedParts {
   readonly store: TicketStore;
   readonly request: TicketRequest;
   readonly call: HostCall;
-  /** The value of `performance.now()` at which the call stops waiting. */
-  readonly endMs: number;
-  readonly effect: (ticket: number) => Promise<Reply>;
+  readonly beforeStart: (ticket: number) => Promise<void>;
+  readonly effect: (ticket: Ticket) => Promise<Reply>;
 }
 
 /** The end of one request. After the delivery of a final answer, an identical call gets a new ticket. */
@@ -70,6 +69,7 @@ export class TicketedCall {
     for (let mayCreatePolicy = true; ; mayCreatePolicy = false) {
       try {
         const ticket = await this.approval();
+        if (ticket.state === 'granted') await this.parts.beforeStart(ticket.id);
         call.signal.throwIfAborted();
         return await this.execute(ticket);
       } catch (thrown) {
@@ -82,7 +82,7 @@ export class TicketedCall {
   }
 
   private leftMs(): number {
-    return Math.max(0, this.parts.endMs - performance.now());
+    return Math.max(0, this.parts.call.endMs - performance.now());
   }
 
   private async approval(): Promise<Ticket> {
@@ -121,7 +121,7 @@ export class TicketedCall {
   private async execute({ id }: Ticket): Promise<Answer> {
     const { tickets, request, effect } = this.parts;
     const terms = { kind: request.kind, resource: request.resource ?? '', store: this.replyStore() };
-    const run = withTicket({ tickets }, terms, async () => (this.ownReply = await effect(id)));
+    const run = withTicket({ tickets }, terms, async (_, { ticket }) => (this.ownReply = await effect(ticket)));
     // The host's cancellation does not interrupt this call, because that could leave the ticket started.
     const failure = await run(id, request.arguments, { timeoutMs: this.options.timeoutMs, waitMs: this.leftMs() }).then(
       () => undefined,

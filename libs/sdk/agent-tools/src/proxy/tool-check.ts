@@ -2,10 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf, shortened } from '@concordat/tooling';
 import { type Rule } from '../hook/rules';
 import { fieldsOf, itemsOf, type Message, paramsLike, resultOf } from './json-rpc';
-import { type OwnRequests } from './upstream';
+import { type OwnRequests, RESPONSE_MS } from './upstream';
 
 const PAGES_MAX = 1000;
-const LIST_MS = 30_000;
 const LIST_LENGTH_MAX = 1000;
 
 export interface ToolCheckOptions {
@@ -31,11 +30,14 @@ export class ToolCheck {
   /** Resolves with the reason to refuse all tool calls, if there is one. `origin` provides the protocol version. */
   run(origin: Message): Promise<string | undefined> {
     const late = (): Promise<never> =>
-      pause(LIST_MS, undefined, { ref: false }).then(() => Promise.reject(new Error(`no response in ${LIST_MS} ms`)));
+      pause(RESPONSE_MS, undefined, { ref: false }).then(() =>
+        Promise.reject(new Error(`no response in ${RESPONSE_MS} ms`)),
+      );
     return (this.running ??= Promise.race([this.list(origin), late()])
       .then(
         (tools) => this.compare(tools),
-        (thrown: unknown) => `the server's tools cannot be listed to check the protected names: ${messageOf(thrown)}.`,
+        (thrown: unknown) =>
+          `the server's tools cannot be listed to check the protected names: ${messageOf(thrown)}. Repeat the call when that is resolved.`,
       )
       .then((problem) => {
         if (problem !== undefined) this.options.log(problem);

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { setTimeout as pause } from 'node:timers/promises';
-import { EffectError } from '@concordat/client';
+import { CallSender, type Permit } from './call-sender';
+import { awaitTask, pollTask, sendInput } from './follow-up';
 import { type HostCall } from './host-call';
 import {
   type Fields,
@@ -9,7 +9,6 @@ import {
   type Message,
   paramsLike,
   type Reply,
-  replyIn,
   resultOf,
   resultReply,
   statedVersion,
@@ -20,7 +19,6 @@ import { type ProtectedCall, TOOL_CALL } from './screening';
 import { type OwnRequests, UpstreamError } from './upstream';
 
 const INPUT_MS = 10 * 60 * 1000;
-const TASK_POLL_MS = 1000;
 
 /**
  * One run of an approved tool, through all its rounds and to the end of its task. The run outlives the host's request.
@@ -32,18 +30,22 @@ export class ToolRun {
   /** The server's open request for input. Only a call that returns its random `state` continues the run, and only once. */
   private question: { readonly state: string; readonly reply: Reply } | undefined;
   private readonly events = new EventEmitter();
+  private readonly sender: CallSender;
 
   constructor(
     private readonly own: OwnRequests,
-    private readonly ticket: number,
+    private readonly permit: Permit,
     private readonly stopping: AbortSignal,
-  ) {}
+  ) {
+    this.sender = new CallSender(own, permit, this.calls, stopping);
+  }
 
   /** Adds an identical call, which is a retry or the next round. */
   join(call: HostCall): void {
     if (call.signal.aborted) return;
     const isNextRound = this.question !== undefined && call.request.params['requestState'] === this.question.state;
     this.add(call, !isNextRound);
+    this.sender.onRetry();
     if (isNextRound) {
       this.question = undefined;
       this.events.emit('input', call.request);
@@ -59,19 +61,14 @@ export class ToolRun {
     this.add(call, false);
     this.own.progress.set(progressToken, (progress) => this.calls.forEach((_, each) => each.relayProgress(progress)));
     try {
-      const first = await this.own.request(TOOL_CALL, params).catch((thrown: unknown) => {
-        throw thrown instanceof UpstreamError && !thrown.mayHaveRun
-          ? new EffectError('no_effect', thrown.message)
-          : thrown;
-      });
-      return await this.complete(request, params, first);
+      return await this.complete(request, params, await this.sender.send(params));
     } finally {
       this.own.progress.delete(progressToken);
     }
   }
 
   private add(call: HostCall, isRetry: boolean): void {
-    call.runningTicket = this.ticket;
+    call.runningTicket = this.permit.ticket.id;
     this.calls.set(call, isRetry);
     call.signal.addEventListener('abort', () => this.calls.delete(call));
   }
@@ -81,11 +78,14 @@ export class ToolRun {
     let result = resultOf(reply);
     for (; result['resultType'] === 'input_required'; result = resultOf(reply)) {
       const round = { inputResponses: await this.askHost(result), requestState: textAt(reply.text, 'requestState') };
-      reply = await this.own.request(TOOL_CALL, withFields(params, round));
+      reply = await sendInput(this.own, TOOL_CALL, withFields(params, round));
     }
-    if (result['resultType'] === 'task') return this.pollTask(request, result['taskId']);
+    if (result['resultType'] === 'task')
+      return pollTask(this.own, paramsLike(request, { taskId: result['taskId'] }), (task) => this.askHost(task));
     const { taskId } = fieldsOf(result['task']);
-    return taskId === undefined || statedVersion(request) !== undefined ? reply : this.awaitTask(taskId);
+    return taskId === undefined || statedVersion(request) !== undefined
+      ? reply
+      : awaitTask(this.own, JSON.stringify({ taskId }));
   }
 
   /** Resolves with the JSON text of the host's responses. */
@@ -104,30 +104,4 @@ export class ToolRun {
       clearTimeout(timer);
     }
   }
-
-  /** Follows a task of MCP 2025-11-25. An error is the tool's outcome only if the task has failed. */
-  private async awaitTask(taskId: unknown): Promise<Reply> {
-    const params = JSON.stringify({ taskId });
-    const reply = await this.own.request('tasks/result', params);
-    if (reply.field === 'result' || resultOf(await this.own.request('tasks/get', params))['status'] === 'failed')
-      return reply;
-    throw lostTask();
-  }
-
-  /** Follows a task of the tasks extension of MCP 2026-07-28. */
-  private async pollTask(request: Message, taskId: unknown): Promise<Reply> {
-    const params = paramsLike(request, { taskId });
-    for (;;) {
-      const reply = await this.own.request('tasks/get', params);
-      const task = resultOf(reply);
-      const { status, pollIntervalMs = TASK_POLL_MS } = task;
-      if (status === 'completed' || status === 'failed') return replyIn(reply.text);
-      if (status === 'input_required')
-        await this.own.request('tasks/update', withFields(params, { inputResponses: await this.askHost(task) }));
-      else if (status !== 'working') throw lostTask();
-      await pause(Math.min(Number(pollIntervalMs), 10 * TASK_POLL_MS));
-    }
-  }
 }
-
-const lostTask = (): UpstreamError => new UpstreamError("the tool's task was cancelled or has expired", true);
