@@ -67,13 +67,14 @@ describe('the ticket view of the web dashboard', () => {
       key: 'invoice-17',
       arguments: payment,
       costMax: 90,
-      purpose: 'Rent',
+      purpose: `Rent [equal action: ticket ${lost.id}, unsure]`,
     });
     await operator.vote(open, true, { reason: 'It matches the order' });
 
     await page.reload();
     expect(await ownId()).toBe(person.id);
     await page.getByText('It matches the order').waitFor();
+    await page.getByText('No cost was declared, so the budget "payments" does not limit').waitFor();
     await page.getByText('"to": "<img src=x onerror=alert(1)>\\u{202e}"').waitFor();
     await page.getByRole('region', { name: 'Unsure' }).getByText('the connection broke').waitFor();
     await page.getByRole('region', { name: 'Halts' }).getByText('The kind deploy is halted').waitFor();
@@ -101,6 +102,7 @@ describe('the ticket view of the web dashboard', () => {
     await vote('Approve', 'It is cheap', 'cost_max does not match ticket');
 
     await press(page, `Vote on ticket ${open.id}`);
+    await dialog.getByText(`This may repeat an equal action: ticket ${lost.id}`).waitFor();
     await vote('Approve', 'It is due', `Ticket ${open.id} is granted`);
     expect(await agent.get(open.id)).toMatchObject({
       state: 'granted',

@@ -11,6 +11,7 @@ import { type Session } from '../session';
 import { type LinkOf, ticketLinks } from '../ticket/links';
 import { clientKeyFile, KEY_SETTING, keyForScheme } from './client-key';
 import { reachOf, type StateOptions } from './connection';
+import { sameSwarmCommand } from './same-swarm';
 
 /**
  * The swarm connection of `concordat mcp` and `concordat hook`. Both must keep running while the swarm is down or does
@@ -24,6 +25,7 @@ export interface ServerConnection {
    */
   readonly id: string | undefined;
   readonly linkOf: LinkOf;
+  readonly commandOf: ReturnType<typeof sameSwarmCommand>;
   /** Returns the options that make another command use the same key and swarm, from any directory. */
   readonly sameClientOptions: () => readonly string[];
 }
@@ -85,6 +87,11 @@ class Locator {
     return { ...(await reachOf(options, this.session, brokerOf)), genesis: genesisToJson(genesis), privateKey };
   }
 
+  commands(): ReturnType<typeof sameSwarmCommand> {
+    const options = { ...this.command.opts<StateOptions>(), genesis: this.genesisFile ?? '' };
+    return sameSwarmCommand(options, this.session, this.keyFile);
+  }
+
   version(): string {
     const { genesisFile } = this;
     if (genesisFile === undefined) return '';
@@ -118,6 +125,7 @@ export async function openServerConnection(
   return {
     swarm: new LastingConnection({ locate: () => locator.locate(), version: () => locator.version(), connect }),
     id: locator.key && clientId(nativeHash, locator.key.publicKey),
+    commandOf: (words, signer) => locator.commands()(words, signer),
     linkOf: ticketLinks(command.opts<StateOptions>(), session),
     sameClientOptions: () => locator.sameClientOptions(),
   };

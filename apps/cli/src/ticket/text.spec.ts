@@ -1,5 +1,5 @@
 import { ticketOf } from '@concordat/tooling/testing';
-import { ticketText } from './text';
+import { approverNotes, ticketText } from './text';
 
 describe('the terminal display of a ticket', () => {
   it('shows multi-line arguments as text, after all fields', () => {
@@ -17,6 +17,13 @@ describe('the terminal display of a ticket', () => {
         .match(/.{1,60}/g);
       expect(rows?.filter((row) => /^ *maximum cost/.test(row))).toEqual(['maximum cost    9']);
     }
+  });
+
+  it.each([ticketText, approverNotes])('shows a missing cost and the whole purpose (%p)', (show) => {
+    const purpose = `${'a'.repeat(480)} [equal action: ticket 3, done]`;
+    const text = show(ticketOf({ budget: 'daily', purpose }));
+    expect(text).toContain('No cost was declared, so the budget "daily" does not limit this action.');
+    expect(text).toContain(purpose);
   });
 
   it('shows the size of action arguments that were omitted for being large, instead of labelling them private', () => {

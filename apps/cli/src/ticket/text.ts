@@ -1,5 +1,6 @@
 import { type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
 import { markedText, splitTextBlocks } from '@concordat/shared-state/text-blocks';
+import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { cellText, renderFields } from '@concordat/tooling';
 import { durationText } from '../arguments/duration';
 import { blockLines, fieldLines } from './layout';
@@ -52,6 +53,12 @@ export const namingPolicy = async (
 export const argumentsSummary = ({ arguments: text, arguments_bytes: bytes }: Ticket, whenPrivate: string): string =>
   text ?? (bytes === undefined ? whenPrivate : `${bytes} bytes, stored separately`);
 
+/** Returns the warnings and the whole purpose of a ticket that waits for votes, for views with one line per ticket. */
+export const approverNotes = (ticket: Ticket): string =>
+  ticket.state === 'asked'
+    ? [...ticketWarnings(ticket), ...(ticket.purpose === '' ? [] : [`Purpose: ${visible(ticket.purpose)}`])].join(' ')
+    : '';
+
 interface TicketDisplay {
   readonly policy?: Policy | undefined;
   /** Private arguments that were verified against the ticket's digest. */
@@ -81,6 +88,7 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
     ['digest', ticket.digest],
     ['purpose', purposeBlocks.length === 0 ? stated(purpose) : undefined],
     ['maximum cost', `${ticket.cost_max}${budget === null ? '' : `, charged to the budget "${budget}"`}`],
+    ...ticketWarnings(ticket).map((warning) => ['warning', warning] as const),
     ['cost', ticket.cost ?? undefined],
     ['ticket key', visible(ticket.key)],
     ['requester', requester === '' ? 'a caller without a key' : requester],

@@ -152,3 +152,15 @@ describe('webhook delivery of tickets', () => {
     expect(JSON.stringify(hook.events)).not.toMatch(/secret|127\.0/);
   });
 });
+
+it("a webhook's text warns of a missing cost and an equal action, without quoting the purpose", async () => {
+  const { posts, told } = await served(
+    [ticketOf({ budget: 'daily', purpose: '@all [equal action: ticket 3, done]' })],
+    [],
+  );
+  await told(1);
+  expect(posts[0]?.body).toHaveProperty(
+    'text',
+    expect.stringMatching(/^[^@]*No cost was declared[^@]*ticket 3, done[^@]*$/),
+  );
+});

@@ -2,6 +2,7 @@ import { type KeyObject } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
+import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { systemCode, usageError, retryAfterMs } from '@concordat/tooling';
 import { type Output } from '../output/output';
 import { durationText } from '../arguments/duration';
@@ -166,7 +167,9 @@ export class Webhook {
     const { url, signingKey, ...credentials } = address;
     const link = linkOf(ticket.id);
     // Chat services display `text` and interpret markup in it, so it contains no free text from the requester.
-    const text = `Ticket ${ticket.id} (${ticket.kind}) waits for a vote.${link === undefined ? '' : ` ${link}`}`;
+    const text = [`Ticket ${ticket.id} (${ticket.kind}) waits for a vote.`, ticketWarnings(ticket), link ?? []]
+      .flat()
+      .join(' ');
     const messageId = `${swarmId}-${ticket.id}`;
     const body = JSON.stringify({ event: 'vote_awaited', swarm_id: swarmId, text, link, ticket });
     const cutOff = new AbortController();

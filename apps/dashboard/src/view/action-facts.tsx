@@ -1,3 +1,5 @@
+import { markedText } from '@concordat/shared-state/text-blocks';
+import { ticketWarnings } from '@concordat/shared-state/warnings';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { fetchArguments } from '../feed/large-arguments';
@@ -63,11 +65,30 @@ export function useAction(ticket: Ticket, isOpened: boolean, pasted?: Pasted): A
 }
 
 /** Renders the result of `markedText` in a frame, which the text cannot leave. */
-export const FramedText = ({ text, runsMax }: { readonly text: string; readonly runsMax?: number }) => (
+const FramedText = ({ text, runsMax }: { readonly text: string; readonly runsMax?: number }) => (
   <pre class="whole text">
     <Readable text={withLineEnds(text)} runsMax={runsMax} />
   </pre>
 );
+
+/** Shows a ticket's warnings and its whole purpose. */
+export function PurposeFacts({ ticket }: { readonly ticket: Ticket }) {
+  const { purpose } = ticket;
+  return (
+    <>
+      {ticketWarnings(ticket).map((warning) => (
+        <Fact key={warning} name="Warning">
+          <strong class="whole">{visible(warning)}</strong>
+        </Fact>
+      ))}
+      {purpose !== '' && (
+        <Fact name="Purpose">
+          {purpose.includes('\n') ? <FramedText text={markedText(purpose)} /> : <Whole text={purpose} />}
+        </Fact>
+      )}
+    </>
+  );
+}
 
 function argumentsView(value: unknown): ComponentChildren {
   if (value === undefined) return undefined;

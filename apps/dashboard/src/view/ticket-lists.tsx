@@ -1,10 +1,9 @@
-import { markedText } from '@concordat/shared-state/text-blocks';
 import type { ComponentChildren } from 'preact';
 import type { AskedTicket, Ticket } from '../model/answers';
 import { visible } from '../model/state-text';
 import { awaitedText, leftText, mayVote, partyText, ruleText } from '../model/ticket-text';
 import { agoText, grouped } from '../model/format';
-import { ActionFacts, FramedText, useAction } from './action-facts';
+import { ActionFacts, PurposeFacts, useAction } from './action-facts';
 import { Fact, Readable, Whole } from './parts';
 
 interface ItemProps<T> {
@@ -29,15 +28,11 @@ function Facts({
   isOpened = false,
   children,
 }: ItemProps<Ticket> & { readonly children: ComponentChildren }) {
-  const { purpose, key, budget, requester, asked_at: askedAt, votes } = ticket;
+  const { key, budget, requester, asked_at: askedAt, votes } = ticket;
   const shown = useAction(ticket, isOpened);
   return (
     <dl class="action-facts">
-      {purpose !== '' && (
-        <Fact name="Purpose">
-          {purpose.includes('\n') ? <FramedText text={markedText(purpose)} /> : <Whole text={purpose} />}
-        </Fact>
-      )}
+      <PurposeFacts ticket={ticket} />
       {budget !== null && <Fact name="Budget">{visible(budget)}</Fact>}
       <Fact name="Ticket key">
         <Whole text={key} />

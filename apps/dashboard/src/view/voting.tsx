@@ -4,7 +4,7 @@ import { isPrivate, NOTHING_PASTED, type Pasted } from '../model/shown-action';
 import { visible } from '../model/state-text';
 import { countedText } from '../model/ticket-text';
 import type { Voter } from '../voter';
-import { ActionFacts, useAction } from './action-facts';
+import { ActionFacts, PurposeFacts, useAction } from './action-facts';
 
 interface VotingProps {
   /**
@@ -87,6 +87,7 @@ export function Voting({ ticket, voter, onClose }: VotingProps) {
         </button>
       </header>
       <dl class="action-facts">
+        <PurposeFacts ticket={ticket} />
         <ActionFacts action={action} note={note} />
       </dl>
       {step !== 'counted' && (

@@ -1,5 +1,6 @@
 import { type Ticket, type TicketFilter } from '@concordat/client';
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
+import { costWarning } from '@concordat/shared-state/warnings';
 import { EXIT, pagesOf, renderTable, shortened, withArguments, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
@@ -7,7 +8,7 @@ import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { writeOut } from '../../state/user-input';
 import { checkInput, ticketArgument } from '../../ticket/user-input';
-import { argumentsSummary, namingPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
+import { approverNotes, argumentsSummary, namingPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
 import { ticketLinks } from '../../ticket/links';
 
 interface ListOptions extends StateOptions, Pick<TicketFilter, 'state' | 'kind'> {
@@ -74,7 +75,13 @@ function rowOf(ticket: Ticket, me: string): unknown[] {
   const others = awaited.filter((each) => each !== me).length;
   const who = [...(others < awaited.length ? ['you'] : []), ...(others > 0 ? [`${others} more`] : [])];
   const argumentsCell = cell(argumentsSummary(ticket, 'private'));
-  return [id, state, kind, cell(resource), cell(key), argumentsCell, cost ?? costMax, who.join(', ')];
+  const costCell = costWarning(ticket) === undefined ? (cost ?? costMax) : 'not declared';
+  return [id, state, kind, cell(resource), cell(key), argumentsCell, costCell, who.join(', ')];
+}
+
+function noteLine(ticket: Ticket): string {
+  const notes = approverNotes(ticket);
+  return notes && `\nticket ${ticket.id}: ${notes}`;
 }
 
 function list(options: ListOptions, session: Session): Promise<ExitCode> {
@@ -93,7 +100,7 @@ function list(options: ListOptions, session: Session): Promise<ExitCode> {
       const head = ['ticket', 'state', 'kind', 'resource', 'ticket key', 'arguments', 'cost', 'waits for'];
       const rows = shown.map((each) => rowOf(each, me));
       const rest = more ? '\nThere are older tickets: increase --limit to see them.' : '';
-      return rows.length === 0 ? 'no tickets' : `${renderTable(head, rows)}${rest}`;
+      return rows.length === 0 ? 'no tickets' : `${renderTable(head, rows)}${shown.map(noteLine).join('')}${rest}`;
     });
     return EXIT.done;
   });

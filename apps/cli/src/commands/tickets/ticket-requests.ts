@@ -1,4 +1,5 @@
 import { type TicketState } from '@concordat/client';
+import { costWarning } from '@concordat/shared-state/warnings';
 import { EXIT, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
@@ -75,6 +76,8 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
     const ticket = await requestTicket(tickets, request, options);
     const link = linkOf(ticket.id);
     output.result({ ...ticket, link }, () => String(ticket.id));
+    const warning = request.costMax === undefined ? costWarning(ticket) : undefined;
+    if (warning !== undefined) output.warning(`${warning} Declare the cost with --cost-max.`);
     const isOver = hadNoEffect(ticket);
     if (output.json) return isOver ? EXIT.no : EXIT.done;
     if (ticket.state === 'asked') await printAwaited(tickets, ticket, output, options.timeoutMs, link);

@@ -6,7 +6,7 @@ import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { checkInput } from '../../ticket/user-input';
-import { actionText, argumentsSummary, visible } from '../../ticket/text';
+import { actionText, approverNotes, argumentsSummary, visible } from '../../ticket/text';
 import { Webhook, webhookAddress, type WebhookAddress } from '../../ticket/webhook';
 import { type LinkOf, ticketLinks } from '../../ticket/links';
 import { readSigningKey, SECRET_SETTING } from '../../ticket/webhook-headers';
@@ -72,7 +72,9 @@ function changeText(change: TicketChange, link: string | undefined): string {
   }
   const { ticket } = change;
   const more = ticket.reason === '' ? argumentsSummary(ticket, 'private arguments') : ticket.reason;
-  return [change.revision, 'ticket', ticket.id, ticket.state, actionText(ticket), visible(more), link ?? []]
+  const notes = approverNotes(ticket);
+  const last = notes === '' ? (link ?? []) : [link ?? '', notes];
+  return [change.revision, 'ticket', ticket.id, ticket.state, actionText(ticket), visible(more), last]
     .flat()
     .join('\t');
 }

@@ -22,7 +22,7 @@ const pattern = (around: (source: string) => string) =>
 const ticketTerms = z.strictObject({
   kind: z.string().regex(/^[\w.:-]{1,64}$/, 'must be 1 to 64 letters, digits or _ . : -'),
   resource: z.string().max(BOUNDS.keyBytes).default(''),
-  cost: costField.default(0),
+  cost: costField.optional(),
   /** Input fields that are excluded from the approved action, because a model words them differently on each try. */
   ignore: z.array(z.string()).default([]),
   /** Whether a call that has already run may get another ticket in the same session. */

@@ -57,7 +57,7 @@ export class TicketSeries {
     // The digest of the preview also binds the whole input. With it, a call keeps its tickets across a protocol upgrade.
     const digest = actionDigest(this.actions.preview ?? this.actions.whole);
     // The prefix omits `tool_use_id`, because a call that is retried after `wait` has a new id.
-    this.prefix = `hook/${sha256(JSON.stringify([tickets.id, call.session_id, digest, terms.cost]))}`;
+    this.prefix = `hook/${sha256(JSON.stringify([tickets.id, call.session_id, digest, terms.cost ?? 0]))}`;
   }
 
   /**

@@ -1,10 +1,16 @@
 import { type CallOptions, type SwarmTickets, type Ticket } from '@concordat/client';
 import { dropOldest } from '@concordat/protocol';
+import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { withArguments } from '@concordat/tooling';
 import { type Answer } from './answer';
 import { CONTENT_BYTES_MAX, fittingPart, sizeOf } from './answer-size';
 
 const READINGS_MAX = 1024;
+
+function warningsOf(ticket: Ticket): Answer {
+  const warnings = ticketWarnings(ticket);
+  return warnings.length === 0 ? {} : { warnings };
+}
 
 /**
  * Returns the ticket fields that a model needs. Immutable fields come first, so that their offsets in the JSON text
@@ -14,6 +20,7 @@ function wholeTicket(ticket: Ticket): Answer {
   const { id, state, kind, key, resource, requester, purpose, digest, cost_max, cost, votes, waiting_for } = ticket;
   return {
     ...{ id, kind, idempotency_key: key, resource, requester, purpose, digest, cost_max },
+    ...warningsOf(ticket),
     ...(ticket.arguments === null
       ? { [ticket.arguments_bytes === undefined ? 'arguments_are_hidden' : 'arguments_are_deleted']: true }
       : { arguments: JSON.parse(ticket.arguments) as unknown }),
@@ -46,6 +53,7 @@ export function shownTicket(ticket: Ticket): Answer {
     digest,
     cost_max,
     cost,
+    ...warningsOf(ticket),
     ...verdictsOf(ticket),
     too_large: 'This is only a summary. Read the whole ticket in parts by calling ticket_wait with wait_ms 0.',
   };

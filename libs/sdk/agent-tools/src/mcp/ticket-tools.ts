@@ -77,7 +77,9 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       purpose: reasonText.optional().describe('Why the action is needed. Approvers read this.'),
       cost_max: costField
         .optional()
-        .describe("The maximum cost of the action, in the budget's unit, such as cents. Default 0."),
+        .describe(
+          "The maximum cost of the action, in the budget's unit, such as cents. Without it, no budget limits the action.",
+        ),
       again: id
         .optional()
         .describe('To request the action again after its ticket ended without effect: the id of that ticket.'),

@@ -103,7 +103,7 @@ export class ProtectedCalls {
     const { tool, input, terms } = wanted;
     const approved = { server: { ...server.shown, fingerprint: records.fingerprint }, tool, input };
     const action = { kind: terms.kind, resource: terms.resource, arguments: approved };
-    const hash = sha256(JSON.stringify([tickets.id, actionDigest(action), terms.cost])).slice(0, 32);
+    const hash = sha256(JSON.stringify([tickets.id, actionDigest(action), terms.cost ?? 0])).slice(0, 32);
     const foreign = await this.foreignRecord(tickets, records, hash);
     const record = foreign ?? (await records.open(hash));
     const running = this.runs.get(record.key);

@@ -1,0 +1,48 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { commandLine } from '@concordat/tooling';
+import { brokerFilesOf } from '../arguments/broker-options';
+import { type Session } from '../session';
+import { type StateOptions } from './connection';
+
+const flag = (name: string, value: string | undefined): string[] => (value === undefined ? [] : [name, value]);
+
+/** Removes passwords and tokens from a list of addresses, because messages reach logs and models. */
+const withoutCredentials = (urls: string): string =>
+  urls.replace(/(^|,)(\s*\w+:\/\/)?(?:(?!,\s*\w+:\/\/).)*@/g, '$1$2');
+
+/** Returns the options that select the same swarm and servers as `reachOf`, in any directory and environment. */
+function swarmOptions(options: StateOptions, session: Session): string[] {
+  const { context, isNamed } = session.target;
+  const setting = (name: string): string | undefined =>
+    isNamed || session.env[name] === undefined ? undefined : session.setting(name);
+  const swarm = context === undefined ? ['--genesis', resolve(options.genesis)] : ['--context', context.file];
+  const server = options.server ?? setting('CONCORDAT_URL');
+  const broker = options.nats ?? (server === undefined ? setting('NATS_URL') : undefined);
+  if (broker === undefined) return [...swarm, ...flag('--server', server && withoutCredentials(server))];
+  const { nkeyFile, caFile } = brokerFilesOf(options, session);
+  const address = withoutCredentials(broker);
+  // The flag would override the variable, which has the credentials.
+  const needsVariable = options.nats === undefined && address !== broker;
+  return [
+    ...swarm,
+    ...flag('--nats', needsVariable ? undefined : address),
+    ...flag('--nkey', nkeyFile && resolve(nkeyFile)),
+    ...flag('--nats-ca', caFile && resolve(caFile)),
+  ];
+}
+
+/** Returns a function that formats commands for this command's swarm. `keyFile` has the client's key. */
+export const sameSwarmCommand =
+  (options: StateOptions, session: Session, keyFile: string | undefined) =>
+  (words: readonly string[], signer: 'client' | 'operator'): string | undefined => {
+    const line = (...signing: string[]): string => commandLine(...words, ...signing, ...swarmOptions(options, session));
+    const { operatorKey } = options;
+    if (signer === 'operator')
+      return line('--as-operator', ...flag('--operator-key', operatorKey && resolve(operatorKey)));
+    if (keyFile === undefined) return line();
+    // Another process cannot read a key that came from a pipe.
+    return statSync(keyFile, { throwIfNoEntry: false })?.isFile() === true
+      ? line('--key', resolve(keyFile))
+      : undefined;
+  };
