@@ -486,6 +486,25 @@ export function ensurePostgres() {
 }
 
 /**
+ * Locates PgBouncer: the system's, or Debian's, which is downloaded into the directory `prefix` of this repository.
+ * `libraries` is the value for LD_LIBRARY_PATH. Throws a SetupError if it is not available.
+ *
+ * @returns {{ bin: string, prefix?: string, libraries?: string }}
+ */
+export function ensurePgBouncer() {
+  const onPath = findOnPath('pgbouncer');
+  if (onPath) return { bin: dirname(onPath) };
+  const prefix = join(TOOLS, 'pgbouncer');
+  const bin = join(prefix, 'usr', 'sbin');
+  if (!isExecutable(join(bin, 'pgbouncer')) && findOnPath('apt-get')) {
+    log('fetching pgbouncer (apt-get)');
+    fromApt(prefix, [...APT_DOWNLOAD, 'pgbouncer']);
+  }
+  if (isExecutable(join(bin, 'pgbouncer'))) return { bin, prefix, libraries: librariesIn(prefix) };
+  throw new SetupError('PgBouncer was not found: install it so that `pgbouncer` is on the PATH.');
+}
+
+/**
  * Returns a Python that has psycopg 3, its pool and psycopg2: the one on the PATH, or a Debian or conda-forge build
  * with packages downloaded into this repository. `path` is the value for PYTHONPATH, and `libraries` for
  * LD_LIBRARY_PATH. Throws a SetupError if none is available.

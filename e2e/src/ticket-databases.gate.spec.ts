@@ -7,6 +7,7 @@ import {
   DISCONNECT,
   itSurvivesKills,
   order,
+  outsideOrder,
   payer,
   pool,
   postgres,
@@ -16,6 +17,7 @@ import {
   useBank,
 } from './testing/bank';
 import type { Order } from './testing/database-executor';
+import type { Postgres } from './testing/postgres';
 
 useBank();
 
@@ -123,6 +125,65 @@ describe('the built-in PostgreSQL store that records ticket executions', () => {
   itSurvivesKills(40);
 });
 
+describe('the PostgreSQL ticket store and the connection that it shares with effects', () => {
+  const DRIVERS = [
+    ['TypeScript', 'pg pool of one'],
+    ['Python', 'psycopg pool of one'],
+    ['Python', 'psycopg2'],
+  ] as const;
+  const SETTINGS = [
+    'search_path = tenant',
+    'ROLE clerk',
+    'SESSION AUTHORIZATION clerk',
+    'statement_timeout = 1',
+    'transaction_read_only = on',
+    'default_transaction_read_only = on',
+    'synchronous_commit = off',
+    "client_encoding = 'LATIN1'",
+  ];
+  let pgBouncer: Postgres;
+  beforeAll(async () => {
+    pgBouncer = await postgres.startPgBouncer();
+    await postgresStore(pool);
+    await pool.query(`CREATE ROLE clerk; CREATE SCHEMA tenant; CREATE TABLE tenant.entries ();
+      CREATE FUNCTION checked() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN EXECUTE TG_ARGV[0]; RETURN NULL; END $$;
+      CREATE CONSTRAINT TRIGGER needs_search_path AFTER INSERT ON tenant.entries INITIALLY DEFERRED
+        FOR EACH ROW EXECUTE FUNCTION checked('SELECT FROM entries');
+      CREATE TRIGGER needs_settings AFTER UPDATE ON concordat_tickets EXECUTE FUNCTION checked($$ SELECT 1 / (
+        concat(current_setting('synchronous_commit'), current_setting('statement_timeout'), pg_client_encoding())
+        = 'on0UTF8')::int $$)`);
+  });
+  afterAll(() => pgBouncer.stop());
+
+  it.each(DRIVERS)('retries only the failures of its own transaction (%s, %s)', async (language, driver) => {
+    const executor = start(language, driver);
+    for (const fault of [CONFLICT, DISCONNECT]) {
+      const foreign = { ...(await order(fault)), via: 'another connection' } as const;
+      expect([await executor.execute(foreign), await timesPaid(foreign)]).toEqual([{ code: 'NO_EFFECT' }, 1]);
+    }
+    const own = { ...(await order(await firstTime(CONFLICT))), via: 'savepoint' } as const;
+    expect([(await executor.execute(own)).result, await timesPaid(own)]).toEqual([own.invoice, 1]);
+    const forbidden = await order('SET TRANSACTION READ ONLY', 'INSERT INTO paid VALUES (0)');
+    expect(await executor.execute(forbidden)).toEqual({ code: 'NO_EFFECT' });
+  });
+
+  it.each(DRIVERS)('stores outcomes behind PgBouncer whatever the effects set (%s, %s)', async (language, driver) => {
+    const pair = [start(language, driver, pgBouncer.url), start(language, driver, pgBouncer.url)] as const;
+    const orders = await Promise.all([
+      order('CREATE TEMP TABLE IF NOT EXISTS concordat_tickets (key text PRIMARY KEY, value text)'),
+      order('SET LOCAL search_path = tenant', 'INSERT INTO entries DEFAULT VALUES'),
+      ...SETTINGS.flatMap((setting) => [order(`SET LOCAL ${setting}`), order(`SET ${setting}`)]),
+      // This effect needs PgBouncer's only connection, so it would block if the store held it.
+      outsideOrder(),
+    ]);
+    for (const each of orders) {
+      const answers = [await pair[0].execute(each), await pair[1].execute(each)];
+      const expected = [false, true].map((repeated) => ({ result: each.invoice, repeated }));
+      expect([each.statements, answers, await timesPaid(each)]).toEqual([each.statements, expected, 1]);
+    }
+  });
+});
+
 it('TypeScript and Python executors share a SQLite store, and one takes over when the other is killed', async () => {
   const file = join(swarm.folder, 'bank.db');
   const pair = [start('TypeScript', 'node:sqlite', file), start('Python', 'sqlite3', file)] as const;
@@ -135,6 +196,10 @@ it('TypeScript and Python executors share a SQLite store, and one takes over whe
       ...orders.slice(0, 3).map(({ invoice }) => invoice),
       'NO_EFFECT',
     ]);
+  for (const one of pair) {
+    const changing = await order('CREATE TEMP TABLE concordat_tickets (key, value)', 'PRAGMA query_only = ON');
+    expect(await one.execute(changing)).toEqual({ result: changing.invoice, repeated: false });
+  }
   const last = await order();
   expect(await pair[1].execute({ ...last, hangs: true })).toEqual({ hanging: true });
   const busy = pair[0].execute(last);

@@ -296,7 +296,9 @@ describe('tickets in the Python client', () => {
           expect(await seen('execute', call)).toEqual({ code: 'UNSURE' });
           expect((await payer.tickets.wait(call.ticket, { until: ['unsure'] })).state).toBe('unsure');
           await payer.tickets.finish(call.ticket, { outcome });
-          expect(await seen('execute', call)).toEqual({ code: 'WRONG_STATE' });
+          expect(await seen('execute', call)).toMatchObject(
+            outcome === 'done' ? { result: null, repeated: true } : { code: 'NO_EFFECT' },
+          );
           expect(await timesPaid(call.store)).toBe(paid);
         }),
       );

@@ -24,11 +24,12 @@ from concordat_client import (
     with_ticket,
 )
 from concordat_client.encoding import base64url
+from concordat_client.tickets.heartbeats import HeartbeatStore
 from concordat_client.tickets.stores import STALE_FENCE, Fence, StoredGrant, StoredOutcome
 
 from .fakes import GENESIS, Call, Member
 from .state_fakes import results
-from .ticket_fakes import PAYER, PAYMENT, folder_of, receipt_of, started
+from .ticket_fakes import PAYER, PAYMENT, TimedRows, folder_of, receipt_of, started
 
 DONE = StoredOutcome(outcome="done", cost=1, result="1")
 
@@ -36,7 +37,12 @@ DONE = StoredOutcome(outcome="done", cost=1, result="1")
 class TicketStores(unittest.TestCase):
     def each(self) -> list[Callable[[], TicketStore]]:
         folder = folder_of(self)
-        return [lambda: file_store(folder / "a" / "b"), lambda: sqlite_store(folder / "bank.db")]
+        table = TimedRows()
+        return [
+            lambda: HeartbeatStore(table),
+            lambda: file_store(folder / "a" / "b"),
+            lambda: sqlite_store(folder / "bank.db"),
+        ]
 
     def test_only_one_of_several_concurrent_calls_runs_the_action(self) -> None:
         def race(open_store: Callable[[], TicketStore], work: mock.Mock) -> str:
@@ -178,6 +184,20 @@ class ExecutorWithFileStore(Executor):
             self.ticket = started(**{"store": self.store.id, **other})
             self.assert_ends("NOT_PERMITTED", mock.Mock())
         self.assertEqual(self.finished, [])
+
+    def test_a_settled_ticket_has_its_settled_outcome_whatever_the_store_has(self) -> None:
+        effect = mock.Mock(side_effect=OSError())
+        self.assert_ends("UNSURE", effect)
+        self.refusals = {"start": "WRONG_STATE"}
+        for changed in {}, {"id": 6}, {"store": "other"}:
+            self.ticket.update(changed, state="done", reason="")
+            answer = self.pay(effect)
+            self.assertEqual((answer["result"], answer["repeated"]), (None, True))
+            self.assertIn("no result", answer["warning"])
+            for state in "failed", "no_effect":
+                self.ticket["state"] = state
+                self.assert_ends(state.upper(), effect)
+        self.assertEqual((effect.call_count, len(self.finished)), (1, 1))
 
     def test_a_receipt_expires_by_the_local_clock_and_by_its_maximum_lifetime(self) -> None:
         effect, now = mock.Mock(), int(time.time() * 1000)

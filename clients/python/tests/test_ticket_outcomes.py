@@ -59,6 +59,18 @@ class Table:
         writes[key] = value
 
 
+def aborting(error: Exception, *results: object) -> Callable[[object, EffectContext], object]:
+    """Returns an effect whose first run loses its transaction with `error`. Later runs return `results`."""
+    runs = mock.Mock(side_effect=[error, *results])
+
+    def effect(_: object, context: EffectContext) -> object:
+        if not runs.called:
+            context.transaction.clear()
+        return runs()
+
+    return effect
+
+
 def own_store() -> Any:
     """Returns a custom store that never waits for a concurrent call."""
     ends: dict[str, StoredOutcome | None] = {}
@@ -107,9 +119,20 @@ class OverlappingCalls(Executor):
 class Rollbacks(Executor):
     def test_a_transaction_is_retried_after_a_transient_error(self) -> None:
         busy = sqlite3.OperationalError("database is locked")
-        for error in DatabaseError("40001"), DatabaseError("40P01"), busy, ConnectionResetError():
-            self.use(transaction_store(Table((False, error))))
-            self.assertEqual(self.pay(mock.Mock(side_effect=[error, 1, 2]))["result"], 2)
+        for error in DatabaseError("40001"), DatabaseError("40P01"), busy:
+            self.use(transaction_store(Table((False, error), (False, ConnectionResetError()))))
+            self.assertEqual(self.pay(aborting(error, 1, 2, 3))["result"], 3)
+
+    def test_an_action_is_not_retried_if_its_transaction_was_intact_when_it_failed(self) -> None:
+        lookalikes = Exception("bank: connection closed"), sqlite3.OperationalError("database is locked")
+        for error in TimeoutError(), ConnectionResetError(), DatabaseError("40P01"), *lookalikes:
+            for store in transaction_store(Table()), sqlite_store(folder_of(self) / "db"):
+                self.use(store)
+                self.assertIs(self.assert_ends("NO_EFFECT", mock.Mock(side_effect=[error, 1])).__cause__, error)
+
+    def test_a_timeout_of_a_bank_is_not_retried_even_if_the_transaction_ended_meanwhile(self) -> None:
+        self.use(transaction_store(Table()))
+        self.assert_ends("NO_EFFECT", aborting(TimeoutError(), 1))
 
     def test_a_commit_whose_response_is_lost_returns_the_original_result(self) -> None:
         self.use(transaction_store(Table((True, Exception("what now")))))
@@ -174,6 +197,18 @@ class Sqlite(Executor):
 
         self.use(sqlite_store(self.connection()))
         self.assert_ends("UNSURE", effect)
+
+    def test_the_outcome_is_stored_whatever_the_action_sets_on_the_connection(self) -> None:
+        def effect(_: object, context: EffectContext) -> str:
+            context.transaction.execute("CREATE TEMP TABLE concordat_tickets (key, value)")
+            context.transaction.execute("PRAGMA query_only = ON")
+            context.transaction.text_factory = len
+            context.transaction.row_factory = lambda *_: None
+            return "paid"
+
+        for store in sqlite_store(self.connection()), sqlite_store(self.folder / "other.db"):
+            self.use(store)
+            self.assertEqual([self.pay(each)["result"] for each in (effect, mock.Mock())], ["paid", "paid"])
 
     def test_a_connection_with_an_open_transaction_is_refused(self) -> None:
         database = self.connection()

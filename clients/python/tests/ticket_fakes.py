@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import tempfile
+import threading
 import time
 import unittest
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -31,6 +34,38 @@ def receipt_of(ticket: Any, signers: Signers = SIGNERS[:2], epoch: Epoch = EPOCH
     signed = attested({"ticket": ticket["id"], "revision": ticket["revision"]}, ticket, signers, epoch.number)
     names = {"swarm_id": epoch.swarm_id.hex(), "table_hash": epoch.hash.hex()}
     return {"format": "concordat.ticket-receipt.v1", **names, "ticket": ticket, **signed}
+
+
+class TimedRows:
+    """A table with a manual clock. Each entry of `faults` fails one commit, and says whether its writes are kept."""
+
+    id = "timed"
+
+    def __init__(self) -> None:
+        self.rows: dict[str, str] = {}
+        self.faults: list[bool] = []
+        self.now_ms = 0
+        self.committed = threading.Condition()
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[dict[str, str]]:
+        with self.committed:
+            rows = dict(self.rows)
+            yield rows
+            if rows != self.rows and self.faults:
+                self.rows = rows if self.faults.pop() else self.rows
+                raise ConnectionResetError
+            self.rows = rows
+            self.committed.notify_all()
+
+    def get(self, rows: dict[str, str], key: str) -> str | None:
+        return rows.get(key)
+
+    def put(self, rows: dict[str, str], key: str, value: str) -> None:
+        rows[key] = value
+
+    def clock(self, _: object) -> tuple[int, int]:
+        return self.now_ms, 0
 
 
 def folder_of(test: unittest.TestCase) -> Path:

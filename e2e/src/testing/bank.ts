@@ -77,6 +77,13 @@ export async function order(...more: string[]): Promise<Order> {
   return { ticket: id, invoice, statements: [`INSERT INTO paid VALUES (${invoice})`, ...more] };
 }
 
+/** Like {@link order}, for an effect that commits on its own connection, outside the store's transactions. */
+export const outsideOrder = async (...more: string[]): Promise<Order> => ({
+  ...(await order(...more)),
+  via: 'another connection',
+  withoutTransaction: true,
+});
+
 /** Returns how many times the invoice has been inserted. */
 export const timesPaid = async ({ invoice }: Order): Promise<number> =>
   (await pool.query('SELECT FROM paid WHERE invoice = $1', [invoice])).rows.length;

@@ -1,5 +1,6 @@
-const { readFileSync } = require('node:fs');
+const { existsSync, readFileSync } = require('node:fs');
 const { createInterface } = require('node:readline');
+const { setTimeout: pause } = require('node:timers/promises');
 
 // A ticket executor for ticket-databases.gate.spec.ts. Each input line is a JSON request to execute one ticket, and each
 // output line is a response. database-executor.py is the Python equivalent.
@@ -11,19 +12,36 @@ const print = (answer) => console.log(JSON.stringify(answer));
 function openStore() {
   if (driver === 'files') return fileStore(place);
   if (driver === 'node:sqlite') return sqliteStore(new (require('node:sqlite').DatabaseSync)(place));
-  return postgresStore(new (require('pg').Pool)({ connectionString: place }).on('error', () => undefined));
+  const max = driver === 'pg pool of one' ? 1 : undefined;
+  return postgresStore(new (require('pg').Pool)({ connectionString: place, max }).on('error', () => undefined));
+}
+
+async function run(transaction, statements, via) {
+  if (via === 'another connection') {
+    const other = new (require('pg').Client)(place).on('error', () => undefined);
+    await other.connect();
+    return run(other, statements).finally(() => other.end());
+  }
+  if (via === 'savepoint')
+    return run(transaction, ['SAVEPOINT own', ...statements]).catch(async (error) => {
+      await transaction.query('ROLLBACK TO own');
+      throw new Error('wrapped', { cause: error });
+    });
+  for (const sql of statements) await (transaction.query ? transaction.query(sql) : transaction.exec(sql));
 }
 
 async function main() {
   const genesis = JSON.parse(readFileSync(`${folder}/genesis.json`, 'utf8'));
   const swarm = await connect({ servers, genesis, keyFile: `${folder}/payer.json` });
-  const store = await openStore();
+  const opened = await openStore();
   print({ ready: true });
   for await (const line of createInterface({ input: process.stdin })) {
-    const { ticket, invoice, statements, hangs, waitMs } = JSON.parse(line);
+    const { ticket, invoice, statements, hangs, hangsUntil = '', via, withoutTransaction, waitMs } = JSON.parse(line);
+    const store = withoutTransaction ? opened.withoutTransaction : opened;
     const pay = guarded(swarm, { kind: 'transfer', store }, async (_, { transaction }) => {
-      for (const sql of statements) await (transaction.query ? transaction.query(sql) : transaction.exec(sql));
-      if (hangs) await new Promise(() => print({ ticket, hanging: true }));
+      await run(transaction, statements, via);
+      if (hangs) print({ ticket, hanging: true });
+      while (hangs && !existsSync(hangsUntil)) await pause(50);
       return invoice;
     });
     pay(ticket, { invoice }, { waitMs }).then(

@@ -6,6 +6,7 @@ import os
 import sqlite3
 import sys
 import threading
+import time
 
 from concordat_client import Swarm, file_store, with_ticket, postgres_store, read, read_key, sqlite_store, transaction_store
 
@@ -31,6 +32,7 @@ class UpsertTable:
 
 
 if driver.startswith("psycopg2"):
+    import psycopg2.extras
     import psycopg2.pool
 elif driver.startswith("psycopg"):
     import psycopg.rows
@@ -40,6 +42,7 @@ STORES = {
     "files": lambda: file_store(place),
     "sqlite3": lambda: sqlite_store(sqlite3.connect(place, check_same_thread=False)),
     "psycopg pool": lambda: postgres_store(psycopg_pool.ConnectionPool(place, open=True)),
+    "psycopg pool of one": lambda: postgres_store(psycopg_pool.ConnectionPool(place, min_size=1, open=True)),
     "psycopg": lambda: postgres_store(psycopg.connect(place, autocommit=True, row_factory=psycopg.rows.dict_row)),
     "psycopg table": lambda: transaction_store(UpsertTable()),
     "psycopg2 pool": lambda: postgres_store(psycopg2.pool.ThreadedConnectionPool(1, 2, place)),
@@ -51,15 +54,35 @@ def say(**answer):
     os.write(1, f"{json.dumps(answer)}\n".encode())
 
 
-def execute(ticket, invoice, statements, hangs=False, waitMs=30_000):
-    @with_ticket(swarm, kind="transfer", store=store)
+def run(connection, statements, via=None):
+    if via == "another connection":
+        with contextlib.closing(sys.modules[driver.split()[0]].connect(place)) as other:
+            other.autocommit = True
+            return run(other, statements)
+    if via == "savepoint":
+        try:
+            return run(connection, ["SAVEPOINT own", *statements])
+        except Exception as error:
+            run(connection, ["ROLLBACK TO own"])
+            raise RuntimeError("wrapped") from error
+    for sql in statements:
+        # The store must not depend on the factories that an effect sets.
+        if driver.startswith("psycopg2"):
+            connection.cursor_factory = psycopg2.extras.RealDictCursor
+        elif driver.startswith("psycopg pool"):
+            connection.row_factory = lambda _: lambda _: None
+        with contextlib.closing(connection.cursor()) as cursor:
+            cursor.execute(sql)
+
+
+def execute(ticket, invoice, statements, hangs=False, hangsUntil="", via=None, withoutTransaction=False, waitMs=30_000):
+    @with_ticket(swarm, kind="transfer", store=store.without_transaction if withoutTransaction else store)
     def pay(_, context):
-        for sql in statements:
-            with contextlib.closing(context.transaction.cursor()) as cursor:
-                cursor.execute(sql)
+        run(context.transaction, statements, via)
         if hangs:
             say(ticket=ticket, hanging=True)
-            threading.Event().wait()
+        while hangs and not os.path.exists(hangsUntil):
+            time.sleep(0.05)
         return invoice
 
     try:

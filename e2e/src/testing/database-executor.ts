@@ -9,13 +9,18 @@ import { ROOT } from './swarm';
 
 /**
  * A request to an executor process to make one `withTicket` call. The call's effect runs the SQL `statements`. If
- * `hangs` is set, the effect then reports `hanging` and never returns.
+ * `hangs` is set, the effect then reports `hanging` and waits.
  */
 export interface Order {
   readonly ticket: number;
   readonly invoice: number;
   readonly statements: readonly string[];
   readonly hangs?: boolean;
+  /** A file whose creation ends the hanging. */
+  readonly hangsUntil?: string;
+  /** Runs the statements on another connection, or in a savepoint that is rolled back after an error. */
+  readonly via?: 'another connection' | 'savepoint';
+  readonly withoutTransaction?: boolean;
   readonly waitMs?: number;
 }
 
@@ -93,7 +98,8 @@ export class DatabaseExecutor {
     await this.gone;
   }
 
-  private answerFor(ticket: number | undefined): Promise<OrderAnswer> {
+  /** Resolves with the next response for the ticket. */
+  answerFor(ticket: number | undefined): Promise<OrderAnswer> {
     const earlier = this.waiting.get(ticket) ?? [];
     const answer = new Promise<OrderAnswer>((resolve) => this.waiting.set(ticket, [...earlier, resolve]));
     return Promise.race([answer, this.gone]);

@@ -45,6 +45,9 @@ export interface PostgresPrograms {
 /** Finds or installs PostgreSQL. Throws if that fails. */
 export const ensuredPostgres = (): PostgresPrograms => ensured('ensurePostgres') as PostgresPrograms;
 
+/** Finds or installs PgBouncer. Throws if that fails. */
+export const ensuredPgBouncer = (): PostgresPrograms => ensured('ensurePgBouncer') as PostgresPrograms;
+
 /** Python with psycopg 3, its pool and psycopg2. `libraries` is for LD_LIBRARY_PATH. */
 export type PostgresPython = Python & { readonly libraries: string };
 

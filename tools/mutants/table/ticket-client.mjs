@@ -218,8 +218,8 @@ export const TICKET_CLIENT = [
     patches: [
       patch(
         'client/tickets/transaction-store',
-        '(await this.isStale(transaction)) ? STALE_FENCE : await work(transaction)',
-        'await work(transaction)',
+        '(await this.isStale(transaction)) ? STALE_FENCE : await effect()',
+        'await effect()',
       ),
     ],
     killers: [
@@ -290,7 +290,7 @@ export const TICKET_CLIENT = [
     name: 'guarded-speaks-for-other-store',
     section: '15',
     rule: 'An executor does not report an outcome for a ticket that was started with another store.',
-    patches: [patch('client/tickets/with-ticket', ' || own.store !== start.store', '')],
+    patches: [patch('client/tickets/with-ticket', 'if (own.store !== start.store) throw thrown;', '')],
     killers: [
       test(
         'client/tickets/with-ticket',

@@ -45,9 +45,7 @@ export const TICKET_EXECUTORS = [
     name: 'table-store-misses-rollback',
     section: '15',
     rule: 'A ticket is not reported as done if its transaction was rolled back during the effect.',
-    patches: [
-      patch('client/tickets/transaction-store', "=== before ? stored : 'begun'", '=== before ? stored : stored'),
-    ],
+    patches: [patch('client/tickets/transaction-store', "(await isIntact()) ? stored : 'begun'", 'stored')],
     killers: [
       test(
         'client/tickets/transaction-store',
@@ -59,7 +57,7 @@ export const TICKET_EXECUTORS = [
     name: 'postgres-store-believes-any-commit',
     section: '15',
     rule: 'A COMMIT that PostgreSQL turned into a rollback is not treated as a success.',
-    patches: [patch('client/tickets/postgres-store', "command === 'ROLLBACK'", 'false')],
+    patches: [patch('client/tickets/postgres-table', "command === 'ROLLBACK'", 'false')],
     killers: [test('client/tickets/postgres-store', 'fails if PostgreSQL responds to COMMIT with ROLLBACK')],
   },
   {
@@ -78,11 +76,78 @@ export const TICKET_EXECUTORS = [
     name: 'guarded-never-retries',
     section: '15',
     rule: 'A rollback after a transient error is retried, and does not use up the approval.',
-    patches: [patch('client/tickets/with-ticket', 'isTransient(thrown) || isTransient(threw?.error)', 'false')],
+    patches: [patch('client/tickets/with-ticket', '!isOwnFailure(threw.error)', 'true')],
     killers: [
       test(
         'client/tickets/transaction-store',
         'is retried with the original arguments and cost, even if the failed attempt changed them',
+      ),
+    ],
+  },
+  {
+    name: 'store-retries-foreign-failure',
+    section: '15',
+    rule: "An effect is not retried after an error that left the store's transaction intact.",
+    patches: [patch('client/tickets/own-failures', '!(await isIntact().catch(() => false))', 'true')],
+    killers: [
+      test(
+        'client/tickets/transaction-store',
+        'is not retried if its transaction was intact when it failed with a deadlock in another database',
+      ),
+    ],
+  },
+  {
+    name: 'store-retries-network-error',
+    section: '15',
+    rule: 'An effect is not retried after a network error of another connection.',
+    patches: [patch('client/tickets/own-failures', 'isTransientInDatabase(thrown)', 'isTransient(thrown)')],
+    killers: [
+      test(
+        'client/tickets/transaction-store',
+        "is not retried after a bank's timeout, even if the database ended the idle transaction meanwhile",
+      ),
+    ],
+  },
+  {
+    name: 'heartbeat-store-begins-unlocked',
+    section: '15',
+    rule: 'A store without a transaction locks a ticket before it marks it as begun.',
+    patches: [patch('client/tickets/heartbeat-store', 'await rows.lock(transaction);', '')],
+    killers: [test('client/tickets/heartbeat-store', 'runs the action once if two processes begin at the same time')],
+  },
+  {
+    name: 'heartbeat-store-takes-over-any-run',
+    section: '15',
+    rule: 'A call takes over only a run whose effect is known not to have begun.',
+    patches: [patch('client/tickets/heartbeat-store', 'unusedRuns.has(run)', 'run !== undefined')],
+    killers: [
+      test(
+        'client/tickets/heartbeat-store',
+        'never repeats a run whose heartbeats have stopped, and stores its late outcome',
+      ),
+    ],
+  },
+  {
+    name: 'heartbeat-store-ignores-fence',
+    section: '15',
+    rule: 'A store without a transaction rejects a stale fence.',
+    patches: [patch('client/tickets/heartbeat-store', 'await rows.isStale(transaction)', 'false')],
+    killers: [
+      test(
+        'client/tickets/ticket-store',
+        "does not run a ticket's action if it has already seen a higher fencing token for the same resource",
+      ),
+    ],
+  },
+  {
+    name: 'settled-ticket-runs-later',
+    section: '15',
+    rule: 'After a call has reported a settled outcome, no stalled call runs the effect.',
+    patches: [patch('client/tickets/with-ticket', 'await this.keep(ticket, noEffect(SETTLED))', 'undefined')],
+    killers: [
+      test(
+        'client/tickets/with-ticket',
+        'does not let a stalled call run the action after another call has seen that the ticket was settled',
       ),
     ],
   },

@@ -18,20 +18,22 @@ from ..errors import SwarmError, VerificationError
 from ..pools import UNLIMITED
 from ..state.errors import StateError
 from ..steps import Steps, Switch
-from .answers import OPEN_STATES, Ticket, TicketReceipt
+from .answers import Ticket, TicketReceipt
 from .arguments import action_digest
 from .client import Tickets
-from .database_errors import is_constraint_violation, is_transient, is_value_too_long
+from .database_errors import is_constraint_violation, is_transient, is_value_too_long, is_write_forbidden
 from .effects import check_finished, effect_turn
 from .outcomes import NOT_STORED, done, failed, no_effect, without_result
+from .own_failures import is_own_failure
 from .receipts import grant_error
 from .store_access import StoreAccess, store_failed
-from .stores import EffectError, StoredOutcome
+from .stores import EffectError, StoredOutcome, TicketRecord
 
 # The reason that the ticket records if the effect raises. A fixed text is used because the reason is public, and the
 # exception's message could contain a secret.
 THREW = "the effect threw an error"
 INTERRUPTED = "the call was cancelled during the effect"
+SETTLED = "the ticket was settled before its effect began"
 LEFT_TRANSACTION = "the effect ended its transaction itself"
 # The maximum number of attempts if the transaction fails with an unrecognized error after the effect has returned. The
 # commit may have succeeded with only its acknowledgement lost. In that case, the next attempt finds the stored outcome.
@@ -44,7 +46,7 @@ class EffectContext:
     """The second argument of an effect.
 
     `ticket` is the started ticket. `receipt` is its signed form, which a resource can verify with `verify_grant`.
-    `transaction` is the store's open transaction, or None for a file store.
+    `transaction` is the store's open transaction, or None if the store has none.
     """
 
     def __init__(self, receipt: TicketReceipt, transaction: Any, cost: int | None) -> None:
@@ -102,6 +104,29 @@ def _reason_of(raised: Exception) -> str:
     return INTERRUPTED if isinstance(raised, Interrupted) else THREW
 
 
+def result_of_ended(ticket: Ticket, record: TicketRecord) -> TicketedResult:
+    """Returns the result of a ticket whose outcome the swarm has, or raises its error.
+
+    The ticket may have been settled, so its state counts even if the store's record differs.
+    """
+    state = ticket["state"]
+    summary = f"ticket {ticket['id']} is {state}"
+    stored = record if isinstance(record, dict) and record["outcome"] == "done" else None
+    result = json.loads(stored.get("result") or "null") if stored else None
+    if state != "done":
+        conflict = ", but the store shows that its effect completed, so check before you repeat it" if stored else ""
+        error = _error(state.upper(), f"{summary}{conflict}: {ticket['reason']}", ticket)
+        error.result = result
+        raise error
+    answer = TicketedResult(result=result, ticket=ticket, repeated=True)
+    if stored is None:
+        missing = f"{summary}, but this store has no result: it was settled, or ran with another store"
+        answer["warning"] = ticket["reason"] if ticket["reason"].startswith(NOT_STORED) else missing
+    elif stored.get("reason"):
+        answer["warning"] = stored["reason"]
+    return answer
+
+
 class Attempt:
     """One call of a function that `with_ticket` decorates."""
 
@@ -113,6 +138,8 @@ class Attempt:
         self._clock_error = clock_error
         self._digest = action_digest(action.kind, action.resource, action.arguments, action.salt)
         self._has_run = False
+        # True if the effect has run in the latest transaction.
+        self._has_just_run = False
         # `_own` is the last completed run of the effect in this call. `_raised` is the exception that the last run
         # raised, if any.
         self._own: _Run | None = None
@@ -135,6 +162,11 @@ class Attempt:
             )
         except StateError as refused:
             if refused.ticket is None or refused.code == "ARGUMENTS_DIFFER" or not self._is_own(refused.ticket):
+                raise
+            if refused.ticket["state"] in ("done", "failed", "no_effect"):
+                yield Switch(UNLIMITED, is_required=True)
+                return result_of_ended(refused.ticket, self._record_of_ended(refused.ticket))
+            if refused.ticket["store"] != self._store.id:
                 raise
             # The ticket was started earlier with this store, but members no longer allow it to run. Store the outcome
             # `no_effect`, so that the effect can never run later. If the store already has a record of the ticket, that
@@ -167,8 +199,13 @@ class Attempt:
             return self._recover(ticket, raised)
 
     def _is_own(self, ticket: Ticket) -> bool:
-        own = self._tickets.id, self._store.id, self._digest
-        return (ticket["executor"], ticket["store"], ticket["digest"]) == own
+        return (ticket["executor"], ticket["digest"]) == (self._tickets.id, self._digest)
+
+    def _record_of_ended(self, ticket: Ticket) -> TicketRecord:
+        if ticket["store"] != self._store.id or self._access.inspect(ticket) == "running":
+            return None
+        # If the store has no record, write one, so that a stalled call cannot run the effect of a settled ticket.
+        return self._keep(ticket, no_effect(SETTLED))
 
     def _keep(self, ticket: Ticket, stored: StoredOutcome) -> StoredOutcome | None:
         """Stores the outcome, unless the store already has a record of the ticket."""
@@ -196,7 +233,7 @@ class Attempt:
         if reason is not None:
             return no_effect(reason)
         context = EffectContext(receipt, transaction, self._default_cost(ticket))
-        self._has_run = True
+        self._has_run = self._has_just_run = True
         self._own = self._raised = None
         try:
             # Each run gets its own copy: a run that was rolled back may have changed its arguments.
@@ -219,10 +256,19 @@ class Attempt:
 
     def _should_retry(self, raised: Exception) -> bool:
         """Returns whether to retry a transaction that failed with `raised`."""
-        if isinstance(self._raised, EffectError):
-            return False
-        if is_transient(raised) or is_transient(self._raised):
+        has_just_run = self._has_just_run
+        self._has_just_run = False
+        if not self._store.rolls_back:
+            return not self._has_run and is_transient(raised)
+        if self._raised is not None:
+            if isinstance(self._raised, EffectError) or not is_own_failure(self._raised):
+                return False
             self._raised = None
+            return True
+        # If a write is forbidden only after the effect, the effect has made the transaction read-only.
+        if has_just_run and is_write_forbidden(raised):
+            return False
+        if is_transient(raised):
             return True
         if self._own is None or is_constraint_violation(raised):
             return False
@@ -283,10 +329,6 @@ class Attempt:
     def _report_begun(self, known: Ticket) -> TicketedResult:
         """Handles an effect that began and is no longer running, but has no stored outcome."""
         name = f"ticket {known['id']}"
-        if known["state"] == "done" and known["reason"].startswith(NOT_STORED):
-            return TicketedResult(result=None, ticket=known, repeated=True, warning=known["reason"])
-        if known["state"] not in OPEN_STATES:
-            raise _error("WRONG_STATE", f"{name} was already settled with the outcome '{known['state']}'", known)
         if not self._has_run:
             raise _error("UNSURE", f"the effect of {name} has begun, but this store has no outcome for it", known)
         why = LEFT_TRANSACTION if self._raised is None else _reason_of(self._raised)
@@ -299,6 +341,9 @@ class Attempt:
             return self._tickets.finish(known, **fields, timeout=self._access.timeout)
         except (SwarmError, VerificationError) as refused:
             now = refused.ticket if isinstance(refused, StateError) else None
+            # The ticket was settled with the same outcome while the effect ran.
+            if now is not None and now["state"] == end["outcome"]:
+                return now
             message = (
                 f"ticket {known['id']} is {end['outcome']} in the store, but the swarm has not recorded that: {refused}"
             )

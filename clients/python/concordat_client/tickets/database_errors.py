@@ -19,7 +19,7 @@ TRANSIENT_MESSAGES = (
 )
 
 
-def _chain(error: BaseException | None) -> Iterator[BaseException]:
+def causes_of(error: BaseException | None) -> Iterator[BaseException]:
     """Yields the error and its causes."""
     for _ in range(CAUSE_DEPTH_MAX):
         if error is None:
@@ -37,21 +37,31 @@ def _matches(error: BaseException | None, states: str, messages: str) -> bool:
     # A message can quote the user's data, so match it only if the error has no SQLSTATE.
     return any(
         re.fullmatch(states, state) if (state := sqlstate(each)) else re.search(messages, str(each), re.IGNORECASE)
-        for each in _chain(error)
+        for each in causes_of(error)
     )
 
 
 def _is_connection_error(error: BaseException) -> bool:
     """psycopg and psycopg2 raise an OperationalError without a SQLSTATE if they cannot reach the server."""
-    return isinstance(error, (ConnectionError, TimeoutError)) or (
-        sqlstate(error) is None
-        and any(each.__name__ == "OperationalError" and "psycopg" in each.__module__ for each in type(error).__mro__)
+    return sqlstate(error) is None and any(
+        each.__name__ == "OperationalError" and "psycopg" in each.__module__ for each in type(error).__mro__
     )
 
 
+def is_transient_in_database(error: BaseException | None) -> bool:
+    """Like `is_transient`, but without the network errors that any service can cause."""
+    return _matches(error, TRANSIENT_STATES, TRANSIENT_MESSAGES) or any(map(_is_connection_error, causes_of(error)))
+
+
 def is_transient(error: BaseException | None) -> bool:
-    """Returns whether the same transaction may succeed on a retry."""
-    return _matches(error, TRANSIENT_STATES, TRANSIENT_MESSAGES) or any(map(_is_connection_error, _chain(error)))
+    """Returns whether a transaction may succeed on a retry, after one of its own statements failed with this error."""
+    is_network_error = any(isinstance(each, (ConnectionError, TimeoutError)) for each in causes_of(error))
+    return is_network_error or is_transient_in_database(error)
+
+
+def is_write_forbidden(error: BaseException) -> bool:
+    """Returns whether a read-only transaction rejected a write."""
+    return any(sqlstate(each) == "25006" for each in causes_of(error))
 
 
 def is_constraint_violation(error: BaseException) -> bool:

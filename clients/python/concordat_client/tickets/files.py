@@ -21,6 +21,7 @@ from .stores import (
     Fence,
     StoredGrant,
     StoredOutcome,
+    TicketRecord,
     TicketStore,
     accepts_deprecated_keyword,
     check_same_store,
@@ -124,17 +125,25 @@ class _TicketFiles:
 
     def once(self, work: Callable[[None], StoredOutcome]) -> StoredOutcome | None:
         while True:
-            marker = self._marker()
+            record = self.inspect() or self._try_run(work)
+            if record == "running":
+                time.sleep(next_pause())
+            elif record is not None:
+                return None if isinstance(record, str) else record
+
+    def inspect(self) -> TicketRecord:
+        while (marker := self._marker()) is not None:
             # Check whether the other call is still running before reading its outcome. That call writes the outcome and
             # then removes its marker, so the opposite order could miss both.
-            is_live = marker is not None and is_running(self._folder, marker)
-            stored = self._try_run(work) if marker is None else self._read_end()
+            is_live = is_running(self._folder, marker)
+            stored = self._read_end()
             if stored is not None:
                 return stored
             if is_live:
-                time.sleep(next_pause())
-            elif marker is not None and self._marker() == marker:
-                return None
+                return "running"
+            if self._marker() == marker:
+                return "begun"
+        return None
 
     def _marker(self) -> str | None:
         text = _text_of(self._begun)
@@ -190,6 +199,9 @@ class _FileStore:
     def once(self, grant: StoredGrant, work: Callable[[None], StoredOutcome]) -> StoredOutcome | None:
         check_same_store(self._folder, self.id, _id_in(self._folder))
         return _TicketFiles(self._folder, grant).once(work)
+
+    def inspect(self, grant: StoredGrant) -> TicketRecord:
+        return _TicketFiles(self._folder, grant).inspect()
 
 
 def file_store(path: str | os.PathLike[str]) -> TicketStore:

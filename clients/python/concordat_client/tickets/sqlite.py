@@ -75,11 +75,26 @@ def _on_connection(database: Connection) -> Iterator[Connection]:
                 database.execute("ROLLBACK")
 
 
+@contextlib.contextmanager
+def _keeping_settings(database: Connection) -> Iterator[None]:
+    """Restores the settings that the store needs and that an effect can change inside a transaction."""
+    try:
+        yield
+    finally:
+        database.execute("PRAGMA query_only = OFF")
+        database.execute("PRAGMA fullfsync = ON")
+
+
 def _text(database: Connection, query: str, *values: str) -> str | None:
     """Returns the first column of the first row as a string, regardless of the user's row and text factories."""
-    with contextlib.closing(database.cursor()) as cursor:
-        cursor.row_factory = None
-        row = cursor.execute(query, values).fetchone()
+    text_factory = database.text_factory
+    database.text_factory = str
+    try:
+        with contextlib.closing(database.cursor()) as cursor:
+            cursor.row_factory = None
+            row = cursor.execute(query, values).fetchone()
+    finally:
+        database.text_factory = text_factory
     return None if row is None else row[0].decode() if isinstance(row[0], bytes) else str(row[0])
 
 
@@ -103,10 +118,10 @@ class _Table:
         return _in_file(self._source) if isinstance(self._source, Path) else _on_connection(self._source)
 
     def get(self, database: Connection, key: str) -> str | None:
-        return _text(database, "SELECT value FROM concordat_tickets WHERE key = ?", key)
+        return _text(database, "SELECT value FROM main.concordat_tickets WHERE key = ?", key)
 
     def put(self, database: Connection, key: str, value: str) -> None:
-        database.execute("REPLACE INTO concordat_tickets VALUES (?, ?)", [key, value])
+        database.execute("REPLACE INTO main.concordat_tickets VALUES (?, ?)", [key, value])
 
 
 def sqlite_store(path: str | os.PathLike[str] | Connection) -> TicketStore:
@@ -126,7 +141,7 @@ def sqlite_store(path: str | os.PathLike[str] | Connection) -> TicketStore:
     if not isinstance(path, (str, os.PathLike)):
         if not hasattr(path, "in_transaction"):
             raise TypeError("sqlite_store requires a path or a sqlite3.Connection")
-        return TransactionStore(_Table(path), marks_begun=True)
+        return TransactionStore(_Table(path), marks_begun=True, keeping_settings=_keeping_settings)
     if os.fspath(path) in ("", ":memory:"):
         raise ValueError(NO_FILE)
-    return TransactionStore(_Table(Path(path).absolute()), marks_begun=True)
+    return TransactionStore(_Table(Path(path).absolute()), marks_begun=True, keeping_settings=_keeping_settings)

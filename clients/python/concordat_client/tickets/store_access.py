@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 from ..state.errors import StateError
 from .answers import Ticket
 from .database_errors import is_transient
-from .stores import StoredOutcome, TicketStore, stored_grant
+from .stores import StoredOutcome, TicketRecord, TicketStore, stored_grant
 from .waiting import Calls, StillRunning, wait_limit
 
 # The upper bound of the random pause before a retry. It starts at the first value and doubles up to the second.
@@ -79,14 +79,20 @@ class StoreAccess:
 
         return self._retrying(call, should_retry, ticket)
 
+    def inspect(self, ticket: Ticket) -> TicketRecord:
+        """Reads the ticket's record without waiting. Returns None if there is none, or the store cannot do so."""
+        inspect: Callable[[object], TicketRecord] = getattr(self.store, "inspect", lambda _: None)
+        return self._retrying(lambda: inspect(stored_grant(self._swarm_id, ticket)), is_transient, ticket)
+
     def _retrying(self, call: Callable[[], T], should_retry: ShouldRetry, ticket: Ticket | None) -> T:
+        is_database = self.store.rolls_back or hasattr(self.store, "check")
         deadline = None
         pause = RETRY_PAUSE_FIRST_SECONDS
         while True:
             try:
                 return call()
             except Exception as raised:
-                if self.has_timed_out or not self.store.rolls_back or not should_retry(raised):
+                if self.has_timed_out or not is_database or not should_retry(raised):
                     raise
                 if deadline is None:
                     deadline = time.monotonic() + self.timeout

@@ -5,18 +5,19 @@ from __future__ import annotations
 import functools
 import json
 from collections.abc import Callable
-from contextlib import AbstractContextManager
-from typing import Any, Literal, NamedTuple, Protocol, TypedDict, TypeVar, cast
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any, Literal, NamedTuple, Protocol, TypedDict, TypeVar, Union, cast
 
 from ..encoding import sha256
 from .answers import End, Ticket
+from .own_failures import classify_failure
 from .shared_connection import kept_apart
 from .waiting import Calls
 
 # The key of the row in which a built-in store keeps its id.
 ID_KEY = "store-id"
-# The placeholder in a ticket's row while its effect runs. The outcome normally replaces it before the commit. The
-# placeholder is committed only if the effect commits the transaction itself.
+# The placeholder in a ticket's row while its effect runs. It is committed only if the effect runs without a
+# transaction, or commits the transaction itself.
 BEGUN = '"begun"'
 
 # Calls for the same ticket queue here, so that they do not each occupy a connection while waiting for a lock.
@@ -38,6 +39,10 @@ class StoredOutcome(_OptionalOutcomeFields):
 
     outcome: End
     cost: int
+
+
+# What a store has of a ticket: its outcome, an interrupted run, a run in progress, or nothing.
+TicketRecord = Union[StoredOutcome, Literal["begun", "running"], None]
 
 
 class Fence(NamedTuple):
@@ -113,7 +118,8 @@ class TicketStore(Protocol):
     """The interface of an executor's durable record of tickets. All processes with the same `id` must share the record.
 
     A store may also have a method `check()` that raises if the store is unavailable. `with_ticket` calls it before
-    it starts a ticket, so that an outage does not use up the approval.
+    it starts a ticket, so that an outage does not use up the approval. The optional method `inspect(grant)` returns a
+    TicketRecord without writing or waiting.
     """
 
     @property
@@ -157,14 +163,14 @@ class TicketTable(Protocol):
         """Inserts or updates the row, which stays locked until the transaction ends."""
 
 
-class _TicketRows:
+class TicketRows:
     """The database operations of one `once` call. The TypeScript client writes the same rows in the same order."""
 
     def __init__(self, table: TicketTable, grant: StoredGrant, marks_begun: bool) -> None:
         self._table = table
         self._grant = grant
         self._marks_begun = marks_begun
-        self._key = f"ticket-{grant.ticket}"
+        self.key = f"ticket-{grant.ticket}"
         # True if the next database error could be caused by another call that has already committed this ticket.
         self._may_have_lost = False
 
@@ -172,8 +178,8 @@ class _TicketRows:
         table = self._table
         try:
             with table.transaction() as transaction:
-                self._lock(transaction)
-                known = table.get(transaction, self._key)
+                self.lock(transaction)
+                known = table.get(transaction, self.key)
                 if known is None:
                     known = self._run(transaction, work)
         except Exception:
@@ -182,12 +188,12 @@ class _TicketRows:
             # Writing the lock rows can fail because another call has already committed this ticket. This happens if
             # `put` only inserts, or under snapshot isolation. Return that call's outcome, if there is one.
             with table.transaction() as transaction:
-                known = table.get(transaction, self._key)
+                known = table.get(transaction, self.key)
             if known is None:
                 raise
         return None if known == BEGUN else cast(StoredOutcome, json.loads(known))
 
-    def _lock(self, transaction: Any) -> None:
+    def lock(self, transaction: Any) -> None:
         """Locks the ticket and its resource by writing a row for each.
 
         A read would not lock a row, but a write waits for all other transactions that wrote the same row.
@@ -205,13 +211,17 @@ class _TicketRows:
     def _run(self, transaction: Any, work: Callable[[Any], StoredOutcome]) -> str:
         table = self._table
         if self._marks_begun:
-            table.put(transaction, self._key, BEGUN)
+            table.put(transaction, self.key, BEGUN)
         # Read a row that this transaction wrote. If the row differs after the effect, the effect has rolled the
         # transaction back. This detection does not work if the table buffers its writes.
-        own_row = self._key if self._marks_begun else f"lock-{self._grant.ticket}"
+        own_row = self.key if self._marks_begun else f"lock-{self._grant.ticket}"
         before = table.get(transaction, own_row)
-        text = json.dumps(STALE_FENCE if self._is_stale(transaction) else work(transaction))
-        if not self._marks_begun and table.get(transaction, self._key) is not None:
+        try:
+            text = json.dumps(STALE_FENCE if self.is_stale(transaction) else work(transaction))
+        except Exception as raised:
+            classify_failure(raised, transaction, lambda: table.get(transaction, own_row) == before)
+            raise
+        if not self._marks_begun and table.get(transaction, self.key) is not None:
             # Another call has stored an outcome despite the lock rows. This happens if that call runs version 0.2.0,
             # which ignores them, or if the table has no primary key.
             self._may_have_lost = True
@@ -220,10 +230,10 @@ class _TicketRows:
         # kept, so record the outcome as unknown (BEGUN).
         if table.get(transaction, own_row) != before:
             text = BEGUN
-        table.put(transaction, self._key, text)
+        table.put(transaction, self.key, text)
         return text
 
-    def _is_stale(self, transaction: Any) -> bool:
+    def is_stale(self, transaction: Any) -> bool:
         fence = self._grant.fence
         if not fence:
             return False
@@ -238,20 +248,31 @@ class TransactionStore:
     """A ticket store on a TicketTable.
 
     With `marks_begun`, a ticket's row is written before the effect runs, and again afterwards. It is False for
-    user-defined tables, whose `put` may be unable to overwrite a row.
+    user-defined tables, whose `put` may be unable to overwrite a row. `keeping_settings` surrounds each effect, and
+    undoes its changes to the connection.
     """
 
     rolls_back = True
 
-    def __init__(self, table: TicketTable, marks_begun: bool) -> None:
+    def __init__(
+        self,
+        table: TicketTable,
+        marks_begun: bool,
+        keeping_settings: Callable[[Any], AbstractContextManager[Any]] = nullcontext,
+    ) -> None:
+        self._keeping_settings = keeping_settings
         self.id = table.id
         self._table = table
         self._marks_begun = marks_begun
 
     @accepts_deprecated_keyword
     def once(self, grant: StoredGrant, work: Callable[[Any], StoredOutcome]) -> StoredOutcome | None:
+        def effect(transaction: Any) -> StoredOutcome:
+            with self._keeping_settings(transaction):
+                return work(transaction)
+
         with _tickets.turn((self.id, grant.ticket)):
-            return _TicketRows(self._table, grant, self._marks_begun).once(work)
+            return TicketRows(self._table, grant, self._marks_begun).once(effect)
 
     def check(self) -> None:
         with self._table.transaction() as transaction:

@@ -33,12 +33,12 @@ def wait_limit(seconds: float) -> Iterator[None]:
         _deadline.reset(token)
 
 
-def next_pause() -> float:
+def next_pause(longest: float = POLL_SECONDS) -> float:
     """Returns the seconds to pause before checking another call again. Raises StillRunning at the limit."""
     left = _deadline.get() - time.monotonic()
     if left <= 0 or is_cancelled():
         raise StillRunning
-    return min(left, POLL_SECONDS)
+    return min(left, longest)
 
 
 class Calls:

@@ -23,3 +23,5 @@ export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages
 export { ensureLocalPolicy, localIdentity, policyCommand, withPolicyAdvice } from './approvals/local-setup';
 export { type LocalSwarm, readLocalSwarm } from './approvals/local-swarm';
 export { type ArgumentsSender, askWithArguments, checkedArgumentsSize } from './tickets/large-arguments';
+export { heartbeatStore } from './tickets/heartbeat-store';
+export { type PostgresTable, postgresTable } from './tickets/postgres-table';

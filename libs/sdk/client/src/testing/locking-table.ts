@@ -1,3 +1,4 @@
+import type { TimedTable } from '../tickets/heartbeat-store';
 import type { TicketTable } from '../tickets/transaction-store';
 
 /** An open transaction: its writes, and a promise that resolves when it ends. */
@@ -58,3 +59,12 @@ export function deferred(): { readonly promise: Promise<void>; readonly resolve:
   const promise = new Promise<void>((done) => (resolve = done));
   return { promise, resolve };
 }
+
+/** Adds this process's clock to a table, as the clock of a database that started at `startedMs`. */
+export const timed = <Transaction>(table: TicketTable<Transaction>, startedMs = 0): TimedTable<Transaction> => ({
+  id: table.id,
+  transaction: (work) => table.transaction(work),
+  get: (transaction, key) => table.get(transaction, key),
+  put: (transaction, key, value) => table.put(transaction, key, value),
+  clock: () => Promise.resolve({ nowMs: performance.now(), startedMs }),
+});

@@ -4,6 +4,8 @@ const CODE_FIELDS = ['code', 'sqlState', 'sqlstate'];
 const CAUSE_FIELDS = ['cause', 'original', 'driverError'];
 const CAUSE_DEPTH_MAX = 5;
 
+const NETWORK_CODES = /^(ECONNRESET|ECONNREFUSED|ECONNABORTED|EPIPE|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EAI_AGAIN)$/;
+
 const TRANSIENT_CODES = [
   // The SQLSTATE classes for connection errors (08), rollbacks such as deadlocks (40), insufficient resources (53), and
   // cancellation or shutdown (57).
@@ -12,7 +14,6 @@ const TRANSIENT_CODES = [
   // after a failover.
   /^(55P03|25P03|25P04|25006)$/,
   /^SQLITE_(BUSY|LOCKED|FULL)/,
-  /^(ECONNRESET|ECONNREFUSED|ECONNABORTED|EPIPE|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EAI_AGAIN)$/,
   // The codes of MySQL and Prisma for deadlocks, timeouts and lost connections.
   /^(ER_LOCK_DEADLOCK|ER_LOCK_WAIT_TIMEOUT|PROTOCOL_CONNECTION_LOST|P1001|P1017|P2024|P2034)$/,
 ];
@@ -25,32 +26,34 @@ const TRANSIENT_MESSAGES = [
   /timeout exceeded when trying to connect|query read timeout/i,
 ];
 
-/** Collects the codes and messages of an error and of its causes. */
-function cluesOf(error: unknown, depth = 0): { readonly codes: string[]; readonly messages: string[] } {
-  if (typeof error !== 'object' || error === null || depth > CAUSE_DEPTH_MAX) return { codes: [], messages: [] };
+/** Returns an error and its causes. */
+export function causesOf(error: unknown, depth = 0): Record<string, unknown>[] {
+  if (typeof error !== 'object' || error === null || depth > CAUSE_DEPTH_MAX) return [];
   const fields = error as Record<string, unknown>;
-  const texts = (names: string[]): string[] =>
-    names.map((name) => fields[name]).filter((value) => typeof value === 'string');
-  const causes = CAUSE_FIELDS.map((name) => cluesOf(fields[name], depth + 1));
-  const codes = texts(CODE_FIELDS);
-  // A message can quote the user's data, so match it only if the error has no SQLSTATE.
-  const messages = codes.some((code) => /^(\d\d|P0)[0-9A-Z]{3}$/.test(code)) ? [] : texts(['message']);
-  return {
-    codes: [...codes, ...causes.flatMap((cause) => cause.codes)],
-    messages: [...messages, ...causes.flatMap((cause) => cause.messages)],
-  };
+  return [fields, ...CAUSE_FIELDS.flatMap((name) => causesOf(fields[name], depth + 1))];
 }
+
+const matchesAny = (texts: readonly unknown[], patterns: readonly RegExp[]): boolean =>
+  texts.some((text) => typeof text === 'string' && patterns.some((pattern) => pattern.test(text)));
 
 function matches(error: unknown, codes: readonly RegExp[], messages: readonly RegExp[]): boolean {
-  const clues = cluesOf(error);
-  return (
-    clues.codes.some((code) => codes.some((pattern) => pattern.test(code))) ||
-    clues.messages.some((message) => messages.some((pattern) => pattern.test(message)))
-  );
+  return causesOf(error).some((fields) => {
+    const found = CODE_FIELDS.map((name) => fields[name]);
+    // A message can quote the user's data, so match it only if the error has no SQLSTATE.
+    const hasSqlState = matchesAny(found, [/^(\d\d|P0)[0-9A-Z]{3}$/]);
+    return matchesAny(found, codes) || (!hasSqlState && matchesAny([fields['message']], messages));
+  });
 }
 
-/** Returns whether the same transaction may succeed on a retry. */
-export const isTransient = (error: unknown): boolean => matches(error, TRANSIENT_CODES, TRANSIENT_MESSAGES);
+/** Like {@link isTransient}, but without the network errors that any service can cause. */
+export const isTransientInDatabase = (error: unknown): boolean => matches(error, TRANSIENT_CODES, TRANSIENT_MESSAGES);
+
+/** Returns whether a transaction may succeed on a retry, after one of its own statements failed with this error. */
+export const isTransient = (error: unknown): boolean =>
+  isTransientInDatabase(error) || matches(error, [NETWORK_CODES], []);
+
+/** Returns whether a read-only transaction rejected a write. */
+export const isWriteForbidden = (error: unknown): boolean => matches(error, [/^25006$/], []);
 
 /**
  * Returns whether a constraint or trigger rejected the transaction. A deferred constraint raises this error at the

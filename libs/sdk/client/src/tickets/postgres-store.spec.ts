@@ -15,7 +15,7 @@ class Client extends EventEmitter {
 
   query(text: string, [key = '', value]: string[] = []): Promise<{ rows: unknown[]; command: string }> {
     if (value !== undefined) this.rows.set(key, value);
-    const rows = this.rows.has(key) ? [{ value: this.rows.get(key) }] : [];
+    const rows = [{ name: 'public.concordat_tickets', saved: '', value: this.rows.get(key) }];
     return Promise.resolve({ rows, command: text === 'COMMIT' ? this.commitTag : 'SELECT' });
   }
 }

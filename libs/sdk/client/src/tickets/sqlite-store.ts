@@ -20,6 +20,8 @@ export interface SqliteDatabase {
  * swarm. macOS needs `fullfsync`, because a plain fsync leaves the data in the drive's cache.
  */
 const DURABLE = 'PRAGMA synchronous = EXTRA; PRAGMA fullfsync = ON';
+/** Restores the settings that the store needs and that an effect can change inside a transaction. */
+const AFTER_EFFECT = 'PRAGMA query_only = OFF; PRAGMA fullfsync = ON';
 const SETUP_PAUSE_MS = 50;
 
 /**
@@ -47,12 +49,12 @@ function transact<T>(database: SqliteDatabase, file: string, work: () => Promise
 }
 
 function get(database: SqliteDatabase, key: string): string | undefined {
-  const row = database.prepare('SELECT value FROM concordat_tickets WHERE key = ?').get(key);
+  const row = database.prepare('SELECT value FROM main.concordat_tickets WHERE key = ?').get(key);
   return (row as { readonly value: string } | undefined)?.value;
 }
 
 const put = (database: SqliteDatabase, key: string, value: string): unknown =>
-  database.prepare('REPLACE INTO concordat_tickets (key, value) VALUES (?, ?)').run(key, value);
+  database.prepare('REPLACE INTO main.concordat_tickets (key, value) VALUES (?, ?)').run(key, value);
 
 async function open<Database extends SqliteDatabase>(database: Database): Promise<TicketStore<Database>> {
   // The first row is that of the main database.
@@ -65,12 +67,15 @@ async function open<Database extends SqliteDatabase>(database: Database): Promis
     put(database, ID_KEY, known);
     return Promise.resolve(known);
   });
-  return builtInStore<Database>({
-    id,
-    get,
-    put,
-    transaction: (work) => transact(database, file, () => work(database)),
-  });
+  return builtInStore<Database>(
+    {
+      id,
+      get,
+      put,
+      transaction: (work) => transact(database, file, () => work(database)),
+    },
+    (_, effect) => effect().finally(() => database.exec(AFTER_EFFECT)),
+  );
 }
 
 /**

@@ -95,6 +95,12 @@ export class StoreAccess<Transaction> {
     return this.retrying(() => this.within(this.waitMs, stillRunning, call), shouldRetry, ticket);
   }
 
+  /** Reads the ticket's record without waiting. Resolves with undefined if there is none, or the store cannot do so. */
+  inspect(ticket: Ticket): Promise<StoredOutcome | 'begun' | 'running' | undefined> {
+    const grant = storedGrant(this.swarmId, ticket);
+    return this.retrying(() => Promise.resolve(this.store.inspect?.(grant)), isTransient, ticket);
+  }
+
   private async tracked<T>(call: Promise<T>): Promise<T> {
     const calls = underWay.get(this.key) ?? new Set();
     underWay.set(this.key, calls.add(call));
@@ -131,12 +137,13 @@ export class StoreAccess<Transaction> {
     shouldRetry: (thrown: unknown) => boolean,
     ticket?: Ticket,
   ): Promise<T> {
+    const isDatabase = this.store.rollsBack || this.store.check !== undefined;
     let deadlineMs: number | undefined;
     for (let pauseMs = RETRY_PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, RETRY_PAUSE_MS.most)) {
       try {
         return await call();
       } catch (thrown) {
-        if (this.hasStoppedWaiting || !this.store.rollsBack || !shouldRetry(thrown)) throw thrown;
+        if (this.hasStoppedWaiting || !isDatabase || !shouldRetry(thrown)) throw thrown;
         deadlineMs ??= performance.now() + this.timeoutMs;
         const leftMs = deadlineMs - performance.now();
         this.hasStoppedWaiting = true;

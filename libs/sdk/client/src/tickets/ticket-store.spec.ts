@@ -1,8 +1,10 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { timed } from '../testing/locking-table';
 import { MemoryTable } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
+import { heartbeatStore } from './heartbeat-store';
 import { type StoredOutcome, STALE_FENCE, type TicketStore } from './ticket-store';
 import { transactionStore } from './transaction-store';
 
@@ -23,6 +25,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['files', () => fileStore(join(folder, 'a', 'b'))],
   ['a database table', () => Promise.resolve(transactionStore(table))],
+  ['a database table without transactions around actions', () => Promise.resolve(heartbeatStore(timed(table)))],
 ])('a store that records executed tickets in %s', (_, open) => {
   it("has the same id in every opened instance, and runs a ticket's action only once across all instances", async () => {
     const stores = await Promise.all([open(), open(), open()]);

@@ -142,6 +142,33 @@ describe('an approved action whose database transaction is rolled back', () => {
   const failing = (error: Error) => (): never => {
     throw error;
   };
+  const aborting =
+    (error: Error) =>
+    (_: Payment, { transaction }: EffectContext<Session>): never => {
+      transaction.writes.clear();
+      throw error;
+    };
+
+  it.each<[string, Error]>([
+    ['a reset connection', new Error('fetch failed', { cause: coded('ECONNRESET') })],
+    ['a refused connection', coded('ECONNREFUSED')],
+    ['a message like that of a database', new Error('bank: connection closed')],
+    ['a deadlock in another database', coded('40P01')],
+    ['another SQLite file that is locked', coded('SQLITE_BUSY')],
+  ])('is not retried if its transaction was intact when it failed with %s', async (_, cause) => {
+    effect.mockImplementationOnce(failing(cause));
+    await expect(pay()).rejects.toMatchObject({ code: 'NO_EFFECT', cause });
+  });
+
+  it("is not retried after a bank's timeout, even if the database ended the idle transaction meanwhile", async () => {
+    effect.mockImplementationOnce(aborting(coded('ETIMEDOUT')));
+    await expect(pay()).rejects.toMatchObject({ code: 'NO_EFFECT' });
+  });
+
+  it('is not retried if it made the transaction read-only', async () => {
+    database.beforeCommit = jest.fn().mockImplementationOnce(failing(coded('25006')));
+    await expect(pay()).rejects.toMatchObject({ code: 'STORE_FAILED' });
+  });
 
   it.each<[string, Error]>([
     ['a serialization failure', coded('40001')],
@@ -153,16 +180,17 @@ describe('an approved action whose database transaction is rolled back', () => {
     ['SQLITE_BUSY of node:sqlite', Object.assign(new Error('database is locked'), { code: 'ERR_SQLITE_ERROR' })],
     ['an error that an ORM has wrapped', new Error('query failed', { cause: coded('40001') })],
   ])('is retried after %s, during the action or the commit', async (_, error) => {
-    effect.mockImplementationOnce(failing(error));
+    effect.mockImplementationOnce(aborting(error));
     database.beforeCommit = jest.fn().mockImplementationOnce(failing(error));
     expect(await pay()).toMatchObject({ result: 'paid', repeated: false, ticket: { state: 'done' } });
     expect(effect).toHaveBeenCalledTimes(3);
   });
 
   it('is retried with the original arguments and cost, even if the failed attempt changed them', async () => {
-    effect.mockImplementationOnce((payment, { charge }) => {
+    effect.mockImplementationOnce((payment, { charge, transaction }) => {
       Object.assign(payment, { amount: 9000 });
       charge(1);
+      transaction.writes.clear();
       throw coded('40001');
     });
     expect((await pay()).ticket.cost).toBe(100);

@@ -1,4 +1,5 @@
 import { SwarmError } from '../swarm/errors';
+import { classifyingFailure } from './own-failures';
 import { keptApart } from './shared-connection';
 import { type StoredOutcome, STALE_FENCE, type StoredGrant, type TicketStore } from './ticket-store';
 import { Turns } from './turns';
@@ -23,10 +24,10 @@ type Work<Transaction> = (transaction: Transaction) => Promise<StoredOutcome>;
 /** The key of the row in which a built-in store keeps its id. */
 export const ID_KEY = 'store-id';
 /**
- * The placeholder in a ticket's row while its effect runs. The outcome normally replaces it before the commit. The
- * placeholder is committed only if the effect commits the transaction itself.
+ * The placeholder in a ticket's row while its effect runs. It is committed only if the effect runs without a
+ * transaction, or commits the transaction itself.
  */
-const BEGUN = '"begun"';
+export const BEGUN = '"begun"';
 
 /** Calls for the same ticket queue here, so that they do not each occupy a connection while waiting for a lock. */
 const tickets = new Turns<string>();
@@ -48,8 +49,8 @@ async function textAt<Transaction>(
 }
 
 /** The database operations of one `once` call. The Python client writes the same rows in the same order. */
-class TicketRows<Transaction> {
-  private readonly key: string;
+export class TicketRows<Transaction> {
+  readonly key: string;
   /**
    * True if a failure of the transaction at this point may have been caused by another call that committed the same
    * ticket. After such a failure, `once` looks for that call's outcome.
@@ -92,7 +93,7 @@ class TicketRows<Transaction> {
    *
    * Both writes must precede the first read, because some databases take their snapshot at the first read.
    */
-  private async lock(transaction: Transaction): Promise<void> {
+  async lock(transaction: Transaction): Promise<void> {
     const { ticket, fence } = this.grant;
     this.mayHaveLost = true;
     await this.table.put(transaction, `lock-${ticket}`, '1');
@@ -100,7 +101,7 @@ class TicketRows<Transaction> {
     this.mayHaveLost = false;
   }
 
-  private async read(transaction: Transaction): Promise<StoredOutcome | 'begun' | undefined> {
+  async read(transaction: Transaction): Promise<StoredOutcome | 'begun' | undefined> {
     const known = await textAt(this.table, transaction, this.key);
     return known === undefined ? undefined : (JSON.parse(known) as StoredOutcome | 'begun');
   }
@@ -113,7 +114,9 @@ class TicketRows<Transaction> {
     const ownRow = marksBegun ? key : `lock-${this.grant.ticket}`;
     const readOwnRow = async (): Promise<string> => String(await table.get(transaction, ownRow));
     const before = await readOwnRow();
-    const stored = (await this.isStale(transaction)) ? STALE_FENCE : await work(transaction);
+    const isIntact = async (): Promise<boolean> => (await readOwnRow()) === before;
+    const effect = (): Promise<StoredOutcome> => classifyingFailure(transaction, () => work(transaction), isIntact);
+    const stored = (await this.isStale(transaction)) ? STALE_FENCE : await effect();
     if (!marksBegun && (await this.read(transaction)) !== undefined) {
       // Another call has stored an outcome despite the lock rows. This happens if that call runs version 0.2.0, which
       // ignores them, or if the table has no primary key.
@@ -122,12 +125,12 @@ class TicketRows<Transaction> {
     }
     // If the row changed, the effect rolled the transaction back and then continued. Only some of its writes may be
     // kept, so record the outcome as unknown (`begun`).
-    const kept = (await readOwnRow()) === before ? stored : 'begun';
+    const kept = (await isIntact()) ? stored : 'begun';
     await table.put(transaction, key, JSON.stringify(kept));
     return kept;
   }
 
-  private async isStale(transaction: Transaction): Promise<boolean> {
+  async isStale(transaction: Transaction): Promise<boolean> {
     const { fence } = this.grant;
     if (fence === undefined) return false;
     const key = `fence-${fence.resource}`;
@@ -174,8 +177,8 @@ export const transactionStore = <Transaction>(table: TicketTable<Transaction>): 
     false,
   );
 
-/** Creates a store on the built-in table `concordat_tickets`, whose row ID_KEY contains the store's id. */
-export function builtInStore<Transaction>(table: TicketTable<Transaction>): TicketStore<Transaction> {
+/** Makes each transaction on the built-in table `concordat_tickets` check the store's id in the row ID_KEY. */
+export function checkingId<Transaction>(table: TicketTable<Transaction>): TicketTable<Transaction> {
   const transaction = <T>(work: (transaction: Transaction) => Promise<T>): Promise<T> =>
     table.transaction(async (begun) => {
       // If the table was emptied, its ticket records are lost. Continuing with the old store id could repeat an effect,
@@ -186,5 +189,17 @@ export function builtInStore<Transaction>(table: TicketTable<Transaction>): Tick
         );
       return work(begun);
     });
-  return storeIn({ ...table, transaction }, true);
+  return { ...table, transaction };
+}
+
+/** Creates a store on the built-in table. `keepingSettings` runs an effect, and undoes its changes to the connection. */
+export function builtInStore<Transaction>(
+  table: TicketTable<Transaction>,
+  keepingSettings: (transaction: Transaction, effect: () => Promise<StoredOutcome>) => Promise<StoredOutcome>,
+): TicketStore<Transaction> {
+  const store = storeIn(checkingId(table), true);
+  return {
+    ...store,
+    once: (grant, work, signal) => store.once(grant, (begun) => keepingSettings(begun, () => work(begun)), signal),
+  };
 }

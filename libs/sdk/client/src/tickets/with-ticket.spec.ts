@@ -5,8 +5,10 @@ import type { Ticket } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { SwarmClient } from '../swarm/swarm-client';
 import { type Asked, requestsIn } from '../testing/state-link';
+import { timed } from '../testing/locking-table';
 import { MemoryTable, type Payment, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
+import { heartbeatStore } from './heartbeat-store';
 import { type EffectContext, withTicket, type WithTicketOptions } from './with-ticket';
 import { EffectError, type TicketStore } from './ticket-store';
 import { transactionStore } from './transaction-store';
@@ -74,6 +76,13 @@ async function pausedPayment(given = ticket, resource = ''): Promise<() => Promi
   };
 }
 
+function settle(outcome: 'done' | 'failed' | 'no_effect'): void {
+  scene.link.all(undefined);
+  scene.link.expireTicket(ticket.id);
+  scene.link.aheadMs = 60_000;
+  scene.link.operate({ op: 'finish', ticket: ticket.id, outcome });
+}
+
 function passTime(ms: number): void {
   const now = Date.now.bind(Date);
   jest.spyOn(Date, 'now').mockImplementation(() => now() + ms);
@@ -82,6 +91,7 @@ function passTime(ms: number): void {
 describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['a file store', () => fileStore(folder)],
   ['a database store', () => Promise.resolve(transactionStore(table))],
+  ['a database store without a transaction', () => Promise.resolve(heartbeatStore(timed(table)))],
 ])('running an approved action (withTicket) with %s', (_, open) => {
   beforeEach(async () => void (store = await open()));
 
@@ -130,14 +140,50 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(await pay()).toMatchObject({ result: 'paid', repeated: true, ticket: { state: 'done', cost: 90 } });
   });
 
-  it('fails with UNREPORTED if an operator recorded an outcome that differs from the stored one', async () => {
-    lose('finish');
+  it.each([
+    ['failed', 'FAILED'],
+    ['no_effect', 'NO_EFFECT'],
+  ] as const)(
+    'names the conflict if a completed action was settled as %s, and fails with %s',
+    async (outcome, code) => {
+      lose('finish');
+      await codeOf(pay());
+      settle(outcome);
+      await expect(pay()).rejects.toMatchObject({ code, result: 'paid', ticket: { state: outcome } });
+      await expect(pay()).rejects.toThrow('the store shows that its effect completed');
+    },
+  );
+
+  it.each([
+    ['receipt', { result: null, warning: expect.stringContaining('no result') as unknown }, 0],
+    ['finish', { result: 'paid' }, 1],
+  ] as const)('succeeds after a lost %s request once the ticket is settled as done', async (step, expected, runs) => {
+    lose(step);
     await codeOf(pay());
-    scene.link.all(undefined);
-    scene.link.expireTicket(ticket.id);
-    scene.link.aheadMs = 60_000;
-    scene.link.operate({ op: 'finish', ticket: ticket.id, outcome: 'no_effect' });
-    await expect(pay()).rejects.toMatchObject({ code: 'UNREPORTED', ticket: { state: 'no_effect' } });
+    settle('done');
+    for (const repeat of [await pay(), await pay()]) expect(repeat).toMatchObject({ ...expected, repeated: true });
+    expect(effect).toHaveBeenCalledTimes(runs);
+  });
+
+  it('does not let a stalled call run the action after another call has seen that the ticket was settled', async () => {
+    const resume = await pausedPayment();
+    settle('no_effect');
+    expect([await codeOf(pay()), await resume(), effect.mock.calls.length]).toEqual(['NO_EFFECT', 'NO_EFFECT', 0]);
+  });
+
+  it.each([
+    ['done', 'done'],
+    ['no_effect', 'UNREPORTED'],
+  ] as const)('if the ticket is settled as %s during the action, ends that call with %s', async (outcome, code) => {
+    effect.mockImplementation(() => settle(outcome));
+    expect(await codeOf(pay())).toBe(code);
+  });
+
+  it('reports an action that finished with another store as done, without a result', async () => {
+    await pay();
+    store = await fileStore(join(folder, 'new'));
+    expect(await pay()).toMatchObject({ result: null, repeated: true, ticket: { state: 'done' } });
+    expect(effect).toHaveBeenCalledTimes(1);
   });
 
   it.each<[string, () => unknown]>([
@@ -209,8 +255,26 @@ describe('error handling for an approved action with a file store', () => {
     expect(scene.now(ticket)).toMatchObject({ state: 'unsure', reason: 'the effect threw an error' });
     scene.link.aheadMs = 60_000;
     scene.link.operate({ op: 'finish', ticket: ticket.id, outcome: 'done' });
-    await expect(pay()).rejects.toMatchObject({ code: 'WRONG_STATE', ticket: { state: 'done' } });
+    expect(await pay()).toMatchObject({ result: null, repeated: true, ticket: { state: 'done' } });
     expect(effect).toHaveBeenCalledTimes(1);
+  });
+});
+
+describe('error handling for an approved action that runs outside the transactions of its database store', () => {
+  beforeEach(() => void (store = heartbeatStore(timed(table))));
+
+  it.each(['fails', 'answer lost'] as const)(
+    'runs the action once if the commit before it has a fault (%s)',
+    async (fault) => {
+      table.fault = fault;
+      expect(await pay()).toMatchObject({ result: 'paid', repeated: false });
+      expect([table.fault, effect.mock.calls.length]).toEqual([undefined, 1]);
+    },
+  );
+
+  it('records an unknown outcome if the action loses a connection', async () => {
+    effect.mockImplementation(throwing(new Error('the connection is lost')));
+    expect([await codeOf(pay()), await codeOf(pay()), effect.mock.calls.length]).toEqual(['UNSURE', 'UNSURE', 1]);
   });
 });
 

@@ -1,11 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { errorMessage, portableHash } from '@concordat/protocol';
-import { isFinal, type Ticket } from '@concordat/shared-state';
+import type { Ticket } from '@concordat/shared-state';
 import { StateError } from '../state/state-error';
 import { ageMs, type Moment, now } from '../swarm/moment';
 import { grantErrorOf, type TicketReceipt } from './ticket-receipt';
-import { isConstraintViolation, isTransient, isValueTooLong } from './database-errors';
-import { done, failed, noEffect, NOT_STORED, withoutResult } from './outcomes';
+import { isConstraintViolation, isTransient, isValueTooLong, isWriteForbidden } from './database-errors';
+import { CODES, hasOutcome, resultOfEnded } from './ended-ticket';
+import { done, failed, noEffect, withoutResult } from './outcomes';
+import { isOwnFailure } from './own-failures';
 import { StoreAccess, storeFailed, type StoreWaitOptions } from './store-access';
 import { argumentsText, actionDigest, type SwarmTickets } from './swarm-tickets';
 import { type TicketId, ticketIdOf } from './ticket-id';
@@ -38,7 +40,7 @@ export interface EffectContext<Transaction> {
   readonly ticket: Ticket;
   /** The started ticket with the members' signatures. A resource can verify it with `verifyGrant`. */
   readonly receipt: TicketReceipt;
-  /** The store's open transaction, through which the effect must write. Undefined for a file store. */
+  /** The store's open transaction, through which the effect must write. Undefined if the store has none. */
   readonly transaction: Transaction;
   /**
    * Reports the action's actual cost, an integer from 0 to the ticket's `cost_max`. A fraction is rounded up, and any
@@ -51,7 +53,7 @@ export interface EffectContext<Transaction> {
 export interface TicketedResult<Result> {
   /**
    * The effect's return value. If `repeated` is true, this is the value that the earlier call stored as JSON, or null
-   * if that call could not store it.
+   * if the store does not have it.
    */
   readonly result: Result;
   /** The finished ticket. */
@@ -77,12 +79,12 @@ type Effect<Arguments, Result, Transaction> = (
   context: EffectContext<Transaction>,
 ) => Result | Promise<Result>;
 
-const CODES = { failed: 'FAILED', no_effect: 'NO_EFFECT' } as const;
 /**
  * The reason that the ticket records if the effect throws. A fixed text is used because the reason is public, and the
  * exception's message could contain a secret.
  */
 const THREW = 'the effect threw an error';
+const SETTLED = 'the ticket was settled before its effect began';
 const LEFT_TRANSACTION = 'the effect ended its transaction itself';
 /**
  * The maximum number of attempts if the transaction fails with an unrecognized error after the effect has returned. The
@@ -94,6 +96,8 @@ const UNKNOWN_FAILURES_MAX = 3;
 /** One call of a `withTicket` function. */
 class Attempt<Arguments, Result, Transaction> {
   private hasRun = false;
+  /** True if the effect has run in the latest transaction. */
+  private hasJustRun = false;
   /** The last run of the effect in this call, if it produced an outcome that was passed to the store. */
   private own: { readonly ended: StoredOutcome; readonly value?: Result } | undefined;
   /** The error that the last run of the effect in this call threw. */
@@ -119,10 +123,12 @@ class Attempt<Arguments, Result, Transaction> {
     } catch (thrown) {
       const isPast = thrown instanceof StateError && thrown.code !== 'ARGUMENTS_DIFFER';
       const own = isPast ? thrown.ticket : undefined;
-      if (own === undefined || own.executor !== tickets.id || own.store !== start.store) throw thrown;
+      if (own === undefined || own.executor !== tickets.id) throw thrown;
       // Check that the ticket is for this call's action. Members may have rejected the start for another reason, before
       // they compared the arguments.
       if (own.kind !== start.kind || own.digest !== actionDigest(start)) throw thrown;
+      if (hasOutcome(own)) return this.repeat(own);
+      if (own.store !== start.store) throw thrown;
       // The ticket was started earlier with this store, but members no longer allow it to run. Store the outcome
       // `no_effect`, so that the effect can never run later. If the store already has a record of the ticket, that
       // record is kept.
@@ -134,6 +140,14 @@ class Attempt<Arguments, Result, Transaction> {
       .once(ticket, work, (thrown) => this.shouldRetry(thrown))
       .catch((thrown: unknown) => this.recover(ticket, thrown));
     return this.report(ticket, stored);
+  }
+
+  /** Handles a ticket whose outcome the swarm already has. */
+  private async repeat(ticket: Ticket): Promise<TicketedResult<Result>> {
+    const isReadable = ticket.store === this.start.store && (await this.access.inspect(ticket)) !== 'running';
+    // If the store has no record, write one, so that a stalled call cannot run the effect of a settled ticket.
+    const record = isReadable ? await this.keep(ticket, noEffect(SETTLED)) : undefined;
+    return { ...resultOfEnded(ticket, record), ticket, repeated: true } as TicketedResult<Result>;
   }
 
   /**
@@ -157,6 +171,7 @@ class Attempt<Arguments, Result, Transaction> {
     let cost: unknown = start.cost ?? ticket.cost_max;
     const charge = (amount: number): void => void (cost = amount);
     this.hasRun = true;
+    this.hasJustRun = true;
     this.own = undefined;
     this.threw = undefined;
     try {
@@ -175,12 +190,17 @@ class Attempt<Arguments, Result, Transaction> {
 
   /** Returns whether to retry a transaction that failed with `thrown`. */
   private shouldRetry(thrown: unknown): boolean {
-    const { threw, own } = this;
-    if (threw?.error instanceof EffectError) return false;
-    if (isTransient(thrown) || isTransient(threw?.error)) {
+    const { threw, own, hasJustRun } = this;
+    this.hasJustRun = false;
+    if (!this.config.store.rollsBack) return !this.hasRun && isTransient(thrown);
+    if (threw !== undefined) {
+      if (threw.error instanceof EffectError || !isOwnFailure(threw.error)) return false;
       this.threw = undefined;
       return true;
     }
+    // If a write is forbidden only after the effect, the effect has made the transaction read-only.
+    if (hasJustRun && isWriteForbidden(thrown)) return false;
+    if (isTransient(thrown)) return true;
     if (own === undefined || isConstraintViolation(thrown)) return false;
     if (isValueTooLong(thrown)) this.tooLong = thrown;
     return ++this.unknownFailures < UNKNOWN_FAILURES_MAX;
@@ -232,13 +252,7 @@ class Attempt<Arguments, Result, Transaction> {
 
   /** Handles an effect that began and is no longer running, but has no stored outcome. */
   private async reportBegun(known: Ticket): Promise<TicketedResult<Result>> {
-    const { id, state, reason } = known;
-    if (state === 'done' && reason.startsWith(NOT_STORED))
-      return { result: null as Result, ticket: known, repeated: true, warning: reason };
-    if (isFinal(state))
-      throw new StateError('WRONG_STATE', `ticket ${id} was already settled with the outcome '${state}'`, {
-        ticket: known,
-      });
+    const { id } = known;
     if (!this.hasRun)
       throw new StateError('UNSURE', `the effect of ticket ${id} has begun, but this store has no outcome for it`, {
         ticket: known,
@@ -256,6 +270,8 @@ class Attempt<Arguments, Result, Transaction> {
     } catch (thrown) {
       const why = errorMessage(thrown);
       const now = thrown instanceof StateError ? thrown.ticket : undefined;
+      // The ticket was settled with the same outcome while the effect ran.
+      if (now?.state === end.outcome) return now;
       const message = `ticket ${known.id} is ${end.outcome} in the store, but the swarm has not recorded that: ${why}`;
       throw new StateError('UNREPORTED', message, { ticket: now ?? known, cause: thrown, result });
     }
