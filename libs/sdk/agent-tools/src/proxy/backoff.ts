@@ -1,6 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type UpstreamError } from './upstream';
 
+/** How long the proxy tries to reach a tool that has begun. */
+export const OUTAGE_MS = 10 * 60 * 1000;
 const FIRST_MS = 250;
 const LONGEST_MS = 4000;
 

@@ -113,13 +113,29 @@ describe('an approved call that its MCP server refuses after the ticket has star
     expect([scene.effects, await scene.states()]).toEqual([[], ['no_effect']]);
   });
 
-  it('ends without effect if Retry-After outlasts the ticket, and the next ticket starts only after the pause', async () => {
+  it("ends without effect if the host does not repeat it within the ticket's time", async () => {
     const { proxy } = await scene.connected();
-    scene.script('tools/call', status(429, { 'retry-after': '90' }));
+    const timers = jest.spyOn(globalThis, 'setTimeout');
+    scene.script('tools/call', status(401));
+    const seconds = Number(/within (\d+) s/.exec((await proxy.call()).text)?.[1]);
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 60_000);
+    timers.mock.calls.findLast(([, ms = 0]) => ms >= seconds * 1000 && ms <= (seconds + 1) * 1000)?.[0]();
+    await scene.ticket('no_effect');
+    clock.mockRestore();
+    await proxy.stop();
+    await (await scene.connected()).proxy.call();
+    expect([scene.effects, await scene.states()]).toEqual([['on'], ['no_effect', 'done']]);
+  });
+
+  it('ends without effect if Retry-After outlasts the ticket, and the next ticket starts after a pause of at most an hour', async () => {
+    const { proxy } = await scene.connected();
+    scene.script('tools/call', status(429, { 'retry-after': '86400' }));
     await proxy.call();
     expect((await proxy.call()).text).toContain('a pause that ends in');
     expect([scene.count('tools/call'), await scene.states()]).toEqual([1, ['no_effect', 'granted']]);
-    scene.skip(90_000);
+    scene.skip(3_600_000);
+    // A check would use the only request that a strict limit allows.
+    scene.script('tools/list', status(429));
     await proxy.call();
     expect([scene.effects, await scene.states()]).toEqual([['on'], ['no_effect', 'done']]);
   });

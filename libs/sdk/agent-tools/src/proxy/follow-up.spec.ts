@@ -46,10 +46,11 @@ describe('the MCP proxy while an approved tool runs', () => {
       },
     ],
   ])('reports the ticket as unsure if the server %s', async (_, last) => {
-    const { proxy } = await scene.connected();
+    const { proxy, client } = await scene.connected();
     scene.script('tools/call', CREATED);
     scene.script('tasks/get', status(429), last, task('completed'));
-    expect((await proxy.call()).status).toBe('unsure');
+    // Skipping time would end the deadline of `proxy.call`.
+    expect(JSON.stringify(await client.callTool({ name: 'set', arguments: { to: 'on' } }))).toContain('is unsure');
     await proxy.call('off');
     expect(await scene.states()).toEqual(['unsure', 'done']);
   });

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { Backoff } from './backoff';
+import { Backoff, OUTAGE_MS } from './backoff';
 import {
   type Fields,
   fieldsOf,
@@ -15,7 +15,6 @@ import { type OwnRequests, RESPONSE_MS, UpstreamError } from './upstream';
 
 // The requests that follow the first one of a run. The tool has begun, so giving up makes its ticket unsure.
 
-const OUTAGE_MS = 10 * 60 * 1000;
 const TASK_POLL_MS = 1000;
 const FINAL_CODES: readonly unknown[] = [INVALID_REQUEST, METHOD_NOT_FOUND, INVALID_PARAMS];
 

@@ -1,9 +1,12 @@
+import { once } from 'node:events';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { type IncomingMessage } from 'node:http';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { HttpScene, status } from '../testing/http-scene';
 import { AUTH_FILE_BYTES_MAX, AuthFile } from './auth-file';
+import { exchange } from './http-exchange';
 
 let scene: HttpScene;
 beforeEach(() => (scene = new HttpScene()).listen());
@@ -51,6 +54,28 @@ describe("the MCP proxy's HTTP requests", () => {
     );
     await (await scene.connected()).proxy.call();
     expect([scene.effects, await scene.states()]).toEqual([['on'], ['done']]);
+  });
+
+  it('can be cancelled while a complete response is unread, without an error on the socket', async () => {
+    const url = new URL(`http://127.0.0.1:${scene.port}/`);
+    const stop = new AbortController();
+    const response = await exchange(url, { method: 'GET', headers: {}, signal: stop.signal });
+    await until('the end of the response', () => response.complete);
+    const closed = once(response.socket, 'close');
+    stop.abort();
+    await expect(closed).resolves.toEqual([false]);
+  });
+
+  it('count as not sent if the TLS handshake takes more than 10 s', async () => {
+    const silent = createServer((socket) => socket.resume().on('error', () => undefined));
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    const timers = jest.spyOn(globalThis, 'setTimeout');
+    const url = new URL(`https://127.0.0.1:${(silent.address() as AddressInfo).port}/`);
+    const response = exchange(url, { method: 'POST', headers: {}, signal: new AbortController().signal });
+    await once(silent, 'connection');
+    silent.close();
+    timers.mock.calls.find(([, ms]) => ms === 10_000)?.[0]();
+    await expect(response).rejects.toMatchObject({ mayHaveRun: false, isTransient: true });
   });
 
   it('wait for a short rate limit, and pass a long one to the host', async () => {

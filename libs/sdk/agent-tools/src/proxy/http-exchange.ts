@@ -44,12 +44,17 @@ export const isEventStream = ({ headers }: http.IncomingMessage): boolean =>
  * Sends one HTTP request. An `attempt` gets a new connection: on one that the server has already closed, the failure
  * would look like a crash during the run.
  */
-export function exchange(url: URL, { body, attempt, ...options }: Exchange): Promise<http.IncomingMessage> {
+export function exchange(url: URL, { body, attempt, signal, ...options }: Exchange): Promise<http.IncomingMessage> {
   return new Promise((resolve, reject) => {
+    signal.throwIfAborted();
     const isSecure = url.protocol === 'https:';
     const { pooled, fresh } = isSecure ? AGENTS.secure : AGENTS.plain;
     const agent = attempt === undefined ? pooled : fresh;
     const request = (isSecure ? https : http).request(url, { ...options, agent, timeout: CONNECT_MS }, resolve);
+    // With its own `signal` option, Node.js raises an uncaught error if the socket is just returning to the pool.
+    const abort = (): void => void request.destroy();
+    signal.addEventListener('abort', abort);
+    request.once('close', () => signal.removeEventListener('abort', abort));
     let isSent = false;
     const giveUp = (reason: string): void =>
       void request.destroy(new UpstreamError(reason, false, { isTransient: true }));

@@ -102,10 +102,12 @@ describe('MCP proxy between the official MCP client and an HTTP server', () => {
     expect(scene.count('tools/call')).toBe(1);
   });
 
-  it("resumes the server's interrupted event stream from the last event id, and returns the tool's result", async () => {
+  it("resumes the server's interrupted event stream from the last event id despite a rate limit, and returns the tool's result", async () => {
     const { proxy } = await scene.connected();
     let id: unknown;
+    let refusals = 4;
     scene.override = ({ headers }, body) => {
+      if (headers.has('last-event-id') && refusals-- > 0) return new Response(null, { status: 429 });
       if (headers.get('last-event-id') === '7') return events(`data: ${JSON.stringify({ id, result: DONE })}\n\n`);
       if (!body.includes('tools/call')) return undefined;
       ({ id } = JSON.parse(body) as { id: unknown });

@@ -1,7 +1,7 @@
 import { type IncomingMessage } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { aborted } from '@concordat/tooling';
-import { Backoff } from './backoff';
+import { Backoff, OUTAGE_MS } from './backoff';
 import { HttpEndpoint } from './http-endpoint';
 import { connectionError, StatusError } from './http-errors';
 import { isEventStream, type StreamPosition, textsOf } from './http-exchange';
@@ -184,20 +184,24 @@ export class HttpUpstream implements Upstream {
   private async readResponses(post: Post, first: IncomingMessage, position: StreamPosition): Promise<void> {
     const { signal } = post.stop;
     const session = this.session.headers;
+    let denials = new Backoff(OUTAGE_MS);
     let failure = new UpstreamError('the MCP server ended its HTTP response without a result', true);
     for (let next = Promise.resolve(first), failures = 0; ; next = this.openStream(session, position, signal)) {
       try {
         if (await this.relay(await next, position, post)) return;
         failures = 0;
+        denials = new Backoff(OUTAGE_MS);
       } catch (thrown) {
         // The server has accepted the request, so a refusal of the resumed stream proves nothing.
         const cause = connectionError(thrown);
         failure = new UpstreamError(cause.message, true, cause);
-        failures++;
+        if (cause instanceof StatusError && (cause.retryAfterMs > 0 || (cause.deniesAccess && cause.isTransient)))
+          await denials.wait(failure, signal);
+        else failures++;
       }
       if (post.unanswered.size === 0) return;
       if (position.lastEventId === undefined || failures > RESUME_FAILURES_MAX) throw failure;
-      await pause(Math.max(position.retryMs, failures > 0 ? failure.retryAfterMs : 0), undefined, { signal });
+      await pause(position.retryMs, undefined, { signal });
     }
   }
 

@@ -5,6 +5,8 @@ import { type HostCall } from './host-call';
 import { paramsLike, type Reply } from './json-rpc';
 import { type OwnRequests, UpstreamError } from './upstream';
 
+const LONG_PAUSE_MS = 30_000;
+
 /** The answer to an approved call that has not reached its tool. `when` completes the advice to repeat it. */
 export const notSent = (ticket: number, { message }: UpstreamError, when: string): Reply =>
   notice(
@@ -17,14 +19,18 @@ export const notSent = (ticket: number, { message }: UpstreamError, when: string
 export class ServerCheck {
   /** The end of the latest `Retry-After`, by tool. A rate limit may apply to one tool, and not to the check. */
   private readonly pausedUntilMs = new Map<string, number>();
+  /** The tools whose next check is omitted. Under a strict rate limit, each check would use the call's allowance. */
+  private readonly unchecked = new Set<string>();
 
   constructor(
     private readonly own: OwnRequests,
     private readonly timeoutMs: number,
   ) {}
 
-  noteFailure(tool: string, { retryAfterMs }: UpstreamError): void {
-    if (retryAfterMs > 0) this.pausedUntilMs.set(tool, performance.now() + retryAfterMs);
+  /** Notes that the server has refused a call of the tool. */
+  noteFailure(tool: string, failure: UpstreamError): void {
+    this.notePause(tool, failure);
+    if (failure.retryAfterMs >= LONG_PAUSE_MS) this.unchecked.add(tool);
   }
 
   /** Resolves when the server accepts requests. If it does not within the call's wait, answers the call and rejects. */
@@ -45,6 +51,10 @@ export class ServerCheck {
     }
   }
 
+  private notePause(tool: string, { retryAfterMs }: UpstreamError): void {
+    if (retryAfterMs > 0) this.pausedUntilMs.set(tool, performance.now() + retryAfterMs);
+  }
+
   private rateLimit(tool: string): UpstreamError | undefined {
     const retryAfterMs = (this.pausedUntilMs.get(tool) ?? 0) - performance.now();
     const message = `the MCP server has asked for a pause that ends in ${Math.ceil(retryAfterMs / 1000)} s`;
@@ -55,13 +65,14 @@ export class ServerCheck {
 
   /** Every server with tools has `tools/list`, whereas `ping` is not part of every MCP version. */
   private async probe(call: HostCall, tool: string): Promise<UpstreamError | undefined> {
+    if (this.unchecked.delete(tool)) return undefined;
     const timeoutMs = Math.max(0, call.endMs - performance.now()) + this.timeoutMs / 2;
     try {
       await this.own.request('tools/list', paramsLike(call.request, {}), { timeoutMs, signal: call.signal });
       return undefined;
     } catch (thrown) {
       if (!(thrown instanceof UpstreamError)) throw thrown;
-      this.noteFailure(tool, thrown);
+      this.notePause(tool, thrown);
       return thrown;
     }
   }
