@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import datetime
 import errno
 import logging
 import os
@@ -227,15 +226,12 @@ class ActionResults(Executor):
         self.assertEqual([first["warning"], repeat["warning"], self.finished[-1]["reason"]], [warning] * 3)
         return first["result"], repeat["result"]
 
-    def test_a_non_json_result_is_returned_unchanged_at_first_and_stored_as_json_with_a_warning(self) -> None:
+    def test_an_unsupported_result_is_returned_unchanged_at_first_and_stored_as_json_with_a_warning(self) -> None:
         cycle: list[object] = []
         cycle.append(cycle)
         cases: list[tuple[str, object, object]] = [
-            ("Decimal", Decimal("0.30"), "0.30"),
-            ("datetime", datetime.datetime(2020, 1, 2), "2020-01-02T00:00:00"),
-            ("bytes", b"\x01\x02\x03", "AQID"),
-            ("float", float("nan"), "NaN"),
-            ("int key", {1: 2}, {"1": 2}),
+            ("complex", 1j, "1j"),
+            ("int key", {"1": 2, 1: 3}, {"1": 2}),
             ("cycle", cycle, [None]),
             ("object", object(), None),
         ]

@@ -88,7 +88,7 @@ class ActionDigest(unittest.TestCase):
     def test_rejects_an_argument_without_an_exact_json_form_and_reports_its_path(self) -> None:
         cycle: list[Any] = []
         cycle.append(cycle)
-        for wrong in 2**53, -(2.0**53), 10**400, float("nan"), "\ud800", b"", {1: 1}, {1}, 1j, cycle:
+        for wrong in 2**53, -(2.0**53), 10**400, float("nan"), "\ud800", b"", {None: 1}, object(), 1j, cycle:
             with self.subTest(type(wrong)), self.assertRaisesRegex(StateError, r"FIELD: arguments\.to\[0\]"):
                 action_digest("pay", "", {"to": [wrong]}, None)
 

@@ -17,6 +17,12 @@ def canonical(value: object, path: str = "", *, depth_max: int = DEPTH_MAX, floa
     return _written(value, path, depth_max, floats).encode()
 
 
+def field_path(path: str, name: str) -> str:
+    """Returns the path of a field, for an error message."""
+    shown = name if re.fullmatch(r"\w{1,40}", name, re.ASCII) else "a field"
+    return f"{path}.{shown}" if path else shown
+
+
 def _float_text(value: float) -> str:
     """Formats a number below 1e21 as ECMAScript does. Python chooses the same digits, but a different notation."""
     if value.is_integer():
@@ -51,7 +57,6 @@ def _written(value: object, path: str, levels: int, floats: bool) -> str:
     # RFC 8785 sorts names by UTF-16 code units. Python's default order differs: it puts characters above U+FFFF after
     # U+E000 instead of before.
     for name in sorted(value, key=lambda name: name.encode("utf-16-be", "surrogatepass")):
-        shown = name if re.fullmatch(r"\w{1,40}", name, re.ASCII) else "a field"
-        below = f"{path}.{shown}" if path else shown
+        below = field_path(path, name)
         members.append(f"{_written(name, below, 0, floats)}:{_written(value[name], below, levels - 1, floats)}")
     return "{" + ",".join(members) + "}"

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import copy
 import decimal
+import json
 import re
 from collections.abc import Mapping
 from typing import cast
@@ -12,17 +14,29 @@ from ..state.canonical import INTEGER_MAX, canonical
 from ..state.errors import refusal
 from ..state.requests import check_integer, check_name, check_seconds
 from .answers import Ticket
+from .argument_types import to_json
 
 ARGUMENT_DEPTH_MAX = 32
 SALT_LENGTH_MIN = 16
 
 
-def arguments_text(arguments: object) -> str:
-    """Returns the canonical JSON of the arguments. Raises a StateError that names any value JSON cannot represent."""
+def arguments_text(arguments: object, is_for_key: bool = False) -> str:
+    """Returns the canonical JSON of the arguments. Raises a StateError that names any unsupported value."""
     try:
-        return canonical(arguments, "arguments", depth_max=ARGUMENT_DEPTH_MAX, floats=True).decode()
+        plain = to_json(arguments, "arguments", ARGUMENT_DEPTH_MAX, is_for_key)
+        return canonical(plain, "arguments", depth_max=ARGUMENT_DEPTH_MAX, floats=True).decode()
     except ValueError as error:
         raise refusal("INVALID_FIELD", str(error)) from None
+
+
+def copy_arguments(arguments: object) -> object:
+    """Copies the arguments for an effect. JSON gets its canonical form, and other types are kept."""
+    try:
+        return json.loads(canonical(arguments, depth_max=ARGUMENT_DEPTH_MAX, floats=True))
+    except ValueError:
+        # Validate before copying, because the error of `deepcopy` would not name the value.
+        arguments_text(arguments)
+        return copy.deepcopy(arguments)
 
 
 def action_digest(kind: str, resource: str, arguments: object, salt: str | None) -> str:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import copy
 import functools
-import json
 import logging
 import time
 import uuid
@@ -23,7 +22,7 @@ from .arguments import action_digest
 from .client import Tickets
 from .database_errors import is_constraint_violation, is_transient, is_value_too_long, is_write_forbidden
 from .effects import check_finished, effect_turn
-from .outcomes import NOT_STORED, done, failed, no_effect, without_result
+from .outcomes import NOT_STORED, done, failed, no_effect, read_result, without_result
 from .own_failures import is_own_failure
 from .receipts import grant_error
 from .store_access import StoreAccess, store_failed
@@ -69,7 +68,7 @@ class TicketedResult(_Warned):
     """The result of a function that `with_ticket` decorates.
 
     `result` is the effect's return value. If `repeated` is True, the effect ran in an earlier call, and `result` is
-    parsed from the stored JSON. `warning` is present if the result could not be stored unchanged, or if the charge
+    read from the store. `warning` is present if the result could not be stored unchanged, or if the charge
     was invalid.
     """
 
@@ -112,7 +111,7 @@ def result_of_ended(ticket: Ticket, record: TicketRecord) -> TicketedResult:
     state = ticket["state"]
     summary = f"ticket {ticket['id']} is {state}"
     stored = record if isinstance(record, dict) and record["outcome"] == "done" else None
-    result = json.loads(stored.get("result") or "null") if stored else None
+    result, warning = read_result(stored) if stored else (None, "")
     if state != "done":
         conflict = ", but the store shows that its effect completed, so check before you repeat it" if stored else ""
         error = _error(state.upper(), f"{summary}{conflict}: {ticket['reason']}", ticket)
@@ -122,8 +121,8 @@ def result_of_ended(ticket: Ticket, record: TicketRecord) -> TicketedResult:
     if stored is None:
         missing = f"{summary}, but this store has no result: it was settled, or ran with another store"
         answer["warning"] = ticket["reason"] if ticket["reason"].startswith(NOT_STORED) else missing
-    elif stored.get("reason"):
-        answer["warning"] = stored["reason"]
+    elif warning:
+        answer["warning"] = warning
     return answer
 
 
@@ -318,7 +317,7 @@ class Attempt:
         if stored["outcome"] != "done":
             message = f"ticket {known['id']} is {stored['outcome']}: {reason}"
             raise _error(stored["outcome"].upper(), message, ticket) from self._raised
-        result = json.loads(stored.get("result") or "null") if own is None else own.value
+        result, reason = read_result(stored) if own is None else (own.value, reason)
         answer = TicketedResult(result=result, ticket=ticket, repeated=own is None)
         if reason:
             answer["warning"] = reason

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Coroutine
 from typing import Any, Protocol, overload
 
@@ -12,7 +11,7 @@ from ..state.requests import TIMEOUT_SECONDS, check_seconds
 from ..steps import run_blocking
 from ..swarm import Swarm
 from .answers import Ticket
-from .arguments import arguments_text, check_cost, check_identifier, id_of
+from .arguments import check_cost, check_identifier, copy_arguments, id_of
 from .attempt import Action, Attempt, Effect
 from .attempt import EffectContext as EffectContext
 from .attempt import TicketedResult as TicketedResult
@@ -149,7 +148,7 @@ def with_ticket(
         check_seconds("wait", wait)
         # Copy the arguments, so that the effect gets exactly the value that was checked against the ticket, even if the
         # caller later modifies the original.
-        copied = json.loads(arguments_text(arguments))
+        copied = copy_arguments(arguments)
         price = None if cost is None else cost(copied)
         if cost is not None:
             check_cost("cost", price)

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-import base64
 import contextlib
-import dataclasses
-import datetime
 import decimal
-import enum
 import errno
+import json
 import math
 import numbers
-import uuid
-from collections.abc import Mapping
 from typing import Any
 
-from ..values import JsonText, written
+from ..values import written
 from .answers import Ticket
 from .database_errors import sqlstate
+from .result_decoding import ResultDecoder
+from .result_encoding import ResultEncoder
 from .stores import StoredOutcome
 
 # The maximum size of a stored result's JSON text.
@@ -41,67 +38,39 @@ def _with_remarks(stored: StoredOutcome, *remarks: str | None) -> StoredOutcome:
     return {**stored, "reason": reason} if reason else stored
 
 
-def _substitute(value: object) -> object:
-    """Returns a JSON substitute for a value that has no JSON type, or None."""
-    if isinstance(value, float):
-        return "NaN" if math.isnan(value) else "Infinity" if value > 0 else "-Infinity"
-    if isinstance(value, (datetime.date, datetime.time)):
-        return value.isoformat()
-    if isinstance(value, (decimal.Decimal, uuid.UUID, numbers.Number, datetime.timedelta)):
-        return str(value)
-    if isinstance(value, (bytes, bytearray, memoryview)):
-        return base64.b64encode(value).decode()
-    if isinstance(value, enum.Enum):
-        return value.value
-    if isinstance(value, Mapping):
-        return dict(value)
-    if dataclasses.is_dataclass(value):
-        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    return list(value) if isinstance(value, (set, frozenset)) else None
-
-
-def _plain(value: object, ancestors: tuple[int, ...], changed: set[str]) -> object:
-    """Converts a value to JSON types.
-
-    If JSON cannot preserve a part of the value, such as a set, the name of that part's type is added to `changed`.
-    """
-    if value is None or isinstance(value, (str, int)) or (isinstance(value, float) and math.isfinite(value)):
-        return value
-    if id(value) in ancestors:
-        changed.add("cycle")
-        return None
-    ancestors = (*ancestors, id(value))
-    if isinstance(value, (list, tuple)):
-        return [_plain(each, ancestors, changed) for each in value]
-    if isinstance(value, dict):
-        return {_key(key, changed): _plain(each, ancestors, changed) for key, each in value.items()}
-    changed.add(type(value).__name__)
-    return _plain(_substitute(value), ancestors, changed)
-
-
-def _key(key: object, changed: set[str]) -> str:
-    if isinstance(key, str):
-        return key
-    changed.add(f"{type(key).__name__} key")
-    plain = _plain(key, (), set())
-    return plain if isinstance(plain, str) else written(plain, compact=True)
-
-
-def _stored_result(value: object) -> tuple[str | None, str | None]:
-    """Returns the JSON text of the effect's return value, and a warning if the value cannot be stored unchanged.
+def _add_result(stored: StoredOutcome, value: object) -> str | None:
+    """Adds the effect's return value to the outcome. Returns a warning if the value cannot be stored unchanged.
 
     Never raises: the effect has already happened, so its outcome must be recorded in any case.
     """
-    changed: set[str] = set()
+    encoder = ResultEncoder()
     try:
-        text = written(value if isinstance(value, JsonText) else _plain(value, (), changed), compact=True)
+        plain, shape = encoder.encode(value)
+        text = written(plain, compact=True)
+        types = written(shape, compact=True)
         size = len(text.encode())
     except Exception:
-        return None, f"{NOT_STORED}: it cannot be written as JSON"
+        return f"{NOT_STORED}: it cannot be written as JSON"
     if size > RESULT_BYTES_MAX:
-        return None, f"{NOT_STORED}: it has more than {RESULT_BYTES_MAX} bytes"
-    types = ", ".join(sorted(changed))
-    return text, f"the stored result differs in values that JSON lacks: {types}" if changed else None
+        return f"{NOT_STORED}: it has more than {RESULT_BYTES_MAX} bytes"
+    stored["result"] = text
+    if len(types.encode()) > RESULT_BYTES_MAX:
+        return f"the stored result is plain JSON: its types have more than {RESULT_BYTES_MAX} bytes"
+    if shape:
+        stored["python_types"] = types
+    changed = ", ".join(sorted(encoder.changed))
+    return changed and f"the stored result differs in values that JSON lacks: {changed}"
+
+
+def read_result(stored: StoredOutcome) -> tuple[Any, str]:
+    """Returns the stored result with its Python types, and the outcome's warning, which may be empty."""
+    decoder = ResultDecoder()
+    result = decoder.decode(
+        json.loads(stored.get("result") or "null"), json.loads(stored.get("python_types") or "null")
+    )
+    missing = ", ".join(sorted(decoder.missing))
+    remark = missing and f"the result has JSON in place of classes that are not imported or have changed: {missing}"
+    return result, "; ".join(filter(None, (stored.get("reason"), remark)))
 
 
 def _cost_of(amount: Any, ticket: Ticket) -> tuple[int, str | None]:
@@ -124,11 +93,9 @@ def _cost_of(amount: Any, ticket: Ticket) -> tuple[int, str | None]:
 
 def done(value: object, amount: object, ticket: Ticket) -> StoredOutcome:
     """Returns the outcome of an effect that returned `value` and charged `amount`."""
-    result, result_remark = _stored_result(value)
     cost, cost_remark = _cost_of(amount, ticket)
     stored = StoredOutcome(outcome="done", cost=cost)
-    if result is not None:
-        stored["result"] = result
+    result_remark = _add_result(stored, value)
     return _with_remarks(stored, result_remark, cost_remark)
 
 
@@ -149,6 +116,7 @@ def without_result(stored: StoredOutcome, error: BaseException) -> StoredOutcome
         return stored
     rest = stored.copy()
     del rest["result"]
+    rest.pop("python_types", None)
     code = errno.errorcode.get(error.errno or 0) if isinstance(error, OSError) else sqlstate(error)
     why = f" with {code}" if code else ""
     return _with_remarks(rest, f"{NOT_STORED}: the store failed{why}", stored.get("reason"))

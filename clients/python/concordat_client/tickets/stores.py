@@ -26,12 +26,13 @@ _tickets = Calls()
 
 class _OptionalOutcomeFields(TypedDict, total=False):
     result: str
+    python_types: str
     reason: str
     run: str
 
 
 class StoredOutcome(_OptionalOutcomeFields):
-    """The outcome of an effect, as a store records it. `result` is JSON text.
+    """The outcome of an effect, as a store records it. `result` is JSON text, and `python_types` has its types.
 
     `run` is a unique id for this run of the effect. If the database's acknowledgement of a commit is lost, the
     caller uses the id to recognize the stored outcome as its own.
