@@ -238,6 +238,10 @@ describe('tickets in the Python client', () => {
       expect(await project.result('unlisted')).toEqual(matching(/^NO_POLICY/, /^NO_POLICY.*policy set absent/));
     });
 
+    it('tells actions apart by their typed arguments, context and cost, and withdraws tickets that it cannot use', async () => {
+      expect(await project.passedTests('functions')).toBeGreaterThan(0);
+    });
+
     it('can await swarm calls and other functions that require approval', async () => {
       expect(await project.result('nested')).toBe(true);
     });

@@ -15,12 +15,16 @@ from unittest import mock
 from urllib.parse import parse_qsl, urlsplit
 
 from concordat_client import AsyncSwarm, StateError, Swarm, SwarmError, require_approval, sqlite_store
-from concordat_client.approvals.options import Invocation
+from concordat_client.actions.ticket_choice import TicketChoice
+from concordat_client.approvals.invocation import Invocation
 
 from .async_fakes import eventually, run, workers
 from .fakes import GENESIS, Call, Member
 from .test_ticket_executors import Executor
 from .ticket_fakes import PAYER, PAYMENT, folder_of
+
+POLICY = {"name": "pay", "version": 1, "kinds": ["pay"]}
+ASKED = {"state": "asked", "requester": "", "policy": "pay", "policy_version": 1, "budget": None}
 
 
 class TicketMember(Member):
@@ -47,6 +51,8 @@ class TicketMember(Member):
                 answer = {"ticket": self.request(call.body)}
             elif "/watch" in call.path:
                 answer = {"changes": self.watch(query)}
+            elif "polic" in call.path:
+                answer = {"policy": POLICY}
             else:
                 by_id = {str(each["id"]): each for each in self.tickets.values()}
                 answer = {"ticket": by_id.get(query.get("ticket", ""))}
@@ -55,7 +61,7 @@ class TicketMember(Member):
     def request(self, fields: Any) -> Any:
         key = fields["key"]
         if key not in self.tickets or fields.get("again") == self.tickets[key]["id"]:
-            self.tickets[key] = {**fields, "id": len(self.history) + 1}
+            self.tickets[key] = {**ASKED, **fields, "id": len(self.history) + 1}
             self.change(key, "asked")
         return self.tickets[key]
 
@@ -165,10 +171,10 @@ class RequireApprovalDecorator(unittest.TestCase):
         function = mock.Mock()
         call.apply(function)
         function.assert_called_once_with(bank, [17], 1.0, to="b")
-        self.assertEqual(call.arguments, {"invoices": [17], "rate": 1, "to": "b"})
+        self.assertEqual(call.action.arguments, {"invoices": [17], "rate": 1, "to": "b"})
 
     def test_no_parameter_is_hidden_from_approvers(self) -> None:
-        self.assertEqual(Invocation(lambda cls: cls, "book", {}, ("first",), {}).arguments, {"cls": "first"})
+        self.assertEqual(Invocation(lambda cls: cls, "book", {}, ("first",), {}).action.arguments, {"cls": "first"})
         self.assertRaisesRegex(TypeError, "would hide", Invocation, Bank().pay, "pay", {}, ([1],), {"invoices": []})
 
     def test_an_argument_is_not_mistaken_for_self(self) -> None:
@@ -180,6 +186,9 @@ class RequireApprovalDecorator(unittest.TestCase):
             ("unknown option", Bank.pay, {"costs": 1}),
             ("database store", Bank.pay, {"store": sqlite_store(folder_of(self) / "bank.db")}),
             ("`genesis`", Bank.pay, {"swarm": AsyncSwarm(Member(self).url)}),
+            ("cannot be combined", Bank.pay, {"repeat": True, "key": "a"}),
+            ("True or False", Bank.pay, {"repeat": "no"}),
+            ("no parameter named ctx", Bank.pay, {"context": "ctx"}),
             ("no name", lambda: 1, {}),
             ("generator", lambda: (yield), {}),
             ("options by name", "pay", {}),
@@ -200,10 +209,10 @@ class RepeatedApprovalCalls(unittest.TestCase):
     def setUp(self) -> None:
         swarm = Swarm(Member(self).url, genesis=GENESIS, key=PAYER)
         self.protect = require_approval(swarm=swarm, store=folder_of(self), wait=0)
-        self.ticket = {"id": 1, "kind": "pay", "state": "asked"}
+        self.ticket = {**ASKED, "id": 1, "kind": "pay"}
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
-        stack.enter_context(mock.patch.object(type(swarm.tickets), "request", return_value=self.ticket))
+        stack.enter_context(mock.patch.object(TicketChoice, "select", return_value=self.ticket))
         self.printed = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
 
     def assert_waits(self, call: Any) -> None:
@@ -236,6 +245,7 @@ class RepeatedApprovalCalls(unittest.TestCase):
 class StoredResults(Executor):
     def test_each_call_warns_that_the_stored_result_is_incomplete(self) -> None:
         pay = require_approval(lambda **_: object(), kind="pay", key="a", swarm=self.swarm, store=self.store)
+        selected = mock.patch.object(TicketChoice, "select", return_value={**self.ticket, "budget": None})
         for _ in range(2):
-            with self.assertLogs("concordat_client", "WARNING"):
+            with self.assertLogs("concordat_client", "WARNING"), selected:
                 pay(**PAYMENT)

@@ -44,7 +44,18 @@ export class ProtectedFunctions {
     return printed;
   }
 
+  /** Runs a module of python-actions, and resolves with the number of its tests. Rejects if one of them fails. */
+  async passedTests(module: string, python = 'python3'): Promise<number> {
+    const folder = join(__dirname, 'python-actions');
+    const { stderr } = await this.run(python, ['-m', 'unittest', 'discover', folder, `${module}.py`]);
+    return Number(/Ran (\d+) tests/.exec(stderr)?.[1]);
+  }
+
   private start(scene: readonly string[]) {
+    return this.run('python3', [join(__dirname, 'protected-functions.py'), ...scene]);
+  }
+
+  private run(python: string, args: readonly string[]) {
     const env = {
       ...process.env,
       PYTHONPATH: join(ROOT, 'clients/python'),
@@ -54,7 +65,6 @@ export class ProtectedFunctions {
       CONCORDAT_CONTEXT: '',
       CONCORDAT_URL: '',
     };
-    const program = join(__dirname, 'protected-functions.py');
-    return promisify(execFile)('python3', [program, ...scene], { cwd: this.folder, env, timeout: SCENE_MS });
+    return promisify(execFile)(python, args, { cwd: this.folder, env, timeout: SCENE_MS });
   }
 }

@@ -75,7 +75,9 @@ class AsyncTickets:
         `on_waiting` may be an `async def`. A cancelled call leaves its ticket open, and the same call finds it again.
         """
         request = repeatable_request(self._blocking, kind, key, arguments, timeout, terms)
-        steps = approval(request, TicketWait(self._blocking._session(), wait, None, timeout), on_waiting)
+        steps = approval(
+            self._blocking, request, TicketWait(self._blocking._session(), wait, None, timeout), on_waiting
+        )
         return await AsyncCall(self._pools().approvals).run(steps, cleanup_seconds=0)
 
     def _pools(self) -> Pools:

@@ -8,13 +8,19 @@ import logging
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
 
+from ..actions.action_call import Caller
 from ..aio.call import AsyncCall
 from ..pools import SETUP
 from ..steps import Steps, run_blocking
+from ..tickets.answers import Ticket
+from ..tickets.attempt import TicketedResult
 from ..tickets.effects import bridged, is_async
-from .approved_call import ApprovedCall
+from .approval_swarm import ApprovalSwarm
+from .function_identity import function_caller
+from .invocation import Invocation
 from .local_swarm import notify
-from .options import ApprovalOptions, Invocation, check_options
+from .options import ApprovalOptions, check_options, context_names
+from .recent_calls import check_same_callee
 
 if TYPE_CHECKING:
     from typing_extensions import Concatenate, ParamSpec, Unpack
@@ -51,42 +57,68 @@ def _check_function(function: Function) -> None:
         raise TypeError("another decorator hides an `async def`: put @require_approval directly above the `async def`")
 
 
-def _protect(function: Function, options: ApprovalOptions) -> Any:
+def _connect(call: Invocation, options: ApprovalOptions) -> ApprovalSwarm:
+    swarm = ApprovalSwarm(options)
+    check_same_callee(swarm.tickets.swarm_id, call, options)
+    swarm.warn_of_default_key(
+        f"calls of {call.action.kind} with equal arguments are one action, and only the first one runs"
+    )
+    return swarm
+
+
+def _request(call: Invocation, options: ApprovalOptions, _: Function) -> Steps[Ticket]:
+    if options.get("repeat"):
+        raise TypeError("request: with `repeat=True`, no later call could use the ticket; set `key` instead")
+    return (yield from _connect(call, options).request(call.action))
+
+
+def _run(call: Invocation, options: ApprovalOptions, effect: Function) -> Steps[TicketedResult]:
+    return (yield from _connect(call, options).run(call.action, lambda: call.apply(effect)))
+
+
+def _result_of(call: Invocation, options: ApprovalOptions, effect: Function) -> Steps[object]:
+    outcome = yield from _run(call, options, effect)
+    number = outcome["ticket"]["id"]
+    if outcome["repeated"] and "warning" in outcome:
+        logging.getLogger("concordat_client").warning("ticket %s: %s", number, outcome["warning"])
+    if outcome["repeated"] and options.get("key") is None:
+        notify(
+            f"{call.action.kind} has already run with these arguments (ticket {number}), so this call returns the "
+            "stored result: to run it again, set the option `repeat=True`, or pass a new value as the option `key`"
+        )
+    return outcome["result"]
+
+
+def _protect(function: Function, options: ApprovalOptions, known: Caller | None = None) -> Any:
     _check_function(function)
     kind = options.get("kind") or str(getattr(function, "__name__", ""))
     check_options(kind, options)
+    for name in context_names(options):
+        if name not in inspect.signature(function).parameters:
+            raise TypeError(f"context: the function has no parameter named {name}")
+    caller = None if options.get("kind") else known or function_caller(f"function {kind}", function)
 
-    def entry(steps_of: Callable[[ApprovedCall, Function], Steps[object]]) -> Any:
+    def entry(steps_of: Callable[[Invocation, ApprovalOptions, Function], Steps[object]]) -> Any:
         def blocking(*args: Any, **kwargs: Any) -> object:
-            call = ApprovedCall(Invocation(function, kind, options, args, kwargs), options)
-            return run_blocking(steps_of(call, function))
+            return run_blocking(steps_of(Invocation(function, kind, options, args, kwargs, caller), options, function))
 
         async def awaited(*args: Any, **kwargs: Any) -> object:
-            call = ApprovedCall(Invocation(function, kind, options, args, kwargs), options)
+            call = Invocation(function, kind, options, args, kwargs, caller)
             running = AsyncCall(SETUP)
-            return await running.run(steps_of(call, bridged(running, function)))
+            return await running.run(steps_of(call, options, bridged(running, function)))
 
         return awaited if is_async(function) else blocking
 
-    def result_of(call: ApprovedCall, effect: Function) -> Steps[object]:
-        outcome = yield from call.run(effect)
-        if outcome["repeated"] and "warning" in outcome:
-            logging.getLogger("concordat_client").warning("ticket %s: %s", outcome["ticket"]["id"], outcome["warning"])
-        if outcome["repeated"] and options.get("key") is None:
-            notify(
-                f"{kind} has already run with these arguments (ticket {outcome['ticket']['id']}), so this call returns "
-                "the stored result: to run it again, pass a new value as the option `key`"
-            )
-        return outcome["result"]
-
     def with_options(**changed: Unpack[ApprovalOptions]) -> Any:
         # As in TypeScript, None keeps an option, so that forwarding an unset option cannot remove `key` or `cost`.
-        merged: Any = {**options, **{name: value for name, value in changed.items() if value is not None}}
-        return _protect(function, merged)
+        given = {name: value for name, value in changed.items() if value is not None}
+        replaced = {"key": None, "repeat": None} if "key" in given or given.get("repeat") else {}
+        merged: Any = {**options, **replaced, **given}
+        return _protect(function, merged, caller)
 
-    protected: Any = functools.wraps(function)(entry(result_of))
-    protected.run = entry(ApprovedCall.run)
-    protected.request = entry(lambda call, _: call.request())
+    protected: Any = functools.wraps(function)(entry(_result_of))
+    protected.run = entry(_run)
+    protected.request = entry(_request)
     protected.with_options = with_options
     return protected
 
@@ -102,21 +134,26 @@ def require_approval(**options: Unpack[ApprovalOptions]) -> Callable[[Callable[P
 def require_approval(function: Function | None = None, /, **options: Unpack[ApprovalOptions]) -> Any:
     """Decorates a `def` or `async def` so that each call waits for approval, and then runs at most once.
 
-    Approvers see the parameters by name, except a method's `self` or `cls`. Their values must be JSON. After a
-    restart, the same call finds the same ticket. `key`, `cost`, `resource` and `purpose` are values, or functions
-    with the parameters of the decorated function.
+    Approvers see the parameters by name, except a method's `self` or `cls`. Arguments and results can be JSON, Decimal,
+    dates, UUID, enums, dataclasses and pydantic models. After a restart, the same call finds the same ticket. `key`,
+    `cost`, `resource` and `purpose` are values, or functions with the parameters of the decorated function.
 
     Args:
         kind: The kind of ticket, which selects the policy. Each function needs its own. Default: the function's name.
+            Its tickets are then bound to its source text, and another version of the function cannot use them.
         key: The idempotency key. Default: a digest of the arguments, so an identical call returns the stored result.
-        cost: The integer to charge to the policy's budget. Count money in cents.
+        repeat: If True, each call is a new action with its own approval. It excludes `key`. False selects the default
+            key without a warning.
+        context: The names of parameters to leave out of the ticket, such as a framework's context. `key` or a
+            `resource` function must then name the user, unless `repeat` is True.
+        cost: The integer to charge to the policy's budget. Count money in cents. Default: 0, with a warning.
         resource: The object that the action affects, such as an account.
         purpose: An explanation for the approvers.
         again: A rejected ticket. An identical call then goes to the approvers again.
         swarm: A client with a genesis and a permanent key, or a local swarm's directory. Default: the swarm that
             `concordat up` runs in the working directory. On a local swarm, a key and a policy are created if necessary.
-        store: The directory or `file_store` that records the runs. Default: a directory in the local swarm's
-            directory, or with a client `~/.local/state/concordat/tickets`.
+        store: The directory, `file_store` or `postgres_store` that records the runs. Default: a directory in the local
+            swarm's directory, or with a client `~/.local/state/concordat/tickets`.
         wait: The seconds to wait. Default: no limit. With 0, the call only checks.
         timeout: The seconds for each request to the swarm. Default: 30.
         on_waiting: Receives each ticket that waits for votes. The default prints how to vote on standard error.
@@ -128,7 +165,7 @@ def require_approval(function: Function | None = None, /, **options: Unpack[Appr
     was interrupted. To report a known outcome, the function raises EffectError.
 
     Example:
-        @require_approval(cost=lambda invoice, cents: cents)
+        @require_approval(kind="pay", key=lambda invoice, _: f"invoice-{invoice}", cost=lambda _, cents: cents)
         async def pay(invoice, cents):
             return await bank.transfer(invoice, cents)
     """

@@ -11,6 +11,7 @@ import sys
 import threading
 from pathlib import Path
 
+from ..actions.advice import LIFE_DAYS
 from ..answers import Json
 from ..ed25519 import Key
 from ..encoding import base64url
@@ -21,7 +22,6 @@ from ..native import SEED_BYTES
 from ..swarm import Swarm
 from ..tickets.files import create_file, make_folder
 
-LIFE_DAYS = 7
 # `concordat up` keeps this file in the swarm's directory while it runs.
 ADDRESSES = "addresses.json"
 # With one of these variables, the user has selected a swarm that may not be the local one.
@@ -91,7 +91,8 @@ class LocalSwarm:
         self.servers = servers
         self._genesis = genesis
         self.store_folder = own / "store"
-        self.client = Swarm(*servers, genesis=genesis, key=_ensure_key(own / "key.json"))
+        self.key_file = own / "key.json"
+        self.client = Swarm(*servers, genesis=genesis, key=_ensure_key(self.key_file))
         self._lock = threading.Lock()
 
     def check_present(self) -> None:

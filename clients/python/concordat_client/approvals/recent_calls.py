@@ -7,7 +7,9 @@ import weakref
 from collections.abc import Callable, Hashable
 from typing import Any, TypeVar, cast
 
-from .options import ApprovalOptions, Invocation
+from .invocation import Invocation
+from .local_swarm import notify
+from .options import ApprovalOptions
 
 ENTRIES_MAX = 15_000
 T = TypeVar("T")
@@ -35,7 +37,7 @@ def check_same_callee(swarm_id: str, call: Invocation, options: ApprovalOptions)
 
     The call would otherwise use the other's approval, or return its result without running.
     """
-    action = swarm_id, call.kind, call.key
+    action = swarm_id, call.action.kind, call.action.key
     if not options.get("kind") and (first := _first(("function", action), call.name)) != call.name:
         raise TypeError(
             f"{first} has made the same call as {call.name}, and they cannot share a ticket: "
@@ -45,12 +47,13 @@ def check_same_callee(swarm_id: str, call: Invocation, options: ApprovalOptions)
         return
     if _first(("instance", action), _reference(call.instance))() is not call.instance:
         raise TypeError(
-            f"another instance has made the same call of {call.kind}, and they cannot share a ticket: "
+            f"another instance has made the same call of {call.action.kind}, and they cannot share a ticket: "
             "name the instance in the option `resource` or `key`"
         )
 
 
-def is_first_wait(swarm_id: str, number: int) -> bool:
-    """Returns True the first time that it receives a ticket. A program that polls or resumes waits several times."""
-    wait = object()
-    return _first(("ticket", swarm_id, number), wait) is wait
+def notify_once(swarm_id: str, message: str) -> None:
+    """Prints a message unless it was printed recently. A program that polls or resumes would repeat it."""
+    occurrence = object()
+    if _first(("message", swarm_id, message), occurrence) is occurrence:
+        notify(message)

@@ -1,6 +1,8 @@
 """Approval for the tools of LangGraph and LangChain. This module needs the package `langgraph`.
 
-tools = [require_approval(pay, key=lambda invoice, cents: f"invoice-{invoice}")]
+tools = [
+    require_approval(pay, kind="pay", key=lambda invoice, **_: f"invoice-{invoice}", cost=lambda cents, **_: cents)
+]
 ...
 while wait_for_votes(result, tools):
     result = graph.invoke(None, config)

@@ -1,59 +1,55 @@
-"""Connects the calls of one tool to their tickets."""
+"""Describes the calls of one tool to the approval loop."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import replace
 from typing import Any
 
-from .. import require_approval
+from ..actions.action_call import ActionCall, Caller
+from ..approvals.approval_swarm import ApprovalSwarm
+from ..approvals.function_identity import function_caller
+from ..approvals.invocation import Invocation
+from ..approvals.options import ApprovalOptions, check_options
+from ..steps import Steps
+from ..tickets.answers import Ticket
 from ..tickets.arguments import action_digest
+from .pauses import WaitingCall
 
 
-@dataclass(frozen=True)
-class ToolCall:
-    """One call of a tool. Its `id` stays the same when LangGraph replays the call, and its `input` is JSON."""
-
-    id: str
-    input: dict[str, Any]
-
-
-def _no_effect(**_: Any) -> None:
-    """Stands in for the tool in a request, which runs nothing."""
-
-
-async def _no_async_effect(**_: Any) -> None:
-    """Stands in for the tool in an awaitable request."""
+def _any_arguments(**_: Any) -> None:
+    """The signature with which options such as `key` receive a tool's input."""
 
 
 class ToolGate:
-    """Holds a tool's options for `require_approval`."""
+    """Holds a tool's options. `identity` is None if the user chose the kind."""
 
-    def __init__(self, options: dict[str, Any]) -> None:
-        self._options = options
-        # Report invalid options now, and not at the model's first call.
-        require_approval(_no_effect, **options)
+    def __init__(self, tool: Any, options: ApprovalOptions) -> None:
+        self.name = tool.name
+        self.kind = options.get("kind") or tool.name
+        self.options = options
+        if options.get("context"):
+            raise TypeError("context: a tool's ticket already omits the arguments that LangGraph injects")
+        check_options(self.kind, options)
+        function = getattr(tool, "func", None) or getattr(tool, "coroutine", None) or tool._run
+        self.identity = (
+            None if options.get("kind") else function_caller(f"tool {tool.name}", function, tool.description)
+        )
 
-    def protect(self, call: ToolCall, effect: Callable[..., Any], wait: float | None = None) -> Any:
-        """Returns `effect`, protected by the call's ticket."""
-        options = dict(self._options)
-        if options.get("key") is None:
-            options["key"] = self._call_key(call)
-        if wait is not None:
-            options["wait"] = wait
-        return require_approval(effect, **options)
+    def describe(self, arguments: dict[str, Any]) -> ActionCall:
+        return Invocation(_any_arguments, self.kind, self.options, (), arguments).action
 
-    def request(self, call: ToolCall, wait: float | None) -> None:
-        """Requests the call's ticket, and waits for its approval."""
-        self.protect(call, _no_effect, wait).request(**call.input)
-
-    async def async_request(self, call: ToolCall, wait: float | None) -> None:
-        """The awaitable form of `request`."""
-        await self.protect(call, _no_async_effect, wait).request(**call.input)
-
-    def _call_key(self, call: ToolCall) -> str:
+    def call_key(self, call_id: str, digest: str) -> str:
         """The key includes the action's digest, because some model providers use one call id in every response."""
-        kind = self._options["kind"]
-        resource: Any = self._options.get("resource") or ""
-        digest = action_digest(kind, resource(**call.input) if callable(resource) else resource, call.input, None)
-        return f"tool/{action_digest(kind, '', [call.id, digest], None)}"
+        return f"tool/{action_digest(self.kind, '', [call_id, digest], None)}"
+
+    def wait(self, waiting: WaitingCall, wait: float | None) -> Steps[Ticket]:
+        """Waits for the approval of a paused call."""
+        call = self.describe(waiting["input"])
+        if "key" in waiting:
+            caller = waiting["caller"] and Caller(**waiting["caller"])._replace(is_resumed=True)
+            call = replace(call, key=waiting["key"], keyed_by=waiting["keyed_by"], caller=caller)
+        elif call.keyed_by != "user":
+            call = replace(call, key=self.call_key(waiting["id"], call.digest), keyed_by="default")
+        return (
+            yield from ApprovalSwarm(self.options if wait is None else {**self.options, "wait": wait}).request(call)
+        )

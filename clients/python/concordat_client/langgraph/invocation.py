@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import copy
+import json
 from collections.abc import Awaitable, Callable, Iterator
 from contextvars import ContextVar
 from typing import Any
@@ -12,13 +12,23 @@ from typing import Any
 from langchain_core.messages import ToolMessage
 from langchain_core.runnables import ensure_config
 from langchain_core.tools import BaseTool
-from pydantic_core import to_jsonable_python
 
 from .. import StateError
+from ..aio.call import AsyncCall
+from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.local_swarm import notify
-from .gate import ToolCall, ToolGate
+from ..pools import SETUP
+from ..scope import interruptible
+from ..steps import Steps, Switch, run_blocking
+from ..tickets.attempt import TicketedResult
+from ..tickets.effects import bridged
+from .call_lookup import CallLookup, ToolCall
+from .conversation import conversation_of
+from .gate import ToolGate
+from .pauses import WaitingCall, async_paused_calls, paused_calls
 from .results import from_stored, to_stored
-from .siblings import SiblingCalls
+from .siblings import SiblingCalls, count_call
+from .tool_input import ToolInput
 
 # True during an effect. A protected tool that the effect calls must not pause, because the effect cannot resume.
 _in_effect: ContextVar[bool] = ContextVar("concordat_in_effect", default=False)
@@ -33,16 +43,6 @@ def _during_effect() -> Iterator[None]:
         _in_effect.reset(token)
 
 
-def _without_injected(tool: BaseTool, arguments: dict[str, Any]) -> dict[str, Any]:
-    """Omits the values that LangGraph injects, such as the state. Keeps every argument that the model can set."""
-    visible = {*tool._filter_injected_args(arguments)}
-    if isinstance(tool.args_schema, dict):
-        visible |= {"callbacks", "run_manager"}
-    else:
-        visible |= {*tool.args}
-    return {name: value for name, value in arguments.items() if name in visible}
-
-
 class Invocation:
     """One call of a tool. The constructor raises the tool's validation error for an invalid input."""
 
@@ -50,13 +50,10 @@ class Invocation:
         self._name = tool.name
         self._gate = gate
         self._tool_call_id = options.get("tool_call_id")
-        # The caller can modify its input during the wait, and the tool must still receive what the approvers saw.
-        self._input = {**given, **copy.deepcopy(_without_injected(tool, given))} if isinstance(given, dict) else given
-        parsed = tool._parse_input(copy.copy(self._input), self._tool_call_id)
-        named = _without_injected(tool, parsed) if isinstance(parsed, dict) else {next(iter(tool.args)): parsed}
-        graph = ensure_config(options.get("config"))["configurable"]
-        # `checkpoint_ns` identifies one execution of a node, and stays the same when the node is replayed.
-        self._call = ToolCall(self._tool_call_id or graph.get("checkpoint_ns", ""), to_jsonable_python(named))
+        self._input = ToolInput(tool, given, self._tool_call_id)
+        graph = self._graph = ensure_config(options.get("config"))["configurable"]
+        self._id = self._tool_call_id or self._id_in_node()
+        self._conversation = conversation_of(self._id, graph, self._input.injected)
         node = graph.get("__pregel_scratchpad")
         self._pauses = bool(pause and node and graph.get("__pregel_checkpointer") and not _in_effect.get())
         self._siblings = SiblingCalls.of(node or object())
@@ -65,15 +62,13 @@ class Invocation:
     def run(self, run_tool: Callable[[Any], Any]) -> Any:
         """Returns the tool's output or an error message for the model, or interrupts the graph."""
 
-        def effect(**_: Any) -> dict[str, Any]:
+        def effect() -> dict[str, Any]:
             with _during_effect():
-                return self._keep(run_tool(self._input))
+                return self._keep(run_tool(self._input.bound_tool()))
 
         with self._siblings.tracking():
             try:
-                if self._pauses:
-                    self._gate.request(self._call, wait=0)
-                return self._reply(self._gate.protect(self._call, effect).run(**self._call.input))
+                return self._reply(run_blocking(self._steps(paused_calls(self._graph), effect)))
             except StateError as error:
                 if not self._join_pause(error):
                     return self._refusal(error)
@@ -84,15 +79,15 @@ class Invocation:
     async def async_run(self, run_tool: Callable[[Any], Awaitable[Any]]) -> Any:
         """The awaitable form of `run`."""
 
-        async def effect(**_: Any) -> dict[str, Any]:
+        async def effect() -> dict[str, Any]:
             with _during_effect():
-                return self._keep(await run_tool(self._input))
+                return self._keep(await run_tool(self._input.bound_tool()))
 
         with self._siblings.tracking():
             try:
-                if self._pauses:
-                    await self._gate.async_request(self._call, wait=0)
-                return self._reply(await self._gate.protect(self._call, effect).run(**self._call.input))
+                running = AsyncCall(SETUP)
+                steps = self._steps(await async_paused_calls(self._graph), bridged(running, effect))
+                return self._reply(await running.run(steps))
             except StateError as error:
                 if not self._join_pause(error):
                     return self._refusal(error)
@@ -100,22 +95,53 @@ class Invocation:
             await asyncio.wrap_future(ended)
         return self._siblings.interrupt()
 
+    def _id_in_node(self) -> str:
+        """`checkpoint_ns` identifies one execution of a node, and stays the same when the node is replayed."""
+        execution: str = self._graph.get("checkpoint_ns", "")
+        if not self._gate.options.get("repeat") or "__pregel_read" not in self._graph:
+            return execution
+        # A replayed node makes its calls again, so the number of equal calls before it identifies a deliberate repeat.
+        before = count_call(self._graph["__pregel_read"], json.dumps([self._name, self._input.sent], sort_keys=True))
+        return f"{execution}#{before}" if before else execution
+
+    def _steps(self, paused: list[WaitingCall], effect: Callable[[], object]) -> Steps[TicketedResult]:
+        swarm = ApprovalSwarm(self._gate.options)
+        if not self._id:
+            swarm.warn_of_default_key(
+                f"calls of {self._gate.kind} without a tool call id are one action if their inputs are equal"
+            )
+        yield Switch(swarm.pool)
+        call = ToolCall(self._id, self._input, self._conversation, paused)
+        with interruptible():
+            action = CallLookup(swarm, self._gate, call).action()
+        self._waiting: WaitingCall = {
+            "id": call.id,
+            "input": action.arguments,
+            "tool": self._name,
+            "key": action.key,
+            "keyed_by": action.keyed_by,
+            "caller": action.caller and action.caller._asdict(),
+            "owns_unmarked": call.resumes_released_pause,
+        }
+        return (yield from swarm.run(action, effect, waits_for_votes=not self._pauses))
+
     def _keep(self, output: Any) -> dict[str, Any]:
         self._output = output
-        return to_stored(output, self._call.id)
+        return to_stored(output, self._id)
 
-    def _reply(self, outcome: dict[str, Any]) -> Any:
+    def _reply(self, outcome: TicketedResult) -> Any:
         if not outcome["repeated"]:
             return self._output
         ticket = outcome["ticket"]["id"]
-        notify(f"{self._name} has already run (ticket {ticket}), so this call returns the stored result")
-        return from_stored(outcome, self._name, self._call.id, for_model=self._tool_call_id is not None)
+        what = "so this call returns the stored result" if outcome["result"] else "but its result is not available"
+        notify(f"{self._name} has already run (ticket {ticket}), {what}")
+        return from_stored(outcome, self._name, self._id, for_model=self._tool_call_id is not None)
 
     def _join_pause(self, error: StateError) -> bool:
         """Adds this call to the node's interrupt if it waits for votes and can pause. Returns whether it did."""
         if not self._pauses or error.code != "STILL_WAITING" or error.ticket is None:
             return False
-        self._siblings.waiting.append({**vars(self._call), "tool": self._name, "ticket": error.ticket["id"]})
+        self._siblings.waiting.append({**self._waiting, "ticket": error.ticket["id"]})
         return True
 
     def _refusal(self, error: StateError) -> Any:

@@ -11,6 +11,9 @@ from langchain_core.messages import ToolMessage
 from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
 from langgraph.types import Command
 
+from ..tickets.attempt import TicketedResult
+from ..tickets.result_encoding import ResultEncoder
+
 
 def to_stored(output: Any, call_id: str) -> dict[str, Any]:
     """Returns the stored form of an output. Never raises, because the effect has happened and must be recorded."""
@@ -26,7 +29,7 @@ def to_stored(output: Any, call_id: str) -> dict[str, Any]:
     return {"content": output}
 
 
-def from_stored(outcome: dict[str, Any], name: str, call_id: str, *, for_model: bool) -> Any:
+def from_stored(outcome: TicketedResult, name: str, call_id: str, *, for_model: bool) -> Any:
     """Returns the output for a call whose action has already run.
 
     A replay of the same call gets its `Command` again, because LangGraph discarded the first one. Any other call must
@@ -45,6 +48,6 @@ def from_stored(outcome: dict[str, Any], name: str, call_id: str, *, for_model: 
     if isinstance(content, list) and "status" in stored:
         content = [{"type": "text", "text": note}, *content]
     else:
-        content = f"{note} {content if isinstance(content, str) else json.dumps(content)}"
+        content = f"{note} {content if isinstance(content, str) else json.dumps(ResultEncoder().encode(content)[0])}"
     status = stored.get("status", "success")
     return ToolMessage(content, artifact=stored.get("artifact"), status=status, name=name, tool_call_id=call_id)

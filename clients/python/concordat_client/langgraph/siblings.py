@@ -6,6 +6,7 @@ requested their tickets or finished their effects.
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import threading
 import weakref
@@ -17,6 +18,15 @@ from langgraph.types import interrupt
 
 _lock = threading.Lock()
 _by_node: weakref.WeakValueDictionary[int, SiblingCalls] = weakref.WeakValueDictionary()
+_counts: weakref.WeakKeyDictionary[object, collections.Counter[str]] = weakref.WeakKeyDictionary()
+
+
+def count_call(execution: object, call: str) -> int:
+    """Returns how often a node has made this call before. `execution` is an object that lives while the node runs."""
+    with _lock:
+        counts = _counts.setdefault(execution, collections.Counter())
+        counts[call] += 1
+        return counts[call] - 1
 
 
 class SiblingCalls:

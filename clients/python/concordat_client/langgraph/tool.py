@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable
-from typing import Any, overload
+from typing import Any, cast, overload
 
 from langchain_core.tools import BaseTool, Tool
 from langchain_core.tools import tool as as_tool
 from pydantic import ValidationError
 
+from ..approvals.options import ApprovalOptions
 from .gate import ToolGate
 from .invocation import Invocation
 
@@ -41,14 +42,14 @@ class ProtectedTool(BaseTool):
             invocation = Invocation(self.original, self.gate, self.pause, tool_input, options)
         except ValidationError:
             return super().run(tool_input, *args, **options)
-        return invocation.run(lambda approved: self.original.run(approved, *args, **options))
+        return invocation.run(lambda bound: bound.run(tool_input, *args, **options))
 
     async def arun(self, tool_input: Any, *args: Any, **options: Any) -> Any:
         try:
             invocation = Invocation(self.original, self.gate, self.pause, tool_input, options)
         except ValidationError:
             return await super().arun(tool_input, *args, **options)
-        return await invocation.async_run(lambda approved: self.original.arun(approved, *args, **options))
+        return await invocation.async_run(lambda bound: bound.arun(tool_input, *args, **options))
 
     def _run(self, *_args: Any, **_arguments: Any) -> Any:
         # The base class gets only invalid input, so that it applies `handle_validation_error` and the callbacks.
@@ -73,7 +74,7 @@ def require_approval(tool: Any = None, /, *, pause: bool = True, **options: Any)
         pause: If False, the call waits for the votes even in a graph with a checkpointer.
         **options: The options of `concordat_client.require_approval`. Functions such as `key` receive the tool's
             arguments by name, as JSON values. By default, `kind` is the tool's name, and each call of the model has its
-            own key. Always pass `key` for payments.
+            own key. Always pass `key` for payments. `repeat=True` only affects calls without a tool call id.
     """
     if tool is None:
         return functools.partial(require_approval, pause=pause, **options)
@@ -86,4 +87,6 @@ def require_approval(tool: Any = None, /, *, pause: bool = True, **options: Any)
     if isinstance(original, Tool) and original.args_schema is None:
         # LangChain recognizes a tool that takes one string by its class, so the wrapper needs an explicit schema.
         settings["args_schema"] = {"type": "object", "properties": original.args, "required": [*original.args]}
-    return ProtectedTool(**settings, original=original, gate=ToolGate({"kind": original.name, **options}), pause=pause)
+    return ProtectedTool(
+        **settings, original=original, gate=ToolGate(original, cast(ApprovalOptions, options)), pause=pause
+    )

@@ -8,18 +8,23 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from .. import StateError
-from .gate import ToolCall, ToolGate
+from ..actions.ticket_states import ticket_error
+from ..aio.call import AsyncCall
+from ..pools import SETUP
+from ..steps import run_blocking
+from .gate import ToolGate
+from .pauses import WaitingCall, waiting_calls_in
 from .tool import ProtectedTool
 
 
-def _waiting_calls(paused: Any, tools: Iterable[object]) -> list[tuple[ToolGate, ToolCall]]:
+def _waiting_calls(paused: Any, tools: Iterable[object]) -> list[tuple[ToolGate, WaitingCall]]:
     gates = {tool.name: tool.gate for tool in tools if isinstance(tool, ProtectedTool)}
     interrupts = paused.get("__interrupt__", ()) if isinstance(paused, Mapping) else getattr(paused, "interrupts", ())
-    calls = [call for each in interrupts if isinstance(each.value, dict) for call in each.value.get("concordat", ())]
+    calls = waiting_calls_in(interrupts)
     for name in (call["tool"] for call in calls):
         if name not in gates:
             raise TypeError(f"tools: has no protected tool named {name}; pass the tools that require_approval returned")
-    return [(gates[call["tool"]], ToolCall(call["id"], call["input"])) for call in calls]
+    return [(gates[call["tool"]], call) for call in calls]
 
 
 def _remaining(wait: float | None) -> Iterator[float | None]:
@@ -36,6 +41,8 @@ def _ignoring_refusal() -> Iterator[None]:
     try:
         yield
     except StateError as error:
+        if error.code == "STILL_RUNNING":
+            raise ticket_error("STILL_WAITING", error.message, error.ticket) from None
         if error.code in ("STILL_WAITING", "UNKNOWN_OUTCOME"):
             raise
 
@@ -57,7 +64,7 @@ def wait_for_votes(paused: Any, tools: Iterable[object], *, wait: float | None =
     calls = _waiting_calls(paused, tools)
     for (gate, call), left in zip(calls, _remaining(wait)):
         with _ignoring_refusal():
-            gate.request(call, left)
+            run_blocking(gate.wait(call, left))
     return bool(calls)
 
 
@@ -66,5 +73,5 @@ async def async_wait_for_votes(paused: Any, tools: Iterable[object], *, wait: fl
     calls = _waiting_calls(paused, tools)
     for (gate, call), left in zip(calls, _remaining(wait)):
         with _ignoring_refusal():
-            await gate.async_request(call, left)
+            await AsyncCall(SETUP).run(gate.wait(call, left))
     return bool(calls)

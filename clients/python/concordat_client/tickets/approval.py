@@ -1,54 +1,22 @@
-"""`tickets.await_approval`: requests a ticket, waits for its votes, and replaces it if it lapses."""
+"""`tickets.await_approval`, for which the key alone identifies the action."""
 
 from __future__ import annotations
 
 import functools
-import json
 from collections.abc import Callable
+from typing import TYPE_CHECKING
 
-from ..errors import SwarmError
+from ..actions.approval_loop import ApprovalLoop, LoopOptions, without_run
+from ..actions.approval_loop import OnWaiting as OnWaiting
+from ..actions.ticket_states import is_rejected, is_unused
 from ..scope import interruptible
 from ..state.errors import StateError
-from ..steps import Notify, Steps
+from ..steps import Steps
 from .answers import Ticket
 from .ticket_wait import TicketWait
 
-REJECTIONS = ("refused", "revoked")
-UNUSED = ("lapsed", "no_effect")
-RETRY_SECONDS = 1.0
-
-OnWaiting = Callable[[Ticket], object]
-
-
-def is_outage(failed: BaseException | None) -> bool:
-    """Returns whether the swarm did not respond or has no quorum, so that the same ticket call may succeed later."""
-    return isinstance(failed, SwarmError) and (
-        failed.is_retryable or failed.code in ("UNKNOWN_OUTCOME", "ENVELOPE_FULL")
-    )
-
-
-def _is_over_budget(ticket: Ticket) -> bool:
-    """Returns whether the approvers agreed, but the budget had too little left at the time."""
-    return ticket["state"] == "refused" and any(vote["approve"] for vote in ticket["votes"][-1:])
-
-
-def _with_reason(text: str, reason: str) -> str:
-    return f"{text}: {json.dumps(reason, ensure_ascii=False)}" if reason else text
-
-
-def _rejection(ticket: Ticket) -> StateError:
-    what = _with_reason(ticket["state"], ticket["reason"])
-    if ticket["state"] == "refused" and not _is_over_budget(ticket):
-        against = [vote for vote in ticket["votes"] if not vote["approve"]]
-        what = "rejected by " + " and ".join(
-            _with_reason(vote["name"] or vote["voter"], vote["reason"]) for vote in against
-        )
-    return StateError(409, "REJECTED", f"ticket {ticket['id']} was {what}. The action did not run.", {"ticket": ticket})
-
-
-def _still_waiting(ticket: Ticket) -> StateError:
-    message = f"ticket {ticket['id']} is waiting for approval, and the action has not run"
-    return StateError(408, "STILL_WAITING", f"{message}: repeat the same call to keep waiting", {"ticket": ticket})
+if TYPE_CHECKING:
+    from .client import Tickets
 
 
 def _current_ticket(request: Callable[..., Ticket]) -> Ticket:
@@ -57,35 +25,18 @@ def _current_ticket(request: Callable[..., Ticket]) -> Ticket:
         try:
             with interruptible():
                 ticket = request()
-            if ticket["state"] not in UNUSED and not _is_over_budget(ticket):
+            if not is_unused(ticket):
                 return ticket
         except StateError as refused:
-            if refused.code != "KEY_REUSED" or not refused.ticket or refused.ticket["state"] not in UNUSED + REJECTIONS:
+            other = refused.ticket
+            if refused.code != "KEY_REUSED" or not other or not (is_unused(other) or is_rejected(other)):
                 raise
-            ticket = refused.ticket
+            ticket = other
         request = functools.partial(request, again=ticket["id"])
 
 
-def approval(request: Callable[..., Ticket], waiting: TicketWait, on_waiting: OnWaiting | None) -> Steps[Ticket]:
-    """Returns the approved ticket. `request` is `Tickets.request` with the action's fields filled in.
-
-    The first request is not retried, so that a wrong address causes an error.
-    """
-    waiting.check_open()
-    ticket = _current_ticket(request)
-    announced = None
-    while ticket["state"] in ("asked", *UNUSED):
-        if on_waiting and announced != ticket["id"]:
-            yield Notify(functools.partial(on_waiting, ticket.copy()))
-        announced = ticket["id"]
-        if not waiting.left:
-            raise _still_waiting(ticket)
-        try:
-            ticket = (yield from waiting.until(ticket)) if ticket["state"] == "asked" else _current_ticket(request)
-        except SwarmError as failed:
-            if not is_outage(failed):
-                raise
-            yield from waiting.pause(RETRY_SECONDS)
-    if ticket["state"] in REJECTIONS:
-        raise _rejection(ticket)
-    return ticket
+def approval(
+    tickets: Tickets, request: Callable[..., Ticket], waiting: TicketWait, on_waiting: OnWaiting | None
+) -> Steps[Ticket]:
+    """Returns the approved ticket. `request` is `Tickets.request` with the action's fields filled in."""
+    return ApprovalLoop(tickets, LoopOptions(waiting, on_waiting)).run(lambda: _current_ticket(request), without_run)

@@ -98,7 +98,7 @@ class Tickets:
         Args:
             kind: The kind of action, such as "pay". It selects the policy.
             key: Your idempotency key for this action, such as "invoice-17".
-            arguments: The action's exact arguments, as a JSON value of at most 1 MiB.
+            arguments: The action's exact arguments, of at most 1 MiB as JSON. See `require_approval` for the types.
             resource: The object that the action affects, such as an account.
             purpose: An explanation for the approvers.
             cost_max: The most that the action may cost, as an integer in the budget's unit, such as cents.
@@ -205,8 +205,9 @@ class Tickets:
     ) -> Ticket:
         """Requests a ticket with the options of `request`, and returns it when it is granted or has been started.
 
-        The wait continues through outages. The call requests a new ticket after a lapse, after `no_effect`, and if the
-        action differs from the rejected one with the same key. `on_waiting` receives each ticket that waits for votes.
+        The wait continues through outages. The call requests a new ticket after a lapse, after `no_effect`, if the
+        approvers were replaced, and if the action differs from the rejected one with the same key. `on_waiting`
+        receives each ticket that waits for votes.
 
         Raises StateError: REJECTED with the approvers' reasons, STILL_WAITING after `wait` seconds (default: no limit)
         or when `stop` is set, and CLOSED if the client is closed.
@@ -215,7 +216,7 @@ class Tickets:
             pay(swarm.tickets.await_approval("pay", "invoice-17", payment, cost_max=1999), payment)
         """
         request = repeatable_request(self, kind, key, arguments, timeout, terms)
-        return run_blocking(approval(request, TicketWait(self._session(), wait, stop, timeout), on_waiting))
+        return run_blocking(approval(self, request, TicketWait(self._session(), wait, stop, timeout), on_waiting))
 
     def watch(
         self,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import collections
+import itertools
 import math
 import threading
 from collections.abc import Callable
@@ -12,19 +13,22 @@ from ..state.answers import Change
 from ..state.requests import TIMEOUT_SECONDS
 from ..steps import Signal
 
+# The changes of policies have keys like those of the tickets of this kind.
+POLICIES = "~policy"
+
 Poll = Callable[[str, str, int, float, float], tuple[int, list[Change]]]
 
 
 class Subscription:
     """Receives every change of one ticket after the revision `since`, until the watch ends with `failure`."""
 
-    def __init__(self, watch: _Watch, key: str) -> None:
+    def __init__(self, watch: _Watch, key: str, woken: Signal) -> None:
         self.watch = watch
         self.key = key
         self.since = watch.after
         self.changes: collections.deque[Change] = collections.deque()
         self.failure: Exception | None = None
-        self.woken = Signal()
+        self.woken = woken
 
 
 class _Watch:
@@ -46,15 +50,18 @@ class TicketFeed:
     def is_watching(self, kind: str) -> bool:
         return kind in self._watches
 
-    def subscribe(self, kind: str, number: int, after: int) -> Subscription:
-        """Subscribes to a ticket. If `since` is later than `after`, the caller must read the changes in between."""
+    def subscribe(self, kind: str, number: int | None, after: int, woken: Signal) -> Subscription:
+        """Subscribes to a ticket, or without a number to the whole kind.
+
+        If `since` is later than `after`, the caller must read the changes in between.
+        """
         with self._lock:
             watch = self._watches.get(kind)
             if watch is None:
                 watch = _Watch(kind, after)
                 threading.Thread(target=self._follow, args=(watch,), name="concordat-tickets", daemon=True).start()
                 self._watches[kind] = watch
-            subscription = Subscription(watch, f"{kind}/{number}")
+            subscription = Subscription(watch, kind if number is None else f"{kind}/{number}", woken)
             watch.subscriptions.setdefault(subscription.key, set()).add(subscription)
         return subscription
 
@@ -96,6 +103,7 @@ class TicketFeed:
         with self._lock:
             watch.after = max(watch.after, through)
             for change in changes:
-                for subscription in watch.subscriptions.get(change["key"], ()):
+                groups = (watch.subscriptions.get(key, ()) for key in (change["key"], watch.kind))
+                for subscription in itertools.chain(*groups):
                     subscription.changes.append(change)
                     subscription.woken.set()

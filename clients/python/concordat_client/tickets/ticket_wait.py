@@ -19,7 +19,7 @@ from ..state.turns import ROUND_PAUSE_SECONDS
 from ..steps import Pause, Signal, Steps
 from .answers import OPEN_STATES, TICKET_STATES, Ticket, TicketState
 from .arguments import id_of
-from .feed import Subscription
+from .feed import POLICIES, Subscription
 
 CHECK_SECONDS = 5.0
 
@@ -40,7 +40,7 @@ class TicketWait:
         self._session = session
         self._deadline = time.monotonic() + wait
         self._stop = stop
-        self._timeout = timeout
+        self.timeout = timeout
         self._is_shared = is_shared
         self._closings = session.closings
         # Called regularly during a pause. It raises an error if the wait can no longer succeed.
@@ -65,13 +65,25 @@ class TicketWait:
                 left = min(left, CHECK_SECONDS)
             yield Pause(min(left, CLOSED_POLL_SECONDS) if self._stop else left, signal)
 
-    def until(self, ticket: Ticket | int | str, states: Collection[TicketState] | None = None) -> Steps[Ticket]:
-        """Returns the ticket when it is final or in one of the states, or its latest state when the wait ends."""
+    def until(
+        self,
+        ticket: Ticket | int | str,
+        states: Collection[TicketState] | None = None,
+        is_stuck: Callable[[Ticket], bool] | None = None,
+    ) -> Steps[Ticket]:
+        """Returns the ticket when it is final or in one of the states, or its latest state when the wait ends.
+
+        `is_stuck` receives the ticket after it or a policy may have changed. If it returns True, the wait ends.
+        """
+        self._is_stuck = is_stuck
+        self._is_abandoned = False
         number = id_of(ticket, "kind", "state", "revision")
         self._states = TICKET_STATES[1:] if states is None else [states] if isinstance(states, str) else states
         for state in self._states:
             check_choice("until", state, *TICKET_STATES)
         self._ticket, self._after = (ticket, ticket["revision"]) if isinstance(ticket, Mapping) else self._read(number)
+        self._checked = self._ticket["revision"]
+        self._checked_ticket = self._ticket
         self._key = f"{self._ticket['kind']}/{number}"
         while not self._is_over() and not (self._stop and self._stop.is_set()):
             try:
@@ -85,11 +97,12 @@ class TicketWait:
         return self._ticket
 
     def _is_over(self) -> bool:
-        return self._ticket["state"] in self._states or self._ticket["state"] not in OPEN_STATES
+        state = self._ticket["state"]
+        return self._is_abandoned or state in self._states or state not in OPEN_STATES
 
     def _read(self, number: int) -> tuple[Ticket, int]:
         with interruptible():
-            response = self._session.run(request_of("get_ticket", ticket=number), self._timeout)
+            response = self._session.run(request_of("get_ticket", ticket=number), self.timeout)
         return response["ticket"], response["revision"]
 
     def _follow(self) -> Steps[None]:
@@ -101,19 +114,37 @@ class TicketWait:
             # Start the shared watch at a recent revision. The ticket's last change may be days old.
             self._poll(0)
         with contextlib.ExitStack() as stack:
-            subscription = feed.subscribe(self._ticket["kind"], self._ticket["id"], self._after)
+            subscription = feed.subscribe(self._ticket["kind"], self._ticket["id"], self._after, Signal())
             stack.callback(feed.unsubscribe, subscription)
+            policies = None
+            if self._is_stuck:
+                policies = feed.subscribe(POLICIES, None, max(self._after, subscription.since), subscription.woken)
+                stack.callback(feed.unsubscribe, policies)
             while not self._is_over() and self.left:
-                if self._after >= subscription.since:
+                if policies and self._is_stuck and self._has_changed(policies):
+                    self._is_abandoned = self._is_stuck(self._ticket)
+                elif self._after >= subscription.since:
                     yield from self._receive(subscription)
                 elif not self._poll(0):
                     yield from self.pause(ROUND_PAUSE_SECONDS)
+
+    def _has_changed(self, policies: Subscription) -> bool:
+        """Returns whether the ticket or a policy may have changed since the last check."""
+        if policies.failure:
+            raise copy.copy(policies.failure)
+        revision = max(self._checked, policies.since)
+        while policies.changes:
+            revision = max(revision, policies.changes.popleft()["revision"])
+        has_changed = revision > self._checked or self._ticket is not self._checked_ticket
+        self._checked = revision
+        self._checked_ticket = self._ticket
+        return has_changed
 
     def _poll(self, wait: float) -> bool:
         """Reads this ticket's changes, and returns whether the response had a later revision."""
         after = self._after
         with interruptible():
-            self._after, changes = self._session.poll("tickets", self._key, after, wait, min(self._timeout, self.left))
+            self._after, changes = self._session.poll("tickets", self._key, after, wait, min(self.timeout, self.left))
         for change in changes:
             self._apply(change)
         return self._after > after

@@ -1,0 +1,91 @@
+"""What the swarm and the store know about the runs of one call's action, and of equal actions."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from ..state.errors import StateError
+from ..tickets.answers import Ticket
+from ..tickets.attempt import SETTLED, TicketedResult, result_of_ended
+from ..tickets.client import Tickets
+from ..tickets.outcomes import no_effect
+from ..tickets.store_access import StoreAccess
+from ..tickets.stores import TicketRecord, TicketStore
+from .action_call import ActionCall
+from .advice import Advice
+from .equal_tickets import equal_tickets
+from .ticket_states import has_run, is_unfinished, is_unused, still_running, ticket_error
+
+INTERRUPTED = {"outcome": "unsure", "reason": "the effect was interrupted"}
+
+
+class EarlierRuns(NamedTuple):
+    tickets: Tickets
+    call: ActionCall
+    store: TicketStore | None
+    advice: Advice
+    timeout: float
+
+    def is_started_here(self, ticket: Ticket) -> bool:
+        return self.store is not None and (ticket["executor"], ticket["store"]) == (self.tickets.id, self.store.id)
+
+    def record_of(self, ticket: Ticket) -> TicketRecord:
+        if self.store is None or self.store.id != ticket["store"]:
+            return None
+        access = StoreAccess(self.store, self.tickets.origin_id, ticket["id"], self.timeout, 0)
+        record = access.inspect(ticket)
+        if record is not None or not has_run(ticket):
+            return record
+        # A user's own store may lack `inspect`. This record also keeps a stalled call from running a settled ticket.
+        return access.once(ticket, lambda _: no_effect(SETTLED))
+
+    def check_equal(self, key: str, with_latest: bool) -> list[Ticket]:
+        """Returns the equal tickets under other keys. Raises UNSURE or STILL_RUNNING if one of them blocks the call."""
+        call = self.call
+        checked = []
+        for ticket in equal_tickets(self.tickets, call, self.timeout, with_latest):
+            # With keys of their own, users declare that equal calls are different actions.
+            blocks = is_unfinished(ticket) and (call.keyed_by != "user" or ticket["key"] == call.default_key)
+            if ticket["key"] != key:
+                checked.append(self.require_ended(ticket) if blocks else ticket)
+        return [ticket for ticket in checked if not is_unused(ticket)]
+
+    def require_ended(self, ticket: Ticket) -> Ticket:
+        """Reports what the store knows about a ticket that another call has started, and returns the ticket.
+
+        Raises UNSURE or STILL_RUNNING unless it has then ended. Deliberate repeats may run side by side.
+        """
+        record = self.record_of(ticket)
+        if record == "running":
+            if self.call.keyed_by == "call":
+                return ticket
+            raise still_running(ticket)
+        if record is not None and self.is_started_here(ticket):
+            ticket = self.report(ticket, INTERRUPTED if isinstance(record, str) else record)
+        if is_unfinished(ticket):
+            raise self.unfinished(ticket)
+        return ticket
+
+    def unfinished(self, ticket: Ticket) -> StateError:
+        return self.unsure(ticket) if ticket["state"] == "unsure" else still_running(ticket)
+
+    def unsure(self, ticket: Ticket) -> StateError:
+        summary = f"ticket {ticket['id']} is unsure ({ticket['reason'] or 'its run was interrupted'})"
+        message = f"{summary}: this action may have had an effect, so it is not retried. {self.advice.settle(ticket)}"
+        return ticket_error("UNSURE", message, ticket)
+
+    def result_of(self, ticket: Ticket) -> TicketedResult:
+        """Returns the result of the call's ticket, which is `done`. Raises FAILED if the ticket is `failed`."""
+        # Another client may be another tenant, unless the user's key says that this is the same action.
+        may_read = ticket["executor"] == self.tickets.id or self.call.keyed_by == "user"
+        return result_of_ended(ticket, self.record_of(ticket) if may_read else None)
+
+    def report(self, ticket: Ticket, end: Mapping[str, Any]) -> Ticket:
+        fields: Any = {field: end.get(field) for field in ("outcome", "cost", "result", "reason")}
+        try:
+            return self.tickets.finish(ticket, **fields, timeout=self.timeout)
+        except StateError as refused:
+            if refused.code != "WRONG_STATE":
+                raise
+            return refused.ticket or ticket

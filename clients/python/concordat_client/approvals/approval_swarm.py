@@ -1,0 +1,90 @@
+"""The swarm and the store, as one call of a protected function or tool uses them."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from collections.abc import Callable
+from pathlib import Path
+
+from ..actions.action_call import ActionCall
+from ..actions.advice import Advice
+from ..actions.approval_loop import LoopOptions
+from ..actions.run_action import ActionOptions, approve_action, run_action
+from ..actions.store_executor import StoreExecutor
+from ..aio.swarm import AsyncSwarm
+from ..state.errors import StateError
+from ..state.requests import TIMEOUT_SECONDS
+from ..steps import Steps
+from ..swarm import Swarm
+from ..tickets.answers import Ticket
+from ..tickets.attempt import TicketedResult
+from ..tickets.files import file_store
+from ..tickets.ticket_wait import TicketWait
+from .local_swarm import LocalSwarm, local_swarm, user_folder
+from .options import ApprovalOptions, without_transaction
+from .recent_calls import notify_once
+
+
+class ApprovalSwarm:
+    def __init__(self, options: ApprovalOptions) -> None:
+        self._options = options
+        self._local: LocalSwarm | None = None
+        swarm = options.get("swarm")
+        if isinstance(swarm, AsyncSwarm):
+            swarm = swarm.blocking
+        elif not isinstance(swarm, Swarm):
+            self._local = local_swarm(swarm)
+            swarm = self._local.client
+        self.tickets = swarm.tickets
+        self.pool = swarm._session.pools.approvals
+        timeout = options.get("timeout")
+        self.timeout = TIMEOUT_SECONDS if timeout is None else timeout
+        self._waiting = TicketWait(swarm._session, options.get("wait"), None, self.timeout)
+        self._waiting.check_swarm = self._local.check_present if self._local else None
+
+    def request(self, call: ActionCall) -> Steps[Ticket]:
+        return approve_action(self.tickets, call, self._action_options(waits_for_votes=True))
+
+    def run(
+        self, call: ActionCall, effect: Callable[[], object], waits_for_votes: bool = True
+    ) -> Steps[TicketedResult]:
+        store = self._options.get("store") or self._default_store()
+        opened = file_store(store) if isinstance(store, (str, os.PathLike)) else without_transaction(store)
+        return run_action(self.tickets, call, StoreExecutor(opened, effect), self._action_options(waits_for_votes))
+
+    def warn(self, message: str) -> None:
+        notify_once(self.tickets.swarm_id, message)
+
+    def warn_of_default_key(self, problem: str) -> None:
+        if self._options.get("key") is None and self._options.get("repeat") is None:
+            self.warn(
+                f"{problem}: set the option `key` to name the action, `repeat=True` to run each call, "
+                "or `repeat=False` to keep this default"
+            )
+
+    def _default_store(self) -> Path:
+        return self._local.store_folder if self._local else user_folder("XDG_STATE_HOME", ".local/state") / "tickets"
+
+    def _action_options(self, waits_for_votes: bool) -> ActionOptions:
+        local = self._local
+        on_waiting = self._options.get("on_waiting") or self._announce
+        loop = LoopOptions(self._waiting, on_waiting, self._announce_obstacle, waits_for_votes)
+        advice = Advice(self.tickets.id, local.folder, local.key_file) if local else Advice(self.tickets.id)
+        return ActionOptions(loop, advice, self.warn, local.ensure_policy if local else None)
+
+    def _announce(self, ticket: Ticket) -> None:
+        command = f"concordat ticket vote {ticket['id']} approve"
+        page = os.environ.get("CONCORDAT_PAGE_URL", "").strip() or (self._local.servers[0] if self._local else "")
+        link = f"{page.partition('#')[0].rstrip('/')}/#ticket={ticket['id']}"
+        if self._local and self._options.get("swarm"):
+            command += f" --swarm {shlex.quote(str(self._local.folder))}"
+        how = f"run `{command}`" + (f", or open {link}" if page else "")
+        self.warn(f"ticket {ticket['id']} ({ticket['kind']}) is waiting for approval: {how}")
+
+    def _announce_obstacle(self, error: StateError) -> None:
+        if error.code == "STILL_RUNNING" and error.ticket:
+            summary = f"a call of {error.ticket['kind']} is waiting for ticket {error.ticket['id']}"
+            self.warn(f"{summary}, under which the same action has started")
+        else:
+            self.warn(f"a call is waiting, and will try again: {error.message}")

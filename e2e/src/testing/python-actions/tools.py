@@ -1,0 +1,134 @@
+"""Tests which tool calls of LangGraph are the same action."""
+
+import asyncio
+import uuid
+from datetime import datetime
+from decimal import Decimal
+from typing import Annotated
+
+from concordat_client.langgraph import require_approval, wait_for_votes
+from langchain_core.messages import AIMessage
+from langchain_core.runnables import RunnableConfig
+from langchain_core.tools import InjectedToolArg, tool
+from langgraph.checkpoint.memory import InMemorySaver
+from langgraph.graph import START, MessagesState, StateGraph
+from langgraph.prebuilt import ToolNode
+from pydantic import BaseModel, Field
+from scene import Scene
+
+RANDOM_ID = "call_9fKq2LmX7tRb41Zc"
+
+
+class Order(BaseModel):
+    amount: Decimal
+    account: str = Field(exclude=True)
+    id: uuid.UUID = Field(default_factory=uuid.uuid4, alias="orderId")
+
+
+class OrderInput(BaseModel):
+    order: Order
+    at: datetime = Field(default_factory=datetime.now)
+
+
+def thread(name, **fields):
+    return {"configurable": {"thread_id": name, **fields}}
+
+
+def graph_of(node, saver=None):
+    return StateGraph(MessagesState).add_node("node", node).add_edge(START, "node").compile(saver)
+
+
+def reply(result):
+    return result["messages"][-1].content
+
+
+class Tools(Scene):
+    def protect(self, function, schema=None, **options):
+        original = tool(self.kind, description="Acts.", args_schema=schema)(function)
+        return require_approval(original, **{**self.options, **options})
+
+    def export(self):
+        def export(config: RunnableConfig):
+            self.ran.append(config["configurable"].get("user_id"))
+            return f"data of {self.ran[-1]}"
+
+        return self.protect(export)
+
+    def call(self, call_id="call_0", **arguments):
+        return {"type": "tool_call", "id": call_id, "name": self.kind, "args": arguments}
+
+    def turn(self, call_id="call_0", **arguments):
+        return {"messages": [AIMessage("", tool_calls=[self.call(call_id, **arguments)])]}
+
+    def test_another_thread_with_the_same_call_id_gets_neither_the_approval_nor_the_result(self):
+        graph = graph_of(ToolNode([self.export()]), InMemorySaver())
+        configs = {user: thread(user, user_id=user) for user in ("ann", "bob")}
+        for call_id in "call_0", RANDOM_ID:
+            for config in configs.values():
+                self.assertIn("__interrupt__", graph.invoke(self.turn(call_id), config))
+                self.approve()
+            for user, config in configs.items():
+                self.assertEqual(reply(graph.invoke(None, config)), f"data of {user}")
+
+    def test_a_later_turn_with_the_same_call_id_runs_but_a_fork_does_not(self):
+        self.policy(rule=0)
+        graph = graph_of(ToolNode([self.export()]), InMemorySaver())
+        for _ in range(2):
+            graph.invoke(self.turn(), thread("a"))
+        before = next(each for each in graph.get_state_history(thread("a")) if each.next == ("node",))
+        fork = graph.update_state(before.config, {"messages": []}, as_node=START)
+        self.assertIn("has already run", reply(graph.invoke(None, fork)))
+        self.assert_states("done", "done")
+
+    def test_outside_a_graph_the_config_and_injected_arguments_tell_users_apart(self):
+        def balance(year: int, user: Annotated[str, InjectedToolArg]):
+            self.ran.append(user)
+
+        self.policy(rule=0)
+        for number, user in enumerate(["ann", "bob", "ann"]):
+            self.export().invoke(self.call(), {"configurable": {"user_id": user, "request_id": number}})
+            self.protect(balance).invoke(self.call(year=2026, user=user))
+        self.assertEqual(self.ran, ["ann", "ann", "bob", "bob"])
+
+    def test_a_resumed_tool_runs_with_the_generated_values_that_the_approver_saw(self):
+        for key in None, "order-1", lambda order, at: order["orderId"]:
+            tools = [self.protect(lambda order, at: self.ran.append((order, at)), OrderInput, key=key)]
+            graph = graph_of(ToolNode(tools), InMemorySaver())
+            paused = graph.invoke(self.turn(order={"amount": "1.50", "account": "bob"}), thread("a"))
+            seen = self.approve()
+            self.assertTrue(wait_for_votes(paused, tools))
+            asyncio.run(graph.ainvoke(None, thread("a")))
+            self.assertEqual(self.ran.pop(), (Order(**seen["order"]), datetime.fromisoformat(seen["at"])))
+        self.assert_states("done", "done", "done")
+
+    def test_another_tool_with_the_same_name_does_not_use_the_approval(self):
+        archive = self.protect(lambda: "archived", kind=None)
+        erase = self.protect(lambda: "erased", kind=None)
+        for call in self.call(), self.call(RANDOM_ID):
+            self.assertRegex(archive.invoke(call).content, "^STILL_WAITING")
+            self.approve()
+            self.assertRegex(erase.invoke(call).content, "^KEY_REUSED")
+            self.assertEqual(archive.invoke(call).content, "archived")
+
+    def test_a_paused_subgraph_keeps_its_ticket_after_its_tool_and_context_have_changed(self):
+        saver = InMemorySaver()
+        old = graph_of(graph_of(ToolNode([self.protect(lambda: "old", kind=None)])), saver)
+        new = graph_of(graph_of(ToolNode([self.protect(lambda: "new", kind=None)])), saver)
+        for name, resume in ("a", new.invoke), ("b", lambda *given: asyncio.run(new.ainvoke(*given))):
+            old.invoke(self.turn(RANDOM_ID), thread(name, user_id="ann"))
+            self.approve()
+            self.assertEqual(reply(resume(None, thread(name))), "new")
+
+    def test_deliberate_repeats_in_a_node_run_once_each_although_the_node_is_replayed(self):
+        switch = self.protect(lambda value: self.ran.append(value), repeat=True)
+
+        def node(_):
+            for value in "on", "off", "on":
+                switch.invoke({"value": value})
+
+        graph = graph_of(node, InMemorySaver())
+        graph.invoke({"messages": []}, thread("a"))
+        for _ in range(3):
+            self.approve()
+            graph.invoke(None, thread("a"))
+        self.assertEqual(self.ran, ["on", "off", "on"])
