@@ -18,7 +18,7 @@ export const PROTECTED_FUNCTIONS = [
     name: 'approved-call-gets-a-random-key',
     section: '15',
     rule: 'Identical calls of a protected function share one ticket.',
-    patches: [patch('client/approvals/require-approval', '`call/${actionDigest(action)}`', '`call/${Math.random()}`')],
+    patches: [patch('client/approvals/describe-call', ': defaultKey(action)', ': randomUUID()')],
     killers: [
       test(
         'client/approvals/require-approval',
@@ -48,7 +48,9 @@ export const PROTECTED_FUNCTIONS = [
     name: 'approved-call-in-a-database-store',
     section: '15',
     rule: 'A protected function cannot use a store that runs it again after a rollback.',
-    patches: [patch('client/approvals/approval-options', 'store?.rollsBack !== false', 'false')],
+    patches: [
+      patch('client/approvals/approval-options', '(store?.withoutTransaction ?? store)?.rollsBack !== false', 'false'),
+    ],
     killers: [
       test(
         'client/approvals/require-approval',
@@ -60,14 +62,14 @@ export const PROTECTED_FUNCTIONS = [
     name: 'approved-call-runs-after-abort',
     section: '15',
     rule: 'A protected function does not begin after its caller has aborted.',
-    patches: [patch('client/approvals/run-approved', 'this.options.signal?.aborted === true', 'false')],
+    patches: [patch('client/actions/store-executor', 'signal?.aborted === true', 'false')],
     killers: [test('client/approvals/require-approval', 'does not run after the caller has aborted')],
   },
   {
     name: 'approved-call-retries-its-effect',
     section: '15',
     rule: 'One call runs a protected function at most once.',
-    patches: [patch('client/approvals/run-approved', ' || this.hasRun ||', ' ||')],
+    patches: [patch('client/actions/store-executor', ' && !own.hasRun', '')],
     killers: [
       test(
         'client/approvals/require-approval',
@@ -80,11 +82,7 @@ export const PROTECTED_FUNCTIONS = [
     section: '15',
     rule: 'An identical call does not replace a rejected ticket.',
     patches: [
-      patch(
-        'client/tickets/await-approval',
-        '!UNUSED.includes(ticket.state) && !isOverBudget(ticket)',
-        "!UNUSED.includes(ticket.state) && ticket.state !== 'refused'",
-      ),
+      patch('client/tickets/await-approval', '!isUnused(ticket)', "!isUnused(ticket) && ticket.state !== 'refused'"),
     ],
     killers: [
       test(
@@ -101,7 +99,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/tickets/await-approval',
-        'shares one watch among 100 calls, gives each its own ticket, and then ends the watch',
+        'shares its watches among 100 calls, gives each its own ticket, and then ends the watches',
       ),
     ],
   },

@@ -108,3 +108,4 @@ export {
   verifyKeepAlive,
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
+export { tally } from './tickets/tally';

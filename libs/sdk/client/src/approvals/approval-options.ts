@@ -1,4 +1,4 @@
-import { endOfWait } from '../tickets/await-approval';
+import { endOfWait } from '../actions/approval-loop';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
 import type { AwaitApprovalOptions } from '../tickets/types';
@@ -8,14 +8,22 @@ export type PerCall<Arguments extends unknown[], Value> = Value | ((...args: Arg
 
 /** The options of `requireApproval`. */
 export interface RequireApprovalOptions<Arguments extends unknown[]> extends AwaitApprovalOptions {
-  /** The kind of ticket, which selects the policy. Each function needs its own kind. Default: the function's name. */
+  /**
+   * The kind of ticket, which selects the policy. Each function needs its own kind. Default: the function's name. Its
+   * tickets are then bound to its source text, and another version of the function cannot use them.
+   */
   readonly kind?: string | undefined;
   /**
    * The idempotency key, such as `invoice-17`. The function runs at most once per key. Default: a digest of the
    * arguments, so that an identical call returns the stored result.
    */
   readonly key?: PerCall<Arguments, string> | undefined;
-  /** The amount to charge to the policy's budget, as an integer: count money in cents. Default: 0. */
+  /**
+   * If true, each call is a new action with its own approval, so that "on", "off", "on" ends with "on". It excludes
+   * `key`. False selects the default key without a warning.
+   */
+  readonly repeat?: boolean | undefined;
+  /** The amount to charge to the policy's budget, as an integer: count money in cents. Default: 0, with a warning. */
   readonly cost?: PerCall<Arguments, number> | undefined;
   /** The object that the action affects, such as an account. */
   readonly resource?: PerCall<Arguments, string> | undefined;
@@ -29,14 +37,14 @@ export interface RequireApprovalOptions<Arguments extends unknown[]> extends Awa
    */
   readonly swarm?: { readonly tickets: SwarmTickets } | string | undefined;
   /**
-   * The directory or `fileStore` that records the runs and their results. Default: a directory in the local swarm's
-   * directory, or with a client `~/.local/state/concordat/tickets`.
+   * The directory, `fileStore` or `postgresStore` that records the runs and their results. Default: a directory in the
+   * local swarm's directory, or with a client `~/.local/state/concordat/tickets`.
    */
-  readonly store?: TicketStore | string | undefined;
+  readonly store?: TicketStore<unknown> | string | undefined;
 }
 
 const NAMES: readonly string[] = [
-  ...['kind', 'key', 'cost', 'resource', 'purpose', 'again'],
+  ...['kind', 'key', 'repeat', 'cost', 'resource', 'purpose', 'again'],
   ...['swarm', 'store', 'waitMs', 'timeoutMs', 'signal', 'onWaiting'],
 ];
 
@@ -51,6 +59,9 @@ export function checkOptions<Arguments extends unknown[]>(
     throw new TypeError(
       `kind: must be 1 to 64 letters, digits or _ . : -, not ${JSON.stringify(kind)}; pass an option such as { kind: 'pay' }`,
     );
+  if (!['boolean', 'undefined'].includes(typeof options.repeat)) throw new TypeError('repeat: must be true or false');
+  if (options.repeat === true && options.key !== undefined)
+    throw new TypeError('repeat: makes each call a new action, so it cannot be combined with `key`');
   endOfWait(options.waitMs);
   const { swarm, store } = options as {
     swarm?: { tickets?: SwarmTickets } | null;
@@ -58,9 +69,9 @@ export function checkOptions<Arguments extends unknown[]>(
   };
   if (typeof swarm === 'object' && swarm?.tickets?.id === undefined)
     throw new TypeError('swarm: must be a directory, or the result of `await connect({ servers, genesis, keyFile })`');
-  if (typeof store === 'object' && store?.rollsBack !== false)
+  if (typeof store === 'object' && (store?.withoutTransaction ?? store)?.rollsBack !== false)
     throw new TypeError(
-      'store: must be a directory or the result of `await fileStore(directory)`. A database store would run the ' +
-        'function again after a rollback: use it with `tickets.awaitApproval` and `withTicket`',
+      'store: must be a directory, `await fileStore(directory)` or `await postgresStore(pool)`. Another database ' +
+        'store would run the function again after a rollback: use it with `tickets.awaitApproval` and `withTicket`',
     );
 }

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { normalizeText, shellWord } from '@concordat/protocol';
+import type { CommandOf } from '../actions/action-call';
 import { connect } from '../swarm/connect';
 import { SwarmError } from '../swarm/errors';
 import type { SwarmClient } from '../swarm/swarm-client';
@@ -21,6 +22,7 @@ export interface ApprovalSwarm {
   readonly gone?: AbortSignal;
   /** Returns the instruction that tells the user how to approve a ticket. */
   readonly howToVote: (id: number) => string;
+  readonly command: CommandOf;
 }
 
 /** Prints a message on standard error, because standard output belongs to the program. */
@@ -30,6 +32,15 @@ function voteInstruction(id: number, selector = '', member = ''): string {
   const page = normalizeText(process.env['CONCORDAT_PAGE_URL'] ?? '') || member;
   return `run \`concordat ticket vote ${id} approve${selector}\`${page && `, or open ${ticketLink(page, id)}`}`;
 }
+
+/** Without a local swarm, the command selects the user's current context, and the client's key file is unknown. */
+const commandOf =
+  (local?: LocalConnection): CommandOf =>
+  (words, signer) => {
+    const signature = signer === 'operator' ? ['--as-operator'] : local && ['--key', local.keyFile];
+    const selector = local === undefined ? [] : ['--swarm', local.swarm.folder];
+    return signature && ['concordat', ...words, ...signature, ...selector].map((word) => shellWord(word)).join(' ');
+  };
 
 function userStoreFolder(): string {
   const named = process.env['XDG_STATE_HOME'] ?? '';
@@ -53,6 +64,7 @@ function isGone({ folder, genesis, servers }: LocalSwarm): boolean {
 class LocalConnection {
   calls = 0;
   readonly client: Promise<SwarmClient>;
+  readonly keyFile: string;
   readonly storeFolder: string;
   readonly gone = new AbortController();
   private readonly timer: NodeJS.Timeout;
@@ -60,6 +72,7 @@ class LocalConnection {
 
   constructor(readonly swarm: LocalSwarm) {
     const { keyFile, storeFolder } = localIdentity(swarm, 'functions');
+    this.keyFile = keyFile;
     this.storeFolder = storeFolder;
     this.client = connect({ servers: swarm.servers, genesis: swarm.genesis, keyFile });
     const message = `the swarm in ${swarm.folder} was replaced or has moved to other ports during this call: a new call will use it`;
@@ -103,6 +116,7 @@ async function withLocalSwarm<T>(path: string | undefined, use: (swarm: Approval
       gone: connection.gone.signal,
       ensurePolicy: (kind) => connection.ensurePolicy(kind),
       howToVote: (id) => voteInstruction(id, selector, connection.swarm.servers[0]),
+      command: commandOf(connection),
     });
   } finally {
     if (--connection.calls === 0) {
@@ -118,5 +132,10 @@ export function withApprovalSwarm<T>(
   use: (swarm: ApprovalSwarm) => Promise<T>,
 ): Promise<T> {
   if (typeof swarm !== 'object') return withLocalSwarm(swarm, use);
-  return use({ tickets: swarm.tickets, storeFolder: userStoreFolder, howToVote: voteInstruction });
+  return use({
+    tickets: swarm.tickets,
+    storeFolder: userStoreFolder,
+    howToVote: voteInstruction,
+    command: commandOf(),
+  });
 }

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureKeyFile, nativeHash, readKeyFile, userKeyFile } from '@concordat/crypto';
 import { clientId, DAY_MS, genesisFromJson, type SignatureScheme } from '@concordat/protocol';
+import type { CommandOf } from '../actions/action-call';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { connect } from '../swarm/connect';
@@ -55,16 +56,19 @@ export async function ensureLocalPolicy(
 }
 
 /** Returns the command with which operators let the client `id` request and execute tickets of a kind. */
-export const policyCommand = (kind: string, id: string): string =>
-  `concordat ticket policy set ${kind} --requester ${id} --executor ${id} --approver APPROVER_ID --life ${LIFE_DAYS}d`;
+export function policyCommand(kind: string, id: string, command?: CommandOf): string {
+  const words = `ticket policy set ${kind} --requester ${id} --executor ${id} --approver APPROVER_ID --life ${LIFE_DAYS}d`;
+  // This command always signs as an operator, and has no flag for that.
+  return command?.(words.split(' '), 'operator')?.replace(' --as-operator', '') ?? `concordat ${words}`;
+}
 
 /** Adds what operators must do to a `NO_POLICY` or `NOT_PERMITTED` error. Returns any other error unchanged. */
-export function withPolicyAdvice(thrown: unknown, kind: string, id: string): unknown {
+export function withPolicyAdvice(thrown: unknown, kind: string, id: string, command?: CommandOf): unknown {
   if (!hasCode(thrown, 'NO_POLICY') && !hasCode(thrown, 'NOT_PERMITTED')) return thrown;
   const { code, message, ticket } = thrown as StateError;
   const advice =
     code === 'NO_POLICY'
-      ? `The swarm's operators must run \`${policyCommand(kind, id)}\``
+      ? `The swarm's operators must run \`${policyCommand(kind, id, command)}\`, with the client id of an approver in place of APPROVER_ID`
       : `The policy must list ${id} as a requester and an executor, and other clients as approvers: the swarm's operators change it with \`concordat ticket policy set\``;
   return new StateError(code, `${message.replace(/\.$/, '')}. ${advice}`, { ...(ticket && { ticket }) });
 }

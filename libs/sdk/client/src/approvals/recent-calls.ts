@@ -1,6 +1,7 @@
 import { RecentCache } from '@concordat/crypto';
 import type { TicketRequest } from '../tickets/types';
 import type { RequireApprovalOptions } from './approval-options';
+import { notify } from './approval-swarm';
 
 const ENTRIES_MAX = 10_000;
 
@@ -8,7 +9,7 @@ const sources = new RecentCache<string>(ENTRIES_MAX);
 const receivers = new RecentCache<WeakRef<object>>(ENTRIES_MAX);
 const announced = new RecentCache<true>(ENTRIES_MAX);
 
-/** What a call runs. A ticket shows neither of these values. */
+/** What a call runs. */
 export interface Callee {
   /** The function's source text, which stays the same if a program creates the function again for each call. */
   readonly source: string;
@@ -43,10 +44,9 @@ export function checkSameCallee<Arguments extends unknown[]>(
   receivers.set(action, first);
 }
 
-/** Returns true the first time that it receives a ticket. A program that polls or resumes waits for it several times. */
-export function isFirstWait(swarmId: string | undefined, id: number): boolean {
-  const ticket = JSON.stringify([swarmId, id]);
-  if (announced.get(ticket)) return false;
-  announced.set(ticket, true);
-  return true;
+/** Prints a message unless it was printed recently. A program that polls or resumes would repeat it. */
+export function notifyOnce(swarmId: string | undefined, message: string): void {
+  const name = JSON.stringify([swarmId, message]);
+  if (!announced.get(name)) notify(message);
+  announced.set(name, true);
 }

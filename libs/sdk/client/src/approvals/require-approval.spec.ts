@@ -25,7 +25,14 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const base = () => ({ kind: 'pay', swarm: scene.payer, store: folder, onWaiting: scene.approve });
+const base = () => ({
+  kind: 'pay',
+  swarm: scene.payer,
+  store: folder,
+  repeat: false,
+  cost: 0,
+  onWaiting: scene.approve,
+});
 const pay = (options: RequireApprovalOptions<[Payment]> = {}) => requireApproval(effect, { ...base(), ...options });
 
 describe('a function wrapped by requireApproval', () => {
@@ -150,7 +157,7 @@ describe('a function wrapped by requireApproval', () => {
 
   it('waits, up to its wait limit, for an exclusive resource that another ticket is using', async () => {
     scene.policy({ exclusive: true });
-    const exclusive = pay({ resource: 'account' });
+    const exclusive = pay({ resource: 'account', key: 'own' });
     const other = await start(await exclusive.with({ key: 'other' }).request(PAYMENT));
     await exclusive.request(PAYMENT);
     await expect(exclusive.with({ waitMs: 0 })(PAYMENT)).rejects.toMatchObject({ code: 'RESOURCE_BUSY' });

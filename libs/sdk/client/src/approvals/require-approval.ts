@@ -1,16 +1,18 @@
 import { isGeneratorFunction } from 'node:util/types';
 import type { Ticket } from '@concordat/shared-state';
-import { hasCode, invalid } from '../state/state-error';
+import type { ActionCall, ActionOptions } from '../actions/action-call';
+import { approveAction, runAction } from '../actions/run-action';
+import { storeExecutor } from '../actions/store-executor';
 import { underAny } from '../swarm/waiting';
 import { fileStore } from '../tickets/file-store';
-import { actionDigest, argumentsText } from '../tickets/swarm-tickets';
-import type { AwaitApprovalOptions, TicketRequest } from '../tickets/types';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
+import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketedResult } from '../tickets/with-ticket';
-import { checkOptions, type PerCall, type RequireApprovalOptions } from './approval-options';
+import { checkOptions, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
-import { withPolicyAdvice } from './local-setup';
-import { checkSameCallee, isFirstWait } from './recent-calls';
-import { runApproved } from './run-approved';
+import { checkIntended, describeCall } from './describe-call';
+import { callingFile, functionCaller } from './function-identity';
+import { checkSameCallee, notifyOnce } from './recent-calls';
 
 /** The function that {@link requireApproval} returns. */
 export interface ProtectedFunction<Arguments extends unknown[], Result> {
@@ -24,64 +26,108 @@ export interface ProtectedFunction<Arguments extends unknown[], Result> {
   readonly with: (options: RequireApprovalOptions<Arguments>) => ProtectedFunction<Arguments, Result>;
 }
 
-const isRecord = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);
+/** The option with which an adapter replaces the wrapper's own choice of what identifies a call. */
+const IDENTITY = Symbol.for('concordat.identity');
 
-/**
- * Returns the ticket request for a call, and a function that returns new copies of the call's arguments. The caller can
- * modify the originals during the wait, and the function must still receive what the approvers saw.
- */
-function describeCall<Arguments extends unknown[]>(
-  kind: string,
-  options: RequireApprovalOptions<Arguments>,
-  given: Arguments,
-): { readonly request: TicketRequest; readonly copy: () => Arguments } {
-  const args = [...given];
-  while (args.length > 0 && args.at(-1) === undefined) args.pop();
-  const isSingle = args.length === 1 && isRecord(args[0]);
-  const text = argumentsText(isSingle ? args[0] : args);
-  const copy = (): Arguments => JSON.parse(isSingle ? `[${text}]` : text) as Arguments;
-  const valueOf = <T extends string | number>(
-    name: string,
-    option?: PerCall<Arguments, T | undefined>,
-  ): T | undefined => {
-    const value = typeof option === 'function' ? option(...copy()) : option;
-    if (option === undefined || typeof value === (name === 'cost' ? 'number' : 'string')) return value;
-    throw invalid(name, `must be a ${name === 'cost' ? 'number' : 'string'}, not ${typeof value}`);
-  };
-  const action = { kind, resource: valueOf('resource', options.resource), arguments: JSON.parse(text) as unknown };
-  const request = {
-    ...action,
-    key: valueOf('key', options.key) ?? `call/${actionDigest(action)}`,
-    costMax: valueOf('cost', options.cost),
-    purpose: valueOf('purpose', options.purpose),
-    again: options.again,
-  };
-  return { request, copy };
+type Options<Arguments extends unknown[]> = RequireApprovalOptions<Arguments> & {
+  readonly [IDENTITY]?: Partial<Omit<ActionCall, 'request'>>;
+};
+
+/** One call that is ready for the approval loop. */
+interface PreparedCall<Arguments> {
+  readonly tickets: SwarmTickets;
+  readonly call: ActionCall;
+  readonly copy: () => Arguments;
+  readonly openStore: () => Promise<TicketStore>;
+  readonly waiting: ActionOptions;
 }
 
-/** Runs `work` on the swarm that the options select. If a local swarm has no policy for the kind, creates it first. */
-function onSwarm<T>(
-  kind: string,
-  options: AwaitApprovalOptions & Pick<RequireApprovalOptions<[]>, 'swarm'>,
-  work: (swarm: ApprovalSwarm, waiting: AwaitApprovalOptions) => Promise<T>,
-): Promise<T> {
-  return withApprovalSwarm(options.swarm, (swarm) => {
-    const announce = ({ id }: Ticket): void => {
-      if (isFirstWait(swarm.tickets.swarmId, id))
-        notify(`ticket ${id} (${kind}) is waiting for approval: ${swarm.howToVote(id)}`);
-    };
-    const { waitMs, timeoutMs, onWaiting = announce } = options;
-    const attempt = (): Promise<T> =>
-      underAny([options.signal, swarm.gone], (signal) => work(swarm, { waitMs, timeoutMs, signal, onWaiting }));
-    return attempt()
-      .catch(async (thrown: unknown) => {
-        if (!hasCode(thrown, 'NO_POLICY') || swarm.ensurePolicy === undefined) throw thrown;
-        await swarm.ensurePolicy(kind);
-        return attempt();
-      })
-      .catch((thrown: unknown) => {
-        throw withPolicyAdvice(thrown, kind, swarm.tickets.id ?? '');
-      });
+async function storeOf(given: TicketStore<unknown> | string): Promise<TicketStore> {
+  return typeof given === 'string' ? fileStore(given) : (given.withoutTransaction ?? (given as TicketStore));
+}
+
+function loopOptions(
+  { tickets, howToVote, command, ensurePolicy }: ApprovalSwarm,
+  { waitMs, timeoutMs, onWaiting }: Pick<ActionOptions, 'waitMs' | 'timeoutMs' | 'onWaiting'>,
+): ActionOptions {
+  const warn = (message: string): void => notifyOnce(tickets.swarmId, message);
+  return {
+    ...{ waitMs, timeoutMs, command, ensurePolicy, warn },
+    onWaiting:
+      onWaiting ?? (({ id, kind }) => warn(`ticket ${id} (${kind}) is waiting for approval: ${howToVote(id)}`)),
+    onBlocked({ code, ticket, message }) {
+      if (code !== 'STILL_RUNNING' || ticket === undefined) warn(`a call is waiting, and will try again: ${message}`);
+      else warn(`a call of ${ticket.kind} is waiting for ticket ${ticket.id}, under which the same action has started`);
+    },
+  };
+}
+
+function notifyOfRepeat(kind: string, isDefaultKey: boolean, { ticket, warning }: TicketedResult<unknown>): void {
+  if (warning) process.emitWarning(`ticket ${ticket.id}: ${warning}`, 'ConcordatWarning');
+  if (isDefaultKey)
+    notify(
+      `${kind} has already run with these arguments (ticket ${ticket.id}), so this call returns the stored result: ` +
+        'to run it again, set the option `repeat: true`, or pass a new value as the option `key`',
+    );
+}
+
+const noKeyWarning = (kind: string): string =>
+  `calls of ${kind} with equal arguments are one action, and only the first one runs: set the option \`key\` to name ` +
+  'the action, `repeat: true` to run each call, or `repeat: false` to keep this default';
+
+function protect<Arguments extends unknown[], Result>(
+  fn: (...args: Arguments) => Result | PromiseLike<Result>,
+  options: Options<Arguments>,
+  file: string,
+): ProtectedFunction<Arguments, Result> {
+  const { kind = fn.name } = options;
+  checkOptions(kind, options);
+  const source = String(fn);
+  const caller = options.kind === undefined ? functionCaller(kind, source, file) : undefined;
+
+  async function prepare<T>(
+    receiver: unknown,
+    args: Arguments,
+    work: (prepared: PreparedCall<Arguments>) => Promise<T>,
+  ): Promise<T> {
+    checkIntended(kind, fn.length, args);
+    const { call: described, copy } = describeCall(kind, options, args);
+    const call = { ...described, caller, ...options[IDENTITY] };
+    return withApprovalSwarm(options.swarm, (swarm) => {
+      const { tickets } = swarm;
+      checkSameCallee(tickets.swarmId, call.request, options, { source, receiver });
+      if (options.key === undefined && options.repeat === undefined) notifyOnce(tickets.swarmId, noKeyWarning(kind));
+      const openStore = (): Promise<TicketStore> => storeOf(options.store ?? swarm.storeFolder());
+      return underAny([options.signal, swarm.gone], (signal) =>
+        work({ tickets, call, copy, openStore, waiting: { ...loopOptions(swarm, options), signal } }),
+      );
+    });
+  }
+
+  const run = (receiver: unknown, args: Arguments): Promise<TicketedResult<Result>> =>
+    prepare(receiver, args, async ({ tickets, call, copy, openStore, waiting }) => {
+      const effect = async (): Promise<Result> => fn.apply(receiver, copy());
+      return runAction(tickets, call, storeExecutor(tickets, call.request, await openStore(), effect), waiting);
+    });
+
+  async function protectedFunction(this: unknown, ...args: Arguments): Promise<Result> {
+    const outcome = await run(this, args);
+    if (outcome.repeated) notifyOfRepeat(kind, options.key === undefined, outcome);
+    return outcome.result;
+  }
+
+  return Object.assign(Object.defineProperty(protectedFunction, 'name', { value: fn.name }), {
+    run: (...args: Arguments) => run(undefined, args),
+    async request(...args: Arguments): Promise<Ticket> {
+      if (options.repeat === true)
+        throw new TypeError('request: with `repeat: true`, no later call could use the ticket; set `key` instead');
+      return prepare(undefined, args, ({ tickets, call, waiting }) => approveAction(tickets, call, waiting));
+    },
+    with(changed: RequireApprovalOptions<Arguments>): ProtectedFunction<Arguments, Result> {
+      const defined = Object.entries(changed).filter(([, value]) => value !== undefined);
+      const replaced = (changed.key !== undefined || changed.repeat === true) && { key: undefined, repeat: undefined };
+      return protect(fn, { ...options, ...replaced, ...Object.fromEntries(defined) }, file);
+    },
   });
 }
 
@@ -95,8 +141,12 @@ function onSwarm<T>(
  * @throws A TypeError or RangeError for invalid options.
  * @example
  * ```ts
- * const pay = requireApproval((payment: Payment) => bank.transfer(payment), { kind: 'pay' });
- * await pay({ invoice: 17, amount: 1999 });
+ * const pay = requireApproval((payment: Payment) => bank.transfer(payment), {
+ *   kind: 'pay',
+ *   key: ({ invoice }) => `invoice-${invoice}`,
+ *   cost: ({ cents }) => cents,
+ * });
+ * await pay({ invoice: 17, cents: 1999 });
  * ```
  */
 export function requireApproval<Arguments extends unknown[], Result>(
@@ -106,44 +156,5 @@ export function requireApproval<Arguments extends unknown[], Result>(
 ): ProtectedFunction<Arguments, Result> {
   if (typeof fn !== 'function' || (isGeneratorFunction as (value: unknown) => boolean)(fn))
     throw new TypeError('the first argument must be a function that returns a value or a promise, and not a generator');
-  const { kind = fn.name } = options;
-  checkOptions(kind, options);
-  const source = String(fn);
-
-  async function run(receiver: unknown, args: Arguments): Promise<TicketedResult<Result>> {
-    const { request, copy } = describeCall(kind, options, args);
-    const effect = async (): Promise<Result> => fn.apply(receiver, copy());
-    return onSwarm(kind, options, async ({ tickets, storeFolder }, waiting) => {
-      checkSameCallee(tickets.swarmId, request, options, { source, receiver });
-      const { store: given = storeFolder() } = options;
-      const store = typeof given === 'string' ? await fileStore(given) : given;
-      return runApproved(tickets, { request, store, effect }, waiting);
-    });
-  }
-
-  async function call(this: unknown, ...args: Arguments): Promise<Result> {
-    const { result, ticket, repeated, warning } = await run(this, args);
-    if (repeated && warning) process.emitWarning(`ticket ${ticket.id}: ${warning}`, 'ConcordatWarning');
-    if (repeated && options.key === undefined)
-      notify(
-        `${kind} has already run with these arguments (ticket ${ticket.id}), so this call returns the stored result: ` +
-          'to run it again, pass a new value as the option `key`',
-      );
-    return result;
-  }
-
-  return Object.assign(Object.defineProperty(call, 'name', { value: fn.name }), {
-    run: (...args: Arguments) => run(undefined, args),
-    async request(...args: Arguments): Promise<Ticket> {
-      const { request } = describeCall(kind, options, args);
-      return onSwarm(kind, options, ({ tickets }, waiting) => {
-        checkSameCallee(tickets.swarmId, request, options, { source, receiver: undefined });
-        return tickets.awaitApproval(request, waiting);
-      });
-    },
-    with(changed: RequireApprovalOptions<Arguments>): ProtectedFunction<Arguments, Result> {
-      const defined = Object.entries(changed).filter(([, value]) => value !== undefined);
-      return requireApproval(fn, { ...options, ...Object.fromEntries(defined) });
-    },
-  });
+  return protect(fn, options, options.kind === undefined ? callingFile(requireApproval) : '');
 }

@@ -112,7 +112,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
     expect(await settled(waiting)).toMatchObject({ state: 'granted' });
   });
 
-  it('shares one watch among 100 calls, gives each its own ticket, and then ends the watch', async () => {
+  it('shares its watches among 100 calls, gives each its own ticket, and then ends the watches', async () => {
     const keys = Array.from({ length: 100 }, (_, index) => `k${index}`);
     const waiting = Promise.all(keys.map((key) => approval({}, { key, costMax: 0 })));
     const requestsIn = async (ms: number) => {
@@ -121,7 +121,7 @@ describe('requesting a ticket and waiting for its approval (awaitApproval)', () 
       return scene.link.asked.length - before;
     };
     await pass(1_000);
-    expect(await requestsIn(10_000)).toBeLessThan(15);
+    expect(await requestsIn(10_000)).toBeLessThan(30);
     await settled(Promise.all(asked.map(scene.approve)));
     expect((await settled(waiting)).map(({ key }) => key)).toEqual(keys);
     expect(await requestsIn(10_000)).toBe(0);

@@ -15,6 +15,8 @@ import {
   type TicketFilter,
   type TicketOutcomes,
 } from '@concordat/shared-state';
+import type { LoopParts } from '../actions/loop-client';
+import { currentPolicy } from '../actions/replaced-approvers';
 import { type Channel, order, callLimitsOf } from '../state/channel';
 import { checkedRequest, checkRevision, hasCode, invalid, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
@@ -101,13 +103,10 @@ export class SwarmTickets {
   readonly swarmId: string | undefined;
   /** The id under which ticket stores keep their records: `swarmId`, or in a successor the first swarm's id. */
   readonly originId: string | undefined;
+  /** For the approval loop only. This is not public API. */
+  readonly loopParts: LoopParts;
   private readonly channel: Channel;
   private readonly senderFor: (options: CallOptions) => ArgumentsSender;
-  private readonly feeds = new TicketFeeds({
-    revision: async (signal) => (await order(this.channel, { op: 'tick' }, { signal })).revision,
-    get: (id, signal) => this.get(id, { signal }),
-    watch: (kind, after, signal) => this.watch({ kind, after, signal }),
-  });
 
   constructor(private readonly parts: TicketParts) {
     const trust = parts.checks?.trust;
@@ -115,6 +114,13 @@ export class SwarmTickets {
     this.originId = trust && originId(trust.primitives.hash, trust.genesis);
     this.channel = parts.channel;
     this.senderFor = createSenders(parts.channel, trust?.genesis.table.batchBytesMax);
+    const feeds = new TicketFeeds({
+      revision: async (signal) => (await order(this.channel, { op: 'tick' }, { signal })).revision,
+      get: (id, signal) => this.get(id, { signal }),
+      policyOf: (ticket, signal) => currentPolicy(this, ticket, { signal }),
+      watch: (prefix, after, signal) => this.changes(prefix, after, signal),
+    });
+    this.loopParts = { feeds, closed: parts.closed };
   }
 
   /** This client's id, as listed in policies, or undefined without a genesis. */
@@ -165,8 +171,8 @@ export class SwarmTickets {
 
   /**
    * Requests a ticket and waits until it is approved. Resolves with a ticket that is granted or has already been
-   * started. Requests a new ticket after a lapse, after `no_effect`, and if the action differs from the rejected one
-   * with the same key. The wait continues through outages.
+   * started. Requests a new ticket after a lapse, after `no_effect`, if the approvers were replaced, and if the action
+   * differs from the rejected one with the same key. The wait continues through outages.
    *
    * @throws A {@link StateError}: `REJECTED` with the approvers' reasons, `STILL_WAITING`, or an error of `request`.
    * @example
@@ -176,8 +182,7 @@ export class SwarmTickets {
    * ```
    */
   async awaitApproval(action: TicketRequest, options: AwaitApprovalOptions = {}): Promise<Ticket> {
-    const parts = { request: this.request.bind(this), feeds: this.feeds, closed: this.parts.closed };
-    return awaitApproval(parts, { ...action, arguments: JSON.parse(argumentsText(action.arguments)) }, options);
+    return awaitApproval(this, { ...action, arguments: JSON.parse(argumentsText(action.arguments)) }, options);
   }
 
   /** @deprecated Use {@link SwarmTickets.request}. */
@@ -268,9 +273,7 @@ export class SwarmTickets {
     checkRevision('after', options.after);
     checkedRequest({ op: 'list_tickets', kind });
     const after = options.after ?? (await order(this.channel, { op: 'tick' }, options)).revision;
-    const question = { of: 'tickets', prefix: kind === undefined ? '' : `${kind}/`, after } as const;
-    for await (const change of changesAfter(this.channel, question, [signal, this.parts.closed]))
-      yield toTicketChange(change);
+    yield* this.changes(kind === undefined ? '' : `${kind}/`, after, signal);
   }
 
   /**
@@ -449,6 +452,12 @@ export class SwarmTickets {
   /** Reads all active halts. */
   async halts(options: CallOptions = {}): Promise<readonly Halt[]> {
     return (await order(this.channel, { op: 'list_halts' }, options)).halts;
+  }
+
+  private async *changes(prefix: string, after: number, signal?: AbortSignal): AsyncGenerator<TicketChange> {
+    const question = { of: 'tickets', prefix, after } as const;
+    for await (const change of changesAfter(this.channel, question, [signal, this.parts.closed]))
+      yield toTicketChange(change);
   }
 
   private read(id: TicketId, options: CallOptions): Promise<{ readonly ticket: Ticket; readonly revision: number }> {

@@ -1,4 +1,4 @@
-import type { Ticket } from '@concordat/shared-state';
+import type { Policy, Ticket } from '@concordat/shared-state';
 import { unlessAborted } from '../swarm/waiting';
 import type { TicketChange } from './types';
 
@@ -7,25 +7,30 @@ export interface FeedSource {
   /** Reads the current revision, linearizably. */
   revision(signal: AbortSignal): Promise<number>;
   get(id: number, signal: AbortSignal): Promise<Ticket>;
-  watch(kind: string, after: number, signal: AbortSignal): AsyncIterable<TicketChange>;
+  policyOf(ticket: Ticket, signal: AbortSignal): Promise<Policy | undefined>;
+  watch(prefix: string, after: number, signal: AbortSignal): AsyncIterable<TicketChange>;
 }
+
+/** Receives a waiting ticket and the current policy of its kind after either has changed. True ends the wait. */
+type OnChange = (ticket: Ticket, policy: Policy | undefined) => Promise<boolean>;
 
 interface Waiter {
   readonly id: number;
-  readonly see: (ticket: Ticket) => void;
+  readonly see: (ticket?: Ticket) => void;
   readonly fail: (thrown: unknown) => void;
 }
 
 interface Feed {
   readonly waiters: Set<Waiter>;
   readonly stop: AbortController;
-  /** The revision after which the feed's watch starts. */
+  /** The revision after which the feed's watches start. */
   readonly start: Promise<number>;
+  policy?: Policy | undefined;
 }
 
 /**
- * Lets any number of calls wait for votes with one watch per kind of ticket. A watch for each call would make the
- * members sign an empty response for each of them every few seconds, for days.
+ * Lets any number of calls wait for votes with two watches per kind: one of its tickets and one of the policies. A watch
+ * for each call would make the members sign an empty response for each of them every few seconds, for days.
  */
 export class TicketFeeds {
   private readonly feeds = new Map<string, Feed>();
@@ -33,14 +38,23 @@ export class TicketFeeds {
   constructor(private readonly source: FeedSource) {}
 
   /**
-   * Resolves with the ticket once it no longer waits for votes, and calls `onChange` with its versions until then.
-   * Rejects with the signal's reason, or with the error of the read or the watch.
+   * Resolves with the ticket once it no longer waits for votes, or `onChange` ends the wait. Rejects with the signal's
+   * reason, or with the error of a read or a watch.
    */
-  async decision({ id, kind }: Ticket, signal: AbortSignal, onChange: (ticket: Ticket) => void): Promise<Ticket> {
-    const feed = this.feeds.get(kind) ?? this.open(kind);
+  async decision(ticket: Ticket, signal: AbortSignal, onChange: OnChange): Promise<Ticket> {
+    const { id, kind } = ticket;
+    const feed = this.feeds.get(kind) ?? this.open(ticket);
+    let latest = ticket;
     let waiter: Waiter | undefined;
     const decided = new Promise<Ticket>((resolve, fail) => {
-      const see = (ticket: Ticket): void => (ticket.state === 'asked' ? onChange(ticket) : resolve(ticket));
+      const see = (changed = latest): void => {
+        if (changed.revision > latest.revision) latest = changed;
+        if (latest.state !== 'asked') resolve(latest);
+        else if (waiter !== undefined)
+          onChange(latest, feed.policy).then((isOver) => {
+            if (isOver) resolve(latest);
+          }, fail);
+      };
       waiter = { id, see, fail };
       feed.waiters.add(waiter);
       // The watch may already have passed the last vote, or may start after it. This read then shows the vote.
@@ -50,25 +64,38 @@ export class TicketFeeds {
       return await unlessAborted(decided, signal);
     } finally {
       if (waiter !== undefined) feed.waiters.delete(waiter);
+      waiter = undefined;
       if (feed.waiters.size === 0) this.close(kind, feed);
     }
   }
 
-  private open(kind: string): Feed {
+  private open(ticket: Ticket): Feed {
+    const { kind } = ticket;
     const stop = new AbortController();
     const feed = { waiters: new Set<Waiter>(), stop, start: this.source.revision(stop.signal) };
     this.feeds.set(kind, feed);
-    this.follow(kind, feed).catch((thrown: unknown) => {
+    Promise.all([this.followTickets(kind, feed), this.followPolicy(ticket, feed)]).catch((thrown: unknown) => {
       for (const waiter of feed.waiters) waiter.fail(thrown);
       this.close(kind, feed);
     });
     return feed;
   }
 
-  private async follow(kind: string, { waiters, stop, start }: Feed): Promise<void> {
-    for await (const change of this.source.watch(kind, await start, stop.signal))
+  private async followTickets(kind: string, { waiters, stop, start }: Feed): Promise<void> {
+    for await (const change of this.source.watch(`${kind}/`, await start, stop.signal))
       if ('ticket' in change)
         for (const waiter of waiters) if (waiter.id === change.ticket.id) waiter.see(change.ticket);
+  }
+
+  private async followPolicy(ticket: Ticket, feed: Feed): Promise<void> {
+    const { waiters, stop } = feed;
+    const update = async (): Promise<void> => {
+      feed.policy = await this.source.policyOf(ticket, stop.signal);
+      for (const waiter of waiters) waiter.see();
+    };
+    const after = await feed.start;
+    await update();
+    for await (const change of this.source.watch('~policy/', after, stop.signal)) if ('terms' in change) await update();
   }
 
   private close(kind: string, feed: Feed): void {

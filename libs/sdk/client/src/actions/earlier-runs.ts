@@ -1,0 +1,109 @@
+import type { Ticket } from '@concordat/shared-state';
+import { hasCode, StateError } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import { noEffect } from '../tickets/outcomes';
+import { storedGrant, storeFailed } from '../tickets/store-access';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
+import type { StoredOutcome, TicketStore } from '../tickets/ticket-store';
+import type { TicketEnd } from '../tickets/types';
+import type { TicketedResult } from '../tickets/with-ticket';
+import type { ActionCall, CommandOf } from './action-call';
+import { settleAdvice } from './advice';
+import { defaultKey, equalTickets } from './equal-tickets';
+import { hasRun, isUnfinished, isUnused } from './ticket-states';
+
+type RunRecord = StoredOutcome | 'begun' | 'running' | undefined;
+
+export const INTERRUPTED: TicketEnd = { outcome: 'unsure', reason: 'the effect was interrupted' };
+
+export function stillRunning(ticket: Ticket): StateError {
+  const message = `another call is still running this action under ticket ${ticket.id}: repeat this call later, and do not settle the ticket`;
+  return new StateError('STILL_RUNNING', message, { ticket });
+}
+
+/** What the swarm and the store know about the runs of one call's action, and of equal actions. */
+export class EarlierRuns {
+  constructor(
+    private readonly tickets: SwarmTickets,
+    private readonly call: ActionCall,
+    private readonly store: TicketStore | undefined,
+    private readonly command: CommandOf,
+  ) {}
+
+  isStartedHere({ executor, store }: Ticket): boolean {
+    return executor === this.tickets.id && store === this.store?.id;
+  }
+
+  async recordOf(ticket: Ticket): Promise<RunRecord> {
+    const { store, tickets } = this;
+    if (store?.id !== ticket.store) return undefined;
+    const grant = storedGrant(tickets.originId ?? '', ticket);
+    try {
+      if (store.inspect !== undefined || !hasRun(ticket)) return await store.inspect?.(grant);
+      // A user's own store may lack `inspect`. The ticket has ended, so this record cannot prevent its run.
+      return await store.once({ ticket: grant.ticket }, () => Promise.resolve(noEffect('the ticket was settled')));
+    } catch (thrown) {
+      throw storeFailed(ticket.id, thrown, ticket);
+    }
+  }
+
+  /** Returns the equal tickets under other keys. Throws `UNSURE` or `STILL_RUNNING` if one of them blocks the call. */
+  async checkEqual(key: string, options: CallOptions, withLatest: boolean): Promise<Ticket[]> {
+    const { tickets, call } = this;
+    const checked: Ticket[] = [];
+    for (const ticket of await equalTickets(tickets, call, options, withLatest)) {
+      // With keys of their own, users declare that equal calls are different actions.
+      const blocks = isUnfinished(ticket) && (call.keyedBy !== 'user' || ticket.key === defaultKey(call.request));
+      if (ticket.key !== key) checked.push(blocks ? await this.requireEnded(ticket, options) : ticket);
+    }
+    return checked.filter((ticket) => !isUnused(ticket));
+  }
+
+  /**
+   * Reports what the store knows about a ticket that another call has started, and returns the ticket. Throws `UNSURE`
+   * or `STILL_RUNNING` unless it has then ended. Deliberate repeats may run side by side.
+   */
+  async requireEnded(known: Ticket, options: CallOptions): Promise<Ticket> {
+    const record = await this.recordOf(known);
+    if (record === 'running') {
+      if (this.call.keyedBy === 'call') return known;
+      throw stillRunning(known);
+    }
+    const canReport = record !== undefined && this.isStartedHere(known);
+    const ticket = canReport ? await this.report(known, record === 'begun' ? INTERRUPTED : record, options) : known;
+    if (ticket.state === 'started') throw stillRunning(ticket);
+    if (ticket.state === 'unsure') throw this.unsure(ticket);
+    return ticket;
+  }
+
+  unsure(ticket: Ticket, cause?: unknown): StateError {
+    const { id, reason } = ticket;
+    const advice = settleAdvice(ticket, this.command, this.tickets.id);
+    const message = `ticket ${id} is unsure (${reason || 'its run was interrupted'}): this action may have had an effect, so it is not retried. ${advice}`;
+    return new StateError('UNSURE', message, { ticket, cause });
+  }
+
+  /** Returns the result of the call's ticket, which is `done`. Throws `FAILED` if the ticket is `failed`. */
+  async resultOf<Result>(ticket: Ticket): Promise<TicketedResult<Result>> {
+    // Another client may be another tenant, unless the user's key says that this is the same action.
+    const mayRead = ticket.executor === this.tickets.id || this.call.keyedBy === 'user';
+    const record = mayRead ? await this.recordOf(ticket) : undefined;
+    const stored = typeof record === 'object' && record.outcome === ticket.state ? record : undefined;
+    const result = JSON.parse(stored?.result ?? 'null') as Result;
+    if (ticket.state === 'failed')
+      throw new StateError('FAILED', `ticket ${ticket.id} is failed: ${ticket.reason}`, { ticket, result });
+    const why = this.isStartedHere(ticket) ? 'this store has none' : 'it ran with another store or key';
+    const warning =
+      stored === undefined ? `the action is done, but its result is not available: ${why}` : stored.reason;
+    return { result, ticket, repeated: true, ...(warning && { warning }) };
+  }
+
+  private async report(ticket: Ticket, end: TicketEnd, options: CallOptions): Promise<Ticket> {
+    try {
+      return await this.tickets.finish(ticket.id, end, options);
+    } catch (thrown) {
+      if (!hasCode(thrown, 'WRONG_STATE')) throw thrown;
+      return (thrown as StateError).ticket ?? ticket;
+    }
+  }
+}

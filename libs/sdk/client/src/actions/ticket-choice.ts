@@ -1,0 +1,149 @@
+import type { Ticket } from '@concordat/shared-state';
+import { checkedRequest, hasCode, StateError } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import { actionDigest, type SwarmTickets } from '../tickets/swarm-tickets';
+import type { ActionCall, CommandOf } from './action-call';
+import { revokeCommand } from './advice';
+import type { EarlierRuns } from './earlier-runs';
+import { callerIdOf, purposeOf } from './purpose';
+import { hasRun, isRejected, isUnfinished, isUnstarted, isUnused, withdraw } from './ticket-states';
+
+const keyReused = (ticket: Ticket, text: string): StateError =>
+  new StateError('KEY_REUSED', `the key has ticket ${ticket.id}, ${text}`, { ticket });
+
+/**
+ * Decides which ticket belongs to a call (docs/actions.md). A ticket is only ever replaced under its own key, so the
+ * members ensure that concurrent calls, also those of earlier releases, cannot run the action twice.
+ */
+export class TicketChoice {
+  /** The ticket that was selected last. */
+  current: Ticket | undefined;
+  private readonly digest: string;
+
+  constructor(
+    private readonly tickets: SwarmTickets,
+    private readonly call: ActionCall,
+    private readonly earlier: EarlierRuns,
+    private readonly command: CommandOf,
+  ) {
+    const { kind, key, purpose, costMax } = call.request;
+    // An invalid request must fail before it withdraws a ticket.
+    checkedRequest({ op: 'ask', kind, key, purpose, cost_max: costMax });
+    this.digest = actionDigest(call.request);
+  }
+
+  async select(options: CallOptions): Promise<Ticket> {
+    const { key, known } = await this.find(options);
+    const verdict = known === null ? 'replace' : await this.examine(known, options);
+    const ticket = verdict === 'replace' ? await this.request(key, known, options) : verdict === 'use' ? known : null;
+    if (ticket === null) return this.select(options);
+    this.current = ticket;
+    return ticket;
+  }
+
+  /** Returns the call's key and its ticket. The first caller gets the key that version 0.3.0 uses. */
+  private async find(options: CallOptions): Promise<{ readonly key: string; readonly known: Ticket | null }> {
+    const { request, caller } = this.call;
+    const known = await this.tickets.find(request.kind, request.key, options);
+    if (caller?.others !== 'separate') return { key: request.key, known };
+    const key = `${request.key}/${caller.id}`;
+    const own = await this.tickets.find(request.kind, key, options);
+    if (own !== null) return { key, known: own };
+    if (known === null || !this.hasOtherCaller(known)) return { key: request.key, known };
+    if (callerIdOf(known) !== undefined || !hasRun(known)) return { key, known: null };
+    throw keyReused(
+      known,
+      `which is ${known.state} and does not say for which caller. This call may be its retry, so it did not run: to run it, set the option \`key\``,
+    );
+  }
+
+  private hasOtherCaller(ticket: Ticket): boolean {
+    const { caller, request } = this.call;
+    if (caller === undefined || caller.others === 'shared') return false;
+    const id = callerIdOf(ticket);
+    if (id !== undefined) return id !== caller.id;
+    if (caller.ownsUnmarked === false) return true;
+    // Without a caller's id, only the purpose can show that the approvers agreed to something else.
+    return caller.others === 'blocked' && isUnstarted(ticket) && ticket.purpose !== (request.purpose ?? '');
+  }
+
+  /** Decides whether the call uses or replaces the key's ticket, or has changed it. Throws if the ticket blocks the call. */
+  private async examine(ticket: Ticket, options: CallOptions): Promise<'use' | 'replace' | 'changed'> {
+    const { resource = '', costMax = 0 } = this.call.request;
+    const isSame = ticket.digest === this.digest && ticket.resource === resource;
+    if (isUnused(ticket) || isRejected(ticket)) return this.examineEnded(ticket, isSame, options);
+    if (!isSame) throw keyReused(ticket, 'for other arguments or another cost');
+    if (this.hasOtherCaller(ticket)) return this.examineOtherFunction(ticket, options);
+    if (!isUnstarted(ticket)) return 'use';
+    if (await this.isOfOtherClient(ticket, options))
+      throw keyReused(
+        ticket,
+        `which the client ${ticket.requester} requested, and this client cannot use its approval. If that client will not run it, run ${this.revoke(ticket)} and repeat this call`,
+      );
+    if (costMax <= ticket.cost_max) return 'use';
+    if (!this.mayWithdraw(ticket)) throw keyReused(ticket, 'for other arguments or another cost');
+    await withdraw(this.tickets, ticket, 'the same call now declares a higher cost', options);
+    return 'changed';
+  }
+
+  private async examineEnded(ticket: Ticket, isSame: boolean, options: CallOptions): Promise<'use' | 'replace'> {
+    const { request, asksAgain = true } = this.call;
+    if (ticket.id === request.again) return 'replace';
+    if (!asksAgain && !isSame) throw keyReused(ticket, 'for other arguments or another cost');
+    if (!asksAgain && (ticket.state === 'lapsed' || ticket.state === 'no_effect'))
+      throw new StateError('WRONG_STATE', `ticket ${ticket.id} is ${ticket.state}`, { ticket });
+    const isCorrected = !isSame || (request.costMax ?? 0) < ticket.cost_max;
+    if (isUnused(ticket) || (asksAgain && isCorrected) || this.hasOtherCaller(ticket)) return 'replace';
+    return (await this.isOfOtherClient(ticket, options)) ? 'replace' : 'use';
+  }
+
+  /** The other function may be an earlier version of this one, so the call must not run beside it or after it. */
+  private async examineOtherFunction(ticket: Ticket, options: CallOptions): Promise<'changed'> {
+    if (isUnfinished(ticket)) await this.earlier.requireEnded(ticket, options);
+    else if (ticket.state === 'asked' && this.mayWithdraw(ticket))
+      await withdraw(this.tickets, ticket, 'another function or version has made the same call', options);
+    else
+      throw keyReused(
+        ticket,
+        `which is ${ticket.state} for another function named ${ticket.kind}, or for another version of this one. This call did not run. ` +
+          `If it is the same action, set the option \`kind\` to '${ticket.kind}'. Otherwise, give each function its own option \`kind\``,
+      );
+    return 'changed';
+  }
+
+  /** A call that has had a ticket withdraws no other, because two calls could otherwise take turns for ever. */
+  private mayWithdraw({ requester }: Ticket): boolean {
+    return requester === this.tickets.id && this.current === undefined;
+  }
+
+  /**
+   * Returns true if this client cannot start another client's ticket, or must not: with a default key, a requester that
+   * executes its own tickets may be another tenant.
+   */
+  private async isOfOtherClient(ticket: Ticket, options: CallOptions): Promise<boolean> {
+    const { id = '' } = this.tickets;
+    if (ticket.requester === id) return false;
+    const { executors } = await this.tickets.policy(ticket.policy, { ...options, version: ticket.policy_version });
+    return executors.includes(ticket.requester) && (this.call.keyedBy !== 'user' || !executors.includes(id));
+  }
+
+  /** Requests a new ticket. Resolves with null if a different call has taken the key in the meantime. */
+  private async request(key: string, known: Ticket | null, options: CallOptions): Promise<Ticket | null> {
+    const { tickets, call } = this;
+    const equal = await this.earlier.checkEqual(key, options, true);
+    const ended = equal.find(hasRun);
+    if (ended !== undefined) await call.checkEarlier?.(ended);
+    const purpose = purposeOf(call, equal.find(isUnfinished) ?? ended ?? equal[0]);
+    try {
+      const ticket = await tickets.request({ ...call.request, key, purpose, again: known?.id }, options);
+      return ticket.purpose === purpose && ticket.requester === tickets.id ? ticket : null;
+    } catch (thrown) {
+      if (hasCode(thrown, 'KEY_REUSED')) return null;
+      throw thrown;
+    }
+  }
+
+  private revoke(ticket: Ticket): string {
+    return revokeCommand(ticket, this.command, this.tickets.id);
+  }
+}

@@ -1,0 +1,62 @@
+import type { Ticket } from '@concordat/shared-state';
+import { hasCode, StateError } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import type { LoopClient } from './loop-client';
+
+// What the state of a ticket means to a caller (docs/actions.md). The Python client has the same rules.
+
+const WITHDRAWN = 'withdrawn: ';
+
+/** Returns true if the approvers agreed, but the budget had too little left at the time. */
+export const isOverBudget = ({ state, votes }: Ticket): boolean =>
+  state === 'refused' && votes.at(-1)?.approve === true;
+
+export const isWithdrawn = ({ state, reason, requester, ended_by: endedBy }: Ticket): boolean =>
+  state === 'revoked' && endedBy === requester && reason.startsWith(WITHDRAWN);
+
+/** Returns true if the ticket ended without an effect and without a rejection, so that a call requests a new one. */
+export const isUnused = (ticket: Ticket): boolean =>
+  ticket.state === 'lapsed' || ticket.state === 'no_effect' || isOverBudget(ticket) || isWithdrawn(ticket);
+
+export const isRejected = (ticket: Ticket): boolean =>
+  (ticket.state === 'refused' || ticket.state === 'revoked') && !isUnused(ticket);
+
+export const isUnstarted = ({ state }: Ticket): boolean => state === 'asked' || state === 'granted';
+export const isUnfinished = ({ state }: Ticket): boolean => state === 'started' || state === 'unsure';
+export const hasRun = ({ state }: Ticket): boolean => state === 'done' || state === 'failed';
+
+/**
+ * Revokes a ticket of this client in such a way that the next call requests a new one. Resolves with the ticket, which
+ * is unchanged if it has started or ended in the meantime.
+ */
+export async function withdraw(
+  tickets: Pick<LoopClient, 'revoke'>,
+  ticket: Ticket,
+  why: string,
+  options: CallOptions,
+): Promise<Ticket> {
+  try {
+    return await tickets.revoke(ticket.id, { ...options, reason: WITHDRAWN + why });
+  } catch (thrown) {
+    if (!hasCode(thrown, 'WRONG_STATE')) throw thrown;
+    return (thrown as StateError).ticket ?? ticket;
+  }
+}
+
+const withReason = (text: string, reason: string): string =>
+  reason === '' ? text : `${text}: ${JSON.stringify(reason)}`;
+
+export function rejection(ticket: Ticket): StateError {
+  const { id, state, votes, reason } = ticket;
+  const against = votes
+    .filter(({ approve }) => !approve)
+    .map((vote) => withReason(vote.name || vote.voter, vote.reason));
+  const isByVotes = state === 'refused' && !isOverBudget(ticket);
+  const what = isByVotes ? `rejected by ${against.join(' and ')}` : withReason(state, reason);
+  return new StateError('REJECTED', `ticket ${id} was ${what}. The action did not run.`, { ticket });
+}
+
+export function stillWaiting(ticket: Ticket): StateError {
+  const message = `ticket ${ticket.id} is waiting for approval, and the action has not run: repeat the same call to keep waiting`;
+  return new StateError('STILL_WAITING', message, { ticket });
+}
