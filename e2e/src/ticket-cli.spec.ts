@@ -43,6 +43,14 @@ const setPolicy = (kind: string, terms: Partial<PolicyTerms> = {}): Promise<unkn
   operator.tickets.setPolicy({ name: kind, kinds: [kind], requesters: 'anybody', rule: 0, executors: [me], ...terms });
 const byBob = (): Partial<PolicyTerms> => ({ rule: 1, approvers: [{ id: bob, name: 'bob' }] });
 
+/** Runs the first command in an error message with a shell, and resolves with its output. */
+async function paste({ err }: Ended): Promise<string> {
+  const words = /`[^`]*?concordat (ticket [^`]*)`/.exec(err)?.[1];
+  if (words === undefined) throw new Error(`there is no command in: ${err}`);
+  const line = `"${process.execPath}" "${CLI}" ${words}`;
+  return (await promisify(execFile)('sh', ['-c', line], { cwd: '/', env: { ...process.env, ...HOME } })).stdout;
+}
+
 beforeAll(async () => {
   const how = { command: process.execPath, args: [CLI], env: { ...process.env, ...HOME } };
   up = await LocalUp.launch(how, at('.concordat/local'), ['--no-guards']);
@@ -180,11 +188,64 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     expect(await ticketOf('cut', 'a')).toMatchObject({ state: 'failed', reason: 'exit code 143' });
 
     const id = (await ticketOf('cut', 'b'))?.id ?? 0;
-    const [again, early] = [run('cut', ['--once', 'b'], script), ticket('settle', String(id), 'no_effect')];
-    expect(await early).toMatchObject({ exitCode: 1, err: containing('may still be running') });
-    await again.prints(/waiting for it to finish/);
-    expect(await ticket('settle', String(id), 'done', '--force')).toMatchObject({ exitCode: 0 });
-    expect(await again.finish()).toMatchObject({ exitCode: 0, out: '' });
+    const early = await ticket('settle', String(id), 'no_effect');
+    expect(early).toMatchObject({ exitCode: 1, err: containing('may still be running') });
+    const again = await run('cut', ['--once', 'b'], script).finish();
+    expect(again).toMatchObject({ exitCode: 78, out: '' });
+    expect(await paste(again)).toContain('is done');
+    expect(await run('cut', ['--once', 'b'], script).finish()).toMatchObject({ exitCode: 0, out: '' });
+  });
+});
+
+describe('a command that an error prints works in another directory', () => {
+  it('to revoke a waiting ticket, as its requester or as an operator', async () => {
+    await setPolicy('left', { ...byBob(), executors: [newId("carol's key.json")] });
+    const leave = (key: string): Promise<Ended> =>
+      run('left', ['--once', key, '--wait', '0s', '--key', at("carol's key.json")], 'true').finish();
+    const left = await leave('a b');
+    expect(left.err).toContain("--once 'a b'");
+    expect(await paste(left)).toContain('is revoked');
+    await leave('c');
+    expect(await paste(await ticket('revoke', String((await ticketOf('left', 'c'))?.id)))).toContain('is revoked');
+  });
+
+  it('to settle a started ticket as its executor, or from the stated time as an operator', async () => {
+    const { tickets } = operator;
+    const action = { kind: 'stuck', arguments: {} };
+    await setPolicy('stuck', { executors: [tickets.id!] });
+    const started = await tickets.start((await tickets.request({ ...action, key: 'a' })).id, {
+      ...action,
+      store: 'lost',
+    });
+    const settle = ({ id }: Ticket, ...flags: string[]): Promise<Ended> =>
+      ticket('settle', String(id), 'done', ...flags);
+    expect(await paste(await settle(started, '--key', join(up.folder, 'operator.json')))).toContain('is done');
+
+    await setPolicy('stuck', { executors: [bob], receipt_ms: 10_000 });
+    await run('stuck', ['--once', 'b', ...BOB], 'kill -9 $PPID').finish();
+    await run('stuck', ['--once', 'b', ...BOB], 'kill -9 $PPID').finish();
+    const unsure = (await ticketOf('stuck', 'b'))!;
+    const refused = await settle(unsure);
+    const from = Date.parse(/after (\S+Z)/.exec(refused.err)?.[1] ?? '');
+    expect(from).toBe(unsure.use_by);
+    await until('the stated time', () => Date.now() > from);
+    expect(await paste(refused)).toContain('is done');
+  });
+
+  it('to find the ticket on which a new approver can vote, with its warning and purpose', async () => {
+    await operator.tickets.setBudget('moved', 5);
+    await setPolicy('moved', { budget: 'moved', rule: 1, approvers: [{ id: newId('lost.json') }] });
+    const purpose = 'a long purpose '.repeat(20).trim();
+    const request = (): Promise<Ended> => ticket('request', '--kind', 'moved', '--once', 'a', '--purpose', purpose);
+    const first = await request();
+    expect(first.err).toContain('No cost was declared');
+    await setPolicy('moved', { budget: 'moved', ...byBob() });
+    const refused = await ticket('vote', first.out.trim(), 'approve', ...BOB);
+    const id = (await request()).out.trim();
+    expect(await paste(refused)).toMatch(new RegExp(`ticket ${id}: No cost was declared.*${purpose}`));
+    const { out } = await ticket('watch', '--mine', '--kind', 'moved', '--count', '1', ...BOB);
+    expect(out.split('\t')[7]).toContain(purpose);
+    expect(await ticket('vote', id, 'approve', ...BOB)).toMatchObject({ exitCode: 0, out: containing('No cost') });
   });
 });
 

@@ -69,7 +69,7 @@ export const MCP_AND_HOOK = [
     name: 'hook-allows-twice',
     section: '15',
     rule: 'The hook allows only one tool call per ticket.',
-    patches: [patch('agent-tools/hook/gate', 'randomBytes(12)', 'randomBytes(0)')],
+    patches: [patch('agent-tools/hook/start-executor', 'randomBytes(12)', 'randomBytes(0)')],
     killers: [test('agent-tools/hook/gate', 'allows only one of several concurrent calls for the same ticket')],
   },
   {
@@ -83,14 +83,14 @@ export const MCP_AND_HOOK = [
     name: 'hook-repeats-unasked',
     section: '15',
     rule: 'A tool call that has already run gets another ticket only if its rule allows repeats.',
-    patches: [patch('agent-tools/hook/ticket-series', 'hasRun && terms.repeat', 'hasRun')],
+    patches: [patch('agent-tools/hook/ticket-series', '!repeat || ', '')],
     killers: [test('agent-tools/hook/gate', 'denies a call that has already run, unless its rule allows repeats')],
   },
   {
     name: 'hook-allows-late',
     section: '15',
     rule: "The hook does not allow a tool call after the receipt of the ticket's start has expired.",
-    patches: [patch('agent-tools/hook/gate', 'ageMs(askedAt) <', '0 <')],
+    patches: [patch('agent-tools/hook/start-executor', 'ageMs(askedAt) <', '0 <')],
     killers: [
       test(
         'agent-tools/hook/gate',
@@ -123,5 +123,29 @@ export const MCP_AND_HOOK = [
     rule: 'The hook rejects a request that has a foreign `Host` header or any `Origin` header.',
     patches: [patch('agent-tools/hook/endpoint', '!OWN_HOST.test(host) || origin', '!OWN_HOST.test(host) && origin')],
     killers: [test('agent-tools/hook/endpoint', 'rejects a request with a non-local Host header or any Origin header')],
+  },
+  {
+    name: 'hook-repeats-after-new-cost',
+    section: '15',
+    rule: "A new cost or key of the hook does not let a session's call run again.",
+    patches: [patch('agent-tools/hook/ticket-series', 'this.prefixFor(requester, cost)', 'prefix')],
+    killers: [
+      test(
+        'agent-tools/hook/gate',
+        'denies a call that has run in this session, although the hook now has a higher cost',
+      ),
+    ],
+  },
+  {
+    name: 'hook-exceeds-approved-cost',
+    section: '15',
+    rule: "The hook does not use an approval for less than the rule's cost.",
+    patches: [patch('agent-tools/hook/ticket-series', 'cost <= ticket.cost_max', 'true')],
+    killers: [
+      test(
+        'agent-tools/hook/gate',
+        "uses an approval for the cost 5 only if the rule's cost has not risen (new cost: 6)",
+      ),
+    ],
   },
 ];

@@ -212,12 +212,9 @@ export const TICKET_EXECUTORS = [
     name: 'run-calls-healthy-run-unsure',
     section: '15',
     rule: '`ticket run` does not report a command that still runs as unsure.',
-    patches: [patch('cli/ticket/run-once', ' && !this.isRunningElsewhere', '')],
+    patches: [patch('cli/ticket/run-once', 'return { store, run };', 'return { run };')],
     killers: [
-      test(
-        'cli/ticket/run-once',
-        '`ticket run` (runs a command once, after approval) waits for a command that is still running although its ticket is marked "unsure"',
-      ),
+      test('cli/ticket/run-once', 'waits for a command that is still running although its ticket is marked "unsure"'),
     ],
   },
 ];

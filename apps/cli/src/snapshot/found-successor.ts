@@ -56,5 +56,5 @@ const warningAbout = (snapshot: Snapshot): string =>
     `The successor continues swarm ${snapshot.genesis.swarm} (${snapshot.swarmId}) after ${endOf(snapshot)}.`,
     `Each member reads the snapshot from ${PREDECESSOR_SNAPSHOT} next to its genesis, or from SNAPSHOT_FILE.`,
     'warning: tickets first requested after the snapshot can repeat, and later changes are lost.',
-    `The successor starts halted. Settle the unsure tickets (${snapshot.state.tickets.registry.open.size}), then run \`${commandLine('ticket', 'resume', '--all')}\`.`,
+    `The successor starts halted. Settle the unsure tickets (${snapshot.state.tickets.registry.open.size}), then run \`${commandLine('ticket', 'resume', '--all')}\` with the successor's --swarm or --context.`,
   ].join('\n');

@@ -1,11 +1,14 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { type CommandOf } from '@concordat/client/internal';
 import { commandLine } from '@concordat/tooling';
 import { brokerFilesOf } from '../arguments/broker-options';
 import { type Session } from '../session';
+import { KEY_SETTING } from './client-key';
 import { type StateOptions } from './connection';
 
-const flag = (name: string, value: string | undefined): string[] => (value === undefined ? [] : [name, value]);
+/** Returns an option with its value, or nothing if it has no value. */
+export const flag = (name: string, value: string | undefined): string[] => (value === undefined ? [] : [name, value]);
 
 /** Removes passwords and tokens from a list of addresses, because messages reach logs and models. */
 const withoutCredentials = (urls: string): string =>
@@ -32,10 +35,10 @@ function swarmOptions(options: StateOptions, session: Session): string[] {
   ];
 }
 
-/** Returns a function that formats commands for this command's swarm. `keyFile` has the client's key. */
+/** Returns a function that formats commands for this command's swarm. Without `keyFile`, they use the default key. */
 export const sameSwarmCommand =
-  (options: StateOptions, session: Session, keyFile: string | undefined) =>
-  (words: readonly string[], signer: 'client' | 'operator'): string | undefined => {
+  (options: StateOptions, session: Session, keyFile = options.key ?? session.setting(KEY_SETTING)): CommandOf =>
+  (words, signer) => {
     const line = (...signing: string[]): string => commandLine(...words, ...signing, ...swarmOptions(options, session));
     const { operatorKey } = options;
     if (signer === 'operator')

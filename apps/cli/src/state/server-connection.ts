@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LastingConnection } from '@concordat/agent-tools';
 import { connect, type ConnectOptions } from '@concordat/client';
+import { type CommandOf } from '@concordat/client/internal';
 import { nativeHash, type StoredKey } from '@concordat/crypto';
 import { clientId, type Genesis, genesisToJson } from '@concordat/protocol';
 import { CliError, messageOf, readGenesisFile, readMemberKey } from '@concordat/tooling';
@@ -25,7 +26,7 @@ export interface ServerConnection {
    */
   readonly id: string | undefined;
   readonly linkOf: LinkOf;
-  readonly commandOf: ReturnType<typeof sameSwarmCommand>;
+  readonly commandOf: CommandOf;
   /** Returns the options that make another command use the same key and swarm, from any directory. */
   readonly sameClientOptions: () => readonly string[];
 }
@@ -87,7 +88,7 @@ class Locator {
     return { ...(await reachOf(options, this.session, brokerOf)), genesis: genesisToJson(genesis), privateKey };
   }
 
-  commands(): ReturnType<typeof sameSwarmCommand> {
+  commands(): CommandOf {
     const options = { ...this.command.opts<StateOptions>(), genesis: this.genesisFile ?? '' };
     return sameSwarmCommand(options, this.session, this.keyFile);
   }

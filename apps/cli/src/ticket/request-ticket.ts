@@ -9,17 +9,14 @@ const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 
  */
 export const hadNoEffect = ({ state }: Ticket): boolean => WITHOUT_EFFECT.includes(state);
 
-/**
- * Requests the ticket for a ticket key, or returns the existing one. With `again`, requests a new ticket if the
- * existing one ended without effect.
- */
-export async function requestTicket(
-  tickets: Pick<SwarmTickets, 'request' | 'find'>,
+/** Applies `--again`: returns a request that replaces the key's ticket, if that ticket ended without effect. */
+export async function withAgain(
+  tickets: Pick<SwarmTickets, 'find'>,
   ask: TicketRequest,
   { again = false, timeoutMs }: { readonly again?: boolean; readonly timeoutMs: number },
-): Promise<Ticket> {
+): Promise<TicketRequest> {
   const known = again ? await tickets.find(ask.kind, ask.key, { timeoutMs }) : null;
-  return tickets.request({ ...ask, again: known !== null && hadNoEffect(known) ? known.id : undefined }, { timeoutMs });
+  return { ...ask, again: known !== null && hadNoEffect(known) ? known.id : undefined };
 }
 
 /** Prints the approvers whose votes a ticket is waiting for. */

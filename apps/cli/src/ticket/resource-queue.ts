@@ -1,4 +1,5 @@
-import { type SwarmClient, type Ticket } from '@concordat/client';
+import { StateError, type SwarmClient, type Ticket, type TicketChange } from '@concordat/client';
+import { isFinal } from '@concordat/shared-state';
 import { sha256 } from '@concordat/tooling';
 
 /**
@@ -24,4 +25,41 @@ export async function queueForResource(
     tickets.wait(ticket, { ...waiting, until: ['started', 'unsure'] }),
   ]).catch(() => undefined);
   over.abort();
+}
+
+/** Returns true if a change may free the busy resource that a ticket needs, or may end the ticket's grant. */
+const concerns = (change: TicketChange, { id, resource }: Ticket): boolean =>
+  !('ticket' in change) ||
+  change.ticket.id === id ||
+  (change.ticket.resource === resource && isFinal(change.ticket.state));
+
+/** Waits between the attempts to start a ticket whose resource is busy. */
+export class ResourceWait {
+  /** A revision that was read before the latest attempt. A watch from it cannot miss the release of the resource. */
+  private after: number | undefined;
+
+  constructor(
+    private readonly swarm: Pick<SwarmClient, 'state' | 'tickets'>,
+    private readonly timeoutMs: number,
+  ) {}
+
+  /** Resolves when another attempt is due. A RESOURCE_BUSY error has no revision, so the first call does not watch. */
+  async nextChance(ticket: Ticket, signal: AbortSignal): Promise<void> {
+    const { swarm, after, timeoutMs } = this;
+    if (after === undefined) await queueForResource(swarm, ticket, { signal, timeoutMs });
+    this.after =
+      (after === undefined ? undefined : await this.nextChange(ticket, after, signal)) ??
+      (await swarm.tickets.list({ state: 'open', limit: 1 }, { signal, timeoutMs })).revision;
+    signal.throwIfAborted();
+  }
+
+  private async nextChange(ticket: Ticket, after: number, signal: AbortSignal): Promise<number | undefined> {
+    try {
+      for await (const change of this.swarm.tickets.watch({ after, signal }))
+        if (concerns(change, ticket)) return change.revision;
+    } catch (thrown) {
+      if (!(thrown instanceof StateError && thrown.code === 'COMPACTED')) throw thrown;
+    }
+    return undefined;
+  }
 }

@@ -1,168 +1,250 @@
-import { StateError, type StateErrorCode, type Ticket, type TicketChange } from '@concordat/client';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  EffectError,
+  fileStore,
+  type PolicyTerms,
+  StateError,
+  type SwarmClient,
+  type Ticket,
+  type TicketRequest,
+} from '@concordat/client';
 import { CliError, EXIT } from '@concordat/tooling';
-import { partyId, streamOf, ticketOf } from '@concordat/tooling/testing';
-import { Target } from '../discovery/target';
+import { LoneMember } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { Output } from '../output/output';
 import { CapturedSurroundings } from '../testing/captured';
 import { Run, type RunParts } from './run-once';
 
-/** The result of a fake `withTicket` call. `end` is set if the command ran during the call. */
-interface Call {
-  readonly code?: StateErrorCode;
-  readonly ticket?: Ticket;
-  readonly end?: number;
+interface Changes extends Partial<Omit<RunParts, 'request'>> {
+  readonly request?: Partial<TicketRequest>;
+  /** The name of the store's directory. */
+  readonly disk?: string;
+  /** Stands for the command, and resolves with its exit code. */
+  readonly work?: (ticket: Ticket) => Promise<number>;
 }
 
-interface Case {
-  readonly name: string;
-  readonly from: Ticket;
-  readonly waits?: Ticket[];
-  readonly calls?: Call[];
-  readonly watches?: (TicketChange | Error)[][];
-  /** The expected exit code, or the code of the error that is rethrown. */
-  readonly ends: number | StateErrorCode;
-  readonly says?: string;
+const REQUEST = { kind: 'deploy', key: 'release 1', resource: 'web', arguments: { command: ['./deploy.sh'] } };
+
+let folder: string;
+let member: LoneMember;
+let agent: SwarmClient;
+let approver: SwarmClient;
+let printed: CapturedSurroundings;
+let runs: number;
+
+const setPolicy = (terms: Partial<PolicyTerms> = {}): Promise<unknown> =>
+  member.operator.tickets.setPolicy({
+    ...{ name: 'deploy', kinds: ['deploy'], requesters: 'anybody', executors: [agent.tickets.id!], rule: 1 },
+    ...{ approvers: [{ id: approver.tickets.id! }], ...terms },
+  });
+const tickets = async (): Promise<readonly Ticket[]> => (await approver.tickets.list()).tickets;
+const prints = (text: string): Promise<unknown> => until(text, () => printed.errText.includes(text));
+
+async function vote(approve = true): Promise<Ticket> {
+  const isAwaited = ({ waiting_for: ids }: Ticket): boolean => ids.includes(approver.tickets.id!);
+  const ticket = await until('a ticket waits', async () => (await tickets()).find(isAwaited));
+  return approver.tickets.vote(ticket, approve, { reason: 'Friday' });
 }
 
-const me = partyId('r');
-const [asked, granted, done] = [ticketOf(), ticketOf({ state: 'granted' }), ticketOf({ state: 'done' })];
-const failed = ticketOf({ state: 'failed', reason: 'exit code 3' });
-const here = ticketOf({ state: 'started', executor: me, store: 'here' });
-const [elsewhere, unsure] = [{ ...here, store: 'elsewhere' }, { ...here, state: 'unsure' } as const];
-const busy = { code: 'RESOURCE_BUSY', ticket: granted } as const;
-const runsOn = { code: 'STILL_RUNNING', ticket: unsure } as const;
-const ran = { ticket: done, end: 0 };
-const freed = { revision: 20, ticket: { ...done, id: 5 } };
-const against = { voter: partyId('a'), name: 'alice', approve: false, reason: 'Friday' };
-
-const CASES: readonly Case[] = [
-  { name: 'waits for approval', from: asked, waits: [granted], calls: [ran], ends: 0, says: `vote of ${partyId('a')}` },
-  {
-    name: "exits with the command's exit code",
-    from: granted,
-    calls: [{ code: 'FAILED', ticket: failed, end: 3 }],
-    ends: 3,
-  },
-  {
-    name: 'returns a recorded failure without running the command again',
-    from: failed,
-    ends: 3,
-    says: 'is not run again',
-  },
-  {
-    name: "prints an approver's reason for a rejection",
-    from: asked,
-    waits: [ticketOf({ state: 'refused', votes: [against] })],
-    ends: EXIT.noLeave,
-    says: 'rejects: Friday; use --again to request a new ticket',
-  },
-  {
-    name: 'fails with HALTED while tickets are paused',
-    from: granted,
-    calls: [{ code: 'HALTED', ticket: granted }],
-    ends: 'HALTED',
-  },
-  { name: 'resumes a ticket that was started with the same --store', from: here, calls: [ran], ends: 0 },
-  {
-    name: 'waits for a ticket that was started with another --store',
-    from: elsewhere,
-    waits: [failed],
-    ends: 3,
-    says: 'another process',
-  },
-  {
-    name: 'waits for another process that started the command first',
-    from: granted,
-    calls: [{ code: 'STILL_RUNNING', ticket: here }],
-    waits: [failed],
-    ends: 3,
-  },
-  {
-    name: 'waits for a command that is still running although its ticket is marked "unsure"',
-    from: unsure,
-    calls: [runsOn, runsOn],
-    waits: [unsure, done],
-    ends: 0,
-    says: 'another process',
-  },
-  {
-    name: 'reports an unknown outcome if the other process that ran the command dies',
-    from: unsure,
-    calls: [runsOn, { code: 'UNSURE', ticket: unsure }],
-    waits: [unsure],
-    ends: EXIT.unsure,
-  },
-  {
-    name: 'returns the locally stored outcome of a ticket marked "unsure"',
-    from: unsure,
-    calls: [{ code: 'FAILED', ticket: failed }],
-    ends: 3,
-  },
-  {
-    name: 'reports an unknown outcome after a crash, and suggests `ticket settle`',
-    from: unsure,
-    calls: [{ code: 'UNSURE', ticket: unsure }],
-    ends: EXIT.unsure,
-    says: 'ticket settle 7',
-  },
-  {
-    name: "returns the command's exit code even if reporting it to the swarm fails",
-    from: granted,
-    calls: [{ code: 'UNREPORTED', ticket: here, end: 3 }],
-    ends: 3,
-    says: '--once release-1',
-  },
-  {
-    name: 'retries when a busy resource is released, or when the watch history is compacted',
-    from: granted,
-    calls: [busy, busy, busy, ran],
-    watches: [
-      [new StateError('COMPACTED', 'gone')],
-      [{ revision: 19, ticket: { ...done, id: 6, resource: 'db' } }, freed],
-    ],
-    ends: 0,
-    says: "is waiting for 'web'",
-  },
-];
-
-function next<T>(script: T[]): T {
-  const step = script.shift();
-  if (step === undefined) throw new Error('the case has no such step');
-  return step;
+/** Resolves with the exit code, or with the code of an error from the client. */
+async function run({ request, disk = 'disk', work, ...parts }: Changes = {}): Promise<number | string> {
+  const output = new Output(printed, true);
+  const effect: RunParts['effect'] = {
+    end: undefined,
+    async run(_, ticket) {
+      runs++;
+      effect.end = (await work?.(ticket)) ?? 0;
+      if (effect.end !== 0) throw new EffectError('failed', `exit code ${effect.end}`);
+    },
+  };
+  const running = new Run({
+    ...{ swarm: agent, request: { ...REQUEST, ...request }, args: [], directory: '/staging', isNamed: true },
+    ...{ effect, output, signal: new AbortController().signal, waitMs: undefined, timeoutMs: 60_000 },
+    store: await fileStore(join(folder, disk)),
+    command: (words, signer) => `${words.join(' ')} as ${signer}`,
+    linkOf: () => undefined,
+    ...parts,
+  });
+  return running.toEnd().catch((thrown: unknown) => {
+    if (thrown instanceof StateError) return thrown.code;
+    if (!(thrown instanceof CliError)) throw thrown;
+    output.failure(thrown);
+    return thrown.exitCode;
+  });
 }
 
-it.each(CASES)(
-  '`ticket run` (runs a command once, after approval) $name',
-  async ({ from, waits = [], calls = [], watches = [], ends, says = '' }) => {
-    const surroundings = new CapturedSurroundings();
-    const output = new Output(surroundings, false);
-    const effect: { end: number | undefined } = { end: undefined };
-    const parts: RunParts = {
-      tickets: {
-        id: me,
-        policy: () => Promise.reject(new Error('no answer')),
-        wait: () => Promise.resolve(next(waits)),
-        list: () => Promise.resolve({ revision: 10, tickets: [], next: null }),
-        watch: () => streamOf(next(watches)),
-      },
-      queue: () => Promise.resolve(),
-      call: () => {
-        const { code, ticket = from, end } = next(calls);
-        effect.end = end;
-        return code === undefined
-          ? Promise.resolve({ ticket })
-          : Promise.reject(new StateError(code, code, { ticket }));
-      },
-      ...{ effect, storeId: 'here', signal: new AbortController().signal, timeoutMs: 1_000, isNamed: true },
-      session: { output, target: new Target() },
+/** Starts a ticket as a process on another machine would. */
+async function startElsewhere(request: TicketRequest = REQUEST): Promise<Ticket> {
+  const { id } = await agent.tickets.request(request);
+  return agent.tickets.start(id, { ...request, store: 'elsewhere' });
+}
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'concordat-run-'));
+  member = new LoneMember(undefined, Date.now());
+  agent = member.client();
+  approver = member.client();
+  printed = new CapturedSurroundings();
+  runs = 0;
+  await setPolicy();
+});
+afterEach(async () => {
+  await agent.close();
+  rmSync(folder, { recursive: true });
+});
+
+describe('`ticket run` with an approver', () => {
+  it.each([0, 3])(
+    'returns the exit code %d again after the disk, directory, cost and key have changed',
+    async (code) => {
+      expect((await Promise.all([run({ work: () => Promise.resolve(code) }), vote()]))[0]).toBe(code);
+      agent = member.client();
+      await setPolicy();
+      expect(await run({ disk: 'empty', directory: '/new', request: { costMax: 9 } })).toBe(code);
+      expect(runs).toBe(1);
+      expect(printed.errText).toContain('"repeated"');
+      expect(await run({ request: { arguments: { command: ['other'] } } })).toBe('KEY_REUSED');
+    },
+  );
+
+  it("prints the approver's reason for a rejection, and asks again only with --again", async () => {
+    const [code, { id }] = await Promise.all([run(), vote(false)]);
+    expect([code, await run({ directory: '/new' })]).toEqual([EXIT.noLeave, EXIT.noLeave]);
+    expect(printed.errText).toContain('rejects: Friday; use --again');
+    expect(await run({ request: { again: id }, waitMs: 0 })).toBe(EXIT.stillWaiting);
+  });
+
+  it.each([
+    [true, 'asked', 'left_open'],
+    [false, 'revoked', 'revoked'],
+  ])('leaves its ticket open after --wait only with --once (--once: %s)', async (isNamed, state, event) => {
+    expect(await run({ isNamed, waitMs: 0 })).toBe(EXIT.stillWaiting);
+    expect(await tickets()).toMatchObject([{ state }]);
+    expect(printed.errText).toContain(`"event":"${event}"`);
+  });
+
+  it('needs a new approval in another directory', async () => {
+    await run({ waitMs: 0 });
+    await vote();
+    expect(await run({ directory: '/production', waitMs: 0 })).toBe(EXIT.stillWaiting);
+    expect((await vote()).purpose).toContain('in /production');
+    expect([await run({ directory: '/production' }), await run(), runs]).toEqual([0, 0, 1]);
+  });
+
+  it('needs one approval for two processes that wait in different directories', async () => {
+    const first = run();
+    await prints('"waiting"');
+    printed = new CapturedSurroundings();
+    const second = run({ directory: '/replica', disk: 'other' });
+    await prints('"waiting"');
+    await vote();
+    expect([await first, await second, runs]).toEqual([0, 0, 1]);
+  });
+
+  it('does not publish the directory of a private command', async () => {
+    await run({ request: { salt: 's'.repeat(16) }, waitMs: 0 });
+    expect((await vote()).purpose).not.toContain('staging');
+  });
+
+  it('uses an approval that names no directory, as those of version 0.3.0', async () => {
+    await agent.tickets.request(REQUEST);
+    await vote();
+    expect([await run({ waitMs: 0 }), runs]).toEqual([0, 1]);
+  });
+
+  it('asks again if the approver is replaced while it waits', async () => {
+    const running = run();
+    await prints('"waiting"');
+    approver = member.client();
+    await setPolicy();
+    await vote();
+    expect(await running).toBe(0);
+  });
+
+  it.each([undefined, 60_000])('asks again when a budget has room again (--wait: %s)', async (waitMs) => {
+    const setLimit = (limit: number): Promise<unknown> => member.operator.tickets.setBudget('daily', limit);
+    await setLimit(5);
+    await setPolicy({ budget: 'daily' });
+    const changes = { request: { costMax: 5 }, waitMs };
+    const first = run(changes);
+    await prints('"waiting"');
+    await setLimit(4);
+    await vote();
+    await prints(waitMs === undefined ? 'when the budget has room' : 'over_budget');
+    await setLimit(5);
+    const last = waitMs === undefined ? run(changes) : first;
+    await vote();
+    expect([await first, await last]).toEqual([waitMs === undefined ? EXIT.noLeave : 0, 0]);
+  });
+
+  it.each([undefined, 0])('warns under a budget only if no cost was given (--cost-max: %s)', async (costMax) => {
+    await member.operator.tickets.setBudget('daily', 5);
+    await setPolicy({ budget: 'daily' });
+    await run({ request: { costMax }, waitMs: 0 });
+    expect(printed.errText.includes('--cost-max')).toBe(costMax === undefined);
+  });
+
+  it('keeps its approval while tickets are halted', async () => {
+    await run({ waitMs: 0 });
+    await vote();
+    await member.operator.tickets.halt('all');
+    expect(await run()).toBe('HALTED');
+    expect(await tickets()).toMatchObject([{ state: 'granted' }]);
+  });
+});
+
+describe('`ticket run` beside other runs', () => {
+  beforeEach(() => setPolicy({ rule: 0, exclusive: true }));
+
+  it('waits for a ticket that was started with another --store', async () => {
+    const { id } = await startElsewhere();
+    const running = run();
+    await prints('started_elsewhere');
+    await agent.tickets.finish(id, { outcome: 'failed', reason: 'exit code 3' });
+    expect([await running, runs]).toEqual([3, 0]);
+  });
+
+  it('waits for a command that is still running although its ticket is marked "unsure"', async () => {
+    let second: number | string | undefined;
+    const work = async ({ id }: Ticket): Promise<number> => {
+      await agent.tickets.finish(id, { outcome: 'unsure' });
+      second = await run({ waitMs: 50 });
+      return 0;
     };
-    const ended = await new Run(parts, from).toEnd().catch((thrown: unknown) => {
-      if (thrown instanceof StateError) return thrown.code;
-      if (!(thrown instanceof CliError)) throw thrown;
-      output.failure(thrown);
-      return thrown.exitCode;
+    expect([await run({ work }), second, runs]).toEqual([0, EXIT.stillWaiting, 1]);
+  });
+
+  it('does not run while an equal command is unsure, also without --once, and succeeds after `done`', async () => {
+    const { id } = await startElsewhere();
+    await agent.tickets.finish(id, { outcome: 'unsure' });
+    expect([await run(), await run({ isNamed: false, request: { key: 'random' } })]).toEqual([
+      EXIT.unsure,
+      EXIT.unsure,
+    ]);
+    expect(printed.errText).toContain(`ticket settle ${id} done as client`);
+    await agent.tickets.finish(id, { outcome: 'done' });
+    expect([await run(), runs]).toEqual([0, 0]);
+  });
+
+  it("returns the command's exit code if the report fails, and reports it in the next run", async () => {
+    jest.spyOn(agent.tickets, 'finish').mockRejectedValueOnce(new StateError('UNKNOWN_OUTCOME', 'no response'));
+    expect(await run({ work: () => Promise.resolve(3) })).toBe(3);
+    expect(printed.errText).toContain('"unreported"');
+    expect([await run(), runs]).toEqual([3, 1]);
+    expect(await tickets()).toMatchObject([{ state: 'failed' }]);
+  });
+
+  it('starts when a busy resource is released, also after the watch history was compacted', async () => {
+    const { id } = await startElsewhere({ ...REQUEST, key: 'other' });
+    const watch = jest.spyOn(agent.tickets, 'watch').mockImplementationOnce(() => {
+      throw new StateError('COMPACTED', 'gone');
     });
-    expect({ ended, left: [...waits, ...calls, ...watches] }).toEqual({ ended: ends, left: [] });
-    expect(surroundings.errText).toContain(says);
-  },
-);
+    const running = run();
+    await until('the second watch', () => watch.mock.calls.length === 2);
+    await agent.tickets.finish(id, { outcome: 'done' });
+    expect(await running).toBe(0);
+    expect(printed.errText.match(/"busy"/g)).toHaveLength(1);
+  });
+});

@@ -1,186 +1,200 @@
-import { type SwarmTickets, StateError, type Ticket, type TicketChange } from '@concordat/client';
+import { StateError, type SwarmClient, type Ticket, type TicketRequest, type TicketStore } from '@concordat/client';
+import {
+  type ActionCall,
+  type CommandOf,
+  type Executor,
+  isOverBudget,
+  isUnstarted,
+  isWithdrawn,
+  revokeCommand,
+  runAction,
+  settleAdvice,
+  storeExecutor,
+} from '@concordat/client/internal';
 import { isFinal } from '@concordat/shared-state';
-import { CliError, EXIT, messageOf, withoutControls, type ExitCode } from '@concordat/tooling';
-import { type Session } from '../session';
+import { CliError, EXIT, messageOf, shellWord, withoutControls, type ExitCode } from '@concordat/tooling';
+import { durationText } from '../arguments/duration';
+import { type Output } from '../output/output';
+import { type LinkOf } from './links';
 import { hadNoEffect, printAwaited } from './request-ticket';
+import { ResourceWait } from './resource-queue';
 import { type Effect, exitCodeIn } from './run-command';
+import { RunDirectory } from './run-directory';
 import { stateText, visible, voteText } from './text';
 
-/** The dependencies of one `ticket run`. */
+/** The input and the dependencies of one `ticket run`. */
 export interface RunParts {
-  readonly tickets: Pick<SwarmTickets, 'id' | 'policy' | 'wait' | 'list' | 'watch'>;
-  /**
-   * The function that `withTicket` returned. It starts the ticket and runs `effect`. If the local store of executed
-   * tickets already has an outcome, it reports that outcome instead. It does not wait for other processes.
-   */
-  readonly call: (ticket: Ticket) => Promise<{ readonly ticket: Ticket }>;
-  /** Waits until this process is next for the ticket's resource; see `queueForResource`. */
-  readonly queue: (ticket: Ticket) => Promise<void>;
-  readonly effect: Pick<Effect, 'end'>;
-  readonly storeId: string;
-  /**
-   * Aborts all waiting. The signal never interrupts a request to start the ticket: the swarm could still start the
-   * ticket, which would later become `unsure` although the command never ran.
-   */
-  readonly signal: AbortSignal;
-  readonly timeoutMs: number;
+  readonly swarm: Pick<SwarmClient, 'state' | 'tickets'>;
+  readonly request: TicketRequest;
+  readonly args: readonly string[];
+  readonly directory: string;
   /** True if `--once` was given, so that the user can refer to the same ticket again. */
   readonly isNamed: boolean;
-  /** The ticket's address on the live page. */
-  readonly link?: string | undefined;
-  readonly session: Pick<Session, 'output' | 'target'>;
+  readonly store: TicketStore;
+  readonly effect: Pick<Effect, 'end' | 'run'>;
+  readonly signal: AbortSignal;
+  readonly waitMs: number | undefined;
+  readonly timeoutMs: number;
+  readonly command: CommandOf;
+  readonly linkOf: LinkOf;
+  readonly output: Pick<Output, 'event' | 'warning'>;
 }
 
-/**
- * The interval for checking the local store of executed tickets while another process is still running the command of
- * an `unsure` ticket.
- */
+/** How often the store is checked while another process runs the command. Only the store shows that it has died. */
 const RECHECK_MS = 2_000;
 
-/** Returns true if a change may free the busy resource that a ticket needs, or may end the ticket's grant. */
-const concerns = (change: TicketChange, { id, resource }: Ticket): boolean =>
-  !('ticket' in change) ||
-  change.ticket.id === id ||
-  (change.ticket.resource === resource && isFinal(change.ticket.state));
+const WAITING_CODES = ['STILL_WAITING', 'STILL_RUNNING', 'RESOURCE_BUSY'];
 
-/** Drives a ticket from its current state to a final state. */
+const onceOption = ({ key }: Ticket): string => `--once ${withoutControls(shellWord(key))}`;
+
+/** Runs a command with `runAction`, and converts its progress to events and its result to an exit code. */
 export class Run {
-  /**
-   * The revision from which to watch for the ticket's resource to become free. It was read before the latest start
-   * attempt. Undefined until an attempt has found the resource busy.
-   */
-  private busyAfter: number | undefined;
-  private printedBusy = '';
-  private hasPrintedOther = false;
-  /**
-   * True if the last start attempt found that another process, which shares the local store, is running the command.
-   */
-  private isRunningElsewhere = false;
+  /** The latest known version of this run's own ticket. */
+  private ticket: Ticket | undefined;
+  private printed = '';
+  private readonly directory: RunDirectory;
+  private readonly resource: ResourceWait;
 
-  constructor(
-    private readonly parts: RunParts,
-    /** The latest known state of the ticket. */
-    public ticket: Ticket,
-  ) {}
+  constructor(private readonly parts: RunParts) {
+    this.directory = new RunDirectory(parts.directory, parts.request.salt);
+    this.resource = new ResourceWait(parts.swarm, parts.timeoutMs);
+  }
 
   /**
    * Resolves with the command's exit code, even if another process ran the command. Rejects with a CliError, an error
    * from the client, or the reason of `signal`.
    */
   async toEnd(): Promise<ExitCode> {
-    const { tickets, storeId, effect, signal, timeoutMs, session } = this.parts;
-    if (this.ticket.state === 'asked') {
-      await printAwaited(tickets, this.ticket, session.output, timeoutMs, this.parts.link);
-      this.ticket = await tickets.wait(this.ticket, { signal, timeoutMs });
-    }
-    while (!isFinal(this.ticket.state)) {
-      const { state, executor, store } = this.ticket;
-      // Also call `tryStart` if an earlier process started the ticket with the same local store. That store may contain
-      // an outcome that the swarm has not received.
-      if (state === 'granted' || (executor === tickets.id && store === storeId)) await this.tryStart();
-      if (effect.end instanceof CliError) throw effect.end;
-      if (effect.end !== undefined) return effect.end;
-      if (this.ticket.state === 'unsure' && !this.isRunningElsewhere) throw this.unsure();
-      if (this.ticket.state === 'started' || this.ticket.state === 'unsure') await this.waitForOther();
-    }
-    return this.earlierEnd();
-  }
-
-  private async tryStart(): Promise<void> {
-    const { call, effect } = this.parts;
-    this.isRunningElsewhere = false;
+    const { swarm, request, isNamed, signal, waitMs, timeoutMs, command, linkOf, output } = this.parts;
+    const call: ActionCall = {
+      request,
+      keyedBy: isNamed ? 'user' : 'call',
+      caller: this.directory.caller,
+      asksAgain: false,
+    };
     try {
-      ({ ticket: this.ticket } = await call(this.ticket));
+      const { ticket } = await runAction(swarm.tickets, call, this.executor(), {
+        ...{ signal, waitMs, timeoutMs, command },
+        warn: (message) => output.warning(`${message} with --cost-max.`),
+        onTicket: (selected) => void (this.ticket = selected),
+        onWaiting: (asked) => printAwaited(swarm.tickets, asked, output, timeoutMs, linkOf(asked.id)),
+        onBlocked: (error, over) => this.waitFor(error, over),
+      });
+      return this.ownEnd() ?? this.earlierEnd(ticket);
     } catch (thrown) {
-      const isReported = thrown instanceof StateError && ['FAILED', 'NO_EFFECT'].includes(thrown.code);
-      // The command ran, but its outcome could not be reported. Only warn, because the command's exit code matters
-      // more.
-      if (effect.end !== undefined && !isReported) {
-        this.printUnreported(messageOf(thrown));
-        return;
-      }
-      if (!(thrown instanceof StateError)) throw thrown;
-      this.ticket = thrown.ticket ?? this.ticket;
-      this.isRunningElsewhere = thrown.code === 'STILL_RUNNING';
-      if (thrown.code === 'RESOURCE_BUSY') return this.waitForResource(thrown.message);
-      // Rethrow the errors that waiting cannot resolve. In particular, if the ticket is still granted, the next start
-      // attempt would fail in the same way.
-      if (thrown.code === 'UNREPORTED' || thrown.ticket === undefined || this.ticket.state === 'granted') throw thrown;
+      return this.ownEnd() ?? this.endAfter(thrown);
     }
   }
 
-  private async waitForResource(why: string): Promise<void> {
-    const { tickets, signal, timeoutMs } = this.parts;
-    const { id, resource } = this.ticket;
-    if (why !== this.printedBusy)
-      this.print('busy', `ticket ${id} is waiting for '${visible(resource)}': ${visible(why)}`);
-    this.printedBusy = why;
-    if (this.busyAfter === undefined) await this.parts.queue(this.ticket);
-    // A RESOURCE_BUSY error contains no revision from which to watch. After the first such error, read the current
-    // revision and try to start again. If that attempt also fails, a watch from this revision cannot miss the release
-    // of the resource.
-    this.busyAfter =
-      (this.busyAfter === undefined ? undefined : await this.nextChance(this.busyAfter)) ??
-      (await tickets.list({ state: 'open', limit: 1 }, { signal, timeoutMs })).revision;
-    signal.throwIfAborted();
+  private executor(): Executor<void> {
+    const { swarm, request, store, effect, args, output } = this.parts;
+    const stored = storeExecutor(swarm.tickets, request, store, (ticket) => {
+      const { id, fence, key } = ticket;
+      output.event({ event: 'started', ticket: id, fence, once: key }, `concordat: ticket ${id} has started`);
+      return effect.run(args, ticket);
+    });
+    const run: Executor<void>['run'] = async (ticket, options) => {
+      await this.directory.check(swarm.tickets, ticket, options);
+      // The exit code matters more than the report, so an outage must not delay it.
+      return stored.run(ticket, { ...options, waitMs: 0 }).catch((thrown: unknown) => {
+        const error = thrown instanceof StateError ? thrown : undefined;
+        this.ticket = error?.ticket ?? ticket;
+        const advice = `To report the stored outcome, repeat this \`ticket run\` with ${onceOption(ticket)}; it will not run the command again`;
+        if (effect.end !== undefined && error?.code !== 'FAILED' && error?.code !== 'NO_EFFECT')
+          this.print('unreported', this.ticket, `${visible(messageOf(thrown))}. ${advice}`);
+        throw thrown;
+      });
+    };
+    return { store, run };
   }
 
-  private async nextChance(after: number): Promise<number | undefined> {
-    const { tickets, signal } = this.parts;
-    try {
-      for await (const change of tickets.watch({ after, signal }))
-        if (concerns(change, this.ticket)) return change.revision;
-    } catch (thrown) {
-      if (!(thrown instanceof StateError && thrown.code === 'COMPACTED')) throw thrown;
+  /** Says why the command cannot start. Resolves with true after waiting for a change, or with false to poll. */
+  private async waitFor(error: StateError, signal: AbortSignal): Promise<boolean> {
+    const { swarm, store, waitMs, timeoutMs } = this.parts;
+    const { code, message, ticket = this.ticket } = error;
+    if (ticket === undefined || code === 'WRONG_STATE') return false;
+    if (code === 'RESOURCE_BUSY') {
+      this.print(
+        'busy',
+        ticket,
+        `ticket ${ticket.id} is waiting for '${visible(ticket.resource)}': ${visible(message)}`,
+      );
+      await this.resource.nextChance(ticket, signal);
+      return true;
     }
-    return undefined;
+    if (code === 'STILL_RUNNING') {
+      this.print(
+        'started_elsewhere',
+        ticket,
+        `another process has started ticket ${ticket.id}: waiting for it to finish`,
+      );
+      const end = ticket.store === store.id ? { until: [], waitMs: RECHECK_MS } : { until: ['unsure'] as const };
+      await swarm.tickets.wait(ticket, { ...end, signal, timeoutMs });
+      return true;
+    }
+    // A budget may have no room for days, so only a run with a time limit waits for it.
+    if (waitMs === undefined) throw error;
+    this.print('over_budget', ticket, `waiting until the budget "${ticket.budget ?? ''}" has room`);
+    return false;
   }
 
-  private async waitForOther(): Promise<void> {
-    const { tickets, signal, timeoutMs } = this.parts;
-    if (!this.hasPrintedOther)
-      this.print('started_elsewhere', `another process has started ticket ${this.ticket.id}: waiting for it to finish`);
-    this.hasPrintedOther = true;
-    // If the ticket is already `unsure`, wait only briefly, so that the caller checks the local store again. The swarm
-    // reports no change when the other process dies; only the store shows that.
-    const end = this.ticket.state === 'unsure' ? { until: [], waitMs: RECHECK_MS } : { until: ['unsure'] as const };
-    this.ticket = await tickets.wait(this.ticket, { ...end, signal, timeoutMs });
+  private ownEnd(): ExitCode | undefined {
+    const { end } = this.parts.effect;
+    if (end instanceof CliError) throw end;
+    return end;
   }
 
-  private earlierEnd(): ExitCode {
-    const { ticket } = this;
+  private endAfter(thrown: unknown): ExitCode {
+    const { swarm, command, waitMs = 0 } = this.parts;
+    const ticket = thrown instanceof StateError ? thrown.ticket : undefined;
+    if (ticket !== undefined && ticket.id === this.ticket?.id && ticket.revision > this.ticket.revision)
+      this.ticket = ticket;
+    if (this.ticket !== undefined) this.printAbandoned(this.ticket);
+    if (!(thrown instanceof StateError) || ticket === undefined) throw thrown;
+    const { code } = thrown;
+    if (WAITING_CODES.includes(code))
+      throw new CliError(
+        EXIT.stillWaiting,
+        'STILL_WAITING',
+        `ticket ${ticket.id} is still waiting after ${durationText(waitMs)}.`,
+      );
+    if (code === 'UNSURE') {
+      const advice = settleAdvice(ticket, command, swarm.tickets.id);
+      throw new CliError(
+        EXIT.unsure,
+        code,
+        `${stateText(ticket)}. If its command is still running, stop it. ${advice}`,
+      );
+    }
+    // With KEY_REUSED, the ticket is that of another command.
+    if (code === 'KEY_REUSED' || code === 'UNREPORTED' || !isFinal(ticket.state)) throw thrown;
+    return this.earlierEnd(ticket);
+  }
+
+  private earlierEnd(ticket: Ticket): ExitCode {
     const exitCode = exitCodeIn(ticket);
     const again = this.parts.isNamed && hadNoEffect(ticket) ? '; use --again to request a new ticket' : '';
     if (exitCode === undefined) {
       const against = ticket.votes.filter(({ approve }) => !approve).map((vote) => `; ${voteText(vote)}`);
-      throw new CliError(EXIT.noLeave, ticket.state.toUpperCase(), `${stateText(ticket)}${against.join('')}${again}.`);
+      const advice = isOverBudget(ticket) ? '; repeat the command when the budget has room' : again;
+      throw new CliError(EXIT.noLeave, ticket.state.toUpperCase(), `${stateText(ticket)}${against.join('')}${advice}.`);
     }
-    this.print('repeated', `${stateText(ticket)}; the command is not run again${again}`);
+    this.print('repeated', ticket, `${stateText(ticket)}; the command is not run again${again}`);
     return exitCode;
   }
 
-  private unsure(): CliError {
-    const signer = this.ticket.executor === null ? ['--as-operator'] : [];
-    const settle = this.parts.session.target.commandLine(
-      'ticket',
-      'settle',
-      String(this.ticket.id),
-      'OUTCOME',
-      ...signer,
-    );
-    const message = `${stateText(this.ticket)}. Its command may still be running: stop it, check the resource, then record done, failed or no_effect with \`${settle}\`.`;
-    return new CliError(EXIT.unsure, 'UNSURE', message);
+  /** Says what became of a ticket that has not started. With `--once` it stays open, so that the next run can use it. */
+  private printAbandoned(ticket: Ticket): void {
+    const { swarm, command, output } = this.parts;
+    const { id, key } = ticket;
+    if (isWithdrawn(ticket)) output.event({ event: 'revoked', ticket: id }, `concordat: ticket ${id} is revoked`);
+    if (!isUnstarted(ticket)) return;
+    const human = `concordat: ticket ${id} stays open. To continue, repeat the command with ${onceOption(ticket)}. To cancel, run ${revokeCommand(ticket, command, swarm.tickets.id)}`;
+    output.event({ event: 'left_open', ticket: id, once: key }, human);
   }
 
-  private printUnreported(why: string): void {
-    this.print(
-      'unreported',
-      `${visible(why)}. To report the stored outcome, repeat this \`ticket run\` with --once ${withoutControls(this.ticket.key)}; it will not run the command again`,
-    );
-  }
-
-  private print(event: string, human: string): void {
-    const { id, state, key } = this.ticket;
-    this.parts.session.output.event({ event, ticket: id, state, once: key }, `concordat: ${human}`);
+  private print(event: string, { id, state, key }: Ticket, human: string): void {
+    if (human !== this.printed) this.parts.output.event({ event, ticket: id, state, once: key }, `concordat: ${human}`);
+    this.printed = human;
   }
 }

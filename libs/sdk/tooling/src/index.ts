@@ -37,3 +37,4 @@ export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from './user-cache';
 export { makeFile, replaceFile } from './whole-file';
 export { withArguments } from './ticket-arguments';
+export { needsNewRequest, requestTicket } from './ticket-request';

@@ -51,9 +51,16 @@ async function serveHook(command: Command, resolveSwarm: () => Promise<void>, se
       `concordat: a rule covers Bash commands, but ${tools.join(' and ')} can run them too. Use "tool": "Bash|PowerShell|Monitor".`,
     );
   // An agent runs its tools unchecked if the hook is down, so the hook must start even if the swarm is unreachable.
-  const { swarm, id, linkOf, sameClientOptions } = await openServerConnection(command, resolveSwarm, session);
+  const { swarm, id, linkOf, commandOf } = await openServerConnection(command, resolveSwarm, session);
   try {
-    const gate = new Gate(swarm, { rules, waitMs, timeoutMs, linkOf, settleOptions: sameClientOptions });
+    const gate = new Gate(swarm, {
+      rules,
+      waitMs,
+      timeoutMs,
+      linkOf,
+      command: commandOf,
+      warn: (text) => output.warning(text),
+    });
     const endpoint = await openEndpoint({ gate, port, log: (event) => output.event(event, hookEventText(event)) });
     const lifetime = processLifetime(process);
     const { url } = endpoint;

@@ -1,12 +1,12 @@
 import { type TicketState } from '@concordat/client';
 import { costWarning } from '@concordat/shared-state/warnings';
-import { EXIT, type ExitCode } from '@concordat/tooling';
+import { EXIT, needsNewRequest, requestTicket, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { type Session } from '../../session';
 import { type KeyOptions } from '../../state/client-key';
 import { keyOption, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
-import { requestTicket, hadNoEffect, printAwaited } from '../../ticket/request-ticket';
+import { hadNoEffect, printAwaited, withAgain } from '../../ticket/request-ticket';
 import {
   argumentOptions,
   type ArgumentOptions,
@@ -73,7 +73,7 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
   const request = askOf(options, options.once, actionArguments === undefined ? {} : actionArguments);
   const linkOf = ticketLinks(options, session);
   return withSwarm(options, session, async ({ tickets }) => {
-    const ticket = await requestTicket(tickets, request, options);
+    const ticket = await requestTicket(tickets, await withAgain(tickets, request, options), options);
     const link = linkOf(ticket.id);
     output.result({ ...ticket, link }, () => String(ticket.id));
     const warning = request.costMax === undefined ? costWarning(ticket) : undefined;
@@ -96,7 +96,11 @@ function exitCodeAfterWait(state: TicketState, toEnd: boolean): ExitCode {
 async function wait(id: number, options: WaitOptions, session: Session): Promise<ExitCode> {
   const { wait: waitMs, end = false, timeoutMs } = options;
   const until: readonly TicketState[] | undefined = end ? ['unsure'] : undefined;
-  const ticket = await withSwarm(options, session, ({ tickets }) => tickets.wait(id, { until, waitMs, timeoutMs }));
+  const ticket = await withSwarm(options, session, async ({ tickets }) => {
+    if (await needsNewRequest(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs }))
+      session.output.warning(`the approvers of ticket ${id} were replaced: repeat your request to get a new ticket.`);
+    return tickets.wait(id, { until, waitMs, timeoutMs });
+  });
   session.output.result(ticket, () => stateText(ticket));
   return exitCodeAfterWait(ticket.state, end);
 }

@@ -1,29 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import {
-  fileStore,
-  withTicket,
-  StateError,
-  type SwarmTickets,
-  type Ticket,
-  type TicketRequest,
-  type TicketStore,
-} from '@concordat/client';
+import { fileStore, StateError, type SwarmTickets, type TicketRequest, type TicketStore } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { CliError, EXIT, messageOf, systemCode, usageError, withoutControls, type ExitCode } from '@concordat/tooling';
+import { CliError, EXIT, messageOf, systemCode, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { checkVariableBytes } from '../../arguments/input-encoding';
 import { exitCodeOfSignal, onFatalSignal } from '../../lock/wrapper-process';
 import { type Session } from '../../session';
 import { stateFolder } from '../../state-folder';
 import { stateOptions, withSwarm } from '../../state/connection';
-import { requestTicket } from '../../ticket/request-ticket';
+import { sameSwarmCommand } from '../../state/same-swarm';
+import { withAgain } from '../../ticket/request-ticket';
 import { askOf, askOptions, type AskOptions, waitOption } from '../../ticket/user-input';
-import { queueForResource } from '../../ticket/resource-queue';
 import { Effect } from '../../ticket/run-command';
 import { Run } from '../../ticket/run-once';
 import { visible } from '../../ticket/text';
-import { durationText } from '../../arguments/duration';
 import { ticketLinks } from '../../ticket/links';
 
 interface RunOptions extends AskOptions {
@@ -149,67 +140,19 @@ async function checkExecutor(
     );
 }
 
-/** Returns a signal that aborts when `interrupted` does, or when the time in `--wait` has passed. */
-function waitSignal(interrupted: AbortSignal, waitMs: number | undefined, { id }: Ticket): AbortSignal {
-  if (waitMs === undefined) return interrupted;
-  const over = new AbortController();
-  const late = new CliError(
-    EXIT.stillWaiting,
-    'STILL_WAITING',
-    `ticket ${id} is still waiting after ${durationText(waitMs)}.`,
-  );
-  setTimeout(() => over.abort(late), waitMs).unref();
-  return AbortSignal.any([interrupted, over.signal]);
-}
-
-async function askAndRun(job: Job, swarm: StateClient, interrupted: AbortSignal, session: Session): Promise<ExitCode> {
+async function askAndRun(job: Job, swarm: StateClient, signal: AbortSignal, session: Session): Promise<ExitCode> {
   const { ask, args, store, options } = job;
-  const [{ tickets }, { kind, salt, resource = '' }, { timeoutMs }] = [swarm, ask, options];
   const linkOf = ticketLinks(options, session);
-  await checkExecutor(tickets, options, interrupted);
-  const asked = await requestTicket(tickets, ask, options);
-  const effect = new Effect(session.env, interrupted);
-  const ticketedRun = withTicket(swarm, { kind, resource, store }, (_: unknown, { ticket }) => {
-    const { id, fence, key } = ticket;
-    session.output.event({ event: 'started', ticket: id, fence, once: key }, `concordat: ticket ${id} has started`);
-    return effect.run(args, ticket);
-  });
-  const call = (ticket: Ticket): ReturnType<typeof ticketedRun> => {
-    interrupted.throwIfAborted();
-    return ticketedRun(ticket, ask.arguments, { salt, timeoutMs, waitMs: 0 });
-  };
-  const [signal, isNamed] = [waitSignal(interrupted, options.wait, asked), options.once !== undefined];
-  const queue = (ticket: Ticket): Promise<void> => queueForResource(swarm, ticket, { signal, timeoutMs });
-  const run = new Run(
-    { tickets, call, queue, effect, storeId: store.id, signal, timeoutMs, isNamed, link: linkOf(asked.id), session },
-    asked,
-  );
-  try {
-    return await run.toEnd();
-  } catch (thrown) {
-    await abandon(tickets, run.ticket, options, session);
-    throw thrown;
-  }
-}
-
-/**
- * Cleans up a ticket for which this process no longer waits. With `--once`, the ticket stays open: the next run can
- * reuse its votes, and another process may be waiting for it. Without `--once`, no later run would use the ticket, so
- * it is revoked to free its reserved budget.
- */
-async function abandon(tickets: SwarmTickets, ticket: Ticket, options: RunOptions, session: Session): Promise<void> {
-  const { id, state, key } = ticket;
-  if (state !== 'asked' && state !== 'granted') return;
-  const revoke = (): Promise<boolean> =>
-    tickets.revoke(id, { reason: 'its requester waits no more', timeoutMs: options.timeoutMs }).then(
-      () => true,
-      () => false,
-    );
-  if (options.once === undefined && (await revoke())) {
-    session.output.event({ event: 'revoked', ticket: id }, `concordat: ticket ${id} is revoked`);
-    return;
-  }
-  const end = session.target.commandLine('ticket', 'revoke', String(id));
-  const human = `concordat: ticket ${id} stays open. To continue, repeat the command with --once ${withoutControls(key)}. To cancel, run \`${end}\``;
-  session.output.event({ event: 'left_open', ticket: id, once: key }, human);
+  await checkExecutor(swarm.tickets, options, signal);
+  return new Run({
+    ...{ swarm, args, store, signal, linkOf },
+    request: await withAgain(swarm.tickets, ask, options),
+    directory: process.cwd(),
+    isNamed: options.once !== undefined,
+    effect: new Effect(session.env, signal),
+    waitMs: options.wait,
+    timeoutMs: options.timeoutMs,
+    command: sameSwarmCommand(options, session),
+    output: session.output,
+  }).toEnd();
 }

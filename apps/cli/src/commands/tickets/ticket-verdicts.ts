@@ -1,5 +1,5 @@
 import { type End, ENDS } from '@concordat/shared-state';
-import { CliError, EXIT, usageError, withArguments, type ExitCode } from '@concordat/tooling';
+import { EXIT, usageError, withArguments, type ExitCode } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { type Session } from '../../session';
 import {
@@ -10,6 +10,8 @@ import {
   withSwarm,
   withWrite,
 } from '../../state/connection';
+import { flag, sameSwarmCommand } from '../../state/same-swarm';
+import { stillStarted, withEndAdvice, withVoteAdvice } from '../../ticket/refusals';
 import {
   argumentOptions,
   type ArgumentOptions,
@@ -33,6 +35,7 @@ interface VoteOptions extends ReasonOptions, ArgumentOptions {
 
 interface EndOptions extends ReasonOptions {
   readonly asOperator?: boolean;
+  readonly out?: string;
 }
 
 interface SettleOptions extends EndOptions {
@@ -106,7 +109,10 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
   return withSwarm(options, session, async ({ tickets }) => {
     const asked = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
     const checked = checkShown(asked, shown, approve);
-    const ticket = { ...(await tickets.vote(asked, approve, { reason, timeoutMs })), arguments: asked.arguments };
+    const voted = await tickets.vote(asked, approve, { reason, timeoutMs }).catch(async (thrown: unknown) => {
+      throw await withVoteAdvice(thrown, tickets, sameSwarmCommand(options, session), { timeoutMs });
+    });
+    const ticket = { ...voted, arguments: asked.arguments };
     const message = `Your vote to ${approve ? 'approve' : 'reject'} was recorded. Now ${stateText(ticket)}.`;
     session.output.result(ticket, () => `${ticketText(ticket, { checked, link, columns })}\n${message}`);
     return EXIT.done;
@@ -116,10 +122,14 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
 async function revoke(id: number, options: EndOptions, session: Session): Promise<ExitCode> {
   const { reason, timeoutMs } = options;
   checkInput({ op: 'revoke_ticket', ticket: id, reason });
+  const words = ['ticket', 'revoke', String(id), ...flag('--reason', reason)];
   const ticket = await withWrite(
     options,
     session,
-    ({ tickets }) => tickets.revoke(id, { reason, timeoutMs }),
+    ({ tickets }) =>
+      tickets.revoke(id, { reason, timeoutMs }).catch((thrown: unknown) => {
+        throw withEndAdvice(thrown, words, sameSwarmCommand(options, session));
+      }),
     signerOf(options),
   );
   session.output.result(ticket, () => stateText(ticket));
@@ -130,17 +140,29 @@ async function settle(id: number, outcome: End, options: SettleOptions, session:
   const { reason, force = false, timeoutMs } = options;
   const end = { outcome, cost: options.cost, reason };
   checkInput({ op: 'finish', ticket: id, ...end });
+  const words = [
+    'ticket',
+    'settle',
+    String(id),
+    outcome,
+    ...flag('--cost', end.cost?.toString()),
+    ...flag('--reason', reason),
+  ];
+  const command = sameSwarmCommand(options, session);
   const ticket = await withWrite(
     options,
     session,
     async ({ tickets }) => {
       // Members accept an outcome from the executor at any time. While the ticket is `started`, the CLI still requires
       // `--force`, because another process with the same signing key may be running the action.
-      if (!force && (await tickets.get(id, { timeoutMs })).state === 'started') {
-        const message = `ticket ${id} has started, and its action may still be running: wait until the ticket has the state "unsure" or, if you are its executor, add --force.`;
-        throw new CliError(EXIT.no, 'WRONG_STATE', message);
-      }
-      return tickets.finish(id, end, { timeoutMs });
+      const known = force ? undefined : await tickets.get(id, { timeoutMs });
+      if (known?.state === 'started' && known.executor === tickets.id)
+        throw stillStarted(known, command([...words, '--force'], signerOf(options)));
+      if (known?.state === 'started' && (signerOf(options) === 'operator' || options.out !== undefined))
+        throw stillStarted(known, undefined);
+      return tickets.finish(id, end, { timeoutMs }).catch((thrown: unknown) => {
+        throw withEndAdvice(thrown, words, command);
+      });
     },
     signerOf(options),
   );

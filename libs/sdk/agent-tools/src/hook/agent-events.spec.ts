@@ -31,7 +31,8 @@ describe('approval hook for Claude Code tool calls', () => {
       rules: parseRules(rules, 'a test'),
       waitMs: 0,
       timeoutMs: 60_000,
-      settleOptions: () => ['--key', '/k'],
+      command: (words: readonly string[]) => `${words.join(' ')} --key /k`,
+      warn: () => undefined,
     };
     return openEndpoint({ gate: new Gate({ use: (work) => work(hook) }, options), port: 0, log: () => undefined });
   };

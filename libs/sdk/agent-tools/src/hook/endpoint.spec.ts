@@ -3,7 +3,8 @@ import { json } from 'node:stream/consumers';
 import { aborted } from '@concordat/tooling';
 import { until } from '@concordat/until';
 import { BODY_BYTES_MAX, CALLS_MAX, type Endpoint, openEndpoint, type CallLogEntry } from './endpoint';
-import { type Gate, type Verdict } from './gate';
+import { type Gate } from './gate';
+import { type Verdict } from './verdicts';
 
 interface Sent {
   readonly body?: string | Buffer;

@@ -3,8 +3,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { type AddressInfo } from 'node:net';
 import { CliError, EXIT, messageOf, systemCode } from '@concordat/tooling';
 import { REPORT_EVENTS, type ReportEvent } from './call-outcome';
-import { type Gate, type Verdict } from './gate';
+import { type Gate } from './gate';
 import { type ToolCall, toolCall } from './tool-call';
+import { type Verdict } from './verdicts';
 
 export const BODY_BYTES_MAX = 4 * 1024 * 1024;
 export const CALLS_MAX = 64;

@@ -1,10 +1,11 @@
-import { type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
+import { actionDigest, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
 import { LoneMember } from '@concordat/tooling/testing';
 import { sha256 } from '@concordat/tooling';
 import { until } from '@concordat/until';
-import { Gate, type GateOptions, type Verdict } from './gate';
+import { Gate, type GateOptions } from './gate';
 import { parseRules, unrestrictedTools } from './rules';
 import { type ToolCall } from './tool-call';
+import { type Verdict } from './verdicts';
 
 const RULES = [
   { tool: 'Bash', input: { command: 'git.*push' }, ticket: { kind: 'act', ignore: ['description'], repeat: true } },
@@ -29,7 +30,8 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
       { use: (work) => work(hook) },
       {
         rules: parseRules({ rules: RULES }, 'a test'),
-        settleOptions: () => [],
+        command: (words, signer) => `${words.join(' ')} as ${signer}`,
+        warn: () => undefined,
         waitMs: 0,
         timeoutMs: 60_000,
         ...options,
@@ -145,6 +147,122 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     member.order({ op: 'expire_tickets', tickets: [[(await newest()).id, 0]] });
     await before(callOf('Pay'));
     expect((await tickets()).map(({ state }) => state)).toEqual(['asked', 'lapsed']);
+  });
+
+  const costing = (cost: number | undefined): Partial<GateOptions> => ({
+    rules: parseRules({ rules: [{ tool: '.*', ticket: { kind: 'act', resource: 'bank', cost } }] }, 'a test'),
+  });
+  const retryWithNewKey = async (): Promise<Verdict> => {
+    hook = member.client();
+    await setPolicy({ rule: 0 });
+    return before(callOf('Pay'));
+  };
+  const RETRIES: [string, () => Promise<Verdict>][] = [
+    ['a higher cost', () => before(callOf('Pay'), costing(6))],
+    ['no cost', () => before(callOf('Pay'), costing(undefined))],
+    ['a new key', retryWithNewKey],
+  ];
+
+  it.each(RETRIES)('denies a call that has run in this session, although the hook now has %s', async (_, retry) => {
+    await setPolicy({ rule: 0 });
+    const { ticket } = await before(callOf('Pay'));
+    await hook.tickets.finish(ticket!, { outcome: 'done' });
+    expect(await retry()).toMatchObject({ decision: 'deny', ticket });
+  });
+
+  it.each([...RETRIES, ['a new session', () => before(callOf('Pay', {}, { session_id: 'new' }))]])(
+    'denies the retry of a started or unsure call with %s, until it is settled as no_effect',
+    async (name, retry) => {
+      await setPolicy({ rule: 0 });
+      const executor = hook.tickets;
+      const { ticket = 0 } = await before(callOf('Pay'));
+      expect(await retry()).toMatchObject({ decision: 'deny', ticket });
+      await executor.finish(ticket, { outcome: 'unsure' });
+      expect((await retry()).reason).toContain(
+        `settle ${ticket} done as ${name === 'a new key' ? 'operator' : 'client'}`,
+      );
+      await executor.finish(ticket, { outcome: 'no_effect' });
+      expect(await retry()).toMatchObject({ decision: 'allow' });
+    },
+  );
+
+  it.each([
+    ['mcp__bank__pay', 'deny'],
+    ['Bash', 'allow'],
+  ])(
+    'treats a call in another directory as a retry only for the tool of an MCP server (%s)',
+    async (tool, decision) => {
+      await setPolicy({ rule: 0 });
+      await before(callOf(tool), costing(5));
+      expect(await before(callOf(tool, {}, { cwd: '/other' }), costing(5))).toMatchObject({ decision });
+    },
+  );
+
+  it('shows approvers the ticket under which an earlier session made the same call', async () => {
+    await setPolicy({ rule: 0 });
+    const { ticket = 0 } = await before(callOf('Pay'));
+    await hook.tickets.finish(ticket, { outcome: 'done' });
+    await before(callOf('Pay', {}, { session_id: 'new' }));
+    expect((await newest()).purpose).toContain(`ticket ${ticket}, done`);
+  });
+
+  it.each([
+    [4, ['started']],
+    [6, ['asked', 'revoked']],
+  ])("uses an approval for the cost 5 only if the rule's cost has not risen (new cost: %d)", async (cost, states) => {
+    await before(callOf('Pay'));
+    await approver.tickets.vote(await newest(), true);
+    await before(callOf('Pay'), costing(cost));
+    expect((await tickets()).map(({ state }) => state)).toEqual(states);
+  });
+
+  it('continues a series with the keys of version 0.3.0 whose first tickets are no longer stored', async () => {
+    const input = { command: 'git push' };
+    const action = { kind: 'act', arguments: { tool: 'Bash', cwd: '/repo', input } };
+    const prefix = `hook/${sha256(JSON.stringify([hook.tickets.id, 's', actionDigest(action), 0]))}`;
+    const { id } = await approver.tickets.vote(await hook.tickets.request({ ...action, key: `${prefix}/7` }), true);
+    expect(await before(callOf('Bash', input))).toMatchObject({ decision: 'allow', ticket: id });
+    await hook.tickets.finish(id, { outcome: 'done' });
+    await before(callOf('Bash', input));
+    expect((await newest()).key).toBe(`${prefix}/8`);
+  });
+
+  it('finds the ticket of an unchanged call behind the 100 latest tickets of its kind', async () => {
+    await setPolicy({ rule: 0 });
+    const { ticket } = await before(callOf('Pay'));
+    await hook.tickets.finish(ticket!, { outcome: 'done' });
+    await Promise.all(
+      Array.from({ length: 100 }, (_, at) => hook.tickets.request({ kind: 'act', key: `${at}`, arguments: at })),
+    );
+    expect(await before(callOf('Pay'))).toMatchObject({ decision: 'deny', ticket });
+  });
+
+  it('requests a new ticket after the approver was replaced', async () => {
+    await before(callOf('Pay'));
+    approver = member.client();
+    await setPolicy({});
+    await before(callOf('Pay'));
+    await approver.tickets.vote(await newest(), true);
+    expect(await before(callOf('Pay'))).toMatchObject({ decision: 'allow' });
+  });
+
+  it('requests a new ticket when the budget that refused a call has room again', async () => {
+    await member.operator.tickets.setBudget('daily', 5);
+    await setPolicy({ budget: 'daily' });
+    await before(callOf('Pay'));
+    await member.operator.tickets.setBudget('daily', 4);
+    await approver.tickets.vote(await newest(), true);
+    await expect(before(callOf('Pay'))).rejects.toMatchObject({ code: 'OVER_BUDGET' });
+    await member.operator.tickets.setBudget('daily', 5);
+    expect(await before(callOf('Pay'))).toMatchObject({ decision: 'wait' });
+  });
+
+  it.each([undefined, 0])('warns under a budget only if the rule has no cost (cost: %s)', async (cost) => {
+    await member.operator.tickets.setBudget('daily', 5);
+    await setPolicy({ budget: 'daily' });
+    const warn = jest.fn();
+    await before(callOf('Pay'), { ...costing(cost), warn });
+    expect(warn).toHaveBeenCalledTimes(cost === undefined ? 1 : 0);
   });
 
   it('makes a call wait while another call uses its exclusive resource', async () => {

@@ -1,29 +1,14 @@
-import { randomBytes } from 'node:crypto';
-import { type CallOptions, StateError, type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
-import { ageMs, now } from '@concordat/client/internal';
+import { type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
+import { type ActionOptions, runAction } from '@concordat/client/internal';
 import { dropOldest } from '@concordat/protocol';
-import { commandLine, inSignedOrder, withArguments } from '@concordat/tooling';
+import { withArguments } from '@concordat/tooling';
 import { type SwarmSource } from '../lasting-connection';
 import { outcomeOf, type ReportEvent, startsInBackground } from './call-outcome';
 import { type Rule, ruleFor, type TicketTerms } from './rules';
+import { startExecutor } from './start-executor';
 import { attemptOf, openTicketOf, TicketSeries } from './ticket-series';
-import { approvedBy, isBoundBy, type ToolCall } from './tool-call';
-
-/**
- * The gate's decision on a tool call:
- *
- * - `allow`: the call's ticket was started.
- * - `pass`: the call needs no ticket.
- * - `deny`: the call must not run.
- * - `wait`: the call must not run yet. A retry of the same call uses the same ticket.
- *
- * After `allow` and `pass`, the agent's own permission rules still apply.
- */
-export interface Verdict {
-  readonly decision: 'allow' | 'deny' | 'wait' | 'pass';
-  readonly reason: string;
-  readonly ticket?: number;
-}
+import { isBoundBy, type ToolCall } from './tool-call';
+import { type Verdict, Verdicts } from './verdicts';
 
 /** The ticket after its outcome was recorded, with a warning for the user if the ticket is `unsure`. */
 export interface Reported {
@@ -31,14 +16,12 @@ export interface Reported {
   readonly warning?: string;
 }
 
-export interface GateOptions {
+export interface GateOptions extends Pick<ActionOptions, 'command' | 'warn'> {
   readonly rules: readonly Rule[];
   /** How long a call waits for the approvers' votes. */
   readonly waitMs: number;
   /** Total timeout for all swarm requests of one call, in addition to `waitMs`. */
   readonly timeoutMs: number;
-  /** The options with which `concordat ticket settle` reaches the swarm and signs with the hook's key. */
-  readonly settleOptions: () => readonly string[];
   /** Returns a ticket's address on the live page, if it is known. */
   readonly linkOf?: (id: number) => string | undefined;
 }
@@ -50,12 +33,6 @@ const FOREGROUND_ONLY =
   'Run it in the foreground: without run_in_background, not with Monitor, and with a timeout that is long enough.';
 
 const CHANGED_INPUT: TicketEnd = { outcome: 'unsure', reason: 'the tool ran with another input than was approved' };
-
-const verdictFor = ({ id }: Ticket, decision: Verdict['decision'], text: string): Verdict => ({
-  decision,
-  reason: `ticket ${id} ${text}`,
-  ticket: id,
-});
 
 /**
  * Requires a ticket for a coding agent's tool calls. The gate is both the requester and the executor of these tickets,
@@ -86,18 +63,7 @@ export class Gate {
     const terms = rule.ticket;
     const { waitMs, timeoutMs } = this.options;
     const verdict = await within(waitMs + timeoutMs, disconnected, (signal) =>
-      this.swarm.use(async ({ tickets }) => {
-        const series = new TicketSeries(tickets, call, terms);
-        const callOptions = { timeoutMs, signal };
-        const ticket = await tickets.wait(await series.current(callOptions), { ...callOptions, waitMs });
-        if (ticket.state === 'asked')
-          return verdictFor(
-            ticket,
-            'wait',
-            'is waiting for votes from its approvers. Nothing has run. Repeat exactly this call to keep waiting.',
-          );
-        return ticket.state === 'granted' ? this.start(ticket, series, callOptions) : this.refusal(ticket);
-      }, signal),
+      this.swarm.use(({ tickets }) => this.decide(tickets, call, terms, signal), signal),
     );
     return { ...verdict, reason: this.withLink(verdict.reason, verdict.ticket) };
   }
@@ -120,14 +86,42 @@ export class Gate {
       const ticket = await tickets.finish(started.id, end, { timeoutMs: this.options.timeoutMs });
       this.started.delete(attemptOf(call));
       if (ticket.state !== 'unsure') return { ticket };
+      const advice = new Verdicts(tickets, this.options.command).settleInstructions(ticket);
       return {
         ticket,
-        warning: this.withLink(
-          `ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${this.settleInstructions(ticket)}`,
-          ticket.id,
-        ),
+        warning: this.withLink(`ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${advice}`, ticket.id),
       };
     });
+  }
+
+  private async decide(
+    tickets: SwarmTickets,
+    call: ToolCall,
+    terms: TicketTerms,
+    signal: AbortSignal,
+  ): Promise<Verdict> {
+    const { waitMs, timeoutMs, command, warn } = this.options;
+    const attempt = attemptOf(call);
+    const verdicts = new Verdicts(tickets, command);
+    const options: ActionOptions = {
+      ...{ waitMs, timeoutMs, signal, command },
+      warn: (message) => warn(`${message} in the rules file.`),
+      // The other ticket may have to be settled by the user, who should learn that at once.
+      onBlocked: (error) => {
+        if (error.code === 'STILL_RUNNING' || error.code === 'RESOURCE_BUSY') throw error;
+      },
+    };
+    try {
+      const { ticket, repeated } = await new TicketSeries(tickets, call, terms).withCall(options, (described) =>
+        runAction(tickets, described, startExecutor(this.swarm, tickets, described.request, attempt), options),
+      );
+      if (repeated) return verdicts.refusal(ticket);
+      this.started.set(attempt, ticket.id);
+      dropOldest(this.started, STARTS_REMEMBERED_MAX);
+      return verdicts.allow(ticket);
+    } catch (thrown) {
+      return verdicts.ofError(thrown, options);
+    }
   }
 
   private async startedFor(tickets: SwarmTickets, call: ToolCall, terms?: TicketTerms): Promise<Ticket | undefined> {
@@ -140,111 +134,13 @@ export class Gate {
     if (open !== undefined || terms === undefined) return open;
     // The agent may have reported this call's outcome before. The ticket has then already ended and is not among the
     // open tickets, so look it up by its ticket key.
-    const { ticket } = await new TicketSeries(tickets, call, terms).newest(callOptions);
+    const ticket = await new TicketSeries(tickets, call, terms).newest(callOptions);
     return ticket?.store?.startsWith(attempt) === true ? ticket : undefined;
   }
 
   private withLink(message: string, id: number | undefined): string {
     const link = id === undefined ? undefined : this.options.linkOf?.(id);
     return link === undefined ? message : `${message} Link for the user: ${link}`;
-  }
-
-  private settleCommand({ id }: Ticket, outcome: string): string {
-    return `\`${commandLine('ticket', 'settle', String(id), outcome, '--force', ...this.options.settleOptions())}\``;
-  }
-
-  /**
-   * Returns instructions for settling a started or unsure ticket by hand. A ticket can stay `started` if the user or
-   * another hook denies the tool call, because this hook then receives no event.
-   */
-  private settleInstructions(ticket: Ticket): string {
-    if (ticket.executor === null) return `An operator must check the result and settle ticket ${ticket.id}.`;
-    const command = this.settleCommand(ticket, ticket.state === 'started' ? 'no_effect' : 'OUTCOME');
-    const when =
-      ticket.state === 'started'
-        ? `If its call was denied and never ran, the user must end ticket ${ticket.id} with ${command}.`
-        : `After its call has ended, the user must check the result and run ${command}, where OUTCOME is done, failed or no_effect.`;
-    return `${when} The agent must not run that command.`;
-  }
-
-  /** Returns the denial for a ticket whose state is neither `asked` nor `granted`. */
-  private refusal(ticket: Ticket): Verdict {
-    const { state, reason, votes } = ticket;
-    const deny = (text: string): Verdict => verdictFor(ticket, 'deny', text);
-    if (state === 'done' || state === 'failed') return deny(`is ${state}: this call has already run.`);
-    if (state === 'started' || state === 'unsure')
-      return deny(
-        `is ${state}: this call may have already run. Do not repeat it in another form. ${this.settleInstructions(ticket)}`,
-      );
-    if (state === 'lapsed' || state === 'no_effect')
-      return deny(`has the state "${state}". Nothing has run. Repeat exactly this call to request a new ticket.`);
-    const reasons = [reason, ...votes.filter(({ approve }) => !approve).map((vote) => vote.reason)].filter(Boolean);
-    return deny(
-      `is ${state} (${inSignedOrder(JSON.stringify(reasons))}). Do not try to do this in another way: report it to your user.`,
-    );
-  }
-
-  /**
-   * Returns the `wait` verdict for a ticket whose resource is in use. `message` is the text of the RESOURCE_BUSY error,
-   * which contains the id of the ticket that uses the resource.
-   */
-  private async busy(
-    ticket: Ticket,
-    message: string,
-    tickets: SwarmTickets,
-    callOptions: CallOptions,
-  ): Promise<Verdict> {
-    const holder = await tickets.get(Number(/\d+/.exec(message)?.[0]), callOptions).catch(() => undefined);
-    const isOwn = holder !== undefined && holder.executor === tickets.id && holder.ended_by === null;
-    const text = `is granted, but ${message}. Nothing has run. Repeat exactly this call later.`;
-    return verdictFor(ticket, 'wait', isOwn ? `${text} ${this.settleInstructions(holder)}` : text);
-  }
-
-  /**
-   * Ends a ticket as `no_effect` after the response to its start request was lost. The swarm may have started the
-   * ticket, but the hook denies the tool call, so the action does not run.
-   */
-  private cancelStart(id: number, store: string): Promise<void> {
-    const callOptions = { timeoutMs: this.options.timeoutMs };
-    return this.swarm.use(async ({ tickets }) => {
-      if ((await tickets.get(id, callOptions)).store === store)
-        await tickets.finish(id, { outcome: 'no_effect', reason: 'the answer to its start was lost' }, callOptions);
-    });
-  }
-
-  private async start(ticket: Ticket, series: TicketSeries, callOptions: CallOptions): Promise<Verdict> {
-    const { tickets, terms, actions, attempt } = series;
-    const action = approvedBy(ticket, actions) ?? actions.whole;
-    // The `store` field of a start request identifies where the executor records the action. Members treat a second
-    // start request with the same `store` value as a retry, and report success again. The hook gives each request a
-    // random value, so that only one request can start the ticket.
-    const store = `${attempt}-${randomBytes(12).toString('hex')}`;
-    const askedAt = now();
-    let started: Ticket;
-    try {
-      started = await tickets.start(ticket.id, { ...action, store, cost: terms.cost }, callOptions);
-    } catch (thrown) {
-      if (!(thrown instanceof StateError) || thrown.ticket === undefined) {
-        // The denial does not wait for this cleanup. If the cleanup also fails, the ticket later becomes `unsure`, and
-        // operators are notified.
-        this.cancelStart(ticket.id, store).catch(() => undefined);
-        throw thrown;
-      }
-      if (thrown.code === 'RESOURCE_BUSY') return this.busy(ticket, thrown.message, tickets, callOptions);
-      if (thrown.ticket.state === 'granted') throw thrown;
-      return this.refusal(thrown.ticket);
-    }
-    // Allow the call only if the ticket's `use_by` time has not passed. Otherwise, if this process was suspended after
-    // the start, the call could run long after an operator has halted tickets.
-    if (ageMs(askedAt) < (started.use_by ?? 0) - (started.started_at ?? 0)) {
-      this.started.set(attempt, started.id);
-      dropOldest(this.started, STARTS_REMEMBERED_MAX);
-      const command = this.settleCommand(started, 'no_effect');
-      return verdictFor(started, 'allow', `is started. If the call is now denied, end the ticket with ${command}.`);
-    }
-    return this.refusal(
-      await tickets.finish(ticket.id, { outcome: 'no_effect', reason: 'its start came too late' }, callOptions),
-    );
   }
 }
 

@@ -4,12 +4,14 @@ import {
   StateError,
   type SwarmTickets,
   type Ticket,
+  type TicketAction,
   type TicketRequest,
 } from '@concordat/client';
+import { type ActionCall, hasRun, isUnstarted, isUnused, LATEST_MAX, withdraw } from '@concordat/client/internal';
 import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { pagesOf, sha256 } from '@concordat/tooling';
 import { type TicketTerms } from './rules';
-import { actionsOf, type CallActions, type ToolCall } from './tool-call';
+import { actionsOf, approvedBy, type CallActions, type ToolCall } from './tool-call';
 
 /**
  * Returns the id of one attempt at a tool call. The hook puts this id at the beginning of the `store` field of its
@@ -37,75 +39,115 @@ export async function openTicketOf(
   return undefined;
 }
 
+const PURPOSE = "a coding agent's call of a tool";
+
+/** The tool of an MCP server does not run in the agent's working directory. */
+const inAnyDirectory = (args: unknown): unknown => ({ ...(args as object), cwd: '' });
+
+/** What the swarm stores of a series. */
+interface Found {
+  /** The ticket that determines what happens to the next call. */
+  readonly ticket: Ticket | undefined;
+  /** The last ticket with the current prefix, and the number in its key. */
+  readonly last: { readonly ticket: Ticket | null; readonly turn: number };
+}
+
 /**
  * The tickets for repetitions of one tool call in one session. Their ticket keys are `<prefix>/0`, `<prefix>/1`, and so
- * on.
+ * on. The prefix changes with the hook's key and the rule's cost, as in version 0.3.0, but the series stays the same.
  */
 export class TicketSeries {
-  readonly actions: CallActions;
-  readonly attempt: string;
+  private readonly actions: CallActions;
+  private readonly digest: string;
   private readonly prefix: string;
 
   /** Throws a RangeError if the call's input cannot be put into a ticket (see `actionsOf`). */
   constructor(
-    readonly tickets: SwarmTickets,
-    call: ToolCall,
-    readonly terms: TicketTerms,
+    private readonly tickets: SwarmTickets,
+    private readonly call: ToolCall,
+    private readonly terms: TicketTerms,
   ) {
     this.actions = actionsOf(call, terms);
-    this.attempt = attemptOf(call);
     // The digest of the preview also binds the whole input. With it, a call keeps its tickets across a protocol upgrade.
-    const digest = actionDigest(this.actions.preview ?? this.actions.whole);
-    // The prefix omits `tool_use_id`, because a call that is retried after `wait` has a new id.
-    this.prefix = `hook/${sha256(JSON.stringify([tickets.id, call.session_id, digest, terms.cost ?? 0]))}`;
+    this.digest = actionDigest(this.actions.preview ?? this.actions.whole);
+    this.prefix = this.prefixFor(tickets.id, terms.cost ?? 0);
   }
 
-  /**
-   * Returns the ticket for this attempt. Requests a new ticket if none exists, if the last one lapsed or had no effect,
-   * or if the rule allows the call to repeat.
-   */
-  async current(options: CallOptions): Promise<Ticket> {
-    const { terms, prefix, attempt } = this;
-    const { ticket, turn } = await this.newest(options);
-    const ask = (at: number, again?: number): Promise<Ticket> =>
-      this.request(
-        { key: `${prefix}/${at}`, costMax: terms.cost, again, purpose: "a coding agent's call of a tool" },
-        options,
-      );
-    if (ticket === null) return ask(turn);
-    if (ticket.state === 'lapsed' || ticket.state === 'no_effect') return ask(turn, ticket.id);
-    const hasRun = ticket.state === 'done' || ticket.state === 'failed';
-    return hasRun && terms.repeat && ticket.store?.startsWith(attempt) === false ? ask(turn + 1) : ticket;
+  /** Describes the call to `run`. A new ticket has the preview only if the swarm cannot store large arguments at all. */
+  async withCall<T>(options: CallOptions, run: (call: ActionCall) => Promise<T>): Promise<T> {
+    const request = { ...(await this.request(options)), purpose: PURPOSE };
+    const comparable = this.call.tool_name.startsWith('mcp__') ? inAnyDirectory : undefined;
+    const runWith = (action: TicketAction): Promise<T> =>
+      run({ request: { ...request, ...action }, keyedBy: 'default', comparable });
+    try {
+      return await runWith(request);
+    } catch (thrown) {
+      const { preview } = this.actions;
+      const isOlderSwarm =
+        thrown instanceof StateError &&
+        thrown.limit === 'arguments_bytes' &&
+        thrown.max === TICKET_BOUNDS.argumentBytes;
+      if (!isOlderSwarm || preview === undefined) throw thrown;
+      return runWith(preview);
+    }
   }
 
-  /**
-   * Finds the newest ticket for this tool call. The ticket keys end in consecutive numbers. A session may repeat a call
-   * a thousand times, so this method uses an exponential search instead of trying every number.
-   */
-  async newest(options: CallOptions): Promise<{ ticket: Ticket | null; turn: number }> {
+  async newest(options: CallOptions): Promise<Ticket | undefined> {
+    return (await this.find(options)).ticket;
+  }
+
+  /** The prefix omits `tool_use_id`, because a call that is retried after `wait` has a new id. */
+  private prefixFor(client: string | undefined, cost: number): string {
+    return `hook/${sha256(JSON.stringify([client, this.call.session_id, this.digest, cost]))}/`;
+  }
+
+  /** Returns the request of the series' current ticket if that ticket applies to this call, or else of the next one. */
+  private async request(options: CallOptions): Promise<TicketRequest> {
+    const { tickets, terms, actions } = this;
+    const { ticket, last } = await this.find(options);
+    if (ticket !== undefined && this.applies(ticket)) {
+      // If the ticket is replaced, the cost must still match its key.
+      const costMax = ticket.cost_max > 0 || terms.cost !== undefined ? ticket.cost_max : undefined;
+      return { ...(approvedBy(ticket, actions) ?? actions.whole), key: ticket.key, costMax };
+    }
+    if (ticket !== undefined && ticket.requester === tickets.id && isUnstarted(ticket))
+      await withdraw(tickets, ticket, 'its rule now has a higher cost', options);
+    const turn = last.ticket !== null && hasRun(last.ticket) ? last.turn + 1 : last.turn;
+    return { ...actions.whole, key: `${this.prefix}${turn}`, costMax: terms.cost };
+  }
+
+  private applies(ticket: Ticket): boolean {
+    const { repeat = false, cost = 0 } = this.terms;
+    if (hasRun(ticket)) return !repeat || ticket.store?.startsWith(attemptOf(this.call)) === true;
+    if (isUnused(ticket) || ticket.requester !== this.tickets.id) return false;
+    if (isUnstarted(ticket)) return cost <= ticket.cost_max;
+    // The approvers may have rejected the call for its cost.
+    return cost >= ticket.cost_max;
+  }
+
+  /** The kind's latest tickets show the series also under another prefix, and after its oldest tickets were deleted. */
+  private async find(options: CallOptions): Promise<Found> {
+    const { prefix, terms } = this;
+    const latest = await this.tickets.list({ kind: terms.kind, limit: LATEST_MAX }, options);
+    const listed = latest.tickets.filter(({ key, requester, cost_max: cost }) =>
+      key.startsWith(this.prefixFor(requester, cost)),
+    );
+    const turns = listed.filter(({ key }) => key.startsWith(prefix)).map(({ key }) => Number(key.slice(prefix.length)));
+    const last = await this.lastFrom(Math.max(0, ...turns), options);
+    const known = [...(last.ticket === null ? [] : [last.ticket]), ...listed].sort((a, b) => b.id - a.id);
+    return { ticket: (terms.repeat === true ? undefined : known.find(hasRun)) ?? known[0], last };
+  }
+
+  /** A session may repeat a call a thousand times, so this is an exponential search. */
+  private async lastFrom(first: number, options: CallOptions): Promise<Found['last']> {
     const find = (turn: number): Promise<Ticket | null> =>
-      this.tickets.find(this.terms.kind, `${this.prefix}/${turn}`, options);
-    let found = { ticket: await find(0), turn: 0 };
+      this.tickets.find(this.terms.kind, `${this.prefix}${turn}`, options);
+    let found = { ticket: await find(first), turn: first };
     for (let step = 1; found.ticket !== null && step > 0;) {
       const ticket = await find(found.turn + step);
       if (ticket !== null) found = { ticket, turn: found.turn + step };
       step = ticket === null ? step >> 1 : 2 * step;
     }
     return found;
-  }
-
-  /** Requests a ticket for the whole input. Uses the preview only if the swarm cannot store large arguments at all. */
-  private async request(fields: Omit<TicketRequest, 'kind' | 'arguments'>, options: CallOptions): Promise<Ticket> {
-    const { whole, preview } = this.actions;
-    try {
-      return await this.tickets.request({ ...whole, ...fields }, options);
-    } catch (thrown) {
-      const isOlderSwarm =
-        thrown instanceof StateError &&
-        thrown.limit === 'arguments_bytes' &&
-        thrown.max === TICKET_BOUNDS.argumentBytes;
-      if (!isOlderSwarm || preview === undefined) throw thrown;
-      return this.tickets.request({ ...preview, ...fields }, options);
-    }
   }
 }

@@ -17,3 +17,26 @@ it('the MCP voting tool lets an approver reject, but not approve, a ticket whose
   expect(await vote(true)).toMatchObject({ error: 'ARGUMENTS_UNSEEN' });
   expect(await vote(false)).toMatchObject({ ticket: { state: 'refused' } });
 });
+
+it('the MCP ticket tools warn of a missing cost, and lead to a new ticket after the approver was replaced', async () => {
+  const member = new LoneMember();
+  const agent = member.client();
+  const limits = { timeoutMs: 60_000, signal: new AbortController().signal };
+  const call = (wanted: string, input: Record<string, unknown>) =>
+    ticketTools()
+      .find(({ name }) => name === wanted)!
+      .run(input, limits, agent);
+  const ask = () => call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {} });
+  const setNewApprover = () =>
+    member.operator.tickets.setPolicy({
+      ...{ name: 'pay', kinds: ['pay'], rule: 1, budget: 'daily', requesters: 'anybody', executors: [] },
+      approvers: [{ id: member.client().tickets.id! }],
+    });
+  await member.operator.tickets.setBudget('daily', 5);
+  await setNewApprover();
+  expect(await ask()).toHaveProperty('ticket.warnings', [expect.stringContaining('No cost was declared')]);
+  const { approvers } = await setNewApprover();
+  const ticket = (await agent.tickets.find('pay', 'k'))?.id;
+  expect((await call('ticket_wait', { ticket, wait_ms: 0, offset: 0 }))['next']).toContain('ticket_ask');
+  expect(await ask()).toHaveProperty('ticket.waiting_for', [approvers[0]?.id]);
+});

@@ -1,6 +1,8 @@
 import { costField } from '@concordat/api';
 import { type Ticket, type TicketState } from '@concordat/client';
+import { isOverBudget } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
+import { needsNewRequest, requestTicket } from '@concordat/tooling';
 import { z } from 'zod';
 import { type Answer } from './answer';
 import { fittingTickets, isTooLarge, type LinkOf, shownTicket, TicketReader } from './shown-ticket';
@@ -8,6 +10,7 @@ import { idempotencyKey, type Tool, tool, ToolError } from './tool';
 
 /** The longest wait in one tool call. MCP hosts time out a call after 30 s or more. */
 const WAIT_MS_MAX = 25_000;
+const CHECK_MS = 1_500;
 const LISTED = 20;
 
 const AGAIN =
@@ -29,7 +32,13 @@ const NEXT: Readonly<Record<TicketState, string>> = {
   no_effect: AGAIN,
 };
 
-const answerOf = (ticket: Ticket): Answer => ({ ticket: shownTicket(ticket), next: NEXT[ticket.state] });
+const OVER_BUDGET =
+  'The budget had too little left. Do not act. Tell your user. When the budget has room, call ticket_ask with the argument "again" set to the id of this ticket.';
+const REPLACED = 'The approvers were replaced. Do not act yet: repeat your call of ticket_ask to get a new ticket.';
+
+const nextOf = (ticket: Ticket): string => (isOverBudget(ticket) ? OVER_BUDGET : NEXT[ticket.state]);
+
+const answerOf = (ticket: Ticket, next = nextOf(ticket)): Answer => ({ ticket: shownTicket(ticket), next });
 
 const id = z.int().min(1).describe("The ticket's id.");
 const reasonText = z.string().max(TICKET_BOUNDS.reasonBytes);
@@ -85,7 +94,7 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         .describe('To request the action again after its ticket ended without effect: the id of that ticket.'),
     }),
     run: async ({ idempotency_key: key, cost_max: costMax, ...ask }, limits, { tickets }) =>
-      answerOf(await tickets.request({ ...ask, key, costMax }, limits)),
+      answerOf(await requestTicket(tickets, { ...ask, key, costMax }, limits)),
   }),
   tool({
     name: 'ticket_wait',
@@ -118,9 +127,12 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         ...{ waitMs: offset > 0 ? 0 : waitMs, signal, timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) },
         until: until === 'ended' ? ['unsure'] : undefined,
       });
-      if (!isTooLarge(ticket)) return answerOf(ticket);
+      // The host's timeout leaves little time after the wait. If this check fails, the next call repeats it.
+      const isStuck = await needsNewRequest(tickets, ticket, { timeoutMs: CHECK_MS, signal }).catch(() => false);
+      const step = isStuck ? REPLACED : nextOf(ticket);
+      if (!isTooLarge(ticket)) return answerOf(ticket, step);
       const part = reader.part(await reader.load(tickets, ticket, { timeoutMs, signal }), offset);
-      const next = part['next_offset'] === null ? NEXT[ticket.state] : `${NEXT[ticket.state]} ${READ_ON}`;
+      const next = part['next_offset'] === null ? step : `${step} ${READ_ON}`;
       return { ticket: shownTicket(ticket), ...part, next };
     },
   }),

@@ -64,7 +64,8 @@ const NEXT: Partial<Record<StateErrorCode, string>> = {
   HAS_VOTED: 'Your first vote remains in effect: a vote cannot be changed.',
   WRONG_STATE: "The ticket's state does not allow this call: check its state.",
   HALTED: `Do not act. Tickets are paused until an operator resumes them. ${REPORT_TO_USER}`,
-  OVER_BUDGET: `Do not act, and do not split the action to fit the budget. ${REPORT_TO_USER}`,
+  OVER_BUDGET:
+    'Do not act, and do not split the action to fit the budget. Tell your user, and repeat the call when the budget has room.',
   STATE_FULL: `An operator has to free space in the shared state. ${REPORT_TO_USER}`,
   ANSWER_TOO_LARGE: 'Request less data.',
   UNKNOWN_OUTCOME: REPEAT,
