@@ -194,7 +194,7 @@ const TIME_STAMPS = [
   'apps/cli/src/commands/changes/offline.ts',
   'libs/sdk/client/src/changes/{approvals,swarm-changes}.ts',
   'libs/sdk/tooling/src/{change-requester,retry-after}.ts',
-  'libs/sdk/agent-tools/src/proxy/{call-records,host}.ts',
+  'libs/sdk/agent-tools/src/proxy/{directory-store,host}.ts',
   'apps/cli/src/ticket/webhook-headers.ts',
   'apps/cli/src/snapshot/found-successor.ts',
   'libs/operations/local-swarm/src/local-guards.ts',

@@ -23,8 +23,8 @@ export const NATIVE = ['@chainsafe/blst', 'sodium-native', 'classic-level'];
 export const CLIENT_NATIVE = ['@chainsafe/blst', 'sodium-native'];
 
 /**
- * Optional dependencies of Nest and ws. They either provide features that we do not use, or only improve speed. They
- * are not installed, and both libraries work without them.
+ * Optional dependencies of Nest, ws and pg. They either provide features that we do not use, or only improve speed. They
+ * are not installed, and the libraries work without them.
  */
 const OPTIONAL = [
   '@fastify/static',
@@ -42,6 +42,7 @@ const OPTIONAL = [
   'ioredis',
   'kafkajs',
   'mqtt',
+  'pg-native',
   'utf-8-validate',
 ];
 

@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { until } from '@concordat/until';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
+import { Postgres } from '../src/testing/postgres';
 import { EmptyFolder } from './empty-folder';
 
 const PACKAGES = ['@modelcontextprotocol/server-filesystem@2026.8.31', '@modelcontextprotocol/sdk@1.32.3'];
@@ -100,6 +101,29 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
       expect(home.read('files/b').slice(0, 3)).toBe('x.\n');
     });
 
+    it('keeps a ticket in PostgreSQL through a timeout of the host, and withdraws it when the user cancels', async () => {
+      const postgres = await Postgres.start();
+      try {
+        const call = { name: 'write_file', arguments: { path: home.file('files/d'), content: '' } };
+        const options = [...swarm, '--store', postgres.url];
+        const first = await startHost(options);
+        await expect(first.client.callTool(call, { timeout: 5000 })).rejects.toThrow('timed out');
+        const id = await waitingTicket(first);
+        await first.client.close();
+
+        const second = await startHost(options);
+        const stop = new AbortController();
+        const cancelled = second.client.callTool(call, { signal: stop.signal }).catch(String);
+        expect(await waitingTicket(second)).toBe(id);
+        stop.abort('stopped by the user');
+        await cancelled;
+        await until('the withdrawal', () => /is revoked/.exec(second.errors())?.[0]);
+        expect(await ticket('show', id)).toContain('the host cancelled the call');
+      } finally {
+        await postgres.stop();
+      }
+    });
+
     it('stops the MCP server if the proxy is killed during a tool call, and reports `unsure` on a retry', async () => {
       // The server cannot finish reading a named pipe, and so cannot exit, while the test keeps the pipe open.
       await home.run('mkfifo', 'files/c');
@@ -115,8 +139,8 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
 
       const answer = await append(await startHost(), 'files/c');
       expect(answer).toContain(`"status":"unsure","ticket":${id}`);
-      const [, settle = 'false'] = /`(.*?)`/.exec(answer) ?? [];
-      const line = `unset CONCORDAT_URL; ${settle.replace('OUTCOME', 'no_effect')}`;
+      const [, settle = 'false'] = /`(concordat [^`]* no_effect [^`]*)`/.exec(answer) ?? [];
+      const line = `unset CONCORDAT_URL; ${settle}`;
       expect(await installation().run('sh', '-c', line)).toMatch(/no.effect/);
     });
   });

@@ -65,7 +65,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-other-server',
     section: '15',
     rule: 'An approval is valid for one server.',
-    patches: [patch('agent-tools/proxy/call-records', 'keyedHash(serverIdentity)', "keyedHash('')")],
+    patches: [patch('agent-tools/proxy/call-identity', 'keyedHash(server.identity)', "keyedHash('')")],
     killers: [
       test(
         'agent-tools/proxy/protected-calls',
@@ -77,18 +77,57 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-other-environment',
     section: '15',
     rule: 'An approval for a server without a name is valid for one environment.',
-    patches: [patch('agent-tools/proxy/call-records', 'call + this.environment', 'call')],
-    killers: [test('agent-tools/proxy/environments', 'each need their own approval for the same tool call')],
+    patches: [patch('agent-tools/proxy/call-identity', 'this.server.environment', 'undefined')],
+    killers: [test('agent-tools/proxy/call-history', 'does not use the approval of the first call')],
+  },
+  {
+    name: 'mcp-proxy-other-credentials',
+    section: '15',
+    rule: 'An approval for a named server is valid for one set of credentials.',
+    patches: [patch('agent-tools/proxy/call-identity', 'OLD_NONCE.test(nonce)', 'true')],
+    killers: [test('agent-tools/proxy/call-history', 'does not use the approval of the first call')],
   },
   {
     name: 'mcp-proxy-restart-runs-again',
     section: '15',
-    rule: 'A retry after a change of the environment does not run again.',
-    patches: [patch('agent-tools/proxy/protected-calls', "state === 'no_effect'", 'true')],
+    rule: 'A retry after a renewed token does not run again.',
+    patches: [patch('agent-tools/proxy/call-identity', ', comparable: withoutServer', '')],
+    killers: [test('agent-tools/proxy/call-history', 'does not run until an interrupted call is settled')],
+  },
+  {
+    name: 'mcp-proxy-lost-result-runs-again',
+    section: '15',
+    rule: 'A lost result blocks an equal call with other credentials.',
+    patches: [patch('agent-tools/proxy/call-history', 'throw new EqualRunError(ticket)', 'return')],
+    killers: [
+      test('agent-tools/proxy/call-history', 'is blocked once by a lost result, which only the first caller receives'),
+    ],
+  },
+  {
+    name: 'mcp-proxy-result-of-another',
+    section: '15',
+    rule: "A call does not continue another caller's ticket.",
+    patches: [patch('agent-tools/proxy/call-history', 'identity.ownsTicket(ticket)', 'true')],
+    killers: [
+      test('agent-tools/proxy/call-history', 'is blocked once by a lost result, which only the first caller receives'),
+    ],
+  },
+  {
+    name: 'mcp-proxy-empty-disk-runs-again',
+    section: '15',
+    rule: 'A result in another store may not have been delivered.',
+    patches: [patch('agent-tools/proxy/call-history', 'results.id) return true', 'results.id) return false')],
+    killers: [test('agent-tools/proxy/call-history', 'reports a finished action as done once, and then runs a repeat')],
+  },
+  {
+    name: 'mcp-proxy-cancelled-ticket-stays',
+    section: '15',
+    rule: "A cancelled call's approval cannot be used later.",
+    patches: [patch('agent-tools/proxy/protected-calls', 'graceMs === undefined', 'true')],
     killers: [
       test(
-        'agent-tools/proxy/environments',
-        "do not repeat each other's interrupted tool call until its outcome is recorded manually",
+        'agent-tools/proxy/late-writes',
+        'after the reason "stopped by the user" and an approval, is revoked when the proxy stops',
       ),
     ],
   },
@@ -108,7 +147,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-crossed-cancellation',
     section: '15',
     rule: 'A cancelled response is not delivered.',
-    patches: [patch('agent-tools/proxy/host', 'this.update(() => delivery.record.keep());', '')],
+    patches: [patch('agent-tools/proxy/host', 'void this.update(delivery.record.keep());', '')],
     killers: [
       test(
         'agent-tools/proxy/protected-calls',
@@ -120,7 +159,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-cancelled-call-runs',
     section: '15',
     rule: 'A cancelled call does not reach the tool.',
-    patches: [patch('agent-tools/proxy/protected-calls', 'if (call.signal.aborted) throw', 'if (false) throw')],
+    patches: [patch('agent-tools/proxy/tool-executor', 'if (call.signal.aborted) throw', 'if (false) throw')],
     killers: [
       test(
         'agent-tools/proxy/protected-calls',

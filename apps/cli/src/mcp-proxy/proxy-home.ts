@@ -3,7 +3,7 @@ import { dirname, join, sep } from 'node:path';
 import { type SwarmTickets } from '@concordat/client';
 import { ensureLocalPolicy, localIdentity, readLocalSwarm } from '@concordat/client/internal';
 import { configFolder, nativeHash } from '@concordat/crypto';
-import { type Genesis, genesisToJson, swarmId } from '@concordat/protocol';
+import { type Genesis, genesisToJson, originId, swarmId } from '@concordat/protocol';
 import { commandLine, OPERATOR_KEY, usageError } from '@concordat/tooling';
 import { realPath } from '../discovery/known-swarms';
 import { type Session } from '../session';
@@ -13,6 +13,13 @@ import { stateFolder } from '../state-folder';
 export function argumentAbove(args: readonly string[], folder: string, home = '~'): string | undefined {
   const paths = args.map((each) => each.replace(/^--?[\w-]+=/, '').replace(/^~(?=\/|$)/, () => home));
   return paths.find((path) => path !== '' && join(realPath(folder), sep).startsWith(join(realPath(path), sep)));
+}
+
+/** A successor uses the directory of the first swarm, unless version 0.3.0 has created one for a later swarm. */
+function swarmFolder(state: string, genesis: Genesis): string {
+  const folderOf = (id: string): string => join(state, id.slice(0, 16));
+  const later = [swarmId(nativeHash, genesis), genesis.predecessor?.swarmId ?? []].flat().map(folderOf);
+  return later.find((each) => existsSync(join(each, 'approvals', 'mcp'))) ?? folderOf(originId(nativeHash, genesis));
 }
 
 /** The directory of the proxy's key and store. It depends on the swarm, and never on the working directory. */
@@ -28,18 +35,26 @@ export class ProxyHome {
     private readonly log: (message: string) => void,
   ) {}
 
-  /** Selects the directory for a swarm that was found, and returns the path of the proxy's own key. */
-  open(genesisFile: string, genesis: Genesis): string {
+  /**
+   * Selects the directory for a swarm that was found, and returns the path of the proxy's own key. A proxy that was given
+   * both a key and a store needs no directory, and so runs on a read-only disk.
+   */
+  open(genesisFile: string, genesis: Genesis, needsFolder: boolean): string | undefined {
     const { env, target } = this.session;
     const beside = dirname(realPath(genesisFile));
     this.localFolder = target.context === undefined && existsSync(join(beside, OPERATOR_KEY)) ? beside : undefined;
+    if (!needsFolder) {
+      this.folder = this.localFolder;
+      this.warnIfExposed(this.serverArgs);
+      return undefined;
+    }
     const state = stateFolder(env);
-    const folder = this.localFolder ?? (state && join(state, swarmId(nativeHash, genesis).slice(0, 16)));
+    const folder = this.localFolder ?? (state && swarmFolder(state, genesis));
     if (folder === undefined)
       throw usageError('the proxy has no directory for its key and store: set HOME or XDG_STATE_HOME.');
     const { keyFile, storeFolder } = localIdentity({ folder, genesis: genesisToJson(genesis) }, 'mcp');
     if (storeFolder !== this.storeFolder) {
-      this.log(`the proxy keeps its own key and its results in ${dirname(keyFile)}`);
+      this.log(`the proxy keeps its own key and its default store in ${dirname(keyFile)}`);
       this.folder = folder;
       this.warnIfExposed(this.serverArgs);
     }
@@ -57,11 +72,10 @@ export class ProxyHome {
     if (message !== undefined) this.log(message);
   }
 
-  voteCommand(ticket: number): string {
-    const vote = ['ticket', 'vote', String(ticket), 'approve'];
-    return this.localFolder === undefined
-      ? this.session.target.commandLine(...vote)
-      : commandLine(...vote, '--swarm', this.localFolder);
+  /** `swarmOptions` select a swarm that is not local. */
+  voteCommand(ticket: number, swarmOptions: readonly string[]): string {
+    const swarm = this.localFolder === undefined ? swarmOptions : ['--swarm', this.localFolder];
+    return commandLine('ticket', 'vote', String(ticket), 'approve', ...swarm);
   }
 
   /** Warns if one of the paths that the server receives contains keys. */

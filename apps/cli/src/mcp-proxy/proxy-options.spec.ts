@@ -43,6 +43,13 @@ describe('the command line of the MCP proxy', () => {
     expect(bound({ DB: 'test' }, { name: 'bank' })).toBeUndefined();
   });
 
+  it('binds a named server to the variables with credentials, and not to those that differ between replicas', () => {
+    const secrets = { BANK_TOKEN: '1', DB: 'postgres://a:b@db', PGUSER: 'a', STRIPE_API_KEY: '2' };
+    const env = { ...secrets, HOSTNAME: 'pod-1', CONCORDAT_TOKEN: '3', SSH_AUTH_SOCK: '/4' };
+    const { server } = planProxy({ requireApproval: ['pay'], wait: 0, name: 'bank' }, ['bank'], env);
+    expect(server.credentials).toBe(JSON.stringify(secrets));
+  });
+
   it.each<[Partial<ProxyFlags>, string[], string]>([
     [{}, [], 'after -- or --url'],
     [{ url }, ['bank'], 'after -- or --url'],

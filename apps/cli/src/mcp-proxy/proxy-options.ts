@@ -6,6 +6,7 @@ import { type Command, Option } from 'commander';
 import { duration } from '../arguments/duration';
 import { type Surroundings } from '../output/output';
 import { describeCommand } from './server-description';
+import { isDatabaseUrl, STORE_SETTING } from './store-location';
 
 /** The options of `concordat mcp` that make it a proxy. */
 export interface ProxyFlags {
@@ -15,6 +16,7 @@ export interface ProxyFlags {
   readonly header?: readonly string[];
   readonly authFile?: string;
   readonly name?: string;
+  readonly store?: string;
   readonly wait: number;
 }
 
@@ -29,7 +31,16 @@ export interface ProxyPlan {
 const WAIT_MS = 45_000;
 const WAIT_MS_MAX = 24 * 3_600_000;
 const NAME_LENGTH_MAX = 100;
-const FLAGS: readonly (keyof ProxyFlags)[] = ['requireApproval', 'rules', 'url', 'header', 'authFile', 'name', 'wait'];
+const FLAGS: readonly (keyof ProxyFlags)[] = [
+  'requireApproval',
+  'rules',
+  'url',
+  'header',
+  'authFile',
+  'name',
+  'store',
+  'wait',
+];
 
 export const proxyOptions = (command: Command): Command =>
   command
@@ -43,6 +54,10 @@ export const proxyOptions = (command: Command): Command =>
     .option('--header <header...>', "HTTP headers for --url, as 'Name: value'; ${NAME} inserts an environment variable")
     .option('--auth-file <file>', "file with a bearer token or 'Name: value' headers for --url, read for each request")
     .option('--name <name>', "the server's name in tickets (default: the name of its program or host)")
+    .option(
+      '--store <place>',
+      `directory or PostgreSQL URL for the proxy's results (default: ${STORE_SETTING}, or a directory for the swarm)`,
+    )
     .addOption(
       new Option('--wait <time>', 'how long the proxy waits for votes before it answers that the call is waiting')
         .argParser(duration(0, WAIT_MS_MAX))
@@ -82,6 +97,16 @@ function urlIn(text: string): URL {
 /** Hosts start the proxy without a shell, which would replace the tilde. */
 const pathIn = (text: string, env: Surroundings['env']): string =>
   resolve(text.replace(/^~(?=[/\\])/, () => env['HOME'] ?? env['USERPROFILE'] ?? '~'));
+
+/** Returns the store that `--store` or its variable names, if any. Throws a CliError if the text is invalid. */
+export function storeIn(
+  text: string | undefined,
+  env: Surroundings['env'],
+): { readonly url?: string; readonly folder?: string } {
+  if (text === undefined) return {};
+  const place = expanded(text, env).trim();
+  return isDatabaseUrl(place) ? { url: place } : { folder: pathIn(place, env) };
+}
 
 function rulesOf({ requireApproval, rules: file }: ProxyFlags): readonly Rule[] {
   if ((requireApproval === undefined) === (file === undefined))

@@ -1,12 +1,13 @@
-import { HttpUpstream, runProxy } from '@concordat/agent-tools';
-import { cellText, CliError, commandLine, EXIT, type ExitCode, processLifetime } from '@concordat/tooling';
+import { DirectoryStore, HttpUpstream, runProxy } from '@concordat/agent-tools';
+import { cellText, CliError, EXIT, type ExitCode, processLifetime } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { type Session } from '../session';
 import { type StateOptions } from '../state/connection';
 import { openServerConnection } from '../state/server-connection';
 import { ProxyHome } from './proxy-home';
-import { planProxy, type ProxyFlags } from './proxy-options';
+import { planProxy, type ProxyFlags, storeIn } from './proxy-options';
 import { startServer } from './server-process';
+import { STORE_SETTING } from './store-location';
 
 /** Runs the proxy on standard input and output, until the host disconnects or the server stops. */
 export async function serveProxy(
@@ -19,12 +20,15 @@ export async function serveProxy(
   const { http, ...plan } = planProxy(flags, command.args, session.env);
   const log = (message: string): void =>
     session.output.event({ event: 'proxy', message }, `concordat: ${cellText(message)}`);
+  const { url, folder } = storeIn(flags.store ?? session.setting(STORE_SETTING), session.env);
+  const database = url === undefined ? undefined : new (await import('./proxy-database')).ProxyDatabase(url, timeoutMs);
+  const needsFolder = flags.key === undefined || (url ?? folder) === undefined;
   const home = new ProxyHome(session, command.args.slice(1), log);
-  const { swarm, linkOf, sameClientOptions } = await openServerConnection(
+  const { swarm, linkOf, commandOf, swarmOptions, secret } = await openServerConnection(
     command,
     resolveSwarm,
     session,
-    (file, genesis) => home.open(file, genesis),
+    (file, genesis) => home.open(file, genesis, needsFolder),
   );
   const { upstream, status } =
     http === undefined
@@ -43,10 +47,11 @@ export async function serveProxy(
       timeoutMs,
       waitMs: flags.wait,
       onRoot: (path) => home.warnIfExposed([path]),
-      storeFolder: () => home.storeFolder,
+      openStore: () => database?.open(secret()) ?? DirectoryStore.open(folder ?? home.storeFolder, secret()),
       ensurePolicy: (tickets, kind) => home.ensurePolicy(tickets, kind, timeoutMs),
-      howToVote: (id) => [`run \`${home.voteCommand(id)}\``, linkOf(id)].filter(Boolean).join(', or open '),
-      settleCommand: (id) => commandLine('ticket', 'settle', String(id), 'OUTCOME', ...sameClientOptions()),
+      howToVote: (id) =>
+        [`run \`${home.voteCommand(id, swarmOptions())}\``, linkOf(id)].filter(Boolean).join(', or open '),
+      command: commandOf,
     });
     if (endedBy === 'host') return EXIT.done;
     throw new CliError(
@@ -56,6 +61,6 @@ export async function serveProxy(
     );
   } finally {
     lifetime.end();
-    await swarm.close();
+    await Promise.all([swarm.close(), database?.close()]);
   }
 }

@@ -16,6 +16,11 @@ const SESSION_VARIABLES = [
   /^SSH_(AUTH_SOCK|CLIENT|CONNECTION|TTY)$|(SESSION_?ID|_PID)$/,
 ];
 
+/** The names of variables that select or authenticate an account. */
+const CREDENTIAL_NAME =
+  /(TOKEN|SECRET|PASS(WORD|WD)?|(?<!SESSION_)KEY|CREDENTIALS?|AUTH(ORIZATION)?|HEADERS|_PAT|DSN|.USER(NAME)?|TENANT|ACCOUNT|_PROFILE)(_ID|_FILE)?$/i;
+const CREDENTIAL_VALUE = /:\/\/[^/]*@|password=/i;
+
 /**
  * Returns the program's name, and for a launcher such as `npx` also what it starts. The search ends at an unknown
  * option, because the next argument could be a password.
@@ -37,11 +42,15 @@ export function describeCommand(
   env: Surroundings['env'],
   name: string | undefined,
 ): ServerDescription {
-  const bound = Object.keys(env).filter((key) => !SESSION_VARIABLES.some((pattern) => pattern.test(key)));
+  const bound = Object.keys(env)
+    .filter((key) => !SESSION_VARIABLES.some((pattern) => pattern.test(key)))
+    .sort();
+  const secret = bound.filter((key) => CREDENTIAL_NAME.test(key) || CREDENTIAL_VALUE.test(env[key] ?? ''));
   return {
     // A relative path, in the command or in a call, names another file in another directory.
     shown: { name: name ?? defaultName(argv), cwd: process.cwd() },
     identity: JSON.stringify(argv),
-    ...(name === undefined && { environment: JSON.stringify(env, bound.sort()) }),
+    ...(name === undefined && { environment: JSON.stringify(env, bound) }),
+    ...(name !== undefined && secret.length > 0 && { credentials: JSON.stringify(env, secret) }),
   };
 }

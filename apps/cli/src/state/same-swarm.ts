@@ -15,7 +15,7 @@ const withoutCredentials = (urls: string): string =>
   urls.replace(/(^|,)(\s*\w+:\/\/)?(?:(?!,\s*\w+:\/\/).)*@/g, '$1$2');
 
 /** Returns the options that select the same swarm and servers as `reachOf`, in any directory and environment. */
-function swarmOptions(options: StateOptions, session: Session): string[] {
+export function swarmOptions(options: StateOptions, session: Session): string[] {
   const { context, isNamed } = session.target;
   const setting = (name: string): string | undefined =>
     isNamed || session.env[name] === undefined ? undefined : session.setting(name);

@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LastingConnection } from '@concordat/agent-tools';
@@ -12,7 +13,7 @@ import { type Session } from '../session';
 import { type LinkOf, ticketLinks } from '../ticket/links';
 import { clientKeyFile, KEY_SETTING, keyForScheme } from './client-key';
 import { reachOf, type StateOptions } from './connection';
-import { sameSwarmCommand } from './same-swarm';
+import { sameSwarmCommand, swarmOptions } from './same-swarm';
 
 /**
  * The swarm connection of `concordat mcp` and `concordat hook`. Both must keep running while the swarm is down or does
@@ -20,6 +21,10 @@ import { sameSwarmCommand } from './same-swarm';
  */
 export interface ServerConnection {
   readonly swarm: LastingConnection;
+  /** Returns the options that make another command use the same swarm, from any directory. */
+  readonly swarmOptions: () => readonly string[];
+  /** Returns a secret that depends only on the client's key. Call it after the swarm has been found. */
+  readonly secret: () => Uint8Array;
   /**
    * The client id. Undefined if no key was specified and no genesis was found, because the genesis determines which
    * default key applies.
@@ -32,7 +37,7 @@ export interface ServerConnection {
 }
 
 /** Returns the key file of a server that must not sign with the user's key. Only `--key` takes precedence. */
-type OwnKey = (genesisFile: string, genesis: Genesis) => string;
+type OwnKey = (genesisFile: string, genesis: Genesis) => string | undefined;
 
 /** Returns a string that changes when the file changes, or an empty string if the file does not exist. */
 function fileVersion(path: string): string {
@@ -93,6 +98,15 @@ class Locator {
     return sameSwarmCommand(options, this.session, this.keyFile);
   }
 
+  swarmOptions(): readonly string[] {
+    return swarmOptions({ ...this.command.opts<StateOptions>(), genesis: this.genesisFile ?? '' }, this.session);
+  }
+
+  secret(): Uint8Array {
+    if (this.key === undefined) throw new Error('the client has no key yet, because the swarm has not been found');
+    return createHmac('sha256', this.key.privateKey).update('concordat.mcp-proxy.fingerprint.v1').digest();
+  }
+
   version(): string {
     const { genesisFile } = this;
     if (genesisFile === undefined) return '';
@@ -125,6 +139,8 @@ export async function openServerConnection(
   });
   return {
     swarm: new LastingConnection({ locate: () => locator.locate(), version: () => locator.version(), connect }),
+    swarmOptions: () => locator.swarmOptions(),
+    secret: () => locator.secret(),
     id: locator.key && clientId(nativeHash, locator.key.publicKey),
     commandOf: (words, signer) => locator.commands()(words, signer),
     linkOf: ticketLinks(command.opts<StateOptions>(), session),

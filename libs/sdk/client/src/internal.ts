@@ -5,6 +5,7 @@ export { errorIn, exchange as httpExchange, isSuccess } from './swarm/links/http
 export { isInDoubt, isWrite } from './swarm/write-outcome';
 export { ageMs, type Moment, now, RESUME_CHECK_MS } from './swarm/moment';
 export { quickFetch } from './swarm/links/local-fetch';
+export { Turns } from './tickets/turns';
 export { createStateClient, type StateClient } from './swarm/state-client';
 export { pendingMessage } from './changes/approvals';
 export { type OperatorEnvelope, OperatorEnvelopes, UNWATCHED_OPERATIONS } from './decisions/operator-envelopes';

@@ -1,9 +1,11 @@
-import { fieldsOf, type Reply, resultReply, textAt, withFields } from './json-rpc';
+import { type Ticket } from '@concordat/client';
+import { fieldsOf, isFields, itemsOf, type Reply, resultReply, textAt, withFields } from './json-rpc';
 
 /** The key in `_meta` under which programs find the status of an answer. */
 export const STATUS_KEY = 'concordat/approval';
 
-export type Status = 'waiting' | 'running' | 'stored' | 'rejected' | 'unsure' | 'settled' | 'denied' | 'error';
+export type Status =
+  'waiting' | 'running' | 'stored' | 'rejected' | 'unsure' | 'settled' | 'blocked' | 'denied' | 'error';
 
 export const REPEAT = 'Repeat exactly this call';
 
@@ -16,25 +18,47 @@ const textBlock = (text: string): object => ({ type: 'text', text: `Concordat: $
 export const notice = (status: Status, text: string, ticket?: number): Reply =>
   resultReply({ content: [textBlock(text)], isError: true, _meta: { [STATUS_KEY]: { status, ticket } } });
 
-export const stillRunning = (ticket: number): Reply =>
-  notice(
-    'running',
-    `ticket ${ticket} was approved, and the tool is still running. ${REPEAT} to get its result. It will not run twice.`,
-    ticket,
-  );
+/** `unsureAt` is given if another process has started the ticket, and may have died. */
+export function stillRunning(ticket: number, unsureAt: number | null = null): Reply {
+  const text = `ticket ${ticket} was approved, and the tool is still running. ${REPEAT} to get its result. It will not run twice.`;
+  if (unsureAt === null) return notice('running', text, ticket);
+  const when = new Date(unsureAt).toISOString();
+  return notice('running', `${text} If the run was interrupted, a call after ${when} says how to settle it.`, ticket);
+}
 
-export const OVERTAKEN = 'Other calls have run since then, and may have undone its effect.';
-export const ELSEWHERE = 'That call went to a server with other environment variables, which may be another server.';
+const OVERTAKEN = 'Other calls have run since then, and may have undone its effect.';
+const SECOND_RUN = 'Repeat the call only if you want the tool to run a second time, which needs a new approval.';
+/** The keywords of an object's schema that cannot reject an empty object, if `required` is empty. */
+const LENIENT_KEYWORD = /^(\$schema|\$defs|type|title|description|properties|additionalProperties|required)$/;
+
+const acceptsEmpty = (schema: unknown): boolean =>
+  isFields(schema) &&
+  schema['type'] === 'object' &&
+  itemsOf(schema['required']).length === 0 &&
+  Object.keys(schema).every((keyword) => LENIENT_KEYWORD.test(keyword));
 
 /**
- * Adds to a stored reply that the tool did not run again. If there is a `doubt`, the model may intend a new run, so
+ * Returns the answer for a ticket that has run, but whose result is not available. Clients reject a success that does
+ * not match the tool's output schema. `schema` is null if the tool has none, and undefined if that is unknown.
+ */
+export function withoutResult({ id, state }: Ticket, schema: unknown, isOvertaken: boolean): Reply {
+  const doubt = isOvertaken ? ' Later calls may have undone its effect.' : '';
+  const text = `an identical earlier call has ended as ${state} (ticket ${id}), but its result is not available. The tool did not run again.${doubt} ${SECOND_RUN}`;
+  const reply = notice('settled', text, id);
+  if (state !== 'done' || (schema !== null && (isOvertaken || !acceptsEmpty(schema)))) return reply;
+  const success = { isError: 'false', ...(schema !== null && { structuredContent: '{}' }) };
+  return { ...reply, text: withFields(reply.text, success) };
+}
+
+/**
+ * Adds to a stored reply that the tool did not run again. After other calls, the model may intend a new run, so
  * it must see this note. Some hosts show only the `structuredContent` of a success, so the reply then becomes an error.
  */
-export function storedReply({ field, text }: Reply, ticket: number, doubt: string | undefined): Reply {
+export function storedReply({ field, text }: Reply, ticket: number, isOvertaken: boolean): Reply {
   const note = [
     `this is the stored result of an identical earlier call (ticket ${ticket}). The tool ran then, and did not run again now.`,
-    ...(doubt === undefined ? [] : [doubt]),
-    'Repeat the call only if you want the tool to run a second time, which needs a new approval.',
+    ...(isOvertaken ? [OVERTAKEN] : []),
+    SECOND_RUN,
   ].join(' ');
   if (field === 'error') {
     const message = `${String(fieldsOf(JSON.parse(text))['message'])} (Concordat: ${note})`;
@@ -45,5 +69,5 @@ export function storedReply({ field, text }: Reply, ticket: number, doubt: strin
   const _meta = withFields(textAt(text, '_meta') ?? '{}', {
     [STATUS_KEY]: JSON.stringify({ status: 'stored', ticket }),
   });
-  return { field, text: withFields(text, { content, _meta, ...(doubt !== undefined && { isError: 'true' }) }) };
+  return { field, text: withFields(text, { content, _meta, ...(isOvertaken && { isError: 'true' }) }) };
 }

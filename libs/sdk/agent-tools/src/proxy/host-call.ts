@@ -9,6 +9,8 @@ export class HostCall {
   readonly signal = this.over.signal;
   /** The ticket under which the tool runs, once it does. */
   runningTicket: number | undefined;
+  /** The host's reason, which may be empty, if the host has cancelled the request. */
+  cancelReason: string | undefined;
   private readonly progressToken: string | undefined;
   private ownSteps = 0;
 
@@ -24,6 +26,11 @@ export class HostCall {
   /** Sends the answer, unless the request has ended. `record` is given with a final answer. */
   answer(reply: Reply, record?: CallRecord): void {
     if (!this.signal.aborted) this.host.answer(this.request, reply, record);
+    this.end();
+  }
+
+  cancel(reason: unknown): void {
+    this.cancelReason = typeof reason === 'string' ? reason : '';
     this.end();
   }
 

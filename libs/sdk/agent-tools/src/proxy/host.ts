@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { type Writable } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
 import { dropOldest } from '@concordat/protocol';
 import { messageOf } from '@concordat/tooling';
 import { type CallRecord, CONFIRM_MS } from './call-records';
@@ -37,6 +38,7 @@ export class Host {
   /** The latest results, by request id. The host may have cancelled a request before it read the response. */
   private readonly sent = new Map<string | undefined, Delivery>();
   private readonly unconfirmed = new Set<Delivery>();
+  private readonly updates = new Set<Promise<void>>();
   private readonly tasks = new Map<unknown, FinishedTask>();
 
   constructor(
@@ -75,7 +77,7 @@ export class Host {
     const delivery = this.sent.get(id);
     if (delivery === undefined) return false;
     delivery.isCancelled = true;
-    this.update(() => delivery.record.keep());
+    void this.update(delivery.record.keep());
     return this.sent.delete(id);
   }
 
@@ -87,6 +89,11 @@ export class Host {
   /** Counts all written results as delivered. Call it when the host has continued without cancelling them. */
   confirmAll(): void {
     for (const delivery of this.unconfirmed) this.confirm(delivery);
+  }
+
+  /** Resolves when the store has all that is known about deliveries. */
+  async flush(): Promise<void> {
+    await Promise.all(this.updates);
   }
 
   /** MCP 2025-11-25 requires a task as the response to a task-augmented call, also if the result is known. */
@@ -110,23 +117,24 @@ export class Host {
     const delivery = { record, isCancelled: false };
     this.sent.set(request.id, delivery);
     dropOldest(this.sent, RESPONSES_REMEMBERED_MAX);
-    this.update(() => record.markSent(true));
-    void writeLine(this.output, line).then((isWritten) => {
-      if (!isWritten) return;
+    // The mark precedes the response, so that a repeat through another proxy waits for the release.
+    const marked = this.update(record.markSent());
+    void Promise.race([marked, pause(CONFIRM_MS, undefined, { ref: false })]).then(async () => {
+      if (!(await writeLine(this.output, line))) return;
       this.unconfirmed.add(delivery);
       setTimeout(() => this.confirm(delivery), CONFIRM_MS).unref();
     });
   }
 
   private confirm(delivery: Delivery): void {
-    if (this.unconfirmed.delete(delivery) && !delivery.isCancelled) this.update(() => delivery.record.release());
+    if (this.unconfirmed.delete(delivery) && !delivery.isCancelled) void this.update(delivery.record.release());
   }
 
-  private update(change: () => void): void {
-    try {
-      change();
-    } catch (thrown) {
-      this.log(`cannot record whether a result was delivered: ${messageOf(thrown)}`);
-    }
+  private update(change: Promise<void>): Promise<void> {
+    const update = change
+      .catch((thrown: unknown) => this.log(`cannot record whether a result was delivered: ${messageOf(thrown)}`))
+      .finally(() => this.updates.delete(update));
+    this.updates.add(update);
+    return update;
   }
 }

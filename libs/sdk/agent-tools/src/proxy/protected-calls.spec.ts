@@ -1,9 +1,10 @@
-import { mkdirSync, readdirSync, utimesSync } from 'node:fs';
+import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { parseRules } from '../hook/rules';
 import { DONE, ProxyScene } from '../testing/proxy-scene';
-import { CallRecords, RECORDS_MAX } from './call-records';
+import { CallRecords } from './call-records';
+import { RECORDS_MAX } from './directory-store';
 import { CANCELLED, fieldsOf, PROGRESS } from './json-rpc';
 import { CALLS_MAX } from './protected-calls';
 
@@ -247,25 +248,30 @@ describe('a tool call that needs approval in the MCP proxy', () => {
 
 describe("the MCP proxy's on-disk records of tool calls with undelivered results", () => {
   it('stay intact for a new call when the record of an earlier identical call is deleted or restored', async () => {
-    const records = new CallRecords(scene.folder, '');
-    const earlier = await records.open('a');
-    earlier.release();
-    const { key } = await records.open('a');
-    earlier.release();
-    earlier.keep();
-    expect((await records.open('a')).key).toBe(key);
-    expect(key).not.toBe(earlier.key);
+    const records = new CallRecords(await scene.store());
+    const earlier = records.delivery(await records.create({ name: 'a', nonce: '1' }), undefined, true);
+    await earlier.release();
+    await records.create({ name: 'a', nonce: '2' });
+    await earlier.release();
+    await earlier.keep();
+    expect(await records.find('a')).toEqual({ name: 'a', nonce: '2' });
   });
 
   it('are deleted when they are too old, and cannot be added beyond a maximum count', async () => {
-    await (await scene.proxy()).lose();
+    const proxy = await scene.proxy();
+    await proxy.lose();
+    await proxy.stop();
+    writeFileSync(join(scene.folder, 'invoice-17.json'), 'a file of the user');
     const files = (): string[] => readdirSync(scene.folder, { recursive: true, encoding: 'utf8' }).sort();
     for (const file of files()) utimesSync(join(scene.folder, file), 0, 0);
-    const records = new CallRecords(scene.folder, '');
-    (await records.open('a')).release();
-    expect(files()).toEqual(['calls', 'secret', 'store-id']);
+    const records = new CallRecords(await scene.store());
+    await records.store.prune();
+    expect(files()).toEqual(['calls', 'invoice-17.json', 'secret', 'store-id']);
     for (let count = 1; count < RECORDS_MAX; count++) mkdirSync(join(scene.folder, 'calls', String(count)));
-    await records.open('a');
-    await expect(records.open('b')).rejects.toThrow(`limit of ${RECORDS_MAX}`);
+    const last = await records.create({ name: 'a', nonce: '1' });
+    const next = { name: 'b', nonce: '1' };
+    await expect(records.create(next)).rejects.toThrow(`limit of ${RECORDS_MAX}`);
+    await records.store.remove(last);
+    expect(await records.create(next)).toEqual(next);
   });
 });

@@ -1,46 +1,42 @@
 import { setMaxListeners } from 'node:events';
-import { setTimeout as pause } from 'node:timers/promises';
-import {
-  actionDigest,
-  EffectError,
-  fileStore,
-  StateError,
-  type StoredOutcome,
-  type SwarmTickets,
-  type Ticket,
-} from '@concordat/client';
-import { messageOf, sha256, systemCode } from '@concordat/tooling';
-import { type SwarmSource } from '../lasting-connection';
-import { ELSEWHERE, notice, OVERTAKEN, REPEAT, stillRunning, storedReply } from './answers';
-import { type CallRecord, CallRecords } from './call-records';
+import { StateError, type SwarmTickets, type Ticket } from '@concordat/client';
+import { type ActionCall, type CommandOf, runAction } from '@concordat/client/internal';
+import { DAY_MS } from '@concordat/protocol';
+import { messageOf } from '@concordat/tooling';
+import { notice, REPEAT, stillRunning, storedReply, withoutResult } from './answers';
+import { CallHistory } from './call-history';
+import { CallIdentity, type ServerDescription } from './call-identity';
+import { CallRecords, keyOf } from './call-records';
 import { type Permit } from './call-sender';
+import { type Answer, type AnswerOptions, answerToError } from './error-answers';
 import { type HostCall } from './host-call';
 import { type Reply } from './json-rpc';
+import { CLAIM_MS, claimTicket, graceMsAfter, type LateWriteOptions, LateWrites } from './late-writes';
+import { type ProxyStore } from './proxy-store';
 import { type ProtectedCall } from './screening';
 import { ServerCheck } from './server-check';
-import { TicketedCall, type TicketOptions } from './ticketed-call';
+import { type ExecutorParts, ToolExecutor } from './tool-executor';
 import { ToolRun } from './tool-run';
 import { type OwnRequests } from './upstream';
 
-/** The server that a ticket is for. */
-export interface ServerDescription {
-  /** What the approvers see. */
-  readonly shown: { readonly name: string; readonly cwd?: string };
-  /** The command line, or the URL and the headers. It may contain credentials, so tickets contain only a keyed hash. */
-  readonly identity: string;
-  /** The environment variables, if an approval is valid only for them. They may contain credentials too. */
-  readonly environment?: string;
+export interface ProtectionOptions extends AnswerOptions, LateWriteOptions {
+  readonly server: ServerDescription;
+  /** How long one request of the host waits for votes. */
+  readonly waitMs: number;
+  /** Opens the store for one call. The swarm has been found by then. */
+  readonly openStore: () => Promise<ProxyStore>;
+  /** Creates the policy of a kind, if the swarm is local. */
+  readonly ensurePolicy: (tickets: SwarmTickets, kind: string) => Promise<void>;
+  readonly command: CommandOf;
 }
 
-export interface ProtectionOptions extends TicketOptions {
-  readonly swarm: SwarmSource;
-  readonly server: ServerDescription;
-  /** Returns the directory of the ticket store. It is known once the swarm has been found. */
-  readonly storeFolder: () => string;
+/** A ticket that has run. `result` is null if the tool's reply is not available. */
+interface Outcome {
+  readonly ticket: Ticket;
+  readonly result: Reply | null;
 }
 
 export const CALLS_MAX = 256;
-const REPORT_PAUSE_MS = 1000;
 
 const failure = (reason: string): Reply =>
   notice(
@@ -55,12 +51,17 @@ export class ProtectedCalls {
   private readonly runs = new Map<string, ToolRun>();
   private readonly stopping = new AbortController();
   private readonly serverCheck: ServerCheck;
-  private opened: { readonly storeId: string; readonly records: CallRecords } | undefined;
+  private readonly lateWrites: LateWrites;
+  private records: CallRecords | undefined;
+  private prunedMs = -Infinity;
+  private pruning: Promise<void> | undefined;
 
   constructor(
     private readonly own: OwnRequests,
     private readonly options: ProtectionOptions,
+    private readonly outputSchemas: ReadonlyMap<string, unknown>,
   ) {
+    this.lateWrites = new LateWrites(options);
     this.serverCheck = new ServerCheck(own, options.timeoutMs);
     setMaxListeners(CALLS_MAX, this.stopping.signal);
   }
@@ -74,7 +75,9 @@ export class ProtectedCalls {
     }
     const timer = setTimeout(() => {
       const ticket = call.runningTicket;
-      call.answer(ticket === undefined ? failure('the swarm did not respond in time') : stillRunning(ticket));
+      call.answer(
+        ticket === undefined ? failure('the swarm or the store did not respond in time') : stillRunning(ticket),
+      );
     }, waitMs + timeoutMs);
     call.signal.addEventListener('abort', () => clearTimeout(timer));
     const handled = swarm
@@ -92,108 +95,116 @@ export class ProtectedCalls {
   async stop(): Promise<void> {
     this.stopping.abort();
     await Promise.all(this.active);
+    await Promise.all([this.lateWrites.stop(), this.pruning]);
+  }
+
+  private async openRecords(): Promise<CallRecords> {
+    const { openStore, log } = this.options;
+    const store = await openStore();
+    if (this.records?.store.results.id !== store.results.id) this.records = new CallRecords(store);
+    if (performance.now() - this.prunedMs > DAY_MS) {
+      this.prunedMs = performance.now();
+      this.pruning = store.prune().catch((thrown: unknown) => log(`cannot delete old results: ${messageOf(thrown)}`));
+    }
+    return this.records;
   }
 
   private async withTickets(tickets: SwarmTickets, call: HostCall, wanted: ProtectedCall): Promise<void> {
-    const { server, storeFolder, timeoutMs } = this.options;
-    const store = await fileStore(storeFolder());
-    if (this.opened?.storeId !== store.id)
-      this.opened = { storeId: store.id, records: new CallRecords(storeFolder(), server.identity, server.environment) };
-    const { records } = this.opened;
-    const { tool, input, terms } = wanted;
-    const approved = { server: { ...server.shown, fingerprint: records.fingerprint }, tool, input };
-    const action = { kind: terms.kind, resource: terms.resource, arguments: approved };
-    const hash = sha256(JSON.stringify([tickets.id, actionDigest(action), terms.cost ?? 0])).slice(0, 32);
-    const foreign = await this.foreignRecord(tickets, records, hash);
-    const record = foreign ?? (await records.open(hash));
-    const running = this.runs.get(record.key);
+    const { server, timeoutMs } = this.options;
+    const records = await this.openRecords();
+    const identity = new CallIdentity(tickets.id, server, records.store.secret, wanted);
+    const history = new CallHistory(tickets, records, identity, { timeoutMs });
+    const record = await history.open();
+    const key = keyOf(record);
+    const running = this.runs.get(key);
     running?.join(call);
     if (running !== undefined) return;
 
-    let run: ToolRun | undefined;
-    const beforeStart = (ticket: number): Promise<void> => this.serverCheck.ready(call, tool, ticket);
-    const effect = (ticket: Ticket): Promise<Reply> => {
-      if (foreign !== undefined) throw new EffectError('no_effect', 'the ticket is for another environment');
-      const markRun = (): void => records.markRun(hash, record, ticket.id);
-      const permit: Permit = {
-        ticket,
-        confirm: () => tickets.start(ticket.id, { ...action, store: store.id }, { timeoutMs }).then(markRun),
-        onRefusal: (refusal) => this.serverCheck.noteFailure(tool, refusal),
-      };
-      run = this.startRun(call, permit, record, markRun);
-      return run.run(call, wanted);
+    const createRun = (permit: Permit): ToolRun => {
+      const run = new ToolRun(this.own, permit, this.stopping.signal);
+      this.runs.set(key, run);
+      return run;
     };
-    const request = {
-      ...action,
-      key: record.key,
-      costMax: terms.cost,
-      purpose: `a tool call for the MCP server ${server.shown.name}`,
-    };
+    const action = { ...identity.callWith(key), checkEarlier: (ticket: Ticket) => history.checkEarlier(ticket) };
+    const parts = { tickets, history, request: action.request, call, wanted, serverCheck: this.serverCheck, createRun };
+    const executor = new ToolExecutor(parts);
     try {
-      const ticketed = new TicketedCall({ tickets, store, request, call, beforeStart, effect }, this.options);
-      const { reply, isFinal, resultOf, unreported } = await ticketed.answer();
-      const doubt = foreign === undefined ? (records.isOvertaken(record) ? OVERTAKEN : undefined) : ELSEWHERE;
-      for (const [each, isRetry] of run?.calls ?? [[call, true] as const]) {
-        const isStored = isRetry && resultOf !== undefined;
-        each.answer(isStored ? storedReply(reply, resultOf, doubt) : reply, isFinal ? record : undefined);
-      }
-      if (resultOf !== undefined && unreported !== undefined) void this.reportLater(resultOf, unreported);
+      const {
+        reply,
+        retryReply = reply,
+        isFinal,
+        ticket,
+      } = await this.outcome(action, executor, parts).then(
+        (outcome) => this.answerTo(outcome, parts),
+        (thrown: unknown) => answerToError(thrown, this.options),
+      );
+      for (const [each, isRetry] of executor.toolRun?.calls ?? [[call, true] as const])
+        each.answer(isRetry ? retryReply : reply, isFinal ? history.delivery(record, ticket) : undefined);
     } catch (thrown) {
-      for (const each of run?.calls.keys() ?? []) each.answer(failure(messageOf(thrown)));
+      for (const each of executor.toolRun?.calls.keys() ?? []) each.answer(failure(messageOf(thrown)));
       throw thrown;
     } finally {
-      if (this.runs.get(record.key) === run) this.runs.delete(record.key);
+      if (this.runs.get(key) === executor.toolRun) this.runs.delete(key);
+      if (executor.toolRun === undefined) await this.keepOrWithdraw(parts);
     }
   }
 
-  /**
-   * A server with another environment may be the same server after a restart. Its approvals are not valid here, but a
-   * run whose result was lost must not be repeated. Returns the record of such a run.
-   */
-  private async foreignRecord(
-    tickets: SwarmTickets,
-    records: CallRecords,
-    hash: string,
-  ): Promise<CallRecord | undefined> {
-    const run = await records.runElsewhere(hash);
-    if (run === undefined) return undefined;
+  /** Takes the call through the approval loop. Meanwhile, it reports progress and claims the call's ticket. */
+  private async outcome(action: ActionCall, executor: ToolExecutor, parts: ExecutorParts): Promise<Outcome> {
+    const { tickets, history, request, call } = parts;
+    const { timeoutMs, command, ensurePolicy, howToVote, log } = this.options;
+    let obstacle: string | undefined;
+    let claiming: Promise<unknown> | undefined;
+    const tick = (): void => {
+      if (executor.toolRun !== undefined || call.signal.aborted) return;
+      if (obstacle !== undefined) call.reportWaiting(obstacle);
+      claiming ??= claimTicket(history.store, request.key).finally(() => (claiming = undefined));
+    };
+    const timer = setInterval(tick, CLAIM_MS);
+    tick();
     try {
-      const { state } = await tickets.get(run.ticket, { timeoutMs: this.options.timeoutMs });
-      return state === 'no_effect' ? undefined : run.record;
+      await history.checkLastRun(request.key);
+      return await runAction(tickets, action, executor, {
+        waitMs: Math.max(0, call.endMs - performance.now()),
+        timeoutMs,
+        signal: executor.signal,
+        command,
+        warn: (message) => log(`warning: ${message}`),
+        ensurePolicy: (kind) => ensurePolicy(tickets, kind),
+        onBlocked: ({ message }) => void (obstacle = message),
+        onWaiting: ({ id, kind }) => {
+          obstacle = `ticket ${id} (${kind}) is waiting for approval: ${howToVote(id)}`;
+          log(obstacle);
+          call.reportWaiting(obstacle);
+        },
+      });
     } catch (thrown) {
-      if (thrown instanceof StateError && thrown.code === 'UNKNOWN_TICKET') return undefined;
-      throw thrown;
+      return this.outcomeIn(thrown, executor);
+    } finally {
+      clearInterval(timer);
+      await claiming;
     }
   }
 
-  private startRun(call: HostCall, permit: Permit, record: CallRecord, markRun: () => void): ToolRun {
-    if (call.signal.aborted) throw new EffectError('no_effect', 'the call was cancelled before it reached the tool');
-    try {
-      markRun();
-    } catch (thrown) {
-      throw new EffectError(
-        'no_effect',
-        `the proxy cannot write to its store (${systemCode(thrown) ?? 'unknown error'})`,
-      );
-    }
-    const run = new ToolRun(this.own, permit, this.stopping.signal);
-    this.runs.set(record.key, run);
-    return run;
+  /** Returns the outcome if the tool has run in spite of the error. Throws the error otherwise. */
+  private outcomeIn(thrown: unknown, executor: ToolExecutor): Outcome {
+    if (!(thrown instanceof StateError) || thrown.ticket === undefined) throw thrown;
+    const { code, ticket } = thrown;
+    if (code === 'UNREPORTED' && executor.stored !== undefined) this.lateWrites.report(ticket.id, executor.stored);
+    const result = executor.reply() ?? (thrown.result as Reply | undefined) ?? null;
+    if (code !== 'FAILED' && (result === null || code === 'NO_EFFECT')) throw thrown;
+    return { ticket, result };
   }
 
-  /** Reports an outcome after an outage. The host has the result, so no retry of the call will do that. */
-  private async reportLater(ticket: number, outcome: StoredOutcome): Promise<void> {
-    const { swarm, timeoutMs, log } = this.options;
-    const { signal } = this.stopping;
-    log(`ticket ${ticket} is ${outcome.outcome}, but the swarm has not recorded that yet`);
-    while (!signal.aborted) {
-      try {
-        await swarm.use(({ tickets }) => tickets.finish(ticket, outcome, { timeoutMs, signal }), signal);
-        return;
-      } catch (thrown) {
-        if (thrown instanceof StateError && thrown.code !== 'UNKNOWN_OUTCOME') return;
-      }
-      await pause(REPORT_PAUSE_MS, undefined, { ref: false });
-    }
+  private async answerTo({ ticket, result }: Outcome, { history, wanted }: ExecutorParts): Promise<Answer> {
+    const isOvertaken = await history.isOvertaken(ticket.key);
+    if (result !== null)
+      return { reply: result, retryReply: storedReply(result, ticket.id, isOvertaken), isFinal: true, ticket };
+    return { reply: withoutResult(ticket, this.outputSchemas.get(wanted.tool), isOvertaken), isFinal: true, ticket };
+  }
+
+  private keepOrWithdraw({ call, history: { store }, request: { kind, key } }: ExecutorParts): Promise<void> {
+    const graceMs = call.cancelReason === undefined ? undefined : graceMsAfter(call.cancelReason);
+    return graceMs === undefined ? claimTicket(store, key) : this.lateWrites.withdrawAfter(graceMs, store, kind, key);
   }
 }

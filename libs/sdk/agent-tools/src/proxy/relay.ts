@@ -57,7 +57,7 @@ class Relay {
     this.own = new OwnRequests(options.upstream);
     this.screen = new Screen(options.rules);
     this.toolCheck = new ToolCheck(this.own, options);
-    this.protectedCalls = new ProtectedCalls(this.own, options);
+    this.protectedCalls = new ProtectedCalls(this.own, options, this.toolCheck.outputSchemas);
   }
 
   async run(): Promise<'host' | 'server'> {
@@ -80,6 +80,7 @@ class Relay {
       await upstream.close();
       this.own.end();
       await stopped;
+      await this.host.flush();
       input.destroy();
     }
   }
@@ -137,7 +138,7 @@ class Relay {
     const id = idOf(params['requestId']);
     const call = this.pending.get(id);
     this.pending.delete(id);
-    call?.end();
+    call?.cancel(params['reason']);
     return this.host.cancel(id) || call !== undefined;
   }
 

@@ -20,6 +20,8 @@ export interface ToolCheckOptions {
  */
 export class ToolCheck {
   hasPassed = false;
+  /** The output schema of each listed tool, or null if it has none. */
+  readonly outputSchemas = new Map<string, unknown>();
   private running: Promise<string | undefined> | undefined;
 
   constructor(
@@ -54,8 +56,10 @@ export class ToolCheck {
       const reply = await this.own.request('tools/list', paramsLike(origin, { cursor }));
       if (reply.field === 'error') throw new Error(shortened(reply.text, LIST_LENGTH_MAX));
       const result = resultOf(reply);
-      for (const { name, annotations } of itemsOf(result['tools']).map(fieldsOf))
+      for (const { name, annotations, outputSchema } of itemsOf(result['tools']).map(fieldsOf)) {
         tools.set(String(name), fieldsOf(annotations)['readOnlyHint'] === true);
+        this.outputSchemas.set(String(name), outputSchema ?? null);
+      }
       cursor = result['nextCursor'];
     }
     return tools;

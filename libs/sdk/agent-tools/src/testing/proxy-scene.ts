@@ -7,6 +7,7 @@ import { type PolicyTerms, type Ticket, type TicketState } from '@concordat/clie
 import { LoneMember } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
 import { STATUS_KEY } from '../proxy/answers';
+import { DirectoryStore } from '../proxy/directory-store';
 import { CANCELLED, type Fields, fieldsOf, type Message, messagesIn, responseTo } from '../proxy/json-rpc';
 import { type ProxyOptions, runProxy } from '../proxy/relay';
 import { rulesForTools } from '../proxy/screening';
@@ -63,13 +64,14 @@ export class TestProxy {
   readonly host = new Peer();
   readonly server: Peer = new Peer((message) => {
     const page = message.params['cursor']
-      ? { tools: [{ name: 'set' }] }
+      ? { tools: [{ name: 'set', outputSchema: this.outputSchema }] }
       : { tools: [{ name: 'get' }], nextCursor: '2' };
     if (message.method === 'tools/list') this.server.respond(message, page);
     if (message.method === 'tools/call' && this.result !== undefined) this.server.respond(message, this.result);
   });
   /** The result of every tool call. Undefined if the test responds itself. */
   result: string | Fields | undefined = DONE;
+  outputSchema: Fields | undefined;
   readonly log: string[] = [];
   readonly ended: Promise<unknown>;
   private readonly stopping = new AbortController();
@@ -85,12 +87,12 @@ export class TestProxy {
       requiredTools: ['set'],
       swarm: { use: (work) => work(scene.client) },
       server: { shown: { name: 'lamp' }, identity: 'lamp --password hunter2' },
-      storeFolder: () => scene.folder,
+      openStore: () => scene.store(),
       waitMs: 20_000,
       timeoutMs: 10_000,
       ensurePolicy: () => Promise.resolve(),
       howToVote: (id) => `vote on ${id}`,
-      settleCommand: (id) => `settle ${id}`,
+      command: (words) => words.join(' '),
       log: (message) => void this.log.push(message),
       ...options,
     }).catch((thrown: unknown) => thrown);
@@ -127,8 +129,8 @@ export class TestProxy {
     await this.response(this.request('tools/list', {}));
   }
 
-  cancel(requestId: number): Promise<void> {
-    this.host.send({ method: CANCELLED, params: { requestId } });
+  cancel(requestId: number, reason?: string): Promise<void> {
+    this.host.send({ method: CANCELLED, params: { requestId, reason } });
     return this.sync();
   }
 
@@ -161,6 +163,11 @@ export class ProxyScene {
     const proxy = new TestProxy(this, options);
     this.proxies.push(proxy);
     return proxy;
+  }
+
+  /** Opens the shared store, or that of another disk. */
+  store(disk = ''): Promise<DirectoryStore> {
+    return DirectoryStore.open(join(this.folder, disk), Buffer.from('derived from the key'));
   }
 
   /** Resolves with the states of all tickets, oldest first. */

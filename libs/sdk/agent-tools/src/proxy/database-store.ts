@@ -1,0 +1,87 @@
+import { type TicketStore } from '@concordat/client';
+import { heartbeatStore, type PostgresTable } from '@concordat/client/internal';
+import { KEEP_MS, type ProxyStore, type RecordId } from './proxy-store';
+
+const PRUNED_ROWS_MAX = 1000;
+/** The value of a row: the database's time in milliseconds, the text `$2`, and the flag `$3`, separated by spaces. */
+const VALUE = "concat_ws(' ', (extract(epoch FROM now()) * 1000)::bigint, $2::text, $3::text)";
+const IS_RECORD = "key = $1 AND split_part(value, ' ', 2) = $2";
+
+/** Deletes some expired rows of the proxy, and the rows of their tickets. CASE keeps the cast away from other rows. */
+const pruneStatement = (table: string): string => `
+  WITH expired AS (
+    DELETE FROM ${table} WHERE key IN (
+      SELECT key FROM ${table}
+      WHERE CASE WHEN key LIKE 'mcp-%' THEN split_part(value, ' ', 1)::bigint END
+        < extract(epoch FROM now()) * 1000 - ${KEEP_MS}
+      LIMIT ${PRUNED_ROWS_MAX} FOR UPDATE SKIP LOCKED)
+    RETURNING substring(key FROM '^mcp-result-(.+)') AS ticket),
+  results AS (
+    DELETE FROM ${table} WHERE value <> '"begun"' AND key IN (
+      SELECT prefix || ticket FROM expired, unnest(ARRAY['ticket-', 'lock-', 'run-']) AS prefix))
+  SELECT FROM expired`;
+
+/**
+ * Keeps records as `mcp-call-<name>` and notes as `mcp-note-<name>` in the table of `postgresStore`. Other programs may
+ * share the table, so `mcp-result-<ticket>` marks the results that the proxy may delete.
+ */
+export class DatabaseStore implements ProxyStore {
+  readonly results: TicketStore;
+
+  constructor(
+    private readonly table: PostgresTable,
+    readonly secret: Uint8Array,
+  ) {
+    const results = heartbeatStore(table);
+    this.results = {
+      ...results,
+      once: async (grant, work, signal) => {
+        await this.put(`mcp-result-${grant.ticket}`, '');
+        return results.once(grant, work, signal);
+      },
+    };
+  }
+
+  async read(name: string): ReturnType<ProxyStore['read']> {
+    const [nonce, flag] = await this.get(`mcp-call-${name}`);
+    return nonce === undefined ? undefined : { nonce, isSent: flag === 'sent' };
+  }
+
+  add({ name, nonce }: RecordId): Promise<void> {
+    return this.put(`mcp-call-${name}`, nonce, 'NOTHING');
+  }
+
+  async markSent({ name, nonce }: RecordId, isSent: boolean): Promise<void> {
+    const statement = `UPDATE ${this.table.name} SET value = ${VALUE} WHERE ${IS_RECORD}`;
+    await this.query(statement, `mcp-call-${name}`, nonce, isSent ? 'sent' : '');
+  }
+
+  async remove({ name, nonce }: RecordId): Promise<void> {
+    await this.query(`DELETE FROM ${this.table.name} WHERE ${IS_RECORD}`, `mcp-call-${name}`, nonce);
+  }
+
+  async note(name: string): Promise<string> {
+    return (await this.get(`mcp-note-${name}`))[0] ?? '';
+  }
+
+  setNote(name: string, text: string): Promise<void> {
+    return this.put(`mcp-note-${name}`, text);
+  }
+
+  async prune(): Promise<void> {
+    if ((await this.query(pruneStatement(this.table.name))).length >= PRUNED_ROWS_MAX) await this.prune();
+  }
+
+  private async get(key: string): Promise<string[]> {
+    return (await this.table.transaction(async (client) => this.table.get(client, key)))?.split(' ').slice(1) ?? [];
+  }
+
+  private async put(key: string, text: string, onConflict = 'UPDATE SET value = excluded.value'): Promise<void> {
+    const statement = `INSERT INTO ${this.table.name} (key, value) VALUES ($1, ${VALUE}) ON CONFLICT (key) DO ${onConflict}`;
+    await this.query(statement, key, text, '');
+  }
+
+  private async query(statement: string, ...values: string[]): Promise<readonly unknown[]> {
+    return (await this.table.transaction((client) => client.query(statement, values))).rows;
+  }
+}

@@ -1,0 +1,104 @@
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, rmdir, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileStore, type TicketStore } from '@concordat/client';
+import { nodeFileSystem } from '@concordat/storage';
+import { makeFile, replaceFile, systemCode } from '@concordat/tooling';
+import { KEEP_MS, type ProxyStore, type RecordId } from './proxy-store';
+
+export const RECORDS_MAX = 5000;
+const SENT = 's';
+const NOT_SENT = '-';
+/** The store's own results and notes. The user may have chosen a directory that has other files. */
+const EXPIRING = /^[0-9a-f]{32}(-\d+\.json|\.last)$/;
+
+/** Resolves with undefined if another process has removed a file, or has filled a directory, before `work` could. */
+const unlessRaced = <T>(work: Promise<T>): Promise<T | undefined> =>
+  work.catch((thrown: unknown) => {
+    if (['ENOENT', 'ENOTEMPTY', 'EEXIST'].includes(systemCode(thrown) ?? '')) return undefined;
+    throw thrown;
+  });
+
+const isOld = async (path: string): Promise<boolean> =>
+  ((await unlessRaced(stat(path)))?.mtimeMs ?? Infinity) < Date.now() - KEEP_MS;
+
+/**
+ * A record is the file `calls/<name>/<nonce>`, and a note is `<name>.last`. Processes need no lock: a directory can be
+ * renamed only onto an empty one, so a name has at most one nonce.
+ */
+export class DirectoryStore implements ProxyStore {
+  private readonly calls: string;
+
+  private constructor(
+    private readonly folder: string,
+    readonly results: TicketStore,
+    readonly secret: Uint8Array,
+  ) {
+    this.calls = join(folder, 'calls');
+  }
+
+  /** Opens or creates a store. An existing store keeps its secret, which version 0.3.0 chose at random. */
+  static async open(folder: string, secret: Uint8Array): Promise<DirectoryStore> {
+    const results = await fileStore(folder);
+    await mkdir(join(folder, 'calls'), { recursive: true, mode: 0o700 });
+    const file = join(folder, 'secret');
+    if ((await unlessRaced(stat(file))) === undefined) makeFile(file, secret);
+    return new DirectoryStore(folder, results, await readFile(file));
+  }
+
+  async read(name: string): ReturnType<ProxyStore['read']> {
+    const nonce = (await unlessRaced(readdir(join(this.calls, name))))?.[0];
+    if (nonce === undefined) return undefined;
+    const state = await unlessRaced(readFile(join(this.calls, name, nonce), 'utf8'));
+    return state === undefined ? undefined : { nonce, isSent: state === SENT };
+  }
+
+  async checkRoom(): Promise<void> {
+    if ((await readdir(this.calls)).length >= RECORDS_MAX)
+      throw new RangeError(
+        `the limit of ${RECORDS_MAX} calls without a delivered result is reached: the user must delete old entries in ${this.calls}`,
+      );
+  }
+
+  async add({ name, nonce }: RecordId): Promise<void> {
+    const draft = await mkdtemp(join(this.calls, '.draft-'));
+    try {
+      makeFile(join(draft, nonce), NOT_SENT);
+      await unlessRaced(rename(draft, join(this.calls, name)));
+      nodeFileSystem.syncFolder(this.calls);
+    } finally {
+      await rm(draft, { recursive: true, force: true });
+    }
+  }
+
+  async markSent({ name, nonce }: RecordId, isSent: boolean): Promise<void> {
+    await unlessRaced(writeFile(join(this.calls, name, nonce), isSent ? SENT : NOT_SENT, { flag: 'r+' }));
+  }
+
+  async remove({ name, nonce }: RecordId): Promise<void> {
+    await rm(join(this.calls, name, nonce), { force: true });
+    await unlessRaced(rmdir(join(this.calls, name)));
+    nodeFileSystem.syncFolder(this.calls);
+  }
+
+  async note(name: string): Promise<string> {
+    return (await unlessRaced(readFile(join(this.folder, `${name}.last`), 'utf8'))) ?? '';
+  }
+
+  async setNote(name: string, text: string): Promise<void> {
+    const file = join(this.folder, `${name}.last`);
+    if (text === '') await rm(file, { force: true });
+    else replaceFile(file, text);
+  }
+
+  async prune(): Promise<void> {
+    for (const name of (await readdir(this.calls)).filter((each) => /^([0-9a-f]{32}$|\.draft-)/.test(each)))
+      for (const nonce of (await unlessRaced(readdir(join(this.calls, name)))) ?? [])
+        if (await isOld(join(this.calls, name, nonce))) await this.remove({ name, nonce });
+    for (const name of await readdir(this.folder)) {
+      const file = join(this.folder, name);
+      if (!EXPIRING.test(name) || !(await isOld(file))) continue;
+      await rm(file.replace(/json$/, 'begun'), { force: true });
+      await rm(file, { force: true });
+    }
+  }
+}
