@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
@@ -7,9 +7,10 @@ import { genesisToJson } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { CLI } from '../src/testing/command-line';
 import { ensuredLangGraphPython } from '../src/testing/ensured';
+import { Postgres } from '../src/testing/postgres';
 import { Swarm } from '../src/testing/swarm';
 import { EmptyFolder, packed, ROOT } from './empty-folder';
-import { AgentProcess, ENV, type Script } from './frameworks/agent-process';
+import { AgentProcess, ENV, type Report, type Script } from './frameworks/agent-process';
 import { TYPED_PROGRAM } from './frameworks/typed-program';
 
 const PAUSED = { isPaused: true };
@@ -24,6 +25,11 @@ beforeAll(async () => {
   const filter = (path: string): boolean => basename(path) !== 'node_modules';
   cpSync(join(ROOT, 'docs/examples/adapters'), folder.path, { recursive: true, filter });
   cpSync(join(__dirname, 'frameworks'), folder.path, { recursive: true });
+  // The same program after a change of its code, or another program with the same file names.
+  cpSync(join(__dirname, 'frameworks'), folder.file('changed'), { recursive: true });
+  for (const name of ['langchain', 'openai-agents'])
+    appendFileSync(folder.file(`changed/${name}-agent.mjs`), 'export const version = 2;');
+  writeFileSync(folder.file('pg.cjs'), `module.exports = require(${JSON.stringify(require.resolve('pg'))});`);
   const installed = folder.install(packed('concordat-client'));
   python = ensuredLangGraphPython();
   await installed;
@@ -43,9 +49,11 @@ describe('agent frameworks with a running swarm', () => {
   let swarm: Swarm;
   let operator: SwarmClient;
   let executor: string;
+  let postgres: Postgres;
   let scripts = 0;
 
   beforeAll(async () => {
+    postgres = await Postgres.start();
     swarm = await Swarm.start({});
     const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
     writeFileSync(folder.file('swarm.json'), JSON.stringify(reach));
@@ -57,7 +65,7 @@ describe('agent frameworks with a running swarm', () => {
   });
   afterAll(async () => {
     await operator.close();
-    await swarm.stop();
+    await Promise.all([swarm.stop(), postgres.stop()]);
   });
 
   async function allow(kind: string, terms: Partial<PolicyTerms> = {}): Promise<void> {
@@ -71,7 +79,7 @@ describe('agent frameworks with a running swarm', () => {
     fields: Partial<Script> = {},
     terms: Partial<PolicyTerms> = {},
   ): Promise<Script> {
-    const kind = `pay-${++scripts}`;
+    const kind = `pay_${++scripts}`;
     await allow(kind, terms);
     writeFileSync(folder.file(`${kind}.paid`), '');
     return { kind, turns: turns.map((turn) => turn.map((invoice) => ({ invoice }))), ...fields };
@@ -172,6 +180,110 @@ describe('agent frameworks with a running swarm', () => {
       expect(await agent.step(script, 'start')).toEqual(isPython ? { error: 'UNSURE' } : { told });
       expect(await states(script)).toEqual(['unsure']);
     });
+
+    if (!isPython)
+      describe('with a model that reuses call ids', () => {
+        const callId = 'pay:0';
+
+        /** Resumes a run, and then restores its paused state. */
+        async function replay(script: Script, waitMs?: number): Promise<Report> {
+          const file = `${script.kind}${script.user ?? ''}.state`;
+          const paused = folder.read(file);
+          return agent.step(script, 'resume', waitMs).finally(() => writeFileSync(folder.file(file), paused));
+        }
+
+        it.each([callId, 'call_9fKq2LmX7tRb41Zc'])(
+          'gives two paused users with the same messages and the id %s their own approvals and results',
+          async (id) => {
+            const first = await scripted([[17]], { callId: id, user: 'ann' });
+            const second = { ...first, user: 'bob' };
+            await agent.step(first, 'start');
+            await vote(first, 17);
+            expect(await agent.step(second, 'start')).toEqual(PAUSED);
+            expect(await replay(second, 0)).toEqual({ error: 'STILL_WAITING' });
+            expect(await replay(first)).toEqual({ told: ['paid 17 for ann'] });
+            await vote(second, 17);
+            expect(await replay(second)).toEqual({ told: ['paid 17 for bob'] });
+            for (const script of [first, second])
+              expect(await replay(script)).toEqual({
+                told: [matching(new RegExp(`not repeated.*for ${script.user}$`))],
+              });
+            expect(paid(first)).toEqual([17, 17]);
+          },
+        );
+
+        it('gives concurrent users who wait in the call their own results', async () => {
+          const script = await scripted([[17]], { callId, cannotPause: true });
+          const other = launch();
+          const reports = await Promise.all([
+            agent.step({ ...script, user: 'ann' }, 'start'),
+            other.step({ ...script, user: 'bob' }, 'start'),
+            until('both users have a ticket', async () => (await states(script)).length === 2)
+              .then(() => vote(script, 17))
+              .then(() => vote(script, 17)),
+          ]).finally(() => other.kill());
+          expect(reports.slice(0, 2)).toEqual([{ told: ['paid 17 for ann'] }, { told: ['paid 17 for bob'] }]);
+        });
+
+        it.each([false, true])(
+          'runs an equal call in a later turn of one conversation (cannot pause: %s)',
+          async (cannotPause) => {
+            const script = await scripted([], { callId, cannotPause });
+            for (const invoice of [17, 18, 17]) {
+              const turn = { ...script, turns: [[{ invoice }]] };
+              const [started] = await Promise.all([agent.step(turn, 'start'), vote(turn, invoice)]);
+              expect(started.isPaused ? await agent.step(turn, 'resume') : started).toEqual({
+                told: [`paid ${invoice}`],
+              });
+            }
+          },
+        );
+
+        it.each([false, true])('runs once with the approved time and random id (with a key: %s)', async (isKeyed) => {
+          const script = await scripted([[17]], { callId, isKeyed, hasDefaults: true });
+          await agent.step(script, 'start');
+          const approved = (await vote(script, 17)).arguments;
+          expect(approved).toMatch(/"at":"\d{4}-.*"reference":"/);
+          expect(await replay(script, 0)).toEqual({ told: [approved] });
+          expect(await replay(script, 0)).toEqual({ told: [matching(/not repeated/)] });
+          expect(await states(script)).toEqual(['done']);
+        });
+
+        it('returns the result from PostgreSQL, and reports the action as done with another store', async () => {
+          const script = await scripted([[17]], { callId, store: postgres.url });
+          await agent.step(script, 'start');
+          await vote(script, 17);
+          expect(await replay(script)).toEqual({ told: ['paid 17'] });
+          expect(await replay(script)).toEqual({ told: [STORED_17] });
+          expect(await replay({ ...script, store: 'empty' })).toEqual({ told: [matching(/already run.*is done/)] });
+          expect(paid(script)).toEqual([17]);
+        });
+
+        it('does not run a call while an equal action of another user is `unsure`', async () => {
+          const script = await scripted([[500]], { callId }, { rule: 0 });
+          for (const user of ['ann', 'bob'])
+            expect(await agent.step({ ...script, user }, 'start')).toEqual({
+              told: [matching(/may have had an effect/)],
+            });
+          expect(paid(script)).toEqual([500]);
+        });
+
+        if (!name.startsWith('AI SDK'))
+          it('without `kind`, lets changed code use an approval only in the run that paused for it', async () => {
+            const script = await scripted([[17]], { callId, isKeyed: true, hasDefaultKind: true });
+            await agent.step(script, 'start');
+            await vote(script, 17);
+            const changed = new AgentProcess(process.execPath, ['changed/agent.mjs', ...args.slice(1)], folder.path);
+            try {
+              expect(await changed.step({ ...script, user: 'bob' }, 'start')).toEqual({
+                told: [matching(/own option `kind`/)],
+              });
+              expect(await changed.step(script, 'resume', 0)).toEqual({ told: ['paid 17'] });
+            } finally {
+              await changed.kill();
+            }
+          });
+      });
 
     // In these graphs, the tool returns a Command for invoice 300.
     if (name.startsWith('LangGraph'))

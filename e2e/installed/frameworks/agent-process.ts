@@ -12,6 +12,16 @@ export interface Script {
   readonly isKeyed?: boolean;
   /** Omits the checkpointer, or passes `pause: false`. */
   readonly cannotPause?: boolean;
+  /** The model makes only the first turn's calls at each start, always with this id. The report has the last result. */
+  readonly callId?: string;
+  /** Names the thread and the saved state. The tool reads it from the context, which also has a new token each time. */
+  readonly user?: string;
+  /** Adds the current time and a random id to the schema as defaults. The tool then returns its input. */
+  readonly hasDefaults?: boolean;
+  /** Uses `kind` as the tool's name, and omits the option. */
+  readonly hasDefaultKind?: boolean;
+  /** A directory, or the URL of a PostgreSQL database. */
+  readonly store?: string;
 }
 
 /** `resume` waits for the votes until the run ends. `approve` uses only the framework's own approval. */

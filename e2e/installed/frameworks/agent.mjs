@@ -1,44 +1,62 @@
 // Usage: `node agent.mjs FRAMEWORK VARIANT`. For each line of standard input, starts or resumes an agent with a scripted
 // model, and prints a report. agent-process.ts has the types. Between two lines, the agent's state is only in a file.
+import { randomUUID } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
-import { connect, StateError } from '@concordat/client';
+import { connect, postgresStore, StateError } from '@concordat/client';
 import { z } from 'zod';
 
 const [framework, variant] = process.argv.slice(2);
 const { step } = await import(`./${framework}-agent.mjs`);
 const swarm = await connect({ ...JSON.parse(readFileSync('swarm.json', 'utf8')), keyFile: 'agent.json' });
 const schema = z.object({ invoice: z.number(), cents: z.number().default(1999) });
+const defaults = {
+  at: z.string().default(() => new Date(performance.timeOrigin + performance.now()).toISOString()),
+  reference: z.string().default(randomUUID),
+};
 
-async function perform({ kind, turns, isKeyed, ...rest }) {
-  const file = `${kind}.state`;
+async function perform({ kind, turns, isKeyed, callId, user, hasDefaults, hasDefaultKind, store = 'store', ...rest }) {
+  const file = `${kind}${user ?? ''}.state`;
+  const pool =
+    store.startsWith('postgresql:') &&
+    new (createRequire(import.meta.url)('./pg.cjs').Pool)({ connectionString: store });
+  const unsent = rest.action === 'start' ? [...turns[0]] : [];
   let told;
   await step({
     ...rest,
     variant,
-    schema,
+    schema: hasDefaults ? schema.extend(defaults) : schema,
+    name: hasDefaultKind ? kind : 'pay',
+    context: user && { user, accessToken: randomUUID(), requestId: randomUUID() },
     options: {
-      kind,
+      kind: hasDefaultKind ? undefined : kind,
       swarm,
-      store: 'store',
+      store: pool ? await postgresStore(pool) : store,
       waitMs: rest.action === 'approve' ? 0 : undefined,
       cost: ({ cents }) => cents,
       key: isKeyed ? ({ invoice }) => `invoice-${invoice}` : undefined,
     },
     saved: existsSync(file) ? readFileSync(file, 'utf8') : undefined,
     save: (text) => writeFileSync(file, text),
-    pay({ invoice }) {
+    pay(input, { context, experimental_context: given = context }) {
+      const { invoice } = input;
       appendFileSync(`${kind}.paid`, `${invoice}\n`);
       if (invoice === 500) throw new Error('the bank did not respond');
-      return `paid ${invoice}`;
+      if (hasDefaults) return JSON.stringify(input, Object.keys(input).sort());
+      return user ? `paid ${invoice} for ${given.user}` : `paid ${invoice}`;
     },
     /** Returns the model's next tool calls, given the tool results in its prompt. */
     nextCalls(results) {
+      if (callId !== undefined) {
+        if (unsent.length === 0) told = results.slice(-1);
+        return unsent.splice(0).map((input) => ({ id: callId, input }));
+      }
       const turn = turns.find((_, at) => turns.slice(0, at).flat().length === results.length);
       if (turn === undefined) told = results;
       return (turn ?? []).map((input, at) => ({ id: `call-${results.length + at}`, input }));
     },
-  });
+  }).finally(() => pool && pool.end());
   return told ? { told } : { isPaused: true };
 }
 

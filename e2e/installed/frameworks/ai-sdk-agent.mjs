@@ -13,7 +13,20 @@ function respond(prompt, nextCalls) {
   return { content, finishReason: { unified: content.length > 0 ? 'tool-calls' : 'stop' }, usage, warnings: [] };
 }
 
-export async function step({ action, variant, cannotPause, waitMs, schema, options, saved, save, pay, nextCalls }) {
+export async function step({
+  action,
+  variant,
+  cannotPause,
+  waitMs,
+  schema,
+  options,
+  saved,
+  save,
+  pay,
+  nextCalls,
+  conversation = 'Pay.',
+  context,
+}) {
   const { generateText, stepCountIs, streamText, tool } = await import(variant);
   const { convertArrayToReadableStream, MockLanguageModelV3 } = await import(`${variant}/test`);
   const model = new MockLanguageModelV3({
@@ -23,27 +36,34 @@ export async function step({ action, variant, cannotPause, waitMs, schema, optio
       return { stream: convertArrayToReadableStream([...content, { type: 'finish', ...end }]) };
     },
   });
-  async function* payInSteps(input) {
+  async function* payInSteps(input, call) {
     yield 'paying';
-    yield pay(input);
+    yield pay(input, call);
   }
   const original = tool({ inputSchema: schema, execute: variant === 'ai' ? pay : payInSteps });
   const tools = { pay: requireApproval(original, { ...options, pause: !cannotPause }) };
   const messages = JSON.parse(saved ?? '[]');
   async function send(message) {
     messages.push(message);
-    const settings = { model, tools, messages, stopWhen: stepCountIs(10) };
+    const settings = {
+      model,
+      tools,
+      messages,
+      stopWhen: stepCountIs(10),
+      experimental_context: context,
+      toolsContext: { pay: context },
+    };
     const added =
       variant === 'ai' ? (await generateText(settings)).response.messages : await streamText(settings).responseMessages;
     messages.push(...added);
   }
 
-  if (action === 'start') await send({ role: 'user', content: 'Pay.' });
+  if (action === 'start') await send({ role: 'user', content: conversation });
   if (action === 'approve') {
     const { approvalId } = messages.at(-1).content.at(-1);
     await send({ role: 'tool', content: [{ type: 'tool-approval-response', approvalId, approved: true }] });
   }
   if (action === 'resume')
-    for (let votes; (votes = await waitForVotes(messages, tools, { waitMs }));) await send(votes);
+    for (let votes; (votes = await waitForVotes(messages, tools, { waitMs, context }));) await send(votes);
   save(JSON.stringify(messages));
 }

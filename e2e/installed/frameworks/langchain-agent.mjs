@@ -11,9 +11,10 @@ const { Command, MemorySaver, MessagesAnnotation, START, StateGraph } = await lo
 const { ToolNode, toolsCondition } = await load('@langchain/langgraph/prebuilt');
 
 class ScriptedModel extends BaseChatModel {
-  constructor(nextCalls) {
+  constructor(nextCalls, toolName) {
     super({});
     this.nextCalls = nextCalls;
+    this.toolName = toolName;
   }
 
   _llmType() {
@@ -26,7 +27,7 @@ class ScriptedModel extends BaseChatModel {
 
   async _generate(messages) {
     const results = messages.filter(({ type }) => type === 'tool').map(({ content }) => content);
-    const calls = this.nextCalls(results).map(({ id, input }) => ({ id, name: 'pay', args: input }));
+    const calls = this.nextCalls(results).map(({ id, input }) => ({ id, name: this.toolName, args: input }));
     return { generations: [{ text: '', message: new AIMessage({ content: '', tool_calls: calls }) }] };
   }
 }
@@ -34,30 +35,49 @@ class ScriptedModel extends BaseChatModel {
 const createGraph = ({ model, tools, checkpointer }) =>
   new StateGraph(MessagesAnnotation)
     .addNode('model', async ({ messages }) => ({ messages: [await model.invoke(messages)] }))
-    .addNode('tools', new ToolNode(tools))
+    // With the whole history, ToolNode skips a call whose id an earlier turn has used.
+    .addNode('tools', ({ messages }, config) => new ToolNode(tools).invoke({ messages: messages.slice(-1) }, config))
     .addEdge(START, 'model')
     .addConditionalEdges('model', toolsCondition)
     .addEdge('tools', 'model')
     .compile({ checkpointer });
 
-export async function step({ action, variant, cannotPause, waitMs, schema, options, saved, save, pay, nextCalls }) {
-  async function* payInSteps(input, { toolCall }) {
+export async function step({
+  action,
+  variant,
+  cannotPause,
+  waitMs,
+  schema,
+  options,
+  saved,
+  save,
+  pay,
+  nextCalls,
+  conversation = 'Pay.',
+  context,
+  name = 'pay',
+}) {
+  async function* payInSteps(input, { toolCall, context }) {
     yield 'paying';
-    const content = pay(input);
+    const content = await pay(input, { context });
     const messages = [new ToolMessage({ content, tool_call_id: toolCall.id })];
     return [input.invoice === 300 ? new Command({ update: { messages } }) : content, { receipt: input.invoice }];
   }
   const original =
     variant === 'agent'
-      ? tool(pay, { name: 'pay', schema })
-      : tool(payInSteps, { name: 'pay', schema, responseFormat: 'content_and_artifact' });
+      ? tool(pay, { name, schema })
+      : tool(payInSteps, { name, schema, responseFormat: 'content_and_artifact' });
   const tools = [requireApproval(original, options)];
   const saver = Object.assign(new MemorySaver(), saved && deserialize(Buffer.from(saved, 'base64')));
   const create = variant === 'agent' ? load('langchain').createAgent : createGraph;
-  const graph = create({ model: new ScriptedModel(nextCalls), tools, checkpointer: cannotPause ? undefined : saver });
-  const config = { configurable: { thread_id: 'thread' } };
+  const graph = create({
+    model: new ScriptedModel(nextCalls, name),
+    tools,
+    checkpointer: cannotPause ? undefined : saver,
+  });
+  const config = { configurable: { thread_id: context?.user ?? conversation }, context };
 
-  if (action === 'start') await graph.invoke({ messages: [{ role: 'user', content: 'Pay.' }] }, config);
+  if (action === 'start') await graph.invoke({ messages: [{ role: 'user', content: conversation }] }, config);
   if (action === 'approve') await graph.invoke(new Command({ resume: true }), config);
   if (action === 'resume') {
     let result = await graph.getState(config);

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Caller } from '../actions/action-call';
 
-/** Returns the name, without its directory, of the file from which `entry` was called. Directories change with deployments. */
-export function callingFile(entry: (...args: never[]) => unknown): string {
+/** Returns the path or URL of the file from which `entry` was called. */
+export function callingPath(entry: (...args: never[]) => unknown): string {
   const saved = ['prepareStackTrace', 'stackTraceLimit'].map((name): [string, unknown] => [
     name,
     Reflect.get(Error, name),
@@ -13,12 +13,15 @@ export function callingFile(entry: (...args: never[]) => unknown): string {
     Reflect.set(Error, 'prepareStackTrace', (_: unknown, sites: unknown) => sites);
     Reflect.set(Error, 'stackTraceLimit', 1);
     Error.captureStackTrace(trace, entry);
-    const path = typeof trace.stack === 'object' ? trace.stack[0]?.getFileName() : undefined;
-    return /([^/\\?]*)(\?.*)?$/.exec(path ?? '')?.[1] ?? '';
+    return (typeof trace.stack === 'object' ? trace.stack[0]?.getFileName() : undefined) ?? '';
   } finally {
     for (const [name, value] of saved) Reflect.set(Error, name, value);
   }
 }
+
+/** Returns that file's name without its directory, because directories change with deployments. */
+export const callingFile = (entry: (...args: never[]) => unknown): string =>
+  /([^/\\?]*)(\?.*)?$/.exec(callingPath(entry))?.[1] ?? '';
 
 /** Identifies a function whose kind is only its name. Line endings and indentation do not count. */
 export function functionCaller(name: string, source: string, file: string): Caller {

@@ -8,6 +8,7 @@ import { fileStore } from '../tickets/file-store';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketedResult } from '../tickets/with-ticket';
+import { ADAPTER_INTERNALS } from './adapter-internals';
 import { checkOptions, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
 import { checkIntended, describeCall } from './describe-call';
@@ -158,3 +159,5 @@ export function requireApproval<Arguments extends unknown[], Result>(
     throw new TypeError('the first argument must be a function that returns a value or a promise, and not a generator');
   return protect(fn, options, options.kind === undefined ? callingFile(requireApproval) : '');
 }
+
+Object.defineProperty(requireApproval, Symbol.for('concordat.internals'), { value: ADAPTER_INTERNALS });

@@ -1,7 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { TicketedResult } from '../index';
+import { type ApprovalRequest, callIn, type Message, partsOf } from './ai-sdk-messages';
+import { findGenerated, parseWith } from './generated-values';
+import { fieldsOf } from './internals';
+import type { ToolCall } from './tool-call';
 import {
   asText,
   GATE,
   gateOf,
+  lacksResult,
   storedNote,
   type ToolApprovalOptions,
   ToolGate,
@@ -20,20 +27,13 @@ export interface ApprovalMessage {
 type InputOf<Tool> =
   NonNullable<Tool[keyof Tool & 'execute']> extends (input: infer Input, options: never) => unknown ? Input : unknown;
 
-interface Message {
-  readonly role: string;
-  readonly content: unknown;
-}
-
-type Part =
-  | { readonly type: 'tool-call'; readonly toolCallId: string; readonly toolName: string; readonly input: unknown }
-  | { readonly type: 'tool-approval-request'; readonly approvalId: string; readonly toolCallId: string }
-  | { readonly type: 'tool-approval-response'; readonly approvalId: string };
-
 interface CallOptions {
   readonly toolCallId?: string;
   readonly messages?: readonly Message[];
   readonly abortSignal?: AbortSignal;
+  readonly context?: unknown;
+  /** The name of `context` in version 6. */
+  readonly experimental_context?: unknown;
 }
 
 interface ModelOutput {
@@ -47,13 +47,8 @@ interface SdkTool {
   toModelOutput?(result: { readonly input: object; readonly output: unknown }): ModelOutput | Promise<ModelOutput>;
 }
 
-const partsOf = <Type extends Part['type']>(
-  messages: readonly Message[],
-  type: Type,
-): Extract<Part, { type: Type }>[] =>
-  messages
-    .flatMap(({ content }) => (Array.isArray(content) ? (content as Part[]) : []))
-    .filter((part): part is Extract<Part, { type: Type }> => part.type === type);
+const callOf = (input: unknown, options: CallOptions): ToolCall =>
+  callIn(options.messages ?? [], options.toolCallId, input, options.context ?? options.experimental_context);
 
 /** Runs a streaming tool to its end. Its body would otherwise run after the ticket has finished. */
 async function finalOutput(output: unknown): Promise<unknown> {
@@ -74,7 +69,11 @@ function withNote({ type, value }: ModelOutput, text: string): ModelOutput {
  *
  * @example
  * ```ts
- * const tools = { pay: requireApproval(pay, { kind: 'pay', key: ({ invoice }) => `invoice-${invoice}` }) };
+ * const protectedPay = requireApproval(pay, {
+ *   kind: 'pay',
+ *   key: ({ invoice }) => `invoice-${invoice}`,
+ *   cost: ({ cents }) => cents,
+ * });
  * ```
  */
 export function requireApproval<Tool extends object>(
@@ -87,38 +86,53 @@ export function requireApproval<Tool extends object>(
   const gate = new ToolGate(tool, '', options);
   // Only the model gets the note about a stored result, so that the tool's output keeps its type. The SDK passes the
   // same input object to `execute` and `toModelOutput`.
-  const notes = new WeakMap<object, string>();
+  const repeats = new WeakMap<object, TicketedResult<unknown>>();
 
-  async function needsApproval(input: unknown, { toolCallId: id, messages = [] }: CallOptions): Promise<boolean> {
+  async function needsApproval(input: unknown, options: CallOptions): Promise<boolean> {
+    const call = callOf(input, options);
     // The SDK asks again when the run resumes, and denies the call unless the answer is still true.
-    if (partsOf(messages, 'tool-approval-request').some(({ toolCallId }) => toolCallId === id)) return true;
-    return (await gate.waitingTicket({ id, input })) !== undefined;
+    return call.pause !== undefined || (await gate.waitingTicket(call)) !== undefined;
   }
 
   const changes: SdkTool = {
     ...(gate.pauses && { needsApproval }),
     async execute(input, call = {}) {
       const effect = (approved: unknown): Promise<unknown> => finalOutput(original.execute(approved, call));
-      const outcome = await gate.run({ id: call.toolCallId, input }, effect, call.abortSignal);
-      if (outcome.repeated) notes.set(Object(input) as object, storedNote(outcome));
+      const { pause, ...described } = callOf(input, call);
+      // Without `pause`, an approval request is the tool's own, and the call has had no ticket before.
+      const resumed = pause && { ...pause, mayHaveChanged: gate.pauses, ownsUnmarked: gate.pauses };
+      const outcome = await gate.run({ ...described, pause: resumed }, effect, call.abortSignal);
+      if (outcome.repeated) repeats.set(Object(input) as object, outcome);
       return outcome.result;
     },
     async toModelOutput(result) {
       const { input, output: value = null } = result;
-      const output = (await original.toModelOutput?.(result)) ?? {
+      const repeat = repeats.get(input);
+      // The tool's own conversion expects a result of the tool's type.
+      const output = (repeat && lacksResult(repeat) ? undefined : await original.toModelOutput?.(result)) ?? {
         type: typeof value === 'string' ? 'text' : 'json',
         value,
       };
-      const note = notes.get(input);
-      return note === undefined ? output : withNote(output, note);
+      return repeat === undefined ? output : withNote(output, storedNote(repeat));
     },
   };
   return { ...tool, ...changes, [GATE]: gate };
 }
 
 /**
+ * On resuming, the SDK parses the model's input again, and rejects the call if a generated value has changed. Without
+ * that input in the request, the SDK validates the approved input instead.
+ */
+async function keepGeneratedValues(request: ApprovalRequest, input: unknown, tool: unknown): Promise<void> {
+  const parse = (value: unknown): Promise<unknown> => parseWith(fieldsOf(tool)['inputSchema'], value);
+  if ((await findGenerated(request.inputSchemaInput, input, parse)) && isDeepStrictEqual(await parse(input), input))
+    Reflect.deleteProperty(request, 'inputSchemaInput');
+}
+
+/**
  * Waits until the approvers have decided every open approval request of a protected tool. Resolves with the message to
- * append before you run the model again, or with undefined if there is no such request.
+ * append before you run the model again, or with undefined if there is no such request. If the tools receive a
+ * context, pass it as `context`, so that the wait can tell users with identical calls apart.
  *
  * @example
  * ```ts
@@ -129,16 +143,24 @@ export function requireApproval<Tool extends object>(
 export async function waitForVotes(
   messages: readonly Message[],
   tools: Readonly<Record<string, object>>,
-  options: WaitForVotesOptions = {},
+  { context, ...options }: WaitForVotesOptions & { readonly context?: unknown } = {},
 ): Promise<ApprovalMessage | undefined> {
   const answered = new Set(partsOf(messages, 'tool-approval-response').map(({ approvalId }) => approvalId));
-  const calls = partsOf(messages, 'tool-call');
-  const waits = partsOf(messages, 'tool-approval-request').flatMap(({ approvalId, toolCallId: id }) => {
-    const call = answered.has(approvalId) ? undefined : calls.findLast(({ toolCallId }) => toolCallId === id);
-    const gate = call && gateOf(tools[call.toolName]);
-    return gate?.pauses ? [{ approvalId, gate, call: { id, input: call?.input } }] : [];
+  const requests = messages.flatMap((message, at) =>
+    partsOf([message], 'tool-approval-request')
+      .filter(({ approvalId }) => !answered.has(approvalId))
+      .map((request) => ({ request, history: messages.slice(0, at + 1) })),
+  );
+  const waits = requests.flatMap(({ request, history }) => {
+    const part = partsOf(history, 'tool-call').findLast(({ toolCallId }) => toolCallId === request.toolCallId);
+    const tool = part && tools[part.toolName];
+    const gate = gateOf(tool);
+    return gate?.pauses
+      ? [{ request, tool, gate, call: callIn(history, request.toolCallId, part?.input, context) }]
+      : [];
   });
-  const content = (await waitForAll(waits, options)).map(({ approvalId, reason }) => ({
+  for (const { request, call, tool } of waits) await keepGeneratedValues(request, call.input, tool);
+  const content = (await waitForAll(waits, options)).map(({ request: { approvalId }, reason }) => ({
     type: 'tool-approval-response' as const,
     approvalId,
     approved: reason === undefined,

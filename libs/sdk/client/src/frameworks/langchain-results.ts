@@ -1,5 +1,6 @@
 import { coerceMessageLikeToMessage, ToolMessage } from '@langchain/core/messages';
 import type { TicketedResult } from '../index';
+import { fieldsOf } from './internals';
 import { asText, storedNote } from './tool-gate';
 
 /** A LangChain tool's output in the form that the ticket store keeps. */
@@ -10,8 +11,6 @@ export interface StoredOutput {
   /** A LangGraph `Command` that the tool returned, and the id of the call that it answers. */
   readonly command?: { readonly json: string; readonly callId: string | undefined };
 }
-
-const fieldsOf = (value: unknown): Record<string, unknown> => Object(value) as Record<string, unknown>;
 
 export function toStored(content: unknown, artifact: unknown, callId: string | undefined): StoredOutput {
   if (ToolMessage.isInstance(content))

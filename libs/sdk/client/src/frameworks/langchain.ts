@@ -2,25 +2,16 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { isGeneratorObject } from 'node:util/types';
 import { ToolMessage } from '@langchain/core/messages';
 import { StateError } from '../index';
+import { digestOf } from './conversation';
+import { findGenerated, parseWith } from './generated-values';
+import { fieldsOf } from './internals';
+import { type CallConfig, conversationIn, pauseOf, type WaitingCall, waitingCallsIn } from './langchain-calls';
 import { fromStored, type StoredOutput, toStored } from './langchain-results';
 import { SiblingCalls } from './sibling-calls';
-import {
-  GATE,
-  gateOf,
-  type ToolApprovalOptions,
-  type ToolCall,
-  ToolGate,
-  waitForAll,
-  type WaitForVotesOptions,
-} from './tool-gate';
+import type { ToolCall } from './tool-call';
+import { GATE, gateOf, type ToolApprovalOptions, ToolGate, waitForAll, type WaitForVotesOptions } from './tool-gate';
 
-export type { ToolApprovalOptions, WaitForVotesOptions };
-
-/** A tool call that waits for votes. The value of the adapter's interrupt is `{ concordat: WaitingCall[] }`. */
-export interface WaitingCall extends ToolCall {
-  readonly tool: string;
-  readonly ticket: number;
-}
+export type { ToolApprovalOptions, WaitForVotesOptions, WaitingCall };
 
 type InputOf<Tool> = Tool extends { schema: { '~standard': { types?: { output: infer Input } | undefined } } }
   ? Input
@@ -28,23 +19,13 @@ type InputOf<Tool> = Tool extends { schema: { '~standard': { types?: { output: i
     ? Input
     : unknown;
 
-interface CallConfig {
-  readonly signal?: AbortSignal;
-  readonly toolCall?: { readonly id?: string };
-  readonly configurable?: {
-    /** Identifies one execution of a node, and stays the same when the node is replayed. */
-    readonly checkpoint_ns?: string;
-    readonly __pregel_checkpointer?: unknown;
-    /** One object for each attempt to run a node. */
-    readonly __pregel_scratchpad?: object;
-  };
-}
-
 /** LangChain calls `_call` with these arguments after it has validated the input. */
 type CallArguments = [input: unknown, events?: { handleToolEvent(event: unknown): Promise<void> }, config?: CallConfig];
 
 interface StructuredTool {
   readonly name: string;
+  readonly schema?: unknown;
+  call(input: unknown, ...rest: unknown[]): unknown;
   readonly responseFormat?: string;
   _call(...args: CallArguments): unknown;
 }
@@ -57,6 +38,8 @@ interface PausedGraph {
 const siblingsByNode = new WeakMap<object, SiblingCalls<WaitingCall>>();
 /** Set during an effect. A protected tool that the effect calls must not pause, because the effect cannot resume. */
 const inEffect = new AsyncLocalStorage<true>();
+/** The input of the current call before LangChain parsed it. */
+const sentInput = new AsyncLocalStorage<unknown>();
 
 const hasArtifact = (tool: StructuredTool): boolean => tool.responseFormat === 'content_and_artifact';
 
@@ -104,17 +87,39 @@ async function runCall(
   }
 }
 
+async function describeCall(
+  tool: StructuredTool,
+  id: string | undefined,
+  [input, , config = {}]: CallArguments,
+): Promise<ToolCall> {
+  return {
+    id,
+    input,
+    conversation: conversationIn(id, config),
+    generated: await findGenerated(sentInput.getStore(), input, (sent) => parseWith(tool.schema, sent)),
+    pause: await pauseOf(tool.name, config),
+  };
+}
+
 async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArguments): Promise<unknown> {
   const [input, , { configurable = {}, toolCall, signal } = {}] = args;
-  const call = { id: toolCall?.id || configurable.checkpoint_ns, input };
   const node = configurable.__pregel_scratchpad;
-  if (!configurable.__pregel_checkpointer || !node || inEffect.getStore()) return runCall(tool, gate, call, args);
+  const siblings = (node && siblingsByNode.get(node)) ?? new SiblingCalls<WaitingCall>();
+  if (node) siblingsByNode.set(node, siblings);
+  // A replayed node makes its calls again, so the number of equal calls before it identifies a deliberate repeat.
+  const repeats =
+    gate.options.repeat === true ? siblings.count(digestOf([tool.name, sentInput.getStore() ?? input])) : 0;
+  const id =
+    toolCall?.id || (repeats === 0 ? configurable.checkpoint_ns : `${configurable.checkpoint_ns ?? ''}#${repeats}`);
+  const described = describeCall(tool, id, args);
+  if (!configurable.__pregel_checkpointer || !node || inEffect.getStore())
+    return runCall(tool, gate, await described, args);
 
-  const siblings = siblingsByNode.get(node) ?? new SiblingCalls();
-  siblingsByNode.set(node, siblings);
-  const attempt = gate.waitingTicket(call, signal).then(async (ticket) => {
+  const attempt = described.then(async (call) => {
+    const ticket = await gate.waitingTicket(call, signal);
     if (ticket === undefined) return { output: await runCall(tool, gate, call, args) };
-    siblings.waiting.push({ ...call, tool: tool.name, ticket });
+    const pause = { tool: call.pause?.tool ?? gate.identity?.digest, ownsUnmarked: call.pause?.ownsUnmarked ?? false };
+    siblings.waiting.push({ ...call, pause, tool: tool.name, ticket });
     return undefined;
   });
   const finished = await siblings.track(attempt);
@@ -135,7 +140,11 @@ const definitions = (owner: unknown, name: string): number =>
  *
  * @example
  * ```ts
- * const tools = [requireApproval(pay, { key: ({ invoice }) => `invoice-${invoice}` })];
+ * const protectedPay = requireApproval(pay, {
+ *   kind: 'pay',
+ *   key: ({ invoice }) => `invoice-${invoice}`,
+ *   cost: ({ cents }) => cents,
+ * });
  * ```
  */
 export function requireApproval<Tool extends { readonly name: string; readonly schema: unknown }>(
@@ -147,10 +156,16 @@ export function requireApproval<Tool extends { readonly name: string; readonly s
     throw new TypeError(
       "the first argument must be the result of LangChain's tool(), or a StructuredTool that does not override invoke",
     );
-  const gate = new ToolGate(tool, tool.name, options);
+  const gate = new ToolGate(tool, tool.name, options, requireApproval);
   const call = (...args: CallArguments): Promise<unknown> => runOrPause(tool as Tool & StructuredTool, gate, args);
   const copy = Object.create(Object.getPrototypeOf(tool) as object, Object.getOwnPropertyDescriptors(tool)) as Tool;
-  return Object.assign(copy, { [GATE]: gate, _call: call }, 'func' in tool && { func: call });
+  function parseAndCall(this: unknown, input: unknown, ...rest: unknown[]): unknown {
+    const { type, args } = fieldsOf(input);
+    return sentInput.run(type === 'tool_call' ? args : input, () =>
+      (tool as Tool & StructuredTool).call.call(this, input, ...rest),
+    );
+  }
+  return Object.assign(copy, { [GATE]: gate, call: parseAndCall, _call: call }, 'func' in tool && { func: call });
 }
 
 /**
@@ -170,10 +185,9 @@ export async function waitForVotes(
   const { __interrupt__: returned, tasks } = paused as PausedGraph;
   // A graph's own state can also have a field named `tasks`.
   const interrupts = returned ?? [tasks].flat().flatMap((task) => task?.interrupts ?? []);
-  const calls = interrupts.flatMap(({ value }) => (value as { concordat?: WaitingCall[] } | null)?.concordat ?? []);
-  const waits = calls.map((call) => {
+  const waits = waitingCallsIn(interrupts).map((call) => {
     const gate = gateOf(tools.find(({ name }) => name === call.tool));
-    if (gate !== undefined) return { gate, call };
+    if (gate !== undefined) return { gate, call: call.pause ? call : { ...call, conversation: null } };
     throw new TypeError(
       `tools: has no protected tool named ${call.tool}; pass the tools that requireApproval returned`,
     );

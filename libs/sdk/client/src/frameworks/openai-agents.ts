@@ -1,9 +1,13 @@
 import * as sdk from '@openai/agents-core/utils/internal';
 import { StateError } from '../index';
+import { findGenerated } from './generated-values';
+import { RunCall, type RunContext } from './openai-agents-calls';
+import type { ToolCall } from './tool-call';
 import {
   asText,
   GATE,
   gateOf,
+  lacksResult,
   storedNote,
   type ToolApprovalOptions,
   ToolGate,
@@ -27,7 +31,7 @@ interface FunctionTool {
   readonly outputSchema?: unknown;
   readonly errorFunction?: ((context: unknown, error: unknown, details?: CallDetails) => unknown) | null;
   readonly [ORIGINAL]?: FunctionTool;
-  invoke(context: unknown, input: string, details?: CallDetails): Promise<unknown>;
+  invoke(context: RunContext | undefined, input: string, details?: CallDetails): Promise<unknown>;
 }
 
 interface Interruption {
@@ -58,11 +62,44 @@ const DEFAULT_ERROR = 'An error occurred while running the tool. Please try agai
 function parseInput(tool: FunctionTool, text: string): unknown {
   const parsed = sdk.prepareFunctionToolInput?.(tool, text)?.result;
   if (parsed !== undefined) return parsed.success ? parsed.value : undefined;
+  return parseJson(text);
+}
+
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
     return undefined;
   }
+}
+
+/** Returns the call as its text describes it, and its record in the run. Returns undefined if the input is invalid. */
+async function parseCall(
+  tool: FunctionTool,
+  context: RunContext | undefined,
+  id: string | undefined,
+  text: string,
+): Promise<{ readonly call: ToolCall; readonly inRun: RunCall } | undefined> {
+  const input = parseInput(tool, text);
+  if (input === undefined) return undefined;
+  const sent = parseJson(text);
+  const generated = await findGenerated(sent, input, () => parseInput(tool, text));
+  return { call: { id, input, generated }, inRun: new RunCall(context, id, tool.name, sent) };
+}
+
+/** Runs the original tool with the approved input. The tool would otherwise parse the text again. */
+async function invokeWith(
+  tool: FunctionTool,
+  approved: unknown,
+  ...[context, text, details = {}]: Parameters<FunctionTool['invoke']>
+): Promise<unknown> {
+  const prepared = sdk.prepareFunctionToolInput?.(tool, text);
+  if (prepared)
+    sdk.setFunctionToolPreparedInput?.(details, { ...prepared, result: { success: true, value: approved } });
+  const output = await tool.invoke(context, text, details);
+  // The tool threw, so its ticket must become `unsure`, and the model must not be told to try again.
+  if (typeof output === 'string' && output.startsWith(DEFAULT_ERROR)) throw new Error(output);
+  return output;
 }
 
 function withNote(result: unknown, text: string): unknown {
@@ -80,21 +117,24 @@ async function runCall(
   gate: ToolGate,
   ...[context, text, details]: Parameters<FunctionTool['invoke']>
 ): Promise<unknown> {
-  async function effect(): Promise<unknown> {
-    const output = await tool.invoke(context, text, details);
-    // The tool threw, so its ticket must become `unsure`, and the model must not be told to try again.
-    if (typeof output === 'string' && output.startsWith(DEFAULT_ERROR)) throw new Error(output);
-    return output;
-  }
+  const effect = (approved: unknown): Promise<unknown> => invokeWith(tool, approved, context, text, details);
   try {
-    const input = parseInput(tool, text);
-    if (input === undefined)
+    const parsed = await parseCall(tool, context, details?.toolCall?.callId, text);
+    if (parsed === undefined)
       throw new StateError(
         'INVALID_FIELD',
         `the input does not match the schema of ${tool.name}: correct it and call again`,
       );
-    const outcome = await gate.run({ id: details?.toolCall?.callId, input }, effect, details?.signal);
-    return outcome.repeated && !tool.outputSchema ? withNote(outcome.result, storedNote(outcome)) : outcome.result;
+    const { call, inRun } = parsed;
+    const isApproved = inRun.isApproved();
+    // Only the SDK's runner passes `resumeState`. A program that calls `invoke` itself may be replaying an earlier call.
+    const isNew = !isApproved && details !== undefined && 'resumeState' in details;
+    const origin = isNew ? inRun.begin(gate.identity?.digest) : inRun.origin(isApproved && gate.pauses);
+    const outcome = await gate.run({ ...call, ...origin }, effect, details?.signal);
+    inRun.end();
+    // A note would violate an output schema, but so would a missing result.
+    const hasNote = tool.outputSchema ? lacksResult(outcome) : outcome.repeated;
+    return hasNote ? withNote(outcome.result, storedNote(outcome)) : outcome.result;
   } catch (thrown) {
     if (!(thrown instanceof StateError)) throw thrown;
     if (!tool.outputSchema) return thrown.message;
@@ -110,7 +150,11 @@ async function runCall(
  *
  * @example
  * ```ts
- * const tools = [requireApproval(pay, { key: ({ invoice }) => `invoice-${invoice}` })];
+ * const protectedPay = requireApproval(pay, {
+ *   kind: 'pay',
+ *   key: ({ invoice }) => `invoice-${invoice}`,
+ *   cost: ({ cents }) => cents,
+ * });
  * ```
  */
 export function requireApproval<Tool extends { readonly type: 'function'; readonly name: string }>(
@@ -120,12 +164,13 @@ export function requireApproval<Tool extends { readonly type: 'function'; readon
   if (typeof (tool as Partial<FunctionTool> | undefined)?.invoke !== 'function')
     throw new TypeError("the first argument must be the result of the Agents SDK's tool()");
   const original = tool as Tool & FunctionTool;
-  const gate = new ToolGate(tool, tool.name, options);
+  const gate = new ToolGate(tool, tool.name, options, requireApproval);
   const invoke: FunctionTool['invoke'] = (...args) => runCall(original, gate, ...args);
 
-  async function needsApproval(_context: unknown, json: unknown, id?: string): Promise<boolean> {
-    const input = parseInput(original, JSON.stringify(json));
-    return input !== undefined && (await gate.waitingTicket({ id, input })) !== undefined;
+  async function needsApproval(context: RunContext | undefined, json: unknown, id?: string): Promise<boolean> {
+    const parsed = await parseCall(original, context, id, JSON.stringify(json));
+    const call = parsed && { ...parsed.call, ...parsed.inRun.begin(gate.identity?.digest) };
+    return call !== undefined && (await gate.waitingTicket(call)) !== undefined;
   }
 
   return { ...tool, invoke, ...(gate.pauses && { needsApproval }), [GATE]: gate, [ORIGINAL]: original };
@@ -153,21 +198,25 @@ export async function waitForVotes<Item extends Interruption>(
   state: RunState<Item>,
   options: WaitForVotesOptions = {},
 ): Promise<boolean> {
-  const waits = state.getInterruptions().flatMap((item) => {
+  const { _context: context } = state as { readonly _context?: RunContext };
+  const paused = state.getInterruptions().flatMap((item) => {
     const call = item.rawItem as FunctionCall & { readonly type: string };
     const tool = (item.agent.tools as FunctionTool[]).find((each) => isCalled(each, call));
     const gate = gateOf(tool);
-    if (call.type !== 'function_call' || !gate?.pauses || !tool?.[ORIGINAL]) return [];
-    return [{ item, gate, call: { id: call.callId, input: parseInput(tool[ORIGINAL], call.arguments) } }];
+    return call.type === 'function_call' && gate?.pauses && tool?.[ORIGINAL]
+      ? [{ item, gate, call, tool: tool[ORIGINAL] }]
+      : [];
   });
-  // The SDK pauses for malformed JSON without asking the tool. Such a call needs no ticket, and fails when it resumes.
-  for (const { item, call } of waits) if (call.input === undefined) state.approve(item);
-  for (const { item, reason } of await waitForAll(
-    waits.filter(({ call }) => call.input !== undefined),
-    options,
-  )) {
+  const waits = [];
+  for (const { item, gate, call, tool } of paused) {
+    const parsed = await parseCall(tool, context, call.callId, call.arguments);
+    // The SDK pauses for malformed JSON without asking the tool. Such a call needs no ticket, and fails when it resumes.
+    if (parsed === undefined) state.approve(item);
+    else waits.push({ item, gate, call: { ...parsed.call, ...parsed.inRun.origin(true) } });
+  }
+  for (const { item, reason } of await waitForAll(waits, options)) {
     if (reason === undefined) state.approve(item);
     else state.reject(item, { message: reason });
   }
-  return waits.length > 0;
+  return paused.length > 0;
 }

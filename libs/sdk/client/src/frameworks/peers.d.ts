@@ -21,4 +21,6 @@ declare module '@openai/agents-core/utils/internal' {
   type Parsed = { readonly success: true; readonly value: unknown } | { readonly success: false };
   export const prepareFunctionToolInput:
     ((tool: object, input: string) => { readonly result: Parsed } | undefined) | undefined;
+  export const setFunctionToolPreparedInput:
+    ((details: object, input: { readonly result: Parsed }) => void) | undefined;
 }

@@ -6,6 +6,14 @@ export class SiblingCalls<Waiting> {
   /** The calls that wait for votes. */
   readonly waiting: Waiting[] = [];
   private readonly active = new Set<Promise<unknown>>();
+  private readonly counts = new Map<string, number>();
+
+  /** Returns how often the node has made this call before. */
+  count(call: string): number {
+    const before = this.counts.get(call) ?? 0;
+    this.counts.set(call, before + 1);
+    return before;
+  }
 
   /** Counts a call as active until `work` settles. */
   async track<T>(work: Promise<T>): Promise<T> {

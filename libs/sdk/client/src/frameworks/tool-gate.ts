@@ -1,21 +1,33 @@
-// The adapters import the client only from '../index', which stays outside their bundles. A program therefore has one
-// copy of the client's classes and connections.
+import { isDeepStrictEqual } from 'node:util';
 import {
-  actionDigest,
   type ProtectedFunction,
   requireApproval,
   type RequireApprovalOptions,
   StateError,
   type TicketedResult,
 } from '../index';
+import { CallLookup, type ProtectedTool, type ToolAction } from './call-lookup';
+import { internals } from './internals';
+import type { ToolCall } from './tool-call';
+import { type ToolIdentity, toolIdentity } from './tool-identity';
 
 /** The options of an adapter's `requireApproval`. Functions such as `key` and `cost` receive the tool's input. */
-export interface ToolApprovalOptions<Input> extends Omit<RequireApprovalOptions<[Input]>, 'key' | 'again'> {
+export interface ToolApprovalOptions<Input> extends Omit<
+  RequireApprovalOptions<[Input]>,
+  'kind' | 'key' | 'repeat' | 'again'
+> {
+  /**
+   * The kind of ticket, which selects the policy. Each tool needs its own kind. Default: the tool's name. Its tickets are
+   * then bound to the file that protects it, and after a change of that file only a paused run keeps its ticket.
+   */
+  readonly kind?: string | undefined;
   /**
    * The idempotency key, such as `invoice-17`. The tool runs at most once per key, so always pass it for payments.
-   * Default: a digest of the tool call's id and input, so that each call of the model needs its own approval.
+   * By default, each call of the model is its own action, and needs its own approval.
    */
   readonly key?: string | ((input: Input) => string) | undefined;
+  /** If true, a call without a tool call id is a new action too. A resumed call never is. It excludes `key`. */
+  readonly repeat?: boolean | undefined;
   /** If false, the tool waits for the votes in the call instead of pausing the run. Default: true. */
   readonly pause?: boolean | undefined;
 }
@@ -25,12 +37,6 @@ export interface WaitForVotesOptions {
   /** After this time, the call rejects with `STILL_WAITING`. 0 only checks. Default: the tool's `waitMs`, or no limit. */
   readonly waitMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-}
-
-/** One call of a tool. Its `id` stays the same when the framework resumes or replays the call. */
-export interface ToolCall {
-  readonly id: string | undefined;
-  readonly input: unknown;
 }
 
 /** The property of a protected tool that holds its gate. It survives copying, and is the same in ESM and CommonJS. */
@@ -45,27 +51,48 @@ export const storedNote = ({ ticket, warning }: TicketedResult<unknown>): string
 
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value ?? null));
 
+/** Returns true if the action is done, but the store has no result, for example because another replica ran it. */
+export const lacksResult = ({ repeated, result, warning }: TicketedResult<unknown>): boolean =>
+  repeated && result === null && warning !== undefined;
+
+const hasCode = (thrown: unknown, code: StateError['code']): boolean =>
+  thrown instanceof StateError && thrown.code === code;
+
 const isRefusal = (thrown: unknown): thrown is StateError =>
   thrown instanceof StateError && thrown.code !== 'STILL_WAITING' && thrown.code !== 'UNKNOWN_OUTCOME';
 
-/** Connects the calls of one tool to their tickets. Only `run` runs the tool, and only with a granted ticket. */
-export class ToolGate {
-  readonly pauses: boolean;
-  private readonly options: RequireApprovalOptions<[unknown]> & { readonly kind: string };
+const noIdWarning = (kind: string): string =>
+  `calls of ${kind} without a tool call id are one action if their inputs are equal: set the option \`key\` to name ` +
+  'the action, `repeat: true` to run each call, or `repeat: false` to keep this default';
 
-  constructor(tool: object, name: string, options: ToolApprovalOptions<never> = {}) {
+type Waiting = WaitForVotesOptions & Pick<RequireApprovalOptions<[]>, 'onWaiting'>;
+
+/** Connects the calls of one tool to their tickets. Only `run` runs the tool, and only with a granted ticket. */
+export class ToolGate implements ProtectedTool {
+  readonly pauses: boolean;
+  readonly options: ProtectedTool['options'];
+  readonly identity: ToolIdentity | undefined;
+
+  /** `entry` is the adapter's function that the program called. */
+  constructor(
+    tool: object,
+    name: string,
+    options: ToolApprovalOptions<never> = {},
+    entry?: (...args: never[]) => unknown,
+  ) {
     if (gateOf(tool) !== undefined) throw new TypeError('the tool already requires approval: wrap it only once');
     const { pause = true, kind = name, ...rest } = options as ToolApprovalOptions<unknown>;
     this.pauses = pause;
     this.options = { ...rest, kind };
     // Report invalid options now, and not at the model's first call.
     requireApproval<[unknown], undefined>(() => undefined, this.options);
+    this.identity = options.kind === undefined && entry ? toolIdentity(tool, entry) : undefined;
   }
 
   /** Requests the call's ticket, and returns its id if the run should pause. A refusal is left for `run` to report. */
   async waitingTicket(call: ToolCall, signal?: AbortSignal): Promise<number | undefined> {
     try {
-      if (this.pauses) await this.protect(call, () => undefined, { waitMs: 0, signal }).request(call.input);
+      if (this.pauses) await this.withAction(call, signal, (action) => this.requestOnly(action, signal));
     } catch (thrown) {
       if (thrown instanceof StateError && thrown.code === 'STILL_WAITING') return thrown.ticket?.id;
       if (!isRefusal(thrown)) throw thrown;
@@ -75,12 +102,24 @@ export class ToolGate {
 
   /** Waits for the votes. Resolves with the reason if the call may not run. */
   async wait(call: ToolCall, options: WaitForVotesOptions): Promise<string | undefined> {
+    const stop = new AbortController();
+    const signal = anyOf(stop.signal, options.signal);
+    // The reason for a rejection may be another conversation's. `run` then reports the call's own.
+    const own = { isCertain: true };
     try {
-      await this.protect(call, () => undefined, options).request(call.input);
+      await this.withLookup(call, signal, async (lookup) => {
+        const { actions, isCertain } = await lookup.candidates();
+        own.isCertain = isCertain;
+        if (actions.length > 0) await Promise.race(actions.map((each) => this.request(each, { ...options, signal })));
+      });
       return undefined;
     } catch (thrown) {
       if (!isRefusal(thrown)) throw thrown;
-      return thrown.message;
+      const { code, message, ticket } = thrown;
+      if (code === 'STILL_RUNNING') throw new StateError('STILL_WAITING', message, { ...(ticket && { ticket }) });
+      return own.isCertain ? message : undefined;
+    } finally {
+      stop.abort();
     }
   }
 
@@ -90,30 +129,72 @@ export class ToolGate {
     effect: (input: unknown) => Result | Promise<Result>,
     signal?: AbortSignal,
   ): Promise<TicketedResult<Result>> {
-    const outcome = await this.protect(call, effect, { signal }).run(call.input);
+    const outcome = await this.withAction(call, signal, (action) =>
+      this.protect(action, effect, { signal }).run(action.input),
+    );
     // Not every result can carry a note: a program or an output schema may require the tool's own type.
     if (outcome.repeated)
       process.stderr.write(
-        `concordat: ${this.options.kind} has already run (ticket ${outcome.ticket.id}), so this call returns the stored result\n`,
+        `concordat: ${this.options.kind} has already run (ticket ${outcome.ticket.id}), ` +
+          `${lacksResult(outcome) ? 'but its result is not available' : 'so this call returns the stored result'}\n`,
       );
     return outcome;
   }
 
-  /** The key includes the action's digest, because some model providers use the same call id in every response. */
-  private callKey({ id, input }: ToolCall): string {
-    const { kind, resource } = this.options;
-    const named = typeof resource === 'function' ? resource(input) : resource;
-    const digest = actionDigest({ kind, resource: named, arguments: input ?? null });
-    return `tool/${actionDigest({ kind, arguments: [id ?? '', digest] })}`;
+  private withLookup<T>(
+    call: ToolCall,
+    signal: AbortSignal | undefined,
+    use: (lookup: CallLookup) => Promise<T>,
+  ): Promise<T> {
+    const { swarm, kind, key, repeat, timeoutMs } = this.options;
+    return internals.withApprovalSwarm(swarm, ({ tickets }) => {
+      if (!call.id && key === undefined && repeat === undefined)
+        internals.notifyOnce(tickets.swarmId, noIdWarning(kind));
+      return use(new CallLookup(tickets, this, call, { timeoutMs, signal: anyOf(signal, this.options.signal) }));
+    });
+  }
+
+  private withAction<T>(
+    call: ToolCall,
+    signal: AbortSignal | undefined,
+    use: (action: ToolAction) => Promise<T>,
+  ): Promise<T> {
+    return this.withLookup(call, signal, async (lookup) => {
+      const action = await lookup.action();
+      return use(action).catch(async (thrown: unknown) => {
+        // A concurrent replay has requested the ticket first, with its own generated values.
+        const now = call.generated && hasCode(thrown, 'KEY_REUSED') ? await lookup.action() : action;
+        if (isDeepStrictEqual(now.input, action.input)) throw thrown;
+        return use(now);
+      });
+    });
+  }
+
+  /** Does not wait for votes, but for an equal action that is running, because the run must not pause without a ticket. */
+  private async requestOnly(action: ToolAction, signal: AbortSignal | undefined): Promise<void> {
+    if (action.keyedBy === 'call') return;
+    try {
+      await this.request(action, { waitMs: 0, signal });
+    } catch (thrown) {
+      if (!hasCode(thrown, 'STILL_RUNNING')) throw thrown;
+      await this.request(action, { signal, onWaiting: () => this.request(action, { waitMs: 0, signal }) });
+    }
+  }
+
+  private async request(action: ToolAction, waiting: Waiting): Promise<void> {
+    await this.protect(action, () => undefined, waiting).request(action.input);
   }
 
   private protect<Result>(
-    call: ToolCall,
+    { key, keyedBy, caller, comparable }: ToolAction,
     effect: (input: unknown) => Result | Promise<Result>,
-    { waitMs = this.options.waitMs, signal }: WaitForVotesOptions,
+    { waitMs = this.options.waitMs, onWaiting = this.options.onWaiting, signal }: Waiting,
   ): ProtectedFunction<[unknown], Result> {
-    const key = this.options.key ?? this.callKey(call);
-    return requireApproval(effect, { ...this.options, key, waitMs, signal: anyOf(signal, this.options.signal) });
+    return requireApproval(effect, {
+      ...this.options,
+      ...{ key, repeat: keyedBy === 'call', waitMs, onWaiting, signal: anyOf(signal, this.options.signal) },
+      [Symbol.for('concordat.identity')]: { keyedBy, caller, comparable },
+    });
   }
 }
 
