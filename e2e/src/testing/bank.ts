@@ -25,7 +25,8 @@ export const DISCONNECT = 'SELECT pg_terminate_backend(pg_backend_pid())';
 
 /** The database server. */
 export let postgres: Postgres;
-let python: PostgresPython;
+/** The Python that has the database drivers. */
+export let python: PostgresPython;
 /** The swarm that grants the tickets. */
 export let swarm: SwarmAccess;
 /** The connections to the database. */

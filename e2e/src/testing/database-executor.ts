@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -53,6 +53,33 @@ function nodeWithSqlite(): string {
   return execFileSync(join(ROOT, '.ci/with-node'), line, { encoding: 'utf8' }).trim();
 }
 
+/** Starts the script `name` of this directory in the plan's language. `home` is also its working directory. */
+export function spawnExecutor(
+  name: string,
+  swarm: SwarmAccess,
+  python: PostgresPython,
+  { language, driver, place, home }: ExecutorPlan & { readonly home?: string },
+): ChildProcessWithoutNullStreams {
+  const { folder } = swarm;
+  const servers = swarm.members.map(({ url }) => url);
+  const plan = JSON.stringify({ client: join(ROOT, 'dist/client/index.cjs'), servers, folder, driver, place });
+  const node = driver === 'node:sqlite' ? nodeWithSqlite() : process.execPath;
+  const env = {
+    ...process.env,
+    ...(home !== undefined && { HOME: home, XDG_STATE_HOME: home }),
+    NODE_NO_WARNINGS: '1',
+    PYTHONPATH: [join(ROOT, 'clients/python'), python.path].filter(Boolean).join(delimiter),
+    PYTHONPYCACHEPREFIX: join(folder, 'bytecode'),
+    PYTHONDONTWRITEBYTECODE: '',
+    LD_LIBRARY_PATH: python.libraries,
+  };
+  const script = join(__dirname, `${name}.${language === 'Python' ? 'py' : 'cjs'}`);
+  const child = spawn(language === 'Python' ? python.command : node, [script, plan], { env, cwd: home });
+  // Ignore write errors, because a test may write to a process that was just killed.
+  child.stdin.on('error', () => undefined);
+  return child;
+}
+
 /** A child process that executes any number of tickets concurrently. */
 export class DatabaseExecutor {
   /** Resolves when the process has opened its store, or has exited. */
@@ -61,25 +88,10 @@ export class DatabaseExecutor {
   private readonly gone: Promise<OrderAnswer>;
   private readonly waiting = new Map<number | undefined, ((answer: OrderAnswer) => void)[]>();
 
-  constructor(swarm: SwarmAccess, python: PostgresPython, { language, driver, place }: ExecutorPlan) {
-    const { folder } = swarm;
-    const servers = swarm.members.map(({ url }) => url);
-    const plan = JSON.stringify({ client: join(ROOT, 'dist/client/index.cjs'), servers, folder, driver, place });
-    const node = driver === 'node:sqlite' ? nodeWithSqlite() : process.execPath;
-    const env = {
-      ...process.env,
-      NODE_NO_WARNINGS: '1',
-      PYTHONPATH: [join(ROOT, 'clients/python'), python.path].filter(Boolean).join(delimiter),
-      PYTHONPYCACHEPREFIX: join(folder, 'bytecode'),
-      PYTHONDONTWRITEBYTECODE: '',
-      LD_LIBRARY_PATH: python.libraries,
-    };
-    const script = join(__dirname, `database-executor.${language === 'Python' ? 'py' : 'cjs'}`);
-    const child = spawn(language === 'Python' ? python.command : node, [script, plan], { env });
+  constructor(swarm: SwarmAccess, python: PostgresPython, plan: ExecutorPlan) {
+    const child = spawnExecutor('database-executor', swarm, python, plan);
     this.child = child;
     child.stderr.pipe(process.stderr, { end: false });
-    // Ignore write errors, because a test may write to a process that was just killed.
-    child.stdin.on('error', () => undefined);
     this.gone = once(child, 'close').then(() => ({ code: 'GONE' }));
     this.ready = this.answerFor(undefined);
     createInterface({ input: child.stdout }).on('line', (line) => {
