@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import {
   accessSync,
   constants,
+  copyFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -60,9 +61,9 @@ function readJson(path) {
 /**
  * Returns true if every package that package-lock.json requires on this platform is installed in the locked version.
  */
-function dependenciesMatchLock() {
-  const wanted = readJson(join(ROOT, 'package-lock.json'))?.packages;
-  const installed = readJson(join(ROOT, 'node_modules', '.package-lock.json'))?.packages;
+function dependenciesMatchLock(source = ROOT, target = ROOT) {
+  const wanted = readJson(join(source, 'package-lock.json'))?.packages;
+  const installed = readJson(join(target, 'node_modules', '.package-lock.json'))?.packages;
   if (!wanted || !installed) return false;
   return Object.entries(wanted).every(([path, { version, link, optional }]) => {
     if (!path.startsWith('node_modules/') || link) return true;
@@ -366,6 +367,25 @@ export function ensureLangGraphPython() {
   if (folder) return join(folder, 'bin', 'python');
   if (spawnSync('python3', ['-c', 'import langgraph.prebuilt']).status === 0) return 'python3';
   throw new SetupError('No Python with LangGraph was found: install micromamba, or run `pip install langgraph`.');
+}
+
+/**
+ * Installs the agent frameworks that docs/examples/adapters locks, unless the same versions are already installed.
+ *
+ * @returns {string} their `node_modules` directory
+ */
+export function ensureFrameworks() {
+  const source = join(ROOT, 'docs', 'examples', 'adapters');
+  const target = join(TOOLS, 'frameworks');
+  if (!dependenciesMatchLock(source, target)) {
+    log('fetching the agent frameworks (npm ci)');
+    mkdirSync(target, { recursive: true });
+    for (const name of ['.npmrc', 'package.json', 'package-lock.json'])
+      copyFileSync(join(source, name), join(target, name));
+    if (!quietly('npm', ['ci', '--prefix', target, '--prefer-offline', '--no-audit', '--no-fund']))
+      throw new SetupError(`\`npm ci\` failed in ${target}: check the network, and try again.`);
+  }
+  return join(target, 'node_modules');
 }
 
 const CHROMIUM_NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];

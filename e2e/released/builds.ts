@@ -19,18 +19,18 @@ export interface Release {
 /** All releases, oldest first. */
 export const RELEASES = JSON.parse(readFileSync(join(ROOT, 'releases/releases.json'), 'utf8')) as readonly Release[];
 
-/** Returns the release's `dist` directory. The first call in a checkout builds the release. */
-function distOf(release: Release): string {
+/** Returns the directory with the release's sources and `dist`. The first call in a checkout builds the release. */
+export function rootOf(release: Release): string {
   const script = pathToFileURL(join(ROOT, 'releases/build.mjs')).href;
   const task = `import(process.argv[1]).then(({ buildRelease }) => console.log(buildRelease(${JSON.stringify(release)})))`;
   // Jest sets NODE_ENV, which must not affect the build.
   const env = { ...process.env, NODE_ENV: undefined };
-  return join(execFileSync(process.execPath, ['-e', task, script], { encoding: 'utf8', env }).trim(), 'dist');
+  return execFileSync(process.execPath, ['-e', task, script], { encoding: 'utf8', env }).trim();
 }
 
 /** Returns the path of one of the release's apps. */
-export const programOf = (release: Release, app: string): string => join(distOf(release), 'apps', app, 'main.cjs');
+export const programOf = (release: Release, app: string): string => join(rootOf(release), 'dist/apps', app, 'main.cjs');
 
 /** Loads the release's client library. */
 export const clientOf = (release: Release): { connect: typeof connect } =>
-  createRequire(__filename)(join(distOf(release), 'client/index.cjs')) as { connect: typeof connect };
+  createRequire(__filename)(join(rootOf(release), 'dist/client/index.cjs')) as { connect: typeof connect };

@@ -25,6 +25,9 @@ export const ensuredPythonTools = (): string => ensured('ensurePythonTools') as 
 /** Returns the command of a Python with LangGraph. Throws if none can be found or installed. */
 export const ensuredLangGraphPython = (): string => ensured('ensureLangGraphPython') as string;
 
+/** Finds or installs the agent frameworks for JavaScript, and returns their `node_modules`. Throws if that fails. */
+export const ensuredFrameworks = (): string => ensured('ensureFrameworks') as string;
+
 /** Finds or installs systemd-analyze. Throws if that fails. */
 export const ensuredSystemdAnalyze = (): string => ensured('ensureSystemdAnalyze') as string;
 

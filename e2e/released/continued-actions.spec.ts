@@ -1,0 +1,80 @@
+import { ENTRY_POINTS } from '../src/actions/entry-points';
+import { runTable, type Table } from '../src/actions/run-table';
+import { crashed, finished, granted, INTERRUPTED, RUNNING, STORED, UNIQUE_CALL_ID } from '../src/actions/scenarios';
+import {
+  addUpgradedReplica,
+  approve,
+  bankResponds,
+  beginEffect,
+  call,
+  ends,
+  markUnsure,
+  pasteSettleCommand,
+  reject,
+  tickets,
+  upgrade,
+  use,
+} from '../src/actions/steps';
+import { RELEASES, rootOf } from './builds';
+
+/** The release performs the steps before `upgrade`. After it, an adapter resumes the run that the release paused. */
+const UPGRADES: Table = {
+  'a waiting call keeps its ticket': [call('waiting'), upgrade, call('waiting'), approve, call('ran'), tickets('done')],
+  'an approved call runs without a second vote': [granted, upgrade, call('ran'), tickets('done')],
+  'a rejected call stays rejected': [call('waiting'), reject('no'), upgrade, call('rejected'), tickets('refused')],
+  'a finished call returns its stored result': [finished, upgrade, call(STORED), tickets('done')],
+  'a finished call with a key returns its stored result on a local swarm': [
+    use({ key: 'invoice-17', isLocal: true }),
+    finished,
+    upgrade,
+    call(STORED),
+    tickets('done'),
+  ],
+  'a finished call with a unique call id returns its stored result when the agent starts over': [
+    use({ callId: UNIQUE_CALL_ID }),
+    finished,
+    upgrade,
+    call(STORED, { startsOver: true }),
+    tickets('done'),
+  ],
+  'a finished call is reported as done on an empty disk': [
+    finished,
+    upgrade,
+    // The release's proxy kept the key of its fingerprints on the disk, so the ticket may be another tenant's.
+    call({ all: 'done', proxy: 'blocked' }, { disk: 'empty' }),
+    tickets('done'),
+  ],
+  'an interrupted call does not run again, and succeeds after it is settled': [
+    use({ isLocal: true }),
+    crashed,
+    upgrade,
+    call(INTERRUPTED),
+    pasteSettleCommand('done'),
+    call('done'),
+    tickets('done'),
+  ],
+  'an interrupted call does not run again with an empty disk and another credential, session and cost': [
+    crashed,
+    markUnsure,
+    upgrade,
+    call('unsure', { disk: 'empty', token: 'renewed', session: 'next', cost: 20 }),
+    tickets('unsure'),
+  ],
+  'a retry does not run while the release is running the effect': [
+    use({ losesResponse: true }),
+    granted,
+    beginEffect,
+    addUpgradedReplica,
+    call(RUNNING),
+    bankResponds,
+    ends('ran'),
+    call(STORED),
+    tickets('done'),
+  ],
+};
+
+// Earlier releases have no wrapper, adapters or proxy.
+describe.each(RELEASES.filter(({ protocol }) => protocol >= 3))(
+  'after a caller is upgraded from release $version, on a swarm of that release',
+  (release) => runTable(UPGRADES, ENTRY_POINTS, () => rootOf(release)),
+);
