@@ -67,11 +67,4 @@ export const TICKET_COMMANDS = [
       ),
     ],
   },
-  {
-    name: 'run-in-another-directory',
-    section: '15',
-    rule: '`ticket run` does not use an approval that was given for another directory.',
-    patches: [patch('cli/ticket/run-directory', '[path, salt]', '[salt]')],
-    killers: [test('cli/ticket/run-once', 'needs a new approval in another directory')],
-  },
 ];

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { LastingConnection } from '@concordat/agent-tools';
 import { connect, type ConnectOptions } from '@concordat/client';
 import { type CommandOf } from '@concordat/client/internal';
@@ -32,8 +32,6 @@ export interface ServerConnection {
   readonly id: string | undefined;
   readonly linkOf: LinkOf;
   readonly commandOf: CommandOf;
-  /** Returns the options that make another command use the same key and swarm, from any directory. */
-  readonly sameClientOptions: () => readonly string[];
 }
 
 /** Returns the key file of a server that must not sign with the user's key. Only `--key` takes precedence. */
@@ -112,14 +110,6 @@ class Locator {
     if (genesisFile === undefined) return '';
     return [genesisFile, join(dirname(genesisFile), 'addresses.json')].map(fileVersion).join();
   }
-
-  sameClientOptions(): readonly string[] {
-    const { server } = this.command.opts<StateOptions>();
-    const { context } = this.session.target;
-    const swarm = context === undefined ? ['--genesis', resolve(this.genesisFile ?? '')] : ['--context', context.file];
-    const files = ['--key', resolve(this.keyFile ?? ''), ...swarm];
-    return server === undefined ? files : [...files, '--server', server];
-  }
 }
 
 /**
@@ -144,6 +134,5 @@ export async function openServerConnection(
     id: locator.key && clientId(nativeHash, locator.key.publicKey),
     commandOf: (words, signer) => locator.commands()(words, signer),
     linkOf: ticketLinks(command.opts<StateOptions>(), session),
-    sameClientOptions: () => locator.sameClientOptions(),
   };
 }

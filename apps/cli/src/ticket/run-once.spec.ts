@@ -60,7 +60,7 @@ async function run({ request, disk = 'disk', work, ...parts }: Changes = {}): Pr
     },
   };
   const running = new Run({
-    ...{ swarm: agent, request: { ...REQUEST, ...request }, args: [], directory: '/staging', isNamed: true },
+    ...{ swarm: agent, request: { ...REQUEST, ...request }, args: [], isNamed: true },
     ...{ effect, output, signal: new AbortController().signal, waitMs: undefined, timeoutMs: 60_000 },
     store: await fileStore(join(folder, disk)),
     command: (words, signer) => `${words.join(' ')} as ${signer}`,
@@ -96,22 +96,19 @@ afterEach(async () => {
 });
 
 describe('`ticket run` with an approver', () => {
-  it.each([0, 3])(
-    'returns the exit code %d again after the disk, directory, cost and key have changed',
-    async (code) => {
-      expect((await Promise.all([run({ work: () => Promise.resolve(code) }), vote()]))[0]).toBe(code);
-      agent = member.client();
-      await setPolicy();
-      expect(await run({ disk: 'empty', directory: '/new', request: { costMax: 9 } })).toBe(code);
-      expect(runs).toBe(1);
-      expect(printed.errText).toContain('"repeated"');
-      expect(await run({ request: { arguments: { command: ['other'] } } })).toBe('KEY_REUSED');
-    },
-  );
+  it.each([0, 3])('returns the exit code %d again after the disk, cost and key have changed', async (code) => {
+    expect((await Promise.all([run({ work: () => Promise.resolve(code) }), vote()]))[0]).toBe(code);
+    agent = member.client();
+    await setPolicy();
+    expect(await run({ disk: 'empty', request: { costMax: 9 } })).toBe(code);
+    expect(runs).toBe(1);
+    expect(printed.errText).toContain('"repeated"');
+    expect(await run({ request: { arguments: { command: ['other'] } } })).toBe('KEY_REUSED');
+  });
 
   it("prints the approver's reason for a rejection, and asks again only with --again", async () => {
     const [code, { id }] = await Promise.all([run(), vote(false)]);
-    expect([code, await run({ directory: '/new' })]).toEqual([EXIT.noLeave, EXIT.noLeave]);
+    expect([code, await run()]).toEqual([EXIT.noLeave, EXIT.noLeave]);
     expect(printed.errText).toContain('rejects: Friday; use --again');
     expect(await run({ request: { again: id }, waitMs: 0 })).toBe(EXIT.stillWaiting);
   });
@@ -125,33 +122,14 @@ describe('`ticket run` with an approver', () => {
     expect(printed.errText).toContain(`"event":"${event}"`);
   });
 
-  it('needs a new approval in another directory', async () => {
-    await run({ waitMs: 0 });
-    await vote();
-    expect(await run({ directory: '/production', waitMs: 0 })).toBe(EXIT.stillWaiting);
-    expect((await vote()).purpose).toContain('in /production');
-    expect([await run({ directory: '/production' }), await run(), runs]).toEqual([0, 0, 1]);
-  });
-
-  it('needs one approval for two processes that wait in different directories', async () => {
+  it('needs one approval for two processes that wait with different stores', async () => {
     const first = run();
     await prints('"waiting"');
     printed = new CapturedSurroundings();
-    const second = run({ directory: '/replica', disk: 'other' });
+    const second = run({ disk: 'other' });
     await prints('"waiting"');
     await vote();
     expect([await first, await second, runs]).toEqual([0, 0, 1]);
-  });
-
-  it('does not publish the directory of a private command', async () => {
-    await run({ request: { salt: 's'.repeat(16) }, waitMs: 0 });
-    expect((await vote()).purpose).not.toContain('staging');
-  });
-
-  it('uses an approval that names no directory, as those of version 0.3.0', async () => {
-    await agent.tickets.request(REQUEST);
-    await vote();
-    expect([await run({ waitMs: 0 }), runs]).toEqual([0, 1]);
   });
 
   it('asks again if the approver is replaced while it waits', async () => {

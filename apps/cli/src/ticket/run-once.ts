@@ -19,7 +19,6 @@ import { type LinkOf } from './links';
 import { hadNoEffect, printAwaited } from './request-ticket';
 import { ResourceWait } from './resource-queue';
 import { type Effect, exitCodeIn } from './run-command';
-import { RunDirectory } from './run-directory';
 import { stateText, visible, voteText } from './text';
 
 /** The input and the dependencies of one `ticket run`. */
@@ -27,7 +26,6 @@ export interface RunParts {
   readonly swarm: Pick<SwarmClient, 'state' | 'tickets'>;
   readonly request: TicketRequest;
   readonly args: readonly string[];
-  readonly directory: string;
   /** True if `--once` was given, so that the user can refer to the same ticket again. */
   readonly isNamed: boolean;
   readonly store: TicketStore;
@@ -52,11 +50,9 @@ export class Run {
   /** The latest known version of this run's own ticket. */
   private ticket: Ticket | undefined;
   private printed = '';
-  private readonly directory: RunDirectory;
   private readonly resource: ResourceWait;
 
   constructor(private readonly parts: RunParts) {
-    this.directory = new RunDirectory(parts.directory, parts.request.salt);
     this.resource = new ResourceWait(parts.swarm, parts.timeoutMs);
   }
 
@@ -69,7 +65,6 @@ export class Run {
     const call: ActionCall = {
       request,
       keyedBy: isNamed ? 'user' : 'call',
-      caller: this.directory.caller,
       asksAgain: false,
     };
     try {
@@ -93,8 +88,7 @@ export class Run {
       output.event({ event: 'started', ticket: id, fence, once: key }, `concordat: ticket ${id} has started`);
       return effect.run(args, ticket);
     });
-    const run: Executor<void>['run'] = async (ticket, options) => {
-      await this.directory.check(swarm.tickets, ticket, options);
+    const run: Executor<void>['run'] = (ticket, options) => {
       // The exit code matters more than the report, so an outage must not delay it.
       return stored.run(ticket, { ...options, waitMs: 0 }).catch((thrown: unknown) => {
         const error = thrown instanceof StateError ? thrown : undefined;

@@ -147,7 +147,6 @@ async function askAndRun(job: Job, swarm: StateClient, signal: AbortSignal, sess
   return new Run({
     ...{ swarm, args, store, signal, linkOf },
     request: await withAgain(swarm.tickets, ask, options),
-    directory: process.cwd(),
     isNamed: options.once !== undefined,
     effect: new Effect(session.env, signal),
     waitMs: options.wait,
