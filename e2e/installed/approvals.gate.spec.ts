@@ -8,5 +8,5 @@ beforeAll(async () => {
 afterAll(() => project.remove());
 
 it('the approval example of README.md runs its action after one approval, despite a restart', async () => {
-  await project.expectOnePayment('node', 'readme.mjs', exampleOf('README.md', 'js'), 'transfer');
+  await project.expectOnePayment('node', 'readme.mjs', exampleOf('README.md', 'js'), 'pay');
 });
