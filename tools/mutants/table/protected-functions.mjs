@@ -30,7 +30,10 @@ export const PROTECTED_FUNCTIONS = [
     name: 'approved-call-of-another-function',
     section: '15',
     rule: 'Two functions with the same name do not share a ticket.',
-    patches: [patch('client/approvals/recent-calls', '(sources.get(action) ?? source) !== source', 'false')],
+    patches: [
+      patch('client/approvals/recent-calls', '(sources.get(action) ?? source) !== source', 'false'),
+      patch('client/actions/ticket-choice', 'return id !== caller.id;', 'return false;'),
+    ],
     killers: [
       test('client/approvals/require-approval', 'does not use the ticket of another function with the same name'),
     ],
@@ -112,6 +115,105 @@ export const PROTECTED_FUNCTIONS = [
       test(
         'client/approvals/local-setup',
         'ensureLocalPolicy creates a policy for a new ticket kind, and never replaces an existing policy',
+      ),
+    ],
+  },
+  {
+    name: 'action-of-another-function',
+    section: '15',
+    rule: 'A ticket that names a function is valid only for it.',
+    patches: [patch('client/actions/ticket-choice', 'return id !== caller.id;', 'return false;')],
+    killers: [test('client/actions/run-action', 'gets neither the approval nor the result of another function')],
+  },
+  {
+    name: 'action-of-another-purpose',
+    section: '15',
+    rule: 'A function without a kind uses an unmarked approval only for its purpose.',
+    patches: [patch('client/actions/ticket-choice', "ticket.purpose !== (request.purpose ?? '')", 'false')],
+    killers: [test('client/actions/run-action', 'uses an approval that names no caller only for the same purpose')],
+  },
+  {
+    name: 'action-of-another-client',
+    section: '15',
+    rule: 'With a default key, a client does not use the approval of another executor.',
+    patches: [patch('client/actions/ticket-choice', "this.call.keyedBy !== 'user' || ", '')],
+    killers: [
+      test(
+        'client/actions/run-action',
+        'gets neither the approval nor the result of another client under a default key',
+      ),
+    ],
+  },
+  {
+    name: 'action-result-of-another-client',
+    section: '15',
+    rule: 'With a default key, a client does not get the result of another executor.',
+    patches: [patch('client/actions/earlier-runs', 'mayRead ?', 'true ?')],
+    killers: [
+      test(
+        'client/actions/run-action',
+        'gets neither the approval nor the result of another client under a default key',
+      ),
+    ],
+  },
+  {
+    name: 'action-result-of-other-arguments',
+    section: '15',
+    rule: 'A call does not get the result of other arguments.',
+    patches: [patch('client/actions/ticket-choice', 'if (!isSame) throw', 'if (false) throw')],
+    killers: [test('client/actions/run-action', 'does not get the result of a ticket for other arguments')],
+  },
+  {
+    name: 'action-above-approved-cost',
+    section: '15',
+    rule: 'A higher cost needs a new vote.',
+    patches: [patch('client/actions/ticket-choice', 'costMax <= ticket.cost_max', 'true')],
+    killers: [test('client/actions/run-action', 'needs a new vote for a higher cost, unless the action has run')],
+  },
+  {
+    name: 'action-beside-unsure-one',
+    section: '15',
+    rule: 'An unsure action blocks equal calls.',
+    patches: [patch('client/actions/earlier-runs', "if (ticket.state === 'unsure') throw this.unsure(ticket);", '')],
+    killers: [
+      test('client/actions/run-action', 'blocks a call while it is unsure, however many tickets have followed'),
+    ],
+  },
+  {
+    name: 'action-beside-started-one',
+    section: '15',
+    rule: 'Equal actions are checked again before a start.',
+    patches: [patch('client/actions/run-action', 'await earlier.checkEqual(ticket.key, options, false);', '')],
+    killers: [test('client/actions/run-action', 'blocks a call that was approved before the equal action started')],
+  },
+  {
+    name: 'action-hides-equal-one',
+    section: '15',
+    rule: 'A new ticket names an equal action.',
+    patches: [patch('client/actions/purpose', 'equal === undefined ?', 'true ?')],
+    killers: [test('client/actions/run-action', 'is shown to the approvers after it has run')],
+  },
+  {
+    name: 'action-trusts-wrong-settlement',
+    section: '15',
+    rule: 'A settlement that the store contradicts is shown to the approvers.',
+    patches: [patch('client/actions/ticket-choice', 'misjudged ?? ', '')],
+    killers: [
+      test(
+        'client/actions/run-action',
+        'waits for a run that was wrongly settled as no_effect, and then shows it to the approvers',
+      ),
+    ],
+  },
+  {
+    name: 'action-from-array-method',
+    section: '15',
+    rule: 'Accidental arguments are refused.',
+    patches: [patch('client/approvals/describe-call', 'args.length > parameters', 'false')],
+    killers: [
+      test(
+        'client/approvals/require-approval',
+        'refuses the index and the array of an array method, unless the function declares them',
       ),
     ],
   },

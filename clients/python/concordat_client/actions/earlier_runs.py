@@ -40,6 +40,18 @@ class EarlierRuns(NamedTuple):
         # A user's own store may lack `inspect`. This record also keeps a stalled call from running a settled ticket.
         return access.once(ticket, lambda _: no_effect(SETTLED))
 
+    def ran_despite_settlement(self, ticket: Ticket) -> Ticket | None:
+        """Returns a ticket that was settled as `no_effect` with the outcome of its run, if the store contradicts that.
+
+        Raises STILL_RUNNING while that run lasts.
+        """
+        record = self.record_of(ticket)
+        if record == "running":
+            raise still_running(ticket)
+        if record is None or isinstance(record, str) or record["outcome"] == "no_effect":
+            return None
+        return {**ticket, "state": record["outcome"]}
+
     def check_equal(self, key: str, with_latest: bool) -> list[Ticket]:
         """Returns the equal tickets under other keys. Raises UNSURE or STILL_RUNNING if one of them blocks the call."""
         call = self.call

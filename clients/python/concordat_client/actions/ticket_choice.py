@@ -11,7 +11,9 @@ from .equal_tickets import parsed_arguments
 from .purpose import caller_id_of, purpose_of
 from .ticket_states import has_run, is_rejected, is_unfinished, is_unstarted, is_unused, ticket_error, withdraw
 
-OTHER_ACTION = "for other arguments or another cost"
+OTHER_ACTION = (
+    "for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key"
+)
 
 
 def _key_reused(ticket: Ticket, text: str) -> StateError:
@@ -147,6 +149,8 @@ class TicketChoice:
         """Requests a new ticket. Returns None if a different call has taken the key in the meantime."""
         call = self._call
         equal = self._earlier.check_equal(key, with_latest=True)
+        if known and (misjudged := self._earlier.ran_despite_settlement(known)):
+            equal = [misjudged]
         purpose = purpose_of(call, max(equal, key=lambda each: (is_unfinished(each), has_run(each)), default=None))
         try:
             ticket = self._tickets.request(

@@ -13,9 +13,9 @@ export interface Caller {
   readonly id: string;
   /**
    * What happens if the key has another caller's ticket. With `blocked`, the call may be a retry after a deployment, and
-   * fails. With `separate`, it is another action, and gets its own key. With `shared`, the executor decides.
+   * fails. With `separate`, it is another action, and gets its own key.
    */
-  readonly others: 'blocked' | 'separate' | 'shared';
+  readonly others: 'blocked' | 'separate';
   /** Whether a ticket that names no caller, as those of version 0.3.0, is this caller's. Default: true. */
   readonly ownsUnmarked?: boolean | undefined;
 }

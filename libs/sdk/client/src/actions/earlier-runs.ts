@@ -2,12 +2,12 @@ import type { Ticket } from '@concordat/shared-state';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { noEffect } from '../tickets/outcomes';
-import { storedGrant, storeFailed } from '../tickets/store-access';
+import { StoreAccess, storeFailed } from '../tickets/store-access';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { StoredOutcome, TicketStore } from '../tickets/ticket-store';
 import type { TicketEnd } from '../tickets/types';
 import type { TicketedResult } from '../tickets/with-ticket';
-import type { ActionCall, CommandOf } from './action-call';
+import type { ActionCall, ActionOptions } from './action-call';
 import { settleAdvice } from './advice';
 import { defaultKey, equalTickets } from './equal-tickets';
 import { hasRun, isUnfinished, isUnused } from './ticket-states';
@@ -27,7 +27,7 @@ export class EarlierRuns {
     private readonly tickets: SwarmTickets,
     private readonly call: ActionCall,
     private readonly store: TicketStore | undefined,
-    private readonly command: CommandOf,
+    private readonly options: ActionOptions,
   ) {}
 
   isStartedHere({ executor, store }: Ticket): boolean {
@@ -37,14 +37,27 @@ export class EarlierRuns {
   async recordOf(ticket: Ticket): Promise<RunRecord> {
     const { store, tickets } = this;
     if (store?.id !== ticket.store) return undefined;
-    const grant = storedGrant(tickets.originId ?? '', ticket);
+    const access = new StoreAccess(store, tickets.originId ?? '', ticket.id, { timeoutMs: this.options.timeoutMs });
     try {
-      if (store.inspect !== undefined || !hasRun(ticket)) return await store.inspect?.(grant);
-      // A user's own store may lack `inspect`. The ticket has ended, so this record cannot prevent its run.
-      return await store.once({ ticket: grant.ticket }, () => Promise.resolve(noEffect('the ticket was settled')));
+      const record = await access.inspect(ticket);
+      if (record !== undefined || !hasRun(ticket)) return record;
+      // A user's own store may lack `inspect`. This record also keeps a stalled call from running a settled ticket.
+      return await access.once(ticket, () => Promise.resolve(noEffect('the ticket was settled')));
     } catch (thrown) {
-      throw storeFailed(ticket.id, thrown, ticket);
+      throw thrown instanceof StateError ? thrown : storeFailed(ticket.id, thrown, ticket);
     }
+  }
+
+  /**
+   * Returns a ticket that was settled as `no_effect` with the outcome of its run, if the store contradicts the
+   * settlement. Throws `STILL_RUNNING` while that run lasts.
+   */
+  async ranDespiteSettlement(ticket: Ticket): Promise<Ticket | undefined> {
+    const record = await this.recordOf(ticket);
+    if (record === 'running') throw stillRunning(ticket);
+    return typeof record === 'object' && record.outcome !== 'no_effect'
+      ? { ...ticket, state: record.outcome }
+      : undefined;
   }
 
   /** Returns the equal tickets under other keys. Throws `UNSURE` or `STILL_RUNNING` if one of them blocks the call. */
@@ -78,7 +91,7 @@ export class EarlierRuns {
 
   unsure(ticket: Ticket, cause?: unknown): StateError {
     const { id, reason } = ticket;
-    const advice = settleAdvice(ticket, this.command, this.tickets.id);
+    const advice = settleAdvice(ticket, this.options.command, this.tickets.id);
     const message = `ticket ${id} is unsure (${reason || 'its run was interrupted'}): this action may have had an effect, so it is not retried. ${advice}`;
     return new StateError('UNSURE', message, { ticket, cause });
   }

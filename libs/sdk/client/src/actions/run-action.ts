@@ -23,7 +23,7 @@ class ActionSteps {
     store: TicketStore | undefined,
     private readonly options: ActionOptions,
   ) {
-    this.earlier = new EarlierRuns(tickets, call, store, options.command);
+    this.earlier = new EarlierRuns(tickets, call, store, options);
     this.choice = new TicketChoice(tickets, call, this.earlier, options.command);
   }
 

@@ -8,6 +8,9 @@ import type { EarlierRuns } from './earlier-runs';
 import { callerIdOf, purposeOf } from './purpose';
 import { hasRun, isRejected, isUnfinished, isUnstarted, isUnused, withdraw } from './ticket-states';
 
+const OTHER_ACTION =
+  'for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key';
+
 const keyReused = (ticket: Ticket, text: string): StateError =>
   new StateError('KEY_REUSED', `the key has ticket ${ticket.id}, ${text}`, { ticket });
 
@@ -59,7 +62,7 @@ export class TicketChoice {
 
   private hasOtherCaller(ticket: Ticket): boolean {
     const { caller, request } = this.call;
-    if (caller === undefined || caller.others === 'shared') return false;
+    if (caller === undefined) return false;
     const id = callerIdOf(ticket);
     if (id !== undefined) return id !== caller.id;
     if (caller.ownsUnmarked === false) return true;
@@ -72,7 +75,7 @@ export class TicketChoice {
     const { resource = '', costMax = 0 } = this.call.request;
     const isSame = ticket.digest === this.digest && ticket.resource === resource;
     if (isUnused(ticket) || isRejected(ticket)) return this.examineEnded(ticket, isSame, options);
-    if (!isSame) throw keyReused(ticket, 'for other arguments or another cost');
+    if (!isSame) throw keyReused(ticket, OTHER_ACTION);
     if (this.hasOtherCaller(ticket)) return this.examineOtherFunction(ticket, options);
     if (!isUnstarted(ticket)) return 'use';
     if (await this.isOfOtherClient(ticket, options))
@@ -81,7 +84,7 @@ export class TicketChoice {
         `which the client ${ticket.requester} requested, and this client cannot use its approval. If that client will not run it, run ${this.revoke(ticket)} and repeat this call`,
       );
     if (costMax <= ticket.cost_max) return 'use';
-    if (!this.mayWithdraw(ticket)) throw keyReused(ticket, 'for other arguments or another cost');
+    if (!this.mayWithdraw(ticket)) throw keyReused(ticket, OTHER_ACTION);
     await withdraw(this.tickets, ticket, 'the same call now declares a higher cost', options);
     return 'changed';
   }
@@ -89,7 +92,7 @@ export class TicketChoice {
   private async examineEnded(ticket: Ticket, isSame: boolean, options: CallOptions): Promise<'use' | 'replace'> {
     const { request, asksAgain = true } = this.call;
     if (ticket.id === request.again) return 'replace';
-    if (!asksAgain && !isSame) throw keyReused(ticket, 'for other arguments or another cost');
+    if (!asksAgain && !isSame) throw keyReused(ticket, OTHER_ACTION);
     if (!asksAgain && (ticket.state === 'lapsed' || ticket.state === 'no_effect'))
       throw new StateError('WRONG_STATE', `ticket ${ticket.id} is ${ticket.state}`, { ticket });
     const isCorrected = !isSame || (request.costMax ?? 0) < ticket.cost_max;
@@ -133,7 +136,8 @@ export class TicketChoice {
     const equal = await this.earlier.checkEqual(key, options, true);
     const ended = equal.find(hasRun);
     if (ended !== undefined) await call.checkEarlier?.(ended);
-    const purpose = purposeOf(call, equal.find(isUnfinished) ?? ended ?? equal[0]);
+    const misjudged = known && (await this.earlier.ranDespiteSettlement(known));
+    const purpose = purposeOf(call, misjudged ?? equal.find(isUnfinished) ?? ended ?? equal[0]);
     try {
       const ticket = await tickets.request({ ...call.request, key, purpose, again: known?.id }, options);
       return ticket.purpose === purpose && ticket.requester === tickets.id ? ticket : null;

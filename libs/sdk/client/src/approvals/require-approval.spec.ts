@@ -98,6 +98,21 @@ describe('a function wrapped by requireApproval', () => {
     expect(warned.mock.calls).toEqual([[expect.stringContaining('BigInt'), 'ConcordatWarning']]);
   });
 
+  it('warns once if it has neither `key` nor `repeat`', async () => {
+    const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    await pay({ repeat: true })(PAYMENT);
+    await pay({ repeat: true }).with({ key: 'own' })(PAYMENT);
+    expect(printed).not.toHaveBeenCalled();
+    for (const invoice of [1, 2]) await pay({ repeat: undefined })({ ...PAYMENT, invoice });
+    expect(printed.mock.calls).toEqual([[expect.stringContaining('`repeat: true`')]]);
+  });
+
+  it('refuses the index and the array of an array method, unless the function declares them', async () => {
+    await expect(Promise.all([PAYMENT].map(pay()))).rejects.toThrow('pass only the element');
+    const place = requireApproval((name: string, at: number, all: string[]) => `${name} ${at}/${all.length}`, base());
+    expect(await Promise.all(['a'].map(place))).toEqual(['a 0/1']);
+  });
+
   it('prints the voting instructions once per ticket', async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     for (const key of ['a', 'b', 'a'])
@@ -199,6 +214,7 @@ describe('requireApproval', () => {
 
   it.each([
     [{ costMax: 5 }, 'costMax: unknown option'],
+    [{ repeat: true, key: 'a' }, 'cannot be combined'],
     [{ waitMs: '3d' }, 'waitMs must be'],
     [{ swarm: Promise.resolve() }, 'await connect'],
   ])('rejects the invalid options %p', (options, message) => expect(() => pay(options as never)).toThrow(message));

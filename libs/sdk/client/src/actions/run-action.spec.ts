@@ -1,0 +1,172 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Ticket } from '@concordat/shared-state';
+import type { StateError } from '../state/state-error';
+import { ApprovalScene } from '../testing/approval-scene';
+import { PAYMENT } from '../testing/ticket-scene';
+import { fileStore } from '../tickets/file-store';
+import type { TicketRequest } from '../tickets/types';
+import type { ActionCall, ActionOptions } from './action-call';
+import { LATEST_MAX } from './equal-tickets';
+import { runAction } from './run-action';
+import { storeExecutor } from './store-executor';
+
+let folder: string;
+let scene: ApprovalScene;
+let effect: jest.Mock<unknown, [Ticket]>;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'concordat-action-'));
+  scene = new ApprovalScene();
+  effect = jest.fn<unknown, [Ticket]>(() => 'paid');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+type Fields = Partial<TicketRequest & ActionCall & ActionOptions & { disk: string; client: ApprovalScene['payer'] }>;
+
+async function pay(fields: Fields = {}) {
+  const { disk = 'disk', client: { tickets } = scene.payer } = fields;
+  const request = { kind: 'pay', key: 'first', arguments: PAYMENT, costMax: 90, ...fields };
+  const executor = storeExecutor(tickets, request, await fileStore(join(folder, disk)), effect);
+  const options = { command: (words: readonly string[]) => words.join(' '), warn: jest.fn(), onWaiting: scene.approve };
+  return runAction(tickets, { request, keyedBy: 'default', ...fields }, executor, { ...options, ...fields });
+}
+
+const ticketOf = (call: Promise<unknown>) => call.catch((error: StateError) => error.ticket) as Promise<Ticket>;
+const NO_VOTE = { waitMs: 0, onWaiting: undefined };
+const asked = (fields: Fields = {}) => ticketOf(pay({ ...NO_VOTE, ...fields }));
+const granted = async (fields: Fields = {}) => scene.approve(await asked(fields));
+const caller = (digit: string) => ({ caller: { label: 'handler', id: digit.repeat(16), others: 'blocked' as const } });
+
+function unsure(fields: Fields = {}) {
+  effect.mockRejectedValueOnce(new Error('timeout') as never);
+  return ticketOf(pay(fields));
+}
+
+describe('a call whose key has the ticket of another caller', () => {
+  it('gets neither the approval nor the result of another function', async () => {
+    await granted(caller('a'));
+    await expect(pay(caller('b'))).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    await pay({ ...caller('a'), ...NO_VOTE });
+    await expect(pay(caller('b'))).rejects.toThrow("set the option `kind` to 'pay'");
+    expect(await pay()).toMatchObject({ result: 'paid', repeated: true });
+  });
+
+  it('replaces the waiting ticket of an earlier version, whose call then fails', async () => {
+    const old = pay({ ...caller('a'), onWaiting: () => asked(caller('b')) });
+    await expect(old).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    expect(await pay(caller('b'))).toMatchObject({ repeated: false });
+  });
+
+  it('uses an approval that names no caller only for the same purpose', async () => {
+    await granted({ purpose: 'archive' });
+    await expect(pay({ ...caller('a'), purpose: 'erase' })).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    expect(await pay({ ...caller('a'), purpose: 'archive', ...NO_VOTE })).toMatchObject({ result: 'paid' });
+  });
+
+  it('recognises the other caller behind a purpose of the greatest length', async () => {
+    const { purpose } = await granted({ ...caller('a'), purpose: '😀'.repeat(128) });
+    expect(purpose).toMatch(/^😀+… \[handler #a{16}\]$/u);
+  });
+
+  it('gets neither the approval nor the result of another client under a default key', async () => {
+    const client = scene.link.client();
+    scene.policy({ executors: [scene.payer, client].map(({ tickets }) => tickets.id ?? '') });
+    await granted();
+    await expect(pay({ client })).rejects.toThrow('ticket revoke');
+    await pay();
+    expect(await pay({ client })).toMatchObject({ result: null, repeated: true });
+    expect(await pay({ client, keyedBy: 'user' })).toMatchObject({ result: 'paid' });
+  });
+});
+
+describe('an equal action under another key', () => {
+  it('blocks a call while it is unsure, however many tickets have followed', async () => {
+    const { id } = await unsure();
+    for (let index = 0; index < LATEST_MAX; index++)
+      await scene.payer.tickets.request({ kind: 'pay', key: `k${index}`, arguments: { index } });
+    for (const args of [PAYMENT, { ...PAYMENT, currency: 'EUR' }])
+      await expect(pay({ key: 'second', disk: 'empty', arguments: args })).rejects.toMatchObject({
+        code: 'UNSURE',
+        ticket: { id },
+      });
+    await scene.payer.tickets.finish(id, { outcome: 'no_effect' });
+    expect(await pay({ key: 'second' })).toMatchObject({ repeated: false });
+  });
+
+  it('blocks a call that was approved before the equal action started', async () => {
+    await granted({ key: 'second' });
+    const { id } = await granted();
+    await scene.payer.tickets.start(id, { kind: 'pay', arguments: PAYMENT, store: 'lost' });
+    await expect(pay({ key: 'second', ...NO_VOTE })).rejects.toMatchObject({ code: 'STILL_RUNNING', ticket: { id } });
+  });
+
+  it.each<Fields>([{ arguments: { ...PAYMENT, invoice: 18 } }, { resource: 'other' }, { keyedBy: 'user' }])(
+    'does not block a call with %j',
+    async (fields) => {
+      await unsure();
+      expect(await pay({ key: 'second', ...fields })).toMatchObject({ repeated: false });
+    },
+  );
+
+  it('is shown to the approvers after it has run', async () => {
+    const { ticket } = await pay();
+    expect((await asked({ key: 'second' })).purpose).toBe(`[equal action: ticket ${ticket.id}, done]`);
+  });
+});
+
+describe('a retry', () => {
+  it('needs a new vote for a higher cost, unless the action has run', async () => {
+    await granted();
+    await expect(pay({ costMax: 91, ...NO_VOTE })).rejects.toMatchObject({ code: 'STILL_WAITING' });
+    expect((await pay({ costMax: 80 })).ticket).toMatchObject({ cost_max: 91, cost: 80 });
+    expect(await pay({ costMax: 500 })).toMatchObject({ repeated: true });
+  });
+
+  it('does not get the result of a ticket for other arguments', async () => {
+    await pay();
+    await expect(pay({ arguments: { invoice: 18 } })).rejects.toThrow('choose a new ticket key');
+  });
+
+  it('waits for a run that was wrongly settled as no_effect, and then shows it to the approvers', async () => {
+    let during: unknown;
+    effect.mockImplementationOnce(async ({ id }) => {
+      await scene.payer.tickets.finish(id, { outcome: 'no_effect' });
+      during = await pay(NO_VOTE).catch((error: StateError) => error.code);
+    });
+    const { id } = await ticketOf(pay());
+    expect(during).toBe('STILL_RUNNING');
+    expect((await asked()).purpose).toBe(`[equal action: ticket ${id}, done]`);
+  });
+});
+
+describe('a waiting call', () => {
+  it('keeps a ticket with votes while the remaining approvers can grant it', async () => {
+    const approvers = [scene.agent, ...[1, 2, 3].map(() => scene.link.client())].map((each) => ({
+      id: each.tickets.id ?? '',
+    }));
+    const approveWith = (...indexes: number[]) =>
+      scene.policy({ rule: 2, approvers: approvers.filter((_, index) => indexes.includes(index)) });
+    approveWith(0, 1, 2);
+    const { id } = await granted();
+    approveWith(0, 1, 3);
+    expect((await asked()).id).toBe(id);
+    approveWith(0, 3);
+    expect((await asked()).id).toBeGreaterThan(id);
+  });
+
+  it('asks again when another ticket releases the budget', async () => {
+    const other = await asked({ key: 'other', arguments: {}, costMax: 1000 });
+    const onWaiting = jest.fn(scene.approve).mockImplementationOnce(async (ticket) => {
+      await scene.approve(other);
+      return scene.approve(ticket);
+    });
+    await pay({ onWaiting, onBlocked: () => scene.payer.tickets.revoke(other.id) });
+    expect([onWaiting.mock.calls.length, effect.mock.calls.length]).toEqual([2, 1]);
+  });
+
+  it('withdraws a ticket with a random key when it gives up', async () => {
+    expect(scene.now(await asked({ keyedBy: 'call' }))?.state).toBe('revoked');
+  });
+});
