@@ -33,7 +33,8 @@ async function pay(fields: Fields = {}) {
   return runAction(tickets, { request, keyedBy: 'default', ...fields }, executor, { ...options, ...fields });
 }
 
-const ticketOf = (call: Promise<unknown>) => call.catch((error: StateError) => error.ticket) as Promise<Ticket>;
+const ticketOf = (call: Promise<unknown>) =>
+  call.catch((error: unknown) => (error as StateError).ticket) as Promise<Ticket>;
 const NO_VOTE = { waitMs: 0, onWaiting: undefined };
 const asked = (fields: Fields = {}) => ticketOf(pay({ ...NO_VOTE, ...fields }));
 const granted = async (fields: Fields = {}) => scene.approve(await asked(fields));
@@ -133,7 +134,7 @@ describe('a retry', () => {
     let during: unknown;
     effect.mockImplementationOnce(async ({ id }) => {
       await scene.payer.tickets.finish(id, { outcome: 'no_effect' });
-      during = await pay(NO_VOTE).catch((error: StateError) => error.code);
+      during = await pay(NO_VOTE).catch((error: unknown) => (error as StateError).code);
     });
     const { id } = await ticketOf(pay());
     expect(during).toBe('STILL_RUNNING');
