@@ -104,6 +104,27 @@ export const MCP_PROXY = [
     ],
   },
   {
+    name: 'mcp-proxy-later-run-hides-lost-result',
+    section: '15',
+    rule: "A lost result blocks an equal call also after another caller's run.",
+    patches: [patch('agent-tools/proxy/call-history', ' || ticket.store === this.store.results.id', '')],
+    killers: [
+      test(
+        'agent-tools/proxy/call-history',
+        'is blocked by a lost result after another caller has run the same action',
+      ),
+    ],
+  },
+  {
+    name: 'mcp-proxy-new-session-runs-again',
+    section: '15',
+    rule: 'A call that may have run is not sent in a new session.',
+    patches: [patch('agent-tools/proxy/http-upstream', 'thrown.mayHaveRun && !post.isRepeatable', 'false')],
+    killers: [
+      test('agent-tools/proxy/http-session', 'does not send a call again after HTTP 500 if the session is lost'),
+    ],
+  },
+  {
     name: 'mcp-proxy-result-of-another',
     section: '15',
     rule: "A call does not continue another caller's ticket.",

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { actionDigest } from '@concordat/client';
 import { LATEST_MAX } from '@concordat/client/internal';
@@ -25,6 +25,14 @@ const costing = (cost: number): Changes => ({
 const start = (changes: Changes = {}, terms = {}): Promise<TestProxy> =>
   scene.proxy({ waitMs: 0, ...server({}), ...changes }, terms);
 const approve = async () => scene.approver.vote(await scene.ticket('asked'), true);
+
+async function requestOtherTickets(): Promise<void> {
+  await Promise.all(
+    Array.from({ length: LATEST_MAX }, (_, index) =>
+      scene.client.tickets.request({ kind: 'mcp.set', key: `other-${index}`, arguments: index }),
+    ),
+  );
+}
 
 async function interrupt(proxy: TestProxy): Promise<number> {
   proxy.result = undefined;
@@ -104,6 +112,37 @@ describe('a repeated call through the MCP proxy', () => {
     expect((await (await start(server({ identity: 'other' }))).call()).result).toEqual(DONE);
   });
 
+  it('is blocked by a lost result after another caller has run the same action', async () => {
+    await (await start()).lose();
+    const { id } = await scene.ticket('done');
+    const other = await start(server({ identity: 'other' }));
+    await other.call();
+    expect((await other.call()).result).toEqual(DONE);
+    await other.stop();
+    const renewed = await start(server({ identity: 'renewed' }));
+    expect(await renewed.call()).toMatchObject({ status: 'blocked', ticket: id });
+    expect((await renewed.call()).result).toEqual(DONE);
+  });
+
+  it('is recognised with large arguments, another token and an empty disk', async () => {
+    const large = 'x'.repeat(30_000);
+    await (await start()).lose(large);
+    const renewed = await start({ ...server({ identity: 'renewed' }), ...disk('new') });
+    expect((await renewed.call(large)).status).toBe('blocked');
+  });
+
+  it('is recorded in the note that version 0.3.0 reads and writes, and is recognised by that note alone', async () => {
+    await (await start({ ...costing(10), ...server({ environment: 'first' }) })).lose();
+    const { id, key, requester, digest } = await scene.ticket('done');
+    const note = `${sha256(JSON.stringify([requester, digest, 10])).slice(0, 32)}.last`;
+    expect(readFileSync(join(scene.folder, note), 'utf8')).toBe(`${key}/${id}`);
+    for (const name of readdirSync(scene.folder))
+      if (name.endsWith('.last') && name !== note) rmSync(join(scene.folder, name));
+    await requestOtherTickets();
+    const next = await start({ ...costing(10), ...server({ environment: 'second' }) });
+    expect((await next.call()).status).toBe('blocked');
+  });
+
   it('needs a new approval for a higher cost, and runs only once at any cost', async () => {
     await (await start(costing(10), VOTED)).call();
     await approve();
@@ -117,11 +156,7 @@ describe('a repeated call through the MCP proxy', () => {
 
   it('is recognised after more tickets than the approval loop reads', async () => {
     await (await start()).lose();
-    await Promise.all(
-      Array.from({ length: LATEST_MAX }, (_, index) =>
-        scene.client.tickets.request({ kind: 'mcp.set', key: `other-${index}`, arguments: index }),
-      ),
-    );
+    await requestOtherTickets();
     expect((await (await start(server({ identity: 'other' }))).call()).status).toBe('blocked');
     expect((await (await start(disk('new'))).call()).status).toBe('settled');
   });

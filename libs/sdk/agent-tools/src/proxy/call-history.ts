@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type CallOptions, StateError, type SwarmTickets, type Ticket } from '@concordat/client';
-import { equalTickets, hasRun, isUnstarted, isUnused } from '@concordat/client/internal';
+import { equalTickets, hasRun, isUnstarted, isUnused, LATEST_MAX } from '@concordat/client/internal';
 import { type CallIdentity } from './call-identity';
 import { type CallRecord, type CallRecords, keyOf, recordIn } from './call-records';
 import { type ProxyStore, type RecordId } from './proxy-store';
@@ -11,6 +11,8 @@ export class EqualRunError extends StateError {
     super('KEY_REUSED', `an equal call has ended as ${ticket.state} (ticket ${ticket.id})`, { ticket });
   }
 }
+
+const hasBegun = (ticket: Ticket): boolean => ticket.store !== null && !isUnused(ticket);
 
 /** Decides whether a call is a retry. The swarm knows what has run, and the store knows what was delivered. */
 export class CallHistory {
@@ -45,15 +47,25 @@ export class CallHistory {
     if (await this.mayBeUndelivered(ticket)) throw new EqualRunError(ticket);
   }
 
-  /** Checks the store's last run of the action, which may be older than the tickets that the approval loop reads. */
-  async checkLastRun(key: string): Promise<void> {
-    const last = await this.lastRun();
-    if (last === null || !hasRun(last)) return;
+  /**
+   * Before a new ticket, checks the runs that the approval loop misses. The loop checks only the newest run, only among
+   * the latest tickets, and cannot compare large arguments after a run.
+   */
+  async checkOtherRuns(key: string): Promise<void> {
     const own = await this.find(key);
-    if (own === null || isUnused(own)) await this.checkEarlier(last);
+    if (own !== null && !isUnused(own)) return;
+    const { request, actionName } = this.identity;
+    const latest = await this.tickets.list({ kind: request.kind, limit: LATEST_MAX }, this.options);
+    const runs = latest.tickets
+      .filter((ticket) => hasBegun(ticket) && recordIn(ticket.key)?.nonce.startsWith(actionName) === true)
+      .filter((ticket, index) => index === 0 || ticket.store === this.store.results.id);
+    for (const run of [await this.lastRun(), ...runs])
+      if (run !== null && run.key !== key && hasRun(run)) await this.checkEarlier(run);
   }
 
-  async markRun(key: string): Promise<void> {
+  async markRun({ id, key }: Ticket): Promise<void> {
+    // A proxy of version 0.3.0 on this store may give the record another name, and then finds it through this note.
+    await this.store.setNote(this.identity.oldCallName(), `${key}/${id}`);
     await this.store.setNote(this.identity.actionName, key);
     await this.store.setNote(this.identity.fingerprint, key);
   }
@@ -72,11 +84,12 @@ export class CallHistory {
 
   /**
    * Continues the caller's newest ticket, after an empty disk or a changed cost, or begins a new action. The first
-   * action has a fixed nonce, so that replicas with separate stores request the same ticket.
+   * action has a fixed nonce, so that replicas with separate stores request the same ticket. Each nonce starts with the
+   * action's name, by which other callers recognise the ticket.
    */
   private async chooseRecord(): Promise<RecordId> {
     const { tickets, identity } = this;
-    const first = { name: identity.name, nonce: 'first' };
+    const first = { name: identity.name, nonce: identity.actionName };
     const [firstTicket, last, equal] = await Promise.all([
       this.find(keyOf(first)),
       this.lastRun(),
@@ -84,11 +97,12 @@ export class CallHistory {
     ]);
     const [newest] = [firstTicket, last, ...equal]
       .filter((ticket) => ticket !== null)
-      .filter((ticket) => isUnstarted(ticket) || (ticket.store !== null && !isUnused(ticket)))
+      .filter((ticket) => isUnstarted(ticket) || hasBegun(ticket))
       .filter((ticket) => identity.ownsTicket(ticket))
       .sort((a, b) => b.id - a.id);
     if (newest !== undefined && (await this.mayBeUndelivered(newest))) return recordIn(newest.key) ?? first;
-    return firstTicket === null || isUnused(firstTicket) ? first : { ...first, nonce: randomBytes(12).toString('hex') };
+    if (firstTicket === null || isUnused(firstTicket)) return first;
+    return { ...first, nonce: first.nonce + randomBytes(12).toString('hex') };
   }
 
   /** Only the store in which a ticket ran knows whether its result was delivered. */
@@ -100,7 +114,9 @@ export class CallHistory {
   }
 
   private async lastRun(): Promise<Ticket | null> {
-    const key = await this.store.note(this.identity.actionName);
+    const { store, identity } = this;
+    const key =
+      (await store.note(identity.actionName)) || (await store.note(identity.oldCallName())).replace(/\/\d+$/, '');
     return key === '' ? null : this.find(key);
   }
 

@@ -78,8 +78,13 @@ export class CallIdentity {
     return shortHash(this.name, key, id);
   }
 
+  /** Returns the name that version 0.3.0 gives the call in any environment, and the note about its last run. */
+  oldCallName(cost = this.request.costMax ?? 0): string {
+    return shortHash(this.clientId, this.digest, cost);
+  }
+
   private oldNameAt(cost: number): string {
-    return this.boundTo(shortHash(this.clientId, this.digest, cost), this.server.environment);
+    return this.boundTo(this.oldCallName(cost), this.server.environment);
   }
 
   private boundTo(name: string, variables: string | undefined): string {

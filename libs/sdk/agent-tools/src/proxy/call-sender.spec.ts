@@ -1,5 +1,6 @@
 import { until } from '@concordat/until';
 import { CURRENT, HttpScene, message, type Responder, status } from '../testing/http-scene';
+import { HttpUpstream } from './http-upstream';
 import { CANCELLED } from './json-rpc';
 
 let scene: HttpScene;
@@ -33,6 +34,7 @@ describe('an approved call whose MCP server is unavailable', () => {
   it.each<[string, Responder]>([
     ['a gateway error', status(502)],
     ['a refusal of the credentials', message({ error }, 401)],
+    ['an error with HTTP status 200', message({ error })],
     ['no response', () => new Promise(() => undefined)],
   ])('keeps its ticket granted after %s', async (_, responder) => {
     const { proxy } = await scene.connected({ timeoutMs: 4000 });
@@ -41,6 +43,17 @@ describe('an approved call whose MCP server is unavailable', () => {
     expect(await scene.states()).toEqual(['granted']);
     await proxy.call();
     await expectOneRun();
+  });
+});
+
+describe('an MCP server whose error quotes the credentials', () => {
+  it('does not cause the proxy to log them', async () => {
+    const upstream = new HttpUpstream(new URL(`http://127.0.0.1:${scene.port}/mcp`), {});
+    const proxy = await scene.proxy({ upstream });
+    scene.override = message({ error: { ...error, message: 'invalid token hunter2' } }, 401);
+    const { text } = await proxy.call();
+    expect(text).toContain('error -32000');
+    expect(text + proxy.log.join()).not.toContain('hunter2');
   });
 });
 
@@ -130,7 +143,7 @@ describe('an approved call that its MCP server refuses after the ticket has star
   it('ends without effect if Retry-After outlasts the ticket, and the next ticket starts after a pause of at most an hour', async () => {
     const { proxy } = await scene.connected();
     scene.script('tools/call', status(429, { 'retry-after': '86400' }));
-    await proxy.call();
+    expect((await proxy.call()).text).toContain("raise the policy's receipt_ms");
     expect((await proxy.call()).text).toContain('a pause that ends in');
     expect([scene.count('tools/call'), await scene.states()]).toEqual([1, ['no_effect', 'granted']]);
     scene.skip(3_600_000);

@@ -79,8 +79,12 @@ export class CallSender {
     for (;;) {
       const nowMs = performance.now();
       const leftMs = this.leftMs();
-      if (this.stopping.aborted || this.own.ended.aborted || leftMs <= Math.max(0, allowedMs - nowMs))
-        throw new EffectError('no_effect', failure.message);
+      if (this.stopping.aborted || this.own.ended.aborted) throw new EffectError('no_effect', failure.message);
+      if (leftMs <= Math.max(0, allowedMs - nowMs))
+        throw new EffectError(
+          'no_effect',
+          `${failure.message}. To keep an approval longer, raise the policy's receipt_ms`,
+        );
       if (this.calls.size > 0 && dueMs <= nowMs) return;
       for (const call of this.calls.keys())
         if (dueMs <= call.endMs) call.reportWaiting(failure.message);

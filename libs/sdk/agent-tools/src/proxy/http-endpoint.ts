@@ -11,14 +11,14 @@ export interface EndpointRequest extends Exchange {
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 5;
-const REFUSAL_BODY_MS = 2000;
+const ERROR_BODY_MS = 2000;
 
 const isMcpContent = (response: IncomingMessage): boolean =>
   isEventStream(response) || /^application\/json/i.test(response.headers['content-type'] ?? '');
 
-/** Reads as much of a refusal as arrives in time. Its status remains valid if the body breaks off. */
-async function refusalTexts(response: IncomingMessage): Promise<readonly string[]> {
-  const timer = setTimeout(() => response.destroy(), REFUSAL_BODY_MS);
+/** Reads as much of an error as arrives in time. Its status remains valid if the body breaks off. */
+async function errorTexts(response: IncomingMessage): Promise<readonly string[]> {
+  const timer = setTimeout(() => response.destroy(), ERROR_BODY_MS);
   const texts: string[] = [];
   try {
     for await (const text of textsOf(response, { retryMs: 0 })) texts.push(text);
@@ -85,7 +85,7 @@ export class HttpEndpoint {
 
   private async errorOf(response: IncomingMessage): Promise<StatusError> {
     const { authFile } = this;
-    const texts = isRefusal(response) ? await refusalTexts(response) : [];
+    const texts = await errorTexts(response);
     response.destroy();
     if (authFile === undefined || response.statusCode !== 401) return new StatusError(response, { texts });
     const advice = authFile.problem ?? 'refresh the credentials in --auth-file';

@@ -27,7 +27,7 @@ export class StatusError extends UpstreamError {
   readonly status: number;
   /** True if the refusal concerns the caller's credentials or rate, and not the content of the request. */
   readonly deniesAccess: boolean;
-  /** The body of a refusal. It may quote the credentials, so it is not part of the message. */
+  /** The body. It may quote the credentials, so it is not part of the message. */
   readonly texts: readonly string[];
 
   constructor(response: IncomingMessage, details: StatusDetails) {

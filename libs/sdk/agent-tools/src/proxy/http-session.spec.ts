@@ -34,6 +34,25 @@ describe('the MCP proxy after a restart of its HTTP server', () => {
     expect([scene.effects, await scene.states(), scene.count('initialize')]).toEqual([['a', 'b'], ['done', 'done'], 3]);
   });
 
+  it.each([422, 500, 503])('opens a new session after HTTP %i with a text about the session', async (code) => {
+    const { proxy } = await scene.connected();
+    scene.unknownSession = message({ error }, code);
+    scene.sessions.clear();
+    await proxy.call();
+    expect([scene.effects, await scene.states()]).toEqual([['on'], ['done']]);
+  });
+
+  it.each<[string, Responder[], Responder]>([
+    ['the session is lost', [], message({ error }, 500)],
+    ['the new session is lost too', [status(404)], message({ error }, 500)],
+    ['the check of the session fails', [], status(502)],
+  ])('does not send a call again after HTTP 500 if %s', async (_, earlier, ping) => {
+    const { proxy } = await scene.connected({ waitMs: 20_000 });
+    scene.script('tools/call', ...earlier, message({ error }, 500));
+    scene.script('ping', ping);
+    expect([(await proxy.call()).status, scene.effects]).toEqual(['unsure', []]);
+  });
+
   it.each([400, 404])('keeps its session and sends nothing twice if HTTP %i concerns only the call', async (code) => {
     const { proxy } = await scene.connected();
     scene.script('tools/call', message({ error: { code: 1, message: 'no such checkout session' } }, code));

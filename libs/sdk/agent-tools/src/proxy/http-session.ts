@@ -9,7 +9,7 @@ export const INITIALIZED = 'notifications/initialized';
 const messagesOf = ({ texts }: StatusError): readonly Message[] => texts.flatMap((text) => messagesIn(text) ?? []);
 
 const maySignalLoss = ({ status, texts }: StatusError): boolean =>
-  [400, 404, 410].includes(status) || ([401, 403].includes(status) && /session/i.test(texts.join()));
+  [400, 404, 410].includes(status) || ([401, 403, 422, 500, 503].includes(status) && /session/i.test(texts.join()));
 
 /** The session with an HTTP server. The host's transport has no sessions, so the proxy renews it for the host. */
 export class HttpSession {
@@ -62,7 +62,7 @@ export class HttpSession {
       if (thrown instanceof StatusError && thrown.status === refusal.status)
         return !messagesOf(thrown).some(({ fields }) => fieldsOf(fields['error'])['code'] === METHOD_NOT_FOUND);
       const failure = connectionError(thrown);
-      if (failure.isTransient) throw new UpstreamError(failure.message, false, failure);
+      if (failure.isTransient) throw new UpstreamError(failure.message, refusal.mayHaveRun, failure);
       return false;
     }
   }

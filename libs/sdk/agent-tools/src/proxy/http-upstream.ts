@@ -129,7 +129,8 @@ export class HttpUpstream implements Upstream {
       }
     } catch (thrown) {
       // A refusal may contain the JSON-RPC error. If it denies access, it must not become the outcome of a ticket.
-      if (!(thrown instanceof StatusError) || (thrown.deniesAccess && attempt !== undefined)) throw thrown;
+      if (!(thrown instanceof StatusError) || thrown.mayHaveRun || (thrown.deniesAccess && attempt !== undefined))
+        throw thrown;
       for (const text of thrown.texts) await this.relayText(text, post, false);
       throw thrown;
     }
@@ -148,8 +149,10 @@ export class HttpUpstream implements Upstream {
       } catch (thrown) {
         const mayBeLost = thrown instanceof StatusError && isRequest(first) && first.method !== 'initialize';
         if (!mayBeLost || !(await session.isLost(used, first, thrown))) throw thrown;
-        if (isRenewed) throw new UpstreamError(thrown.message, false, thrown);
+        if (isRenewed) throw new UpstreamError(thrown.message, thrown.mayHaveRun, thrown);
         session.expire(used);
+        // The server may have lost the session during the run.
+        if (thrown.mayHaveRun && !post.isRepeatable) throw thrown;
       }
     }
   }

@@ -62,7 +62,7 @@ export class ProtectedCalls {
     private readonly outputSchemas: ReadonlyMap<string, unknown>,
   ) {
     this.lateWrites = new LateWrites(options);
-    this.serverCheck = new ServerCheck(own, options.timeoutMs);
+    this.serverCheck = new ServerCheck(own, options.timeoutMs, outputSchemas);
     setMaxListeners(CALLS_MAX, this.stopping.signal);
   }
 
@@ -163,7 +163,7 @@ export class ProtectedCalls {
     const timer = setInterval(tick, CLAIM_MS);
     tick();
     try {
-      await history.checkLastRun(request.key);
+      await history.checkOtherRuns(request.key);
       return await runAction(tickets, action, executor, {
         waitMs: Math.max(0, call.endMs - performance.now()),
         timeoutMs,

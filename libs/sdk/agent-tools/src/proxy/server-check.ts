@@ -3,6 +3,7 @@ import { notice, REPEAT } from './answers';
 import { Backoff } from './backoff';
 import { type HostCall } from './host-call';
 import { paramsLike, type Reply } from './json-rpc';
+import { listFailure } from './tool-check';
 import { type OwnRequests, UpstreamError } from './upstream';
 
 const LONG_PAUSE_MS = 30_000;
@@ -25,6 +26,7 @@ export class ServerCheck {
   constructor(
     private readonly own: OwnRequests,
     private readonly timeoutMs: number,
+    private readonly listedTools: ReadonlyMap<string, unknown>,
   ) {}
 
   /** Notes that the server has refused a call of the tool. */
@@ -68,8 +70,12 @@ export class ServerCheck {
     if (this.unchecked.delete(tool)) return undefined;
     const timeoutMs = Math.max(0, call.endMs - performance.now()) + this.timeoutMs / 2;
     try {
-      await this.own.request('tools/list', paramsLike(call.request, {}), { timeoutMs, signal: call.signal });
-      return undefined;
+      const reply = await this.own.request('tools/list', paramsLike(call.request, {}), {
+        timeoutMs,
+        signal: call.signal,
+      });
+      // An error shows a failure only if the server was able to list the tool before.
+      return reply.field === 'error' && this.listedTools.has(tool) ? listFailure(reply) : undefined;
     } catch (thrown) {
       if (!(thrown instanceof UpstreamError)) throw thrown;
       this.notePause(tool, thrown);

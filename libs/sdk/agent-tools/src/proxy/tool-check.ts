@@ -1,11 +1,17 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf, shortened } from '@concordat/tooling';
 import { type Rule } from '../hook/rules';
-import { fieldsOf, itemsOf, type Message, paramsLike, resultOf } from './json-rpc';
-import { type OwnRequests, RESPONSE_MS } from './upstream';
+import { fieldsOf, itemsOf, type Message, paramsLike, type Reply, resultOf } from './json-rpc';
+import { type OwnRequests, RESPONSE_MS, UpstreamError } from './upstream';
 
 const PAGES_MAX = 1000;
 const LIST_LENGTH_MAX = 1000;
+
+/** Describes an error reply to `tools/list`. Only its code is kept, because its message may quote the credentials. */
+export function listFailure({ text }: Reply): UpstreamError {
+  const code = Number(fieldsOf(JSON.parse(text))['code']);
+  return new UpstreamError(`the MCP server responded to tools/list with error ${code}`, false, { isTransient: true });
+}
 
 export interface ToolCheckOptions {
   readonly rules: readonly Rule[];
@@ -54,7 +60,7 @@ export class ToolCheck {
     const tools = new Map<string, boolean>();
     for (let page = 0, cursor: unknown; page === 0 || (Boolean(cursor) && page < PAGES_MAX); page++) {
       const reply = await this.own.request('tools/list', paramsLike(origin, { cursor }));
-      if (reply.field === 'error') throw new Error(shortened(reply.text, LIST_LENGTH_MAX));
+      if (reply.field === 'error') throw listFailure(reply);
       const result = resultOf(reply);
       for (const { name, annotations, outputSchema } of itemsOf(result['tools']).map(fieldsOf)) {
         tools.set(String(name), fieldsOf(annotations)['readOnlyHint'] === true);

@@ -82,7 +82,7 @@ export class ToolExecutor implements Executor<Reply | null> {
 
   private async runTool(ticket: Ticket, timeoutMs: number | undefined): Promise<Reply> {
     const { tickets, history, request, call, wanted, serverCheck, createRun } = this.parts;
-    const markRun = (): Promise<void> => history.markRun(request.key);
+    const markRun = (): Promise<void> => history.markRun(ticket);
     await markRun().catch((thrown: unknown) => {
       const code = systemCode(thrown) ?? 'unknown error';
       throw new EffectError('no_effect', `the proxy cannot write to its store (${code})`);
