@@ -9,6 +9,9 @@ import { realPath } from '../discovery/known-swarms';
 import { type Session } from '../session';
 import { stateFolder } from '../state-folder';
 
+/** A refused call is sent again only within `receipt_ms`, and many rate limits ask for a pause of a minute. */
+const HTTP_RECEIPT_MS = 5 * 60_000;
+
 /** Returns the first argument that is the path of `folder` or of a directory above it. */
 export function argumentAbove(args: readonly string[], folder: string, home = '~'): string | undefined {
   const paths = args.map((each) => each.replace(/^--?[\w-]+=/, '').replace(/^~(?=\/|$)/, () => home));
@@ -63,10 +66,13 @@ export class ProxyHome {
   }
 
   /** Creates one policy at a time, so that concurrent calls announce it once. */
-  async ensurePolicy(tickets: SwarmTickets, kind: string, timeoutMs: number): Promise<void> {
+  async ensurePolicy(tickets: SwarmTickets, kind: string, timeoutMs: number, isHttp: boolean): Promise<void> {
     const folder = this.localFolder;
     if (folder === undefined || !existsSync(join(folder, 'addresses.json'))) return;
-    const created = this.creating.then(() => ensureLocalPolicy(readLocalSwarm(folder), tickets, kind, { timeoutMs }));
+    const terms = isHttp ? { receipt_ms: HTTP_RECEIPT_MS } : {};
+    const created = this.creating.then(() =>
+      ensureLocalPolicy(readLocalSwarm(folder), tickets, kind, { timeoutMs }, terms),
+    );
     this.creating = created.catch(() => undefined);
     const message = await created;
     if (message !== undefined) this.log(message);

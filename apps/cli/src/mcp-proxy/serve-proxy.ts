@@ -48,7 +48,7 @@ export async function serveProxy(
       waitMs: flags.wait,
       onRoot: (path) => home.warnIfExposed([path]),
       openStore: () => database?.open(secret()) ?? DirectoryStore.open(folder ?? home.storeFolder, secret()),
-      ensurePolicy: (tickets, kind) => home.ensurePolicy(tickets, kind, timeoutMs),
+      ensurePolicy: (tickets, kind) => home.ensurePolicy(tickets, kind, timeoutMs, http !== undefined),
       howToVote: (id) =>
         [`run \`${home.voteCommand(id, swarmOptions())}\``, linkOf(id)].filter(Boolean).join(', or open '),
       command: commandOf,

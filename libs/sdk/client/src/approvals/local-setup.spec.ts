@@ -28,9 +28,10 @@ it('ensureLocalPolicy creates a policy for a new ticket kind, and never replaces
   const swarm = { folder, genesis: genesisToJson(HISTORY.genesis), servers: [] };
   expect(await ensureLocalPolicy(swarm, payer.tickets, 'deploy')).toBeUndefined();
   writeFileSync(join(folder, 'operator.json'), '');
-  for (const kind of ['pay', 'payments', 'deploy']) await ensureLocalPolicy(swarm, payer.tickets, kind);
+  for (const kind of ['pay', 'payments', 'deploy'])
+    await ensureLocalPolicy(swarm, payer.tickets, kind, {}, { receipt_ms: 300_000 });
   expect(await payer.tickets.policies()).toMatchObject([
-    { name: 'deploy', rule: 1, requesters: [payer.tickets.id], approvers: [{ name: 'user' }] },
+    { name: 'deploy', rule: 1, receipt_ms: 300_000, requesters: [payer.tickets.id], approvers: [{ name: 'user' }] },
     { name: 'payments', version: 1 },
   ]);
 });

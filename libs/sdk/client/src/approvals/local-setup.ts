@@ -33,6 +33,7 @@ export async function ensureLocalPolicy(
   tickets: SwarmTickets,
   kind: string,
   options: CallOptions = {},
+  terms: { readonly receipt_ms?: number } = {},
 ): Promise<string | undefined> {
   const scheme = schemeOf(genesis);
   const approverFile = userKeyFile(process.env, scheme);
@@ -46,7 +47,7 @@ export async function ensureLocalPolicy(
   const operator = await connect({ servers, genesis, keyFile });
   try {
     await operator.tickets.setPolicy(
-      { name: kind, kinds: [kind], ...parties, rule: 1, life_ms: LIFE_DAYS * DAY_MS },
+      { name: kind, kinds: [kind], ...parties, rule: 1, life_ms: LIFE_DAYS * DAY_MS, ...terms },
       options,
     );
   } finally {
