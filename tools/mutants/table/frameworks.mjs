@@ -62,7 +62,7 @@ export const FRAMEWORKS = [
     name: 'adapter-ignores-tool',
     section: '15',
     rule: 'With a default kind, another tool cannot use the approval.',
-    patches: [patch(GATE, 'toolIdentity(tool, entry)', 'undefined')],
+    patches: [patch(GATE, 'toolIdentity(tool, entry, options.purpose)', 'undefined')],
     killers: [
       test(LOOKUP, 'keeps another tool of the same name from the approval, unless it takes the name as its `kind`'),
     ],

@@ -209,12 +209,63 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-from-array-method',
     section: '15',
     rule: 'Accidental arguments are refused.',
-    patches: [patch('client/approvals/describe-call', 'args.length > parameters', 'false')],
+    patches: [patch('client/approvals/accidental-arguments', 'args.length > fn.length', 'false')],
     killers: [
       test(
         'client/approvals/require-approval',
         'refuses the index and the array of an array method, unless the function declares them',
       ),
+    ],
+  },
+  {
+    name: 'action-ignores-fixed-purpose',
+    section: '15',
+    rule: 'Functions that differ only in their fixed purpose share no approval.',
+    patches: [patch('client/approvals/function-identity', "typeof purpose === 'string'", 'false')],
+    killers: [
+      test(
+        'client/approvals/require-approval',
+        'does not use the approval of a function with the same code and another fixed purpose',
+      ),
+    ],
+  },
+  {
+    name: 'action-repeats-array-call',
+    section: '15',
+    rule: 'A call that ran from an array method does not run again after its correction.',
+    patches: [patch('client/approvals/describe-call', 'checkNotRunByAccident(fn, ticket)', 'ticket')],
+    killers: [
+      test(
+        'client/approvals/require-approval',
+        'does not run a corrected call that version 0.3.0 ran from an array method',
+      ),
+    ],
+  },
+  {
+    name: 'action-ignores-added-parameter',
+    section: '15',
+    rule: 'An additional positional argument does not hide an unsure action.',
+    patches: [patch('client/approvals/accidental-arguments', 'Object.fromEntries(list.entries())', 'list')],
+    killers: [
+      test('client/approvals/require-approval', 'does not retry an unsure call that has gained a positional argument'),
+    ],
+  },
+  {
+    name: 'thread-depends-on-context',
+    section: '15',
+    rule: 'A thread that resumes without its context keeps its tickets.',
+    patches: [patch('client/frameworks/langchain-calls', '{ thread_id: thread } : fields', 'fields : fields')],
+    killers: [
+      test('client/frameworks/conversation', 'stays the same when a LangGraph thread resumes without its context'),
+    ],
+  },
+  {
+    name: 'run-depends-on-context',
+    section: '15',
+    rule: 'A run that resumes with another context keeps its tickets.',
+    patches: [patch('client/frameworks/openai-agents-calls', 'record ? record.conversation : ', '')],
+    killers: [
+      test('client/frameworks/conversation', 'stays the same when a run of OpenAI Agents resumes with another context'),
     ],
   },
 ];

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import contextlib
+from collections.abc import Iterator, Mapping
+from contextvars import ContextVar
 from typing import Any, NamedTuple
 
 from ..state.errors import StateError
@@ -18,6 +20,22 @@ from .equal_tickets import equal_tickets
 from .ticket_states import has_run, is_unfinished, is_unused, still_running, ticket_error
 
 INTERRUPTED = {"outcome": "unsure", "reason": "the effect was interrupted"}
+
+_enclosing: ContextVar[tuple[tuple[str, str], ...]] = ContextVar("concordat_enclosing", default=())
+
+
+@contextlib.contextmanager
+def inside_action(kind: str, key: str) -> Iterator[None]:
+    """Keeps the calls that an effect makes from waiting for it as an equal action. Neither could otherwise end."""
+    token = _enclosing.set((*_enclosing.get(), (kind, key)))
+    try:
+        yield
+    finally:
+        _enclosing.reset(token)
+
+
+def _is_enclosing(ticket: Ticket) -> bool:
+    return ticket["state"] == "started" and (ticket["kind"], ticket["key"]) in _enclosing.get()
 
 
 class EarlierRuns(NamedTuple):
@@ -60,7 +78,7 @@ class EarlierRuns(NamedTuple):
             # With keys of their own, users declare that equal calls are different actions.
             blocks = is_unfinished(ticket) and (call.keyed_by != "user" or ticket["key"] == call.default_key)
             if ticket["key"] != key:
-                checked.append(self.require_ended(ticket) if blocks else ticket)
+                checked.append(self.require_ended(ticket) if blocks and not _is_enclosing(ticket) else ticket)
         return [ticket for ticket in checked if not is_unused(ticket)]
 
     def require_ended(self, ticket: Ticket) -> Ticket:

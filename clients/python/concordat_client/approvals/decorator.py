@@ -9,6 +9,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
 
 from ..actions.action_call import Caller
+from ..actions.earlier_runs import inside_action
 from ..aio.call import AsyncCall
 from ..pools import SETUP
 from ..steps import Steps, run_blocking
@@ -19,7 +20,7 @@ from .approval_swarm import ApprovalSwarm
 from .function_identity import function_caller
 from .invocation import Invocation
 from .local_swarm import notify
-from .options import ApprovalOptions, check_options, context_names
+from .options import ApprovalOptions, check_options, context_names, fixed_purpose
 from .recent_calls import check_same_callee
 
 if TYPE_CHECKING:
@@ -96,16 +97,20 @@ def _protect(function: Function, options: ApprovalOptions, known: Caller | None 
     for name in context_names(options):
         if name not in inspect.signature(function).parameters:
             raise TypeError(f"context: the function has no parameter named {name}")
-    caller = None if options.get("kind") else known or function_caller(f"function {kind}", function)
+    purpose = fixed_purpose(options)
+    caller = None if options.get("kind") else known or function_caller(f"function {kind}", function, purpose)
 
     def entry(steps_of: Callable[[Invocation, ApprovalOptions, Function], Steps[object]]) -> Any:
         def blocking(*args: Any, **kwargs: Any) -> object:
-            return run_blocking(steps_of(Invocation(function, kind, options, args, kwargs, caller), options, function))
+            call = Invocation(function, kind, options, args, kwargs, caller)
+            with inside_action(kind, call.action.key):
+                return run_blocking(steps_of(call, options, function))
 
         async def awaited(*args: Any, **kwargs: Any) -> object:
             call = Invocation(function, kind, options, args, kwargs, caller)
-            running = AsyncCall(SETUP)
-            return await running.run(steps_of(call, options, bridged(running, function)))
+            with inside_action(kind, call.action.key):
+                running = AsyncCall(SETUP)
+                return await running.run(steps_of(call, options, bridged(running, function)))
 
         return awaited if is_async(function) else blocking
 

@@ -69,6 +69,12 @@ def without_transaction(store: object) -> Any:
     return getattr(store, "without_transaction", None) or store
 
 
+def fixed_purpose(options: ApprovalOptions) -> str:
+    """Returns the purpose if it is the same for all calls. The products of a factory may differ in nothing else."""
+    purpose = options.get("purpose")
+    return purpose if isinstance(purpose, str) else ""
+
+
 def context_names(options: ApprovalOptions) -> Sequence[str]:
     names = options.get("context") or ()
     return [names] if isinstance(names, str) else names

@@ -16,7 +16,8 @@ UUID = re.compile(r"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}", re.I)
 PER_REQUEST = "x?((request|req|trace|span|correlation|run)id|traceparent|now|timestamp|startedat|deadline|attempt)"
 CREDENTIAL = ".*(token|secret|password|apikey|authorization|cookie|jwt)"
 USER = "user(id|name)?|(thread|chat|conversation)id"
-TENANT = "tenant(id)?"
+TENANT = "(tenant|customer|account|org|organi[sz]ation|workspace)(id)?|(user)?email"
+LOGIN = "session|auth"
 IDENTIFIER = ".*(id|name|email|user|tenant|account|customer)"
 DEPTH_MAX = 8
 
@@ -65,6 +66,16 @@ def _ids_in(context: dict[str, Any], pattern: str) -> dict[str, str]:
     return {name: str(each) for name, each in ids.items() if isinstance(each, (str, int, uuid.UUID)) and each != ""}
 
 
+def _owner_of(context: dict[str, Any]) -> dict[str, str]:
+    """Returns the ids of the user and the tenant. A cache of model responses gives several users the same random id."""
+    places = {"": context, **{f"{name}.": _fields_of(each) for name, each in context.items() if _matches(LOGIN, name)}}
+    return {
+        prefix + name: each
+        for prefix, fields in places.items()
+        for name, each in _ids_in(fields, f"{USER}|{TENANT}").items()
+    }
+
+
 def _message_id(call_id: str, graph: dict[str, Any]) -> Any:
     """Returns the id of the model's message, which survives a fork and `update_state`, or None."""
     with contextlib.suppress(KeyError, TypeError):  # The graph has no list named `messages`.
@@ -83,8 +94,9 @@ def conversation_of(call_id: str, graph: dict[str, Any], injected: dict[str, Any
     context = {**own, **_fields_of(getattr(graph.get("__pregel_runtime"), "context", None)), **injected}
     data: object
     if is_random_id(call_id):
-        # A cache of model responses gives several users the same random id.
-        data = _ids_in(context, f"{USER}|{TENANT}")
+        # A program may resume a saved thread with another context, or without one.
+        is_saved = graph.get("__pregel_checkpointer") and "thread_id" in own
+        data = _owner_of({"thread_id": own["thread_id"]} if is_saved else context)
     elif execution := graph.get("checkpoint_ns"):
         data = [str(own["thread_id"]), _message_id(call_id, graph) or execution] if "thread_id" in own else execution
     else:

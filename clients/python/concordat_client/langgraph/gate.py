@@ -9,7 +9,7 @@ from ..actions.action_call import ActionCall, Caller
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.function_identity import function_caller
 from ..approvals.invocation import Invocation
-from ..approvals.options import ApprovalOptions, check_options
+from ..approvals.options import ApprovalOptions, check_options, fixed_purpose
 from ..steps import Steps
 from ..tickets.answers import Ticket
 from ..tickets.arguments import action_digest
@@ -31,9 +31,8 @@ class ToolGate:
             raise TypeError("context: a tool's ticket already omits the arguments that LangGraph injects")
         check_options(self.kind, options)
         function = getattr(tool, "func", None) or getattr(tool, "coroutine", None) or tool._run
-        self.identity = (
-            None if options.get("kind") else function_caller(f"tool {tool.name}", function, tool.description)
-        )
+        description = tool.description + fixed_purpose(options)
+        self.identity = None if options.get("kind") else function_caller(f"tool {tool.name}", function, description)
 
     def describe(self, arguments: dict[str, Any]) -> ActionCall:
         return Invocation(_any_arguments, self.kind, self.options, (), arguments).action

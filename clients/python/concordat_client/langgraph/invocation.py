@@ -14,6 +14,7 @@ from langchain_core.runnables import ensure_config
 from langchain_core.tools import BaseTool
 
 from .. import StateError
+from ..actions.earlier_runs import inside_action
 from ..aio.call import AsyncCall
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.local_swarm import notify
@@ -63,7 +64,7 @@ class Invocation:
         """Returns the tool's output or an error message for the model, or interrupts the graph."""
 
         def effect() -> dict[str, Any]:
-            with _during_effect():
+            with _during_effect(), inside_action(self._gate.kind, self._waiting["key"]):
                 return self._keep(run_tool(self._input.bound_tool()))
 
         with self._siblings.tracking():
@@ -80,7 +81,7 @@ class Invocation:
         """The awaitable form of `run`."""
 
         async def effect() -> dict[str, Any]:
-            with _during_effect():
+            with _during_effect(), inside_action(self._gate.kind, self._waiting["key"]):
                 return self._keep(await run_tool(self._input.bound_tool()))
 
         with self._siblings.tracking():

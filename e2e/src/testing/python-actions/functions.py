@@ -57,6 +57,31 @@ class Functions(Scene):
             self.assert_fails("STILL_WAITING", self.protect(**options), 1)
             self.assertEqual(self.printed.getvalue().count("only the first one runs"), count)
 
+    def test_an_approval_does_not_cover_the_same_code_with_another_fixed_purpose(self):
+        def handler(purpose):
+            def act():
+                return purpose
+
+            act.__name__ = self.kind
+            return require_approval(act, **{**self.options, "kind": None}, purpose=purpose)
+
+        self.assert_fails("STILL_WAITING", handler("archive"))
+        self.approve()
+        self.assert_fails("KEY_REUSED", handler("erase"))
+        self.assertEqual(handler("archive").with_options(purpose="second attempt")(), "archive")
+
+    def test_a_function_that_calls_itself_with_an_additional_field_does_not_wait_for_its_own_ticket(self):
+        @require_approval(**self.options)
+        def deploy(**target):
+            return target.get("region") or deploy(**target, region="eu")
+
+        @require_approval(**self.options)
+        async def async_deploy(**target):
+            return target.get("region") or await async_deploy(**target, region="us")
+
+        self.policy(rule=0)
+        self.assertEqual([deploy(service="a"), asyncio.run(async_deploy(service="b"))], ["eu", "us"])
+
     def test_a_higher_cost_needs_a_new_approval(self):
         self.assert_fails("STILL_WAITING", self.protect(cost=1), 1)
         self.approve()

@@ -119,6 +119,27 @@ class Tools(Scene):
             self.approve()
             self.assertEqual(reply(resume(None, thread(name))), "new")
 
+    def test_a_node_that_resumes_without_its_context_does_not_repeat_a_finished_call(self):
+        pay = self.protect(lambda invoice: self.ran.append(invoice))
+
+        def node(_):
+            for invoice in 1, 2:
+                pay.invoke(self.call(RANDOM_ID, invoice=invoice))
+
+        graph = graph_of(node, InMemorySaver())
+        graph.invoke({"messages": []}, thread("a", user_id="ann"))
+        for _ in range(2):
+            self.approve()
+            graph.invoke(None, thread("a"))
+        self.assert_states("done", "done")
+
+    def test_customers_and_logins_with_the_same_cached_call_id_get_their_own_tickets(self):
+        self.policy(rule=0)
+        for name in "ann", "bob", "ann":
+            for fields in {"customer_id": name}, {"session": {"user": {"id": name}}}:
+                self.export().invoke(self.call(RANDOM_ID), {"configurable": fields})
+        self.assertEqual(len(self.ran), 4)
+
     def test_deliberate_repeats_in_a_node_run_once_each_although_the_node_is_replayed(self):
         switch = self.protect(lambda value: self.ran.append(value), repeat=True)
 

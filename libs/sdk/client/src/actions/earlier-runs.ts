@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Ticket } from '@concordat/shared-state';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
@@ -15,6 +16,15 @@ import { hasRun, isUnfinished, isUnused } from './ticket-states';
 type RunRecord = StoredOutcome | 'begun' | 'running' | undefined;
 
 export const INTERRUPTED: TicketEnd = { outcome: 'unsure', reason: 'the effect was interrupted' };
+
+const enclosing = new AsyncLocalStorage<readonly Ticket[]>();
+
+/** Runs an effect whose own calls do not wait for its ticket as an equal action. Neither could otherwise end. */
+export const insideTicket = <T>(ticket: Ticket, effect: () => T): T =>
+  enclosing.run([...(enclosing.getStore() ?? []), ticket], effect);
+
+const isEnclosing = ({ id, key, state }: Ticket): boolean =>
+  state === 'started' && (enclosing.getStore() ?? []).some((each) => each.id === id && each.key === key);
 
 export function stillRunning(ticket: Ticket): StateError {
   const message = `another call is still running this action under ticket ${ticket.id}: repeat this call later, and do not settle the ticket`;
@@ -67,7 +77,8 @@ export class EarlierRuns {
     for (const ticket of await equalTickets(tickets, call, options, withLatest)) {
       // With keys of their own, users declare that equal calls are different actions.
       const blocks = isUnfinished(ticket) && (call.keyedBy !== 'user' || ticket.key === defaultKey(call.request));
-      if (ticket.key !== key) checked.push(blocks ? await this.requireEnded(ticket, options) : ticket);
+      if (ticket.key !== key)
+        checked.push(blocks && !isEnclosing(ticket) ? await this.requireEnded(ticket, options) : ticket);
     }
     return checked.filter((ticket) => !isUnused(ticket));
   }

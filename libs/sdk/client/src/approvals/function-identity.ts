@@ -23,9 +23,12 @@ export function callingPath(entry: (...args: never[]) => unknown): string {
 export const callingFile = (entry: (...args: never[]) => unknown): string =>
   /([^/\\?]*)(\?.*)?$/.exec(callingPath(entry))?.[1] ?? '';
 
-/** Identifies a function whose kind is only its name. Line endings and indentation do not count. */
-export function functionCaller(name: string, source: string, file: string): Caller {
-  const text = JSON.stringify([file, source.replace(/\r?\n[ \t]*/g, '\n')]);
+/**
+ * Identifies a function whose kind is only its name. Line endings and indentation do not count. A fixed purpose does,
+ * because the products of a factory may differ in nothing else.
+ */
+export function functionCaller(name: string, source: string, file: string, purpose?: unknown): Caller {
+  const text = JSON.stringify([file, source.replace(/\r?\n[ \t]*/g, '\n'), typeof purpose === 'string' && purpose]);
   const id = createHash('sha256').update(text).digest('hex').slice(0, 16);
   return { label: `function ${name}${file && ` in ${file}`}`, id, others: 'blocked' };
 }

@@ -113,6 +113,41 @@ describe('a function wrapped by requireApproval', () => {
     expect(await Promise.all(['a'].map(place))).toEqual(['a 0/1']);
   });
 
+  it('refuses the index of `Array.from`, unless the function or its key can read it', async () => {
+    const greet = requireApproval<[string, number], string>((name: string) => name, base());
+    await expect(Promise.all(Array.from(['a'], greet))).rejects.toThrow('pass only the element');
+    expect(await greet.with({ key: (_, at) => `row-${at}` })('a', 0)).toBe('a');
+    expect(await requireApproval((name: string, times = 1) => name.repeat(Number(times)), base())('a', 2)).toBe('aa');
+  });
+
+  it('does not run a corrected call that version 0.3.0 ran from an array method', async () => {
+    await Promise.all([PAYMENT].map(requireApproval((_each: Payment, _at: number, _all: Payment[]) => 1, base())));
+    await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'KEY_REUSED', ticket: { state: 'done' } });
+    expect(await pay({ key: 'again' })(PAYMENT)).toBe('paid');
+  });
+
+  it('does not retry an unsure call that has gained a positional argument', async () => {
+    const lost = jest.fn((..._: unknown[]) => Promise.reject(new Error('timeout')));
+    for (const args of [[17], [17, 'EUR'], [PAYMENT], [PAYMENT, { currency: 'EUR' }]])
+      await expect(requireApproval(lost, base())(...args)).rejects.toMatchObject({ code: 'UNSURE' });
+    expect(lost.mock.calls).toEqual([[17], [PAYMENT]]);
+  });
+
+  it('does not use the approval of a function with the same code and another fixed purpose', async () => {
+    const handler = (purpose: string) =>
+      requireApproval({ pay: () => purpose }.pay, { ...base(), kind: undefined, key: 'factory', purpose });
+    await handler('archive').request();
+    await expect(handler('erase')()).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    expect(await handler('archive').with({ purpose: 'second attempt' })()).toBe('archive');
+  });
+
+  it('can call itself with an additional field, without waiting for its own ticket', async () => {
+    scene.policy({ rule: 0 });
+    const part = { ...PAYMENT, part: 1 };
+    effect.mockImplementationOnce(() => pay({ waitMs: 0 })(part));
+    expect(await pay()(PAYMENT)).toBe('paid');
+  });
+
   it('prints the voting instructions once per ticket', async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     for (const key of ['a', 'b', 'a'])

@@ -1,6 +1,7 @@
 import { isGeneratorFunction } from 'node:util/types';
 import type { Ticket } from '@concordat/shared-state';
-import type { ActionCall, ActionOptions } from '../actions/action-call';
+import type { ActionCall, ActionOptions, Caller } from '../actions/action-call';
+import { insideTicket } from '../actions/earlier-runs';
 import { approveAction, runAction } from '../actions/run-action';
 import { storeExecutor } from '../actions/store-executor';
 import { underAny } from '../swarm/waiting';
@@ -11,7 +12,7 @@ import type { TicketedResult } from '../tickets/with-ticket';
 import { ADAPTER_INTERNALS } from './adapter-internals';
 import { checkOptions, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
-import { checkIntended, describeCall } from './describe-call';
+import { describeCall } from './describe-call';
 import { callingFile, functionCaller } from './function-identity';
 import { checkSameCallee, notifyOnce } from './recent-calls';
 
@@ -79,20 +80,19 @@ const noKeyWarning = (kind: string): string =>
 function protect<Arguments extends unknown[], Result>(
   fn: (...args: Arguments) => Result | PromiseLike<Result>,
   options: Options<Arguments>,
-  file: string,
+  identity: Caller | undefined,
 ): ProtectedFunction<Arguments, Result> {
   const { kind = fn.name } = options;
   checkOptions(kind, options);
   const source = String(fn);
-  const caller = options.kind === undefined ? functionCaller(kind, source, file) : undefined;
+  const caller = options.kind === undefined ? identity : undefined;
 
   async function prepare<T>(
     receiver: unknown,
     args: Arguments,
     work: (prepared: PreparedCall<Arguments>) => Promise<T>,
   ): Promise<T> {
-    checkIntended(kind, fn.length, args);
-    const { call: described, copy } = describeCall(kind, options, args);
+    const { call: described, copy } = describeCall(kind, fn, options, args);
     const call = { ...described, caller, ...options[IDENTITY] };
     return withApprovalSwarm(options.swarm, (swarm) => {
       const { tickets } = swarm;
@@ -107,7 +107,7 @@ function protect<Arguments extends unknown[], Result>(
 
   const run = (receiver: unknown, args: Arguments): Promise<TicketedResult<Result>> =>
     prepare(receiver, args, async ({ tickets, call, copy, openStore, waiting }) => {
-      const effect = async (): Promise<Result> => fn.apply(receiver, copy());
+      const effect = async (ticket: Ticket): Promise<Result> => insideTicket(ticket, () => fn.apply(receiver, copy()));
       return runAction(tickets, call, storeExecutor(tickets, call.request, await openStore(), effect), waiting);
     });
 
@@ -127,7 +127,7 @@ function protect<Arguments extends unknown[], Result>(
     with(changed: RequireApprovalOptions<Arguments>): ProtectedFunction<Arguments, Result> {
       const defined = Object.entries(changed).filter(([, value]) => value !== undefined);
       const replaced = (changed.key !== undefined || changed.repeat === true) && { key: undefined, repeat: undefined };
-      return protect(fn, { ...options, ...replaced, ...Object.fromEntries(defined) }, file);
+      return protect(fn, { ...options, ...replaced, ...Object.fromEntries(defined) }, identity);
     },
   });
 }
@@ -157,7 +157,8 @@ export function requireApproval<Arguments extends unknown[], Result>(
 ): ProtectedFunction<Arguments, Result> {
   if (typeof fn !== 'function' || (isGeneratorFunction as (value: unknown) => boolean)(fn))
     throw new TypeError('the first argument must be a function that returns a value or a promise, and not a generator');
-  return protect(fn, options, options.kind === undefined ? callingFile(requireApproval) : '');
+  if (options.kind !== undefined) return protect(fn, options, undefined);
+  return protect(fn, options, functionCaller(fn.name, String(fn), callingFile(requireApproval), options.purpose));
 }
 
 Object.defineProperty(requireApproval, Symbol.for('concordat.internals'), { value: ADAPTER_INTERNALS });

@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -65,6 +66,14 @@ describe('the ticket of a tool call', () => {
       const { ticket } = await gateWith().run({ ...callIn(history), ...RESUMED }, effect);
       expect(ticket.purpose).toContain(`equal action: ticket ${first}`);
     }
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
+  it('runs once if it resumes first with another context, and then without one', async () => {
+    const call = { id: RANDOM_ID, input: PAYMENT };
+    const gate = gateWith({ kind: 'pay' });
+    await gate.waitingTicket({ ...call, conversation: 'ann' });
+    for (const conversation of ['manager', undefined]) await gate.run({ ...call, ...RESUMED, conversation }, effect);
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
@@ -138,7 +147,8 @@ describe('the ticket of a tool call', () => {
 
   it('pauses with its own ticket after an equal action has finished running', async () => {
     let paused: Promise<number | undefined> | undefined;
-    const { ticket } = await gateWith().run(callIn('a'), async () => {
+    // The other conversation calls during the effect, but not from inside it.
+    const meanwhile = AsyncResource.bind(async () => {
       await expect(gateWith().wait(callIn('b'), { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_WAITING' });
       const list = jest.spyOn(scene.payer.tickets, 'list');
       paused = gateWith(pausing).waitingTicket(callIn('b'));
@@ -147,6 +157,7 @@ describe('the ticket of a tool call', () => {
         () => list.mock.calls.filter(([filter]) => filter?.state === 'started').length > 1,
       );
     });
+    const { ticket } = await gateWith().run(callIn('a'), meanwhile);
     expect(await paused).toBeGreaterThan(ticket.id);
   });
 

@@ -134,9 +134,9 @@ export class CallLookup {
   private async findDefault(key: string): Promise<Found> {
     const { id, conversation, pause } = this.call;
     if (conversation === null) return { key, caller: undefined, ticket: await this.ticketOf(key) };
-    if (conversation === undefined && isRandomId(id)) return this.findShared(key);
     const ofPause = pause?.id ? await this.findOwn(key, pause.id) : undefined;
-    return ofPause?.ticket && callerIdOf(ofPause.ticket) ? ofPause : this.findOwn(key, conversation ?? '');
+    if (ofPause?.ticket && callerIdOf(ofPause.ticket)) return ofPause;
+    return conversation === undefined && isRandomId(id) ? this.findShared(key) : this.findOwn(key, conversation ?? '');
   }
 
   /** Finds the ticket of a key that names the same action in every conversation. */

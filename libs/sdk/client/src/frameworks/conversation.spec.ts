@@ -1,4 +1,8 @@
 import { conversationOf, isRandomId } from './conversation';
+import { conversationIn } from './langchain-calls';
+import { RunCall, type RunContext } from './openai-agents-calls';
+
+const RANDOM_ID = 'call_9fKq2LmX7tRb41Zc';
 
 class User {
   queries = Math.random();
@@ -31,6 +35,29 @@ describe('the conversation of a tool call', () => {
   ])('separates contexts with different %s', (_, first, second) =>
     expect(conversationOf('call_0', { context: first })).not.toBe(conversationOf('call_0', { context: second })),
   );
+
+  it('separates customers and logins to which a cache has given the same random id', () => {
+    const contexts = ['a', 'b'].flatMap((id) => [{ customerId: id }, { session: { user: new User(id) } }]);
+    expect(new Set(contexts.map((context) => conversationOf(RANDOM_ID, { context }))).size).toBe(4);
+  });
+
+  it('stays the same when a LangGraph thread resumes without its context', () => {
+    const inThread = (thread: string, context?: object) =>
+      conversationIn(RANDOM_ID, { context, configurable: { thread_id: thread, __pregel_checkpointer: {} } });
+    expect(inThread('a', { userId: 'ann' })).toBe(inThread('a'));
+    expect(inThread('a')).not.toBe(inThread('b'));
+  });
+
+  it('stays the same when a run of OpenAI Agents resumes with another context', () => {
+    const approvals = {};
+    const saved: RunContext = {
+      toJSON: () => ({ approvals }),
+      _mergeApprovals: (added) => void Object.assign(approvals, added),
+    };
+    const callWith = (context: object) => new RunCall({ ...saved, context }, RANDOM_ID, 'pay', {});
+    const { conversation } = callWith({ userId: 'ann' }).begin(undefined);
+    expect(callWith({ userId: 'ann', chatId: 1 }).origin(true).conversation).toBe(conversation);
+  });
 
   it("ignores request ids, a named user's credentials, the state of instances, cycles and the order of fields", () => {
     const context: Record<string, unknown> = { user: new User('a'), region: 1n, accessToken: 'old', request_id: 1 };

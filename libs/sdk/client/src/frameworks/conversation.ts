@@ -11,7 +11,8 @@ const PER_REQUEST =
   /^x?((request|req|trace|span|correlation|run)id|traceparent|now|timestamp|startedat|deadline|attempt)$/;
 const CREDENTIAL = /(token|secret|password|apikey|authorization|cookie|jwt)$/;
 const USER = /^(user(id|name)?|(thread|chat|conversation)id)$/;
-const TENANT = /^tenant(id)?$/;
+const TENANT = /^((tenant|customer|account|org|organi[sz]ation|workspace)(id)?|(user)?email)$/;
+const LOGINS = ['session', 'auth'];
 const IDENTIFIER = /(id|name|email|user|tenant|account|customer)$/;
 const DEPTH_MAX = 8;
 
@@ -100,8 +101,9 @@ export interface Surroundings {
 export function conversationOf(id: string | undefined, { context, turn, history }: Surroundings): string | undefined {
   if (isRandomId(id)) {
     // A cache of model responses gives several users the same random id.
-    const owner = [...idsIn(context, USER), ...idsIn(context, TENANT)];
-    return owner.length === 0 ? undefined : digestOf(Object.fromEntries(owner));
+    const places = [context, ...LOGINS.map((name) => read(fieldsOf(context), name))];
+    const owner = places.map((each) => [...idsIn(each, USER), ...idsIn(each, TENANT)]);
+    return owner.flat().length === 0 ? undefined : digestOf(owner.map((ids) => Object.fromEntries(ids)));
   }
   if (turn !== undefined) return digestOf(turn);
   const data = lastingPart(context) ?? null;

@@ -50,7 +50,8 @@ export function conversationIn(
   const own = Object.entries(configurable).filter(([name]) => !/^(__|checkpoint_)/.test(name));
   const fields = { ...Object.fromEntries(own), ...(context !== undefined && { context }), ...fieldsOf(context) };
   return conversationOf(id, {
-    context: fields,
+    // A program may resume a saved thread with another context, or without one.
+    context: configurable.__pregel_checkpointer && thread !== undefined ? { thread_id: thread } : fields,
     turn: execution ? digestOf(thread === undefined ? execution : [thread, message?.['id'] ?? execution]) : undefined,
     history: () => messages.map((each) => [each['content'], each['tool_calls']]),
   });

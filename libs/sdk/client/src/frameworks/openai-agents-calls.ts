@@ -11,7 +11,10 @@ export interface RunContext {
 }
 
 interface CallRecord {
+  /** Makes the record unique, because the SDK drops duplicates. */
   readonly turn: string;
+  /** Fixed when the model makes the call, because the context can change during a pause. */
+  readonly conversation: string | undefined;
   readonly tool: string | undefined;
   readonly hasEnded?: true;
 }
@@ -46,7 +49,8 @@ export class RunCall {
   begin(tool: string | undefined): Origin {
     const known = this.record();
     if (known !== undefined && !known.hasEnded) return this.origin(true);
-    this.save({ turn: randomUUID(), tool });
+    const turn = randomUUID();
+    this.save({ turn, tool, conversation: conversationOf(this.id, { context: this.run?.context, turn }) });
     return this.origin(false);
   }
 
@@ -54,7 +58,7 @@ export class RunCall {
     const record = this.record();
     const pause = { tool: record?.tool, ownsUnmarked: record === undefined, mayHaveChanged: record === undefined };
     return {
-      conversation: conversationOf(this.id, { context: this.run?.context, turn: record?.turn }),
+      conversation: record ? record.conversation : conversationOf(this.id, { context: this.run?.context }),
       pause: isResumed ? pause : undefined,
     };
   }

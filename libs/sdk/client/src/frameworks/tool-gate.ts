@@ -86,7 +86,7 @@ export class ToolGate implements ProtectedTool {
     this.options = { ...rest, kind };
     // Report invalid options now, and not at the model's first call.
     requireApproval<[unknown], undefined>(() => undefined, this.options);
-    this.identity = options.kind === undefined && entry ? toolIdentity(tool, entry) : undefined;
+    this.identity = options.kind === undefined && entry ? toolIdentity(tool, entry, options.purpose) : undefined;
   }
 
   /** Requests the call's ticket, and returns its id if the run should pause. A refusal is left for `run` to report. */

@@ -22,7 +22,7 @@ function sourceOf(path: string): string {
 }
 
 /** The frameworks hide a tool's function in a closure, so the text of the file that calls `entry` counts in its place. */
-export function toolIdentity(tool: object, entry: (...args: never[]) => unknown): ToolIdentity {
+export function toolIdentity(tool: object, entry: (...args: never[]) => unknown, purpose: unknown): ToolIdentity {
   const path = internals.callingPath(entry).replace(/\?.*/, '');
   const source = fileDigests.get(path) ?? digestOf(sourceOf(path));
   fileDigests.set(path, source);
@@ -30,6 +30,12 @@ export function toolIdentity(tool: object, entry: (...args: never[]) => unknown)
   const file = basename(path);
   return {
     label: `tool ${String(name)}${file && ` in ${file}`}`,
-    digest: digestOf([file, source, description, String(func ?? call ?? invoke)]),
+    digest: digestOf([
+      file,
+      source,
+      description,
+      String(func ?? call ?? invoke),
+      typeof purpose === 'string' && purpose,
+    ]),
   };
 }

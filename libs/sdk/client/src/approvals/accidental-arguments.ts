@@ -1,0 +1,55 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Ticket } from '@concordat/shared-state';
+import { StateError } from '../state/state-error';
+
+// An array method passes an index to its callback. As part of an action, the index would let a retry with another array
+// run the action again.
+
+type AnyFunction = (...args: never) => unknown;
+
+/** Matches the start of a function that has one parameter. `length` does not count optional and rest parameters. */
+const ONE_PARAMETER = /^[\s\w$]*\(\s*([\w$]+|\{[^{}()]*\})\s*\)|^(async\s+)?[\w$]+\s*=>/;
+
+/** Returns true if the arguments end with an element, its index and its array, as those of a callback of `map` do. */
+function isFromArrayMethod(args: readonly unknown[]): boolean {
+  const [element, index, array] = args.slice(-3);
+  return (
+    Array.isArray(array) && typeof index === 'number' && index in array && isDeepStrictEqual(array[index], element)
+  );
+}
+
+const hasUndeclaredArray = (fn: AnyFunction, args: readonly unknown[]): boolean =>
+  args.length > fn.length && isFromArrayMethod(args);
+
+/** Returns true for an element and an index that the function cannot read, as `Array.from` passes them. */
+const hasUnreadIndex = (fn: AnyFunction, args: readonly unknown[]): boolean =>
+  args.length === 2 && Number.isInteger(args[1]) && ONE_PARAMETER.test(String(fn)) && !/\barguments\b/.test(String(fn));
+
+/** Throws a TypeError for arguments from an array method. An index alone may be meant for the option `key`. */
+export function checkIntended(kind: string, fn: AnyFunction, args: readonly unknown[], isDefaultKey: boolean): void {
+  if (hasUndeclaredArray(fn, args) || (isDefaultKey && hasUnreadIndex(fn, args)))
+    throw new TypeError(
+      `${kind} received an index from an array method, so a retry would not be recognised: ` +
+        'pass only the element, as in items.map((item) => protectedFunction(item))',
+    );
+}
+
+/**
+ * Returns a ticket's arguments by position, so that an additional parameter is an additional field. Version 0.3.0
+ * accepted calls from array methods, and their tickets count as equal to the corrected call.
+ */
+export function intendedArguments(args: unknown): unknown {
+  const list: unknown[] = Array.isArray(args) ? args : [args];
+  return list.length === 3 && isFromArrayMethod(list) ? { 0: list[0] } : Object.fromEntries(list.entries());
+}
+
+/** Throws `KEY_REUSED` if version 0.3.0 ran an equal action from an array method. The corrected call is its retry. */
+export function checkNotRunByAccident(fn: AnyFunction, ticket: Ticket): void {
+  const args: unknown = JSON.parse(ticket.arguments ?? 'null');
+  if (Array.isArray(args) && (hasUndeclaredArray(fn, args) || hasUnreadIndex(fn, args)))
+    throw new StateError(
+      'KEY_REUSED',
+      `an array method has made this call before, and its ticket ${ticket.id} is ${ticket.state}. This call did not run: to run it again, set the option \`key\``,
+      { ticket },
+    );
+}
