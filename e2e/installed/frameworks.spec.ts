@@ -285,6 +285,16 @@ describe('agent frameworks with a running swarm', () => {
           });
       });
 
+    if (name.startsWith('LangGraph'))
+      it('ends a node after one rejection if two of its calls have the same key and different inputs', async () => {
+        const turns = [[1, 2].map((cents) => ({ invoice: 17, cents }))];
+        const script = await scripted([], { isKeyed: true, turns });
+        await agent.step(script, 'start');
+        await vote(script, 17, false);
+        expect((await agent.step(script, 'resume', 0)).told).toHaveLength(2);
+        expect(await states(script)).toEqual(['refused']);
+      });
+
     // In these graphs, the tool returns a Command for invoice 300.
     if (name.startsWith('LangGraph'))
       it('runs the approved tool calls while a parallel call still awaits approval, and does not repeat them on resume', async () => {

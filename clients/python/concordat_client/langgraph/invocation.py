@@ -15,9 +15,11 @@ from langchain_core.tools import BaseTool
 
 from .. import StateError
 from ..actions.earlier_runs import inside_action
+from ..actions.ticket_states import ticket_error
 from ..aio.call import AsyncCall
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.local_swarm import notify
+from ..encoding import sha256
 from ..pools import SETUP
 from ..scope import interruptible
 from ..steps import Steps, Switch, run_blocking
@@ -28,7 +30,7 @@ from .conversation import conversation_of
 from .gate import ToolGate
 from .pauses import WaitingCall, async_paused_calls, paused_calls
 from .results import from_stored, to_stored
-from .siblings import SiblingCalls, count_call
+from .siblings import SiblingCalls, count_call, ended_calls
 from .tool_input import ToolInput
 
 # True during an effect. A protected tool that the effect calls must not pause, because the effect cannot resume.
@@ -58,6 +60,8 @@ class Invocation:
         node = graph.get("__pregel_scratchpad")
         self._pauses = bool(pause and node and graph.get("__pregel_checkpointer") and not _in_effect.get())
         self._siblings = SiblingCalls.of(node or object())
+        self._ended = ended_calls(graph["__pregel_read"]) if self._pauses else {}
+        self._digest = sha256(json.dumps([self._name, self._id, self._input.sent], sort_keys=True).encode()).hex()
         self._output: Any = None
 
     def run(self, run_tool: Callable[[Any], Any]) -> Any:
@@ -106,6 +110,10 @@ class Invocation:
         return f"{execution}#{before}" if before else execution
 
     def _steps(self, paused: list[WaitingCall], effect: Callable[[], object]) -> Steps[TicketedResult]:
+        if paused and (error := paused[0].get("ended", {}).get(self._digest)):
+            raise ticket_error(error[0], error[1], None)
+        # The node itself may retry a call.
+        self._ended.pop(self._digest, None)
         swarm = ApprovalSwarm(self._gate.options)
         if not self._id:
             swarm.warn_of_default_key(
@@ -122,6 +130,7 @@ class Invocation:
             "key": action.key,
             "keyed_by": action.keyed_by,
             "caller": action.caller and action.caller._asdict(),
+            "ended": self._ended,
             "owns_unmarked": call.resumes_released_pause,
         }
         return (yield from swarm.run(action, effect, waits_for_votes=not self._pauses))
@@ -149,4 +158,6 @@ class Invocation:
         # By default, an exception ends the graph. That is right for the tool's own exception, but not for a rejection.
         if self._tool_call_id is None or (error.code == "UNSURE" and error.__cause__ is not None):
             raise error
+        if error.code in ("REJECTED", "NO_EFFECT", "KEY_REUSED"):
+            self._ended[self._digest] = [error.code, error.message]
         return ToolMessage(str(error), status="error", name=self._name, tool_call_id=self._tool_call_id)

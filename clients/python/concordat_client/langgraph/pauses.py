@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from typing import Any
 
 # An entry of the interrupt's list `concordat`. It has `id`, `input`, `tool` and `ticket`, and after version 0.3.0 also
-# `key`, `keyed_by`, `caller` and `owns_unmarked`.
+# `key`, `keyed_by`, `caller`, `ended` and `owns_unmarked`.
 WaitingCall = dict[str, Any]
 
 

@@ -19,6 +19,16 @@ from langgraph.types import interrupt
 _lock = threading.Lock()
 _by_node: weakref.WeakValueDictionary[int, SiblingCalls] = weakref.WeakValueDictionary()
 _counts: weakref.WeakKeyDictionary[object, collections.Counter[str]] = weakref.WeakKeyDictionary()
+_ended: weakref.WeakKeyDictionary[object, dict[str, list[str]]] = weakref.WeakKeyDictionary()
+
+
+def ended_calls(execution: object) -> dict[str, list[str]]:
+    """Returns the error codes and messages of a node's calls that ended without an effect, by a digest of the call.
+
+    A replay reports them again, because two calls that each requested a new ticket would pause in turns for ever.
+    """
+    with _lock:
+        return _ended.setdefault(execution, {})
 
 
 def count_call(execution: object, call: str) -> int:

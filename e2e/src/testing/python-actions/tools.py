@@ -6,6 +6,7 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Annotated
 
+from concordat_client import EffectError
 from concordat_client.langgraph import require_approval, wait_for_votes
 from langchain_core.messages import AIMessage
 from langchain_core.runnables import RunnableConfig
@@ -139,6 +140,21 @@ class Tools(Scene):
             for fields in {"customer_id": name}, {"session": {"user": {"id": name}}}:
                 self.export().invoke(self.call(RANDOM_ID), {"configurable": fields})
         self.assertEqual(len(self.ran), 4)
+
+    def test_a_replayed_node_requests_no_new_ticket_for_a_call_that_had_no_effect(self):
+        def closed(invoice: int):
+            raise EffectError("no_effect", "the bank is closed")
+
+        def node(_):
+            return {"messages": [self.protect(closed).invoke(self.call(invoice=each)) for each in range(3)]}
+
+        graph = graph_of(node, InMemorySaver())
+        graph.invoke({"messages": []}, thread("a"))
+        for _ in range(3):
+            self.approve()
+            result = graph.invoke(None, thread("a"))
+        self.assertEqual([each.content.count("NO_EFFECT") for each in result["messages"]], [1, 1, 1])
+        self.assert_states("no_effect", "no_effect", "no_effect")
 
     def test_deliberate_repeats_in_a_node_run_once_each_although_the_node_is_replayed(self):
         switch = self.protect(lambda value: self.ran.append(value), repeat=True)

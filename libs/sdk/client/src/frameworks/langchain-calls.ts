@@ -72,6 +72,7 @@ export async function pauseOf(tool: string, { configurable = {} }: CallConfig): 
   if (calls.length === 0) return undefined;
   return {
     tool: calls.find((call) => call.tool === tool)?.pause?.tool,
+    ended: calls[0]?.pause?.ended,
     ownsUnmarked: calls.every(({ pause }) => pause?.ownsUnmarked ?? true),
   };
 }

@@ -54,12 +54,20 @@ async function outputOf(tool: StructuredTool, ...[input, events, config]: CallAr
   }
 }
 
+function reply(tool: StructuredTool, toolCallId: string | undefined, output: StoredOutput): unknown {
+  const { content, artifact, status = 'success', command } = output;
+  const fields = { content, artifact, status, name: tool.name, tool_call_id: toolCallId };
+  const value = toolCallId && command === undefined ? new ToolMessage(fields) : content;
+  return hasArtifact(tool) ? [value, artifact] : value;
+}
+
 /** Runs the tool under its ticket, and returns the value for LangChain. */
 async function runCall(
   tool: StructuredTool,
   gate: ToolGate,
   call: ToolCall,
   [, events, config]: CallArguments,
+  onEnded?: (message: string) => void,
 ): Promise<unknown> {
   const toolCallId = config?.toolCall?.id;
   let output: unknown;
@@ -68,22 +76,18 @@ async function runCall(
     const [content, artifact] = hasArtifact(tool) && Array.isArray(output) ? (output as unknown[]) : [output];
     return toStored(content, artifact, call.id);
   }
-  function reply({ content, artifact, status = 'success', command }: StoredOutput): unknown {
-    const fields = { content, artifact, status, name: tool.name, tool_call_id: toolCallId };
-    const value = toolCallId && command === undefined ? new ToolMessage(fields) : content;
-    return hasArtifact(tool) ? [value, artifact] : value;
-  }
   try {
     const outcome = await gate.run(call, effect, config?.signal);
     if (!outcome.repeated) return output;
     // Without a tool call id, the result goes to a program, which expects the tool's own result type.
     const stored = outcome.result as StoredOutput | null;
-    return reply(toolCallId || stored?.command ? await fromStored(outcome, call.id) : (stored ?? {}));
+    return reply(tool, toolCallId, toolCallId || stored?.command ? await fromStored(outcome, call.id) : (stored ?? {}));
   } catch (thrown) {
     // Some agents end the run if a tool throws. That is right for the tool's own exception, but not for a rejection.
     if (!(thrown instanceof StateError) || !toolCallId || (thrown.code === 'UNSURE' && thrown.cause !== undefined))
       throw thrown;
-    return reply({ content: thrown.message, status: 'error' });
+    if (['REJECTED', 'NO_EFFECT', 'KEY_REUSED'].includes(thrown.code)) onEnded?.(thrown.message);
+    return reply(tool, toolCallId, { content: thrown.message, status: 'error' });
   }
 }
 
@@ -101,8 +105,32 @@ async function describeCall(
   };
 }
 
+/** Resolves with the call's output, or with undefined after it has added the call to the node's interrupt. */
+async function runOrJoin(
+  tool: StructuredTool,
+  gate: ToolGate,
+  call: ToolCall,
+  args: CallArguments,
+  { waiting, ended }: SiblingCalls<WaitingCall>,
+): Promise<{ readonly output: unknown } | undefined> {
+  const name = digestOf([tool.name, call.id, sentInput.getStore() ?? call.input]);
+  const onEnded = (message: string): void => void (ended[name] = message);
+  const error = call.pause?.ended?.[name];
+  if (error !== undefined) {
+    onEnded(error);
+    return { output: reply(tool, call.id, { content: error, status: 'error' }) };
+  }
+  // The node itself may retry a call.
+  Reflect.deleteProperty(ended, name);
+  const ticket = await gate.waitingTicket(call, args[2]?.signal);
+  if (ticket === undefined) return { output: await runCall(tool, gate, call, args, onEnded) };
+  const pause = { tool: call.pause?.tool ?? gate.identity?.digest, ownsUnmarked: call.pause?.ownsUnmarked ?? false };
+  waiting.push({ ...call, pause: { ...pause, ended }, tool: tool.name, ticket });
+  return undefined;
+}
+
 async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArguments): Promise<unknown> {
-  const [input, , { configurable = {}, toolCall, signal } = {}] = args;
+  const [input, , { configurable = {}, toolCall } = {}] = args;
   const node = configurable.__pregel_scratchpad;
   const siblings = (node && siblingsByNode.get(node)) ?? new SiblingCalls<WaitingCall>();
   if (node) siblingsByNode.set(node, siblings);
@@ -115,14 +143,7 @@ async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArgume
   if (!configurable.__pregel_checkpointer || !node || inEffect.getStore())
     return runCall(tool, gate, await described, args);
 
-  const attempt = described.then(async (call) => {
-    const ticket = await gate.waitingTicket(call, signal);
-    if (ticket === undefined) return { output: await runCall(tool, gate, call, args) };
-    const pause = { tool: call.pause?.tool ?? gate.identity?.digest, ownsUnmarked: call.pause?.ownsUnmarked ?? false };
-    siblings.waiting.push({ ...call, pause, tool: tool.name, ticket });
-    return undefined;
-  });
-  const finished = await siblings.track(attempt);
+  const finished = await siblings.track(described.then((call) => runOrJoin(tool, gate, call, args, siblings)));
   if (finished !== undefined) return finished.output;
   const { interrupt } = await import('@langchain/langgraph');
   await siblings.idle();

@@ -5,6 +5,11 @@
 export class SiblingCalls<Waiting> {
   /** The calls that wait for votes. */
   readonly waiting: Waiting[] = [];
+  /**
+   * The errors of the calls that ended without an effect. A replay reports them again, because two calls that each
+   * requested a new ticket would pause the node in turns for ever.
+   */
+  readonly ended: Record<string, string> = {};
   private readonly active = new Set<Promise<unknown>>();
   private readonly counts = new Map<string, number>();
 

@@ -10,6 +10,8 @@ export interface Pause {
   readonly mayHaveChanged?: boolean;
   /** A random id of the pause, which then identifies the call instead. */
   readonly id?: string | undefined;
+  /** The errors of the calls of a LangGraph node that had ended without an effect, by a digest of the call. */
+  readonly ended?: Readonly<Record<string, string>> | undefined;
 }
 
 /** One call of a tool. Its `id` stays the same when the framework resumes or replays the call. */
