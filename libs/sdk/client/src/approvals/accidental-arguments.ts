@@ -21,13 +21,17 @@ function isFromArrayMethod(args: readonly unknown[]): boolean {
 const hasUndeclaredArray = (fn: AnyFunction, args: readonly unknown[]): boolean =>
   args.length > fn.length && isFromArrayMethod(args);
 
+/** A larger number, such as the current time, is a deliberate way to make a call a new action. */
+const INDEX_MAX = 1_000_000;
+const isIndex = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < INDEX_MAX;
+
 /** Returns true for an element and an index that the function cannot read, as `Array.from` passes them. */
 const hasUnreadIndex = (fn: AnyFunction, args: readonly unknown[]): boolean =>
-  args.length === 2 && Number.isInteger(args[1]) && ONE_PARAMETER.test(String(fn)) && !/\barguments\b/.test(String(fn));
+  args.length === 2 && isIndex(args[1]) && ONE_PARAMETER.test(String(fn)) && !/\barguments\b/.test(String(fn));
 
-/** Throws a TypeError for arguments from an array method. An index alone may be meant for the option `key`. */
-export function checkIntended(kind: string, fn: AnyFunction, args: readonly unknown[], isDefaultKey: boolean): void {
-  if (hasUndeclaredArray(fn, args) || (isDefaultKey && hasUnreadIndex(fn, args)))
+/** Throws a TypeError for arguments from an array method. An index alone may be meant for an option. */
+export function checkIntended(kind: string, fn: AnyFunction, args: readonly unknown[], mayPassIndex: boolean): void {
+  if (hasUndeclaredArray(fn, args) || (!mayPassIndex && hasUnreadIndex(fn, args)))
     throw new TypeError(
       `${kind} received an index from an array method, so a retry would not be recognised: ` +
         'pass only the element, as in items.map((item) => protectedFunction(item))',

@@ -17,7 +17,8 @@ export function describeCall<Arguments extends unknown[]>(
   given: Arguments,
 ): { readonly call: ActionCall; readonly copy: () => Arguments } {
   const keyedBy = options.repeat === true ? 'call' : options.key === undefined ? 'default' : 'user';
-  checkIntended(kind, fn, given, keyedBy === 'default');
+  const readsSecond = Object.values(options).some((option) => typeof option === 'function' && option.length > 1);
+  checkIntended(kind, fn, given, keyedBy !== 'default' || readsSecond);
   const args = [...given];
   while (args.length > 0 && args.at(-1) === undefined) args.pop();
   const isSingle = args.length === 1 && isRecord(args[0]);
@@ -40,6 +41,6 @@ export function describeCall<Arguments extends unknown[]>(
     again: options.again,
   };
   const checkEarlier: ActionCall['checkEarlier'] =
-    keyedBy === 'default' ? (ticket) => checkNotRunByAccident(fn, ticket) : undefined;
+    keyedBy === 'default' && !readsSecond ? (ticket) => checkNotRunByAccident(fn, ticket) : undefined;
   return { call: { request, keyedBy, comparable: intendedArguments, checkEarlier }, copy };
 }

@@ -148,6 +148,12 @@ describe('a function wrapped by requireApproval', () => {
     expect(await pay()(PAYMENT)).toBe('paid');
   });
 
+  it('accepts a second number that is a time, or that an option reads', async () => {
+    const restart = requireApproval<[string, number], string>((name) => name, base());
+    expect(await restart('web', 1_800_000_000)).toBe('web');
+    expect(await restart.with({ cost: (_, cents) => cents })('db', 5)).toBe('db');
+  });
+
   it('prints the voting instructions once per ticket', async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     for (const key of ['a', 'b', 'a'])
