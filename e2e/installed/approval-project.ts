@@ -62,7 +62,8 @@ export class ApprovalProject {
     await this.ticket('vote', id, 'approve');
     expect(await restarted.ended).toContain('paid invoice 17');
     expect(restarted.child.exitCode).toBe(0);
-    expect(await this.start(command, file).ended).toContain('returns the stored result');
+    writeFileSync(this.folder.file(file), source.replace('paid invoice', 'paid twice'));
+    expect(await this.start(command, file).ended).toContain('paid invoice 17');
   }
 
   async remove(): Promise<void> {
