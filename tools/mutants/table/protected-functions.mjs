@@ -268,4 +268,16 @@ export const PROTECTED_FUNCTIONS = [
       test('client/frameworks/conversation', 'stays the same when a run of OpenAI Agents resumes with another context'),
     ],
   },
+  {
+    name: 'action-reads-stale-list',
+    section: '15',
+    rule: 'A call sees every equal action that started before it.',
+    patches: [patch('client/actions/shared-lists', 'reads.unsent.delete(name);', '')],
+    killers: [
+      test(
+        'client/actions/shared-lists',
+        'concurrent lists share one read, but never a read that was sent before they began',
+      ),
+    ],
+  },
 ];

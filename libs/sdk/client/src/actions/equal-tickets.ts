@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Ticket, TicketFilter } from '@concordat/shared-state';
+import type { Ticket } from '@concordat/shared-state';
 import { hasCode } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText, type SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketAction } from '../tickets/types';
 import type { ActionCall } from './action-call';
+import { listShared } from './shared-lists';
 import { isRejected, isUnfinished, isUnused } from './ticket-states';
 
 /** The number of a kind's latest tickets among which a call looks for equal actions that are not running. */
@@ -24,11 +25,6 @@ function extendsValue(wider: unknown, value: unknown): boolean {
   return Object.entries(value).every(([name, each]) => Object.hasOwn(wider, name) && extendsValue(wider[name], each));
 }
 
-async function listAll(tickets: SwarmTickets, filter: TicketFilter, options: CallOptions): Promise<Ticket[]> {
-  const { tickets: page, next } = await tickets.list(filter, options);
-  return [...page, ...(next === null ? [] : await listAll(tickets, { ...filter, before: next }, options))];
-}
-
 async function candidates(
   tickets: SwarmTickets,
   { request, keyedBy }: ActionCall,
@@ -39,15 +35,15 @@ async function candidates(
   if (keyedBy === 'user') {
     const [byDefault, unsure] = await Promise.all([
       tickets.find(kind, defaultKey(request), options),
-      withLatest ? listAll(tickets, { kind, state: 'unsure' }, options) : [],
+      withLatest ? listShared(tickets, { kind, state: 'unsure' }, options) : [],
     ]);
     return byDefault === null ? unsure : [...unsure, byDefault];
   }
   // The reads follow the order of the states, so a ticket that changes its state between them is not missed.
   return [
-    ...(await listAll(tickets, { kind, state: 'started' }, options)),
-    ...(await listAll(tickets, { kind, state: 'unsure' }, options)),
-    ...(withLatest ? (await tickets.list({ kind, limit: LATEST_MAX }, options)).tickets : []),
+    ...(await listShared(tickets, { kind, state: 'started' }, options)),
+    ...(await listShared(tickets, { kind, state: 'unsure' }, options)),
+    ...(withLatest ? await listShared(tickets, { kind, limit: LATEST_MAX }, options) : []),
   ];
 }
 
