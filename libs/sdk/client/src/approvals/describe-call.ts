@@ -17,7 +17,9 @@ export function describeCall<Arguments extends unknown[]>(
   given: Arguments,
 ): { readonly call: ActionCall; readonly copy: () => Arguments } {
   const keyedBy = options.repeat === true ? 'call' : options.key === undefined ? 'default' : 'user';
-  const readsSecond = Object.values(options).some((option) => typeof option === 'function' && option.length > 1);
+  const readsSecond = Object.values(options).some(
+    (option: unknown) => typeof option === 'function' && option.length > 1,
+  );
   checkIntended(kind, fn, given, keyedBy !== 'default' || readsSecond);
   const args = [...given];
   while (args.length > 0 && args.at(-1) === undefined) args.pop();
