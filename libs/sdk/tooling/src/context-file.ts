@@ -10,6 +10,14 @@ const CONTEXT_BYTES_MAX = 1024 * 1024;
 /** The name of the context file in an identity's directory. */
 export const CONTEXT_FILE = 'context.json';
 
+/** A member to which the client proves its key. */
+export interface ContextMember {
+  readonly nodeId: string;
+  readonly url: string;
+  /** A PEM file with the only certificate authorities that are trusted for `url`. */
+  readonly ca?: string | undefined;
+}
+
 /** The addresses and files with which commands reach one swarm. A context has the paths of secrets, not their values. */
 export interface SwarmContext {
   /** The id of the genesis. Commands reject the context if the genesis file is replaced by that of another swarm. */
@@ -17,6 +25,8 @@ export interface SwarmContext {
   readonly genesis: string;
   /** The members' URLs, in order of preference. Each of them receives the token. */
   readonly servers: readonly string[];
+  /** All members, in order of preference. They receive a proof of the access key, and never the token. */
+  readonly members?: readonly ContextMember[] | undefined;
   readonly orchestrator?: string | undefined;
   readonly memoryLogger?: string | undefined;
   /** A PEM file with the certificate authorities of the members and guards. */
@@ -24,6 +34,8 @@ export interface SwarmContext {
   readonly tokenFile?: string | undefined;
   /** The client's key file. */
   readonly key?: string | undefined;
+  /** The key file that proves access to `members`. Default: `key`. */
+  readonly accessKey?: string | undefined;
   readonly operatorKey?: string | undefined;
   /** The value of `--pin-epoch`. */
   readonly pinEpoch?: string | undefined;
@@ -42,13 +54,23 @@ export const CONTEXT_PATHS = [
   'ca',
   'tokenFile',
   'key',
+  'accessKey',
   'operatorKey',
   'nkey',
   'natsCa',
   'natsCert',
   'natsKey',
 ] as const;
-const FIELDS = ['swarmId', 'servers', 'orchestrator', 'memoryLogger', 'nats', 'pinEpoch', ...CONTEXT_PATHS] as const;
+const FIELDS = [
+  'swarmId',
+  'servers',
+  'members',
+  'orchestrator',
+  'memoryLogger',
+  'nats',
+  'pinEpoch',
+  ...CONTEXT_PATHS,
+] as const;
 
 const jsonName = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
@@ -58,14 +80,18 @@ function withPaths(context: SwarmContext, change: (path: string) => string): Swa
     const path = context[field];
     return path === undefined ? [] : [[field, change(path)] as const];
   });
-  return { ...context, ...Object.fromEntries(paths) };
+  const members = context.members?.map(({ ca, ...member }) => ({ ...member, ...(ca && { ca: change(ca) }) }));
+  return { ...context, ...Object.fromEntries(paths), ...(members && { members }) };
 }
 
 /** Returns the fields that are set, under their names in a context file. */
-export const contextToJson = (context: SwarmContext): Record<string, string | readonly string[]> =>
-  Object.fromEntries(
-    FIELDS.flatMap((field) => (context[field] === undefined ? [] : [[jsonName(field), context[field]]])),
+export function contextToJson(context: SwarmContext): Record<string, unknown> {
+  const members = context.members?.map(({ nodeId, ...member }) => ({ node_id: nodeId, ...member }));
+  const fields = { ...context, members };
+  return Object.fromEntries(
+    FIELDS.flatMap((field) => (fields[field] === undefined ? [] : [[jsonName(field), fields[field]]])),
   );
+}
 
 /**
  * Returns the text of the context file at `file`. Paths inside the file's directory become relative to it, so that the
@@ -91,9 +117,21 @@ export function writeContextFile(file: string, context: SwarmContext): void {
 
 const isText = (value: unknown): boolean => typeof value === 'string' && value !== '';
 
-function faultIn({ format, servers = [], ...texts }: Readonly<Record<string, unknown>>): string | undefined {
+function isMember(value: unknown): boolean {
+  const { node_id: nodeId, url, ca, ...others } = Object(value) as Readonly<Record<string, unknown>>;
+  return isText(nodeId) && isText(url) && (ca === undefined || isText(ca)) && Object.keys(others).length === 0;
+}
+
+function faultIn({
+  format,
+  servers = [],
+  members = [],
+  ...texts
+}: Readonly<Record<string, unknown>>): string | undefined {
   if (format !== FORMAT) return `"format" must be "${FORMAT}"`;
   if (!Array.isArray(servers) || !servers.every(isText)) return '"servers" must be a list of URLs';
+  if (!Array.isArray(members) || !members.every(isMember))
+    return '"members" must be a list of objects with "node_id", "url" and optionally "ca"';
   // A misspelled field must not be ignored: without "ca" or "pin_epoch", a command trusts more than the user intends.
   const known = FIELDS.map(jsonName);
   const unknown = Object.keys(texts).find((name) => !known.includes(name));
@@ -109,5 +147,10 @@ export function readContextFile(file: string): SwarmContext {
   if (fault !== undefined) throw usageError(`the context ${file} is invalid: ${fault}.`);
   const fields = FIELDS.filter((field) => jsonName(field) in json).map((field) => [field, json[jsonName(field)]]);
   const folder = dirname(realpathSync(file));
-  return withPaths({ servers: [], ...Object.fromEntries(fields) } as SwarmContext, (path) => resolve(folder, path));
+  const listed = json['members'] as readonly { readonly node_id: string }[] | undefined;
+  const members = listed?.map(({ node_id: nodeId, ...member }) => ({ nodeId, ...member }));
+  return withPaths(
+    { servers: [], ...Object.fromEntries(fields), ...(members && { members }) } as SwarmContext,
+    (path) => resolve(folder, path),
+  );
 }

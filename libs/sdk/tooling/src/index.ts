@@ -16,6 +16,7 @@ export {
   contextToJson,
   readContextFile,
   writeContextFile,
+  type ContextMember,
   type SwarmContext,
 } from './context-file';
 export { checkDecision, checkDecisionText, epochsIn, fetchChain, primitivesOf } from './decision-check';
