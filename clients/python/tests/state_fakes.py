@@ -42,8 +42,9 @@ def checkpoint(sequence: int, state_digest: bytes, after: Epoch | None = None) -
     return {"sequence": sequence, **content, "signatures": signatures}
 
 
-def leaf(**values: str) -> bytes:
-    stored = {b"k" + key.encode(): u64(5) + u64(3) + u64(2) + u64(0) + value.encode() for key, value in values.items()}
+def leaf(suffix: bytes = b"", /, **values: str) -> bytes:
+    head = u64(5) + u64(3) + u64(2) + u64(0)
+    stored = {b"k" + key.encode(): head + value.encode() + suffix for key, value in values.items()}
     return b"\0" + b"".join(u16(len(key)) + u32(len(value)) + key + value for key, value in sorted(stored.items()))
 
 

@@ -46,6 +46,12 @@ class KeyProofs(unittest.TestCase):
         found = verify_key(GENESIS, proof_of("m", root=None), "m")
         self.assertEqual((found["entry"], found["revision"]), (None, 0))
 
+    def test_the_account_after_a_stored_value_is_not_part_of_the_entry(self) -> None:
+        for value in "3", "", "\u00ff":
+            page = leaf(b"\xff~pool", m=value)
+            found = verify_key(GENESIS, proof_of("m", page, root=page), "m")
+            self.assertEqual(found["entry"], {**ENTRY, "value": value})
+
     def test_forged_proofs_are_rejected(self) -> None:
         true, forged = proof_of("m", ROOT, RIGHT), leaf(m="forged")
         state, signed = true["state"], true["checkpoint"]["signatures"]

@@ -14,6 +14,8 @@ LEAF, DIGEST_BYTES, ENTRY_HEAD_BYTES = 0, 32, 32
 # The prefix of the storage keys that contain users' keys. The same Merkle tree also stores leases, lock queues and
 # history, under other prefixes (specification 14.2).
 KEY_SPACE = b"k"
+# From protocol 4 on, this byte and the account whose quota the key uses may follow a value. UTF-8 never contains it.
+ACCOUNT_MARK = b"\xff"
 
 
 def _number(data: bytes, at: int, size: int) -> int:
@@ -65,7 +67,7 @@ def _stored_at(root: bytes, storage_key: bytes, pages: list[str]) -> bytes | Non
 
 def _entry_of(key: str, stored: bytes) -> Entry:
     revision, created, version, lease = (_number(stored, at, 8) for at in range(0, ENTRY_HEAD_BYTES, 8))
-    value = stored[ENTRY_HEAD_BYTES:].decode()
+    value = stored[ENTRY_HEAD_BYTES:].partition(ACCOUNT_MARK)[0].decode()
     return Entry(key=key, value=value, revision=revision, created=created, version=version, lease=lease or None)
 
 
