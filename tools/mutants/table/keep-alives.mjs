@@ -48,7 +48,7 @@ export const KEEP_ALIVES = [
   mutant(
     'in-protocol-3',
     'Unordered leases need protocol 4.',
-    ['shared-state/read-request', 'protocol >= 4', 'protocol >= 3'],
+    ['shared-state/read-request', 'FIRST_PROTOCOL, protocol)', 'FIRST_PROTOCOL, protocol === 3 ? 4 : protocol)'],
     [VOTER, 'cannot be created or voted on in protocol 3'],
   ),
   mutant(

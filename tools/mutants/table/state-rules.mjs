@@ -61,7 +61,11 @@ export const STATE_RULES = [
     section: '14',
     rule: 'Only operators set limits and namespaces.',
     patches: [
-      patch('shared-state/namespaces', 'isOperator ? undefined : fail(', 'isOperator || true ? undefined : fail('),
+      patch(
+        'shared-state/operations/permission',
+        'isOperator ? undefined : fail(',
+        'isOperator || true ? undefined : fail(',
+      ),
     ],
     killers: [test('shared-state/permissions', 'rejects set_limits from a client')],
   },
@@ -164,9 +168,7 @@ export const STATE_RULES = [
     name: 'expiry-put-off',
     section: '14',
     rule: 'The work limit never delays the renewal or the expiry of a lease.',
-    patches: [
-      patch('shared-state/work-limit', "request.op === 'renew' || request.op === 'expire'", "request.op === 'renew'"),
-    ],
+    patches: [patch('shared-state/work-limit', '.unmetered', ".unmetered && request.op !== 'expire'")],
     killers: [test('shared-state/work-limit', 'does not apply to requests that renew or expire leases')],
   },
   {

@@ -399,7 +399,9 @@ export const TICKET_RULES = [
     name: 'ticket-time-put-off',
     section: '15',
     rule: 'The work limit never delays a halt or the expiry of a ticket.',
-    patches: [patch('shared-state/work-limit', "request.op === 'expire_tickets' || request.op === 'halt'", 'false')],
+    patches: [
+      patch('shared-state/work-limit', '.unmetered', ".unmetered && !['expire_tickets', 'halt'].includes(request.op)"),
+    ],
     killers: [
       test(
         'shared-state/tickets/ticket-registry',

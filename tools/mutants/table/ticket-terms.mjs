@@ -56,7 +56,7 @@ export const TICKET_TERMS = [
     name: 'halt-ended-by-anybody',
     section: '15',
     rule: 'Only operators end a halt.',
-    patches: [patch('shared-state/tickets/ticket-handler', 'forOperators(caller) ?? halts.resume', 'halts.resume')],
+    patches: [patch('shared-state/operations/permission', 'switch (', "switch (op === 'resume' ? 'anybody' : ")],
     killers: [test('shared-state/tickets/halts', 'can be set and lifted only by operators')],
   },
   {
@@ -132,7 +132,7 @@ export const TICKET_TERMS = [
     name: 'budget-set-by-anybody',
     section: '15',
     rule: 'Only operators set a budget.',
-    patches: [patch('shared-state/tickets/ticket-handler', 'forOperators(caller) ?? budgets.set', 'budgets.set')],
+    patches: [patch('shared-state/operations/permission', 'switch (', "switch (op === 'set_budget' ? 'anybody' : ")],
     killers: [
       test('shared-state/tickets/budgets', 'can be set only by operators, and not below the spent and reserved amount'),
     ],
@@ -250,7 +250,7 @@ export const TICKET_TERMS = [
     rule: 'A policy cannot list an approver twice.',
     patches: [
       patch(
-        'shared-state/tickets/shapes',
+        'shared-state/operations/tickets',
         "distinct(BOUNDS.approvers, approver, 'id')",
         'list(BOUNDS.approvers, approver)',
       ),
@@ -353,7 +353,7 @@ export const TICKET_TERMS = [
     name: 'policy-set-by-anybody',
     section: '15',
     rule: 'Only operators set a policy.',
-    patches: [patch('shared-state/tickets/ticket-handler', 'forOperators(caller) ?? policies.set', 'policies.set')],
+    patches: [patch('shared-state/operations/permission', 'switch (', "switch (op === 'set_policy' ? 'anybody' : ")],
     killers: [test('shared-state/tickets/policies', 'can be set only by operators')],
   },
   {

@@ -4,7 +4,11 @@ import {
   type AtRevision,
   encodeStateRequest,
   isFailure,
+  type NameWith,
+  operationEntry,
+  operationNames,
   type Outcomes,
+  type STATE_OPERATIONS,
   type StateOperationName,
   type StateRequest,
 } from '@concordat/shared-state';
@@ -48,3 +52,18 @@ export async function orderState<Op extends StateOperationName>(
     if (result.error !== 'ENVELOPE_FULL' || member.monotonicMs() >= untilMs) throw failed(result);
   }
 }
+
+type OrderingHandlers = {
+  [Op in NameWith<{ route: string }> as (typeof STATE_OPERATIONS)[Op]['route']]: (
+    fields: OrderedFields,
+  ) => Promise<AtRevision & Outcomes[Op]>;
+};
+
+/** Returns the default handler of each route in the table of state operations, which only orders the request. */
+export const orderingHandlers = (member: MemberPort): OrderingHandlers =>
+  Object.fromEntries(
+    operationNames(({ route }) => route !== undefined).map((op) => [
+      operationEntry(op).route,
+      (fields: OrderedFields) => orderState(member, op, fields),
+    ]),
+  ) as OrderingHandlers;

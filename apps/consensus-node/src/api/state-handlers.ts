@@ -4,6 +4,7 @@ import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
 import { KeepAliveApi } from './keep-alive-api';
 import { type NodeApi } from './node-api';
+import { orderingHandlers } from './order-state';
 import { ReadsApi } from './reads-api';
 import { StateApi } from './state-api';
 import { StateViews } from './state-views';
@@ -23,18 +24,14 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
   const keepAlives = new KeepAliveApi(member);
   const tickets = new TicketsApi(member, state);
   return {
+    ...orderingHandlers(member),
     get_key: (request, call) => state.get(request, call),
     list_keys: (request) => state.list(request),
     put_key: (request, call) => state.write('put', request, call),
     delete_key: (request, call) => state.write('delete', request, call),
-    delete_prefix: (request) => state.order('delete_prefix', request),
-    run_transaction: (request) => state.order('txn', request),
     watch_state: (request) => attested.watch(request),
-    grant_lease: (request) => state.order('grant', request),
-    renew_leases: (request) => state.order('renew', request),
     keep_alive: (request) => keepAlives.renew(request),
     attest_renewals: (request) => keepAlives.attest(request),
-    revoke_lease: (request) => state.order('revoke', request),
     acquire_lock: (request) => state.acquire(request),
     release_lock: (request) => state.release(request),
     explain_lock: (request) => views.lock(request),
@@ -48,8 +45,6 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     attest_reads: (request) => reads.attest(request),
 
     ask_ticket: (request) => tickets.ask(request),
-    upload_arguments: (request) => state.order('upload_arguments', request),
-    revoke_ticket: (request) => state.order('revoke_ticket', request),
     get_ticket: (request) => tickets.get(request),
     get_arguments: (request) => tickets.arguments(request),
     find_ticket: (request) => tickets.find(request),

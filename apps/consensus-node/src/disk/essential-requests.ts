@@ -3,31 +3,17 @@ import { type Envelope, isRefusal, MEMBER_CATEGORIES, parseSystemRequest, type R
 import {
   type Callers,
   isFailure,
-  isMemberOperation,
-  isRead,
+  operationEntry,
   readStateRequest,
-  type StateOperationName,
   type StateRequest,
+  type Txn,
 } from '@concordat/shared-state';
 
-/** The writes that remove data, keep or end what has already begun, or carry an operator's signature. */
-const ESSENTIAL_WRITES: ReadonlySet<StateOperationName> = new Set([
-  'delete',
-  'delete_prefix',
-  'renew',
-  'revoke',
-  'release',
-  'cancel_lock',
-  'finish',
-  'revoke_ticket',
-  'halt',
-  'approve_change',
-  'withdraw_change',
-]);
-
 function isEssentialOperation(request: StateRequest): boolean {
-  if (request.op !== 'txn') return isRead(request) || isMemberOperation(request) || ESSENTIAL_WRITES.has(request.op);
-  return [...(request.then ?? []), ...(request.else ?? [])].every(({ op }) => op !== 'put');
+  const { onFullDisk } = operationEntry(request.op);
+  if (onFullDisk !== 'accept_without_puts') return onFullDisk !== 'refuse';
+  const txn = request as Txn;
+  return [...(txn.then ?? []), ...(txn.else ?? [])].every(({ op }) => op !== 'put');
 }
 
 /**

@@ -1,5 +1,5 @@
 import { type Request } from '@concordat/protocol';
-import { answerBytes, BOUNDS, type UnorderedRead } from '@concordat/shared-state';
+import { answerBytes, BOUNDS, operationNames, type UnorderedRead } from '@concordat/shared-state';
 
 // Estimates of the work that a call causes at every member. The unit is the cost of one small write. The estimates
 // need only have the right order of magnitude, because the windows adapt to the measured latency.
@@ -10,7 +10,7 @@ export const SIGNATURES_COST = 8;
 /** The cost of the largest result that one envelope or question can have. */
 export const FULL_RESULT_COST = BOUNDS.answerBytes / BYTES_PER_UNIT;
 /** The small requests that can read or change a whole page of entries. */
-const BULK = /"op"\s*:\s*"(?:list|list_tickets|get_arguments|delete_prefix)"/;
+const BULK = new RegExp(String.raw`"op"\s*:\s*"(?:${operationNames(({ bulk }) => bulk === true).join('|')})"`);
 const BULK_BYTES_MAX = 4_096;
 const SMOOTHING = 1 / 4;
 

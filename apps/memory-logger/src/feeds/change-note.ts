@@ -1,9 +1,9 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { type WatchedChange } from '@concordat/client';
-import { type Change, type OperatorChange } from '@concordat/shared-state';
+import { type Change, operationNames, type OperatorChange } from '@concordat/shared-state';
 
 /** The requests that can contain stored values, results or reasons, which not every reader of the log may see. */
-const WITH_USER_DATA = new Set(['put', 'txn', 'finish', 'revoke_ticket']);
+const WITH_USER_DATA = new Set(operationNames(({ hasUserData }) => hasUserData === true));
 const NAMING_FIELDS = new Set(['op', 'key', 'ticket']);
 
 function withoutUserData(change: OperatorChange): Record<string, unknown> {

@@ -16,11 +16,8 @@ from ..members import Members
 from ..proofs import Proofs
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer
-from .requests import READS
 from .turns import Turns
 
-# The excluded results depend on log time.
-UNORDERED_READS = frozenset(READS) - {"list_budgets", "get_change", "list_changes"}
 # How long the client orders all reads after it has found no member that supports unordered reads.
 UNSUPPORTED_SECONDS = 10.0
 # The statuses with which a member of a release without unordered reads responds.

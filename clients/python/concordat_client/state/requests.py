@@ -10,17 +10,6 @@ from typing import Any, cast
 from .canonical import INTEGER_MAX, canonical
 from .errors import refusal
 
-TICKET_READS = (
-    "get_ticket",
-    "get_arguments",
-    "find_ticket",
-    "list_tickets",
-    "get_policy",
-    "list_policies",
-    "list_budgets",
-    "list_halts",
-)
-READS = ("get", "list", "get_lock", "get_change", "list_changes", *TICKET_READS)
 KEY_BYTES_MAX, KEYS_AT_ONCE_MAX = 512, 1000
 TIMEOUT_SECONDS = 30.0
 

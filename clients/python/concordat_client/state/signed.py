@@ -24,9 +24,9 @@ from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer, OwnEnvelope
 from .errors import StateError, refusal, unknown_outcome
 from .keep_alives import KEEP_ALIVE_PROTOCOL, KEEP_ALIVE_SECONDS, KeepAlives
+from .operations import READS, RESERVED, UNORDERED_READS
 from .plain_messages import plain_message
-from .quorum_reads import UNORDERED_READS, QuorumReads
-from .requests import READS
+from .quorum_reads import QuorumReads
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
 
 # The minimum lifetime of a request, even with a shorter timeout, to allow for clock differences.
@@ -40,8 +40,6 @@ WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
 # the shared state. It is always ordered.
 SMALLEST_READ = {"op": "get", "key": "~epoch"}
 SHARED_STATE_PROTOCOL = 2
-# The idempotent operations that operators must be able to execute while members admit no other clients.
-OF_OPERATORS = ("approve_change", "withdraw_change", "get_change", "list_changes", "halt")
 
 
 class _Call:
@@ -186,7 +184,7 @@ class SignedRequests:
     def _use_reserved_key(self, call: _Call) -> None:
         """Signs an operator's idempotent call with the operator's own key, which members always admit."""
         key = self._key
-        is_eligible = call.request["op"] in OF_OPERATORS or call.request is SMALLEST_READ
+        is_eligible = call.request["op"] in RESERVED or call.request is SMALLEST_READ
         if is_eligible and key and call.key is not key and self._proofs.epochs.known.is_reserved(key.public):
             call.key, call.data = key, canonical(call.request)
             self._sign_with_new_nonce(call)

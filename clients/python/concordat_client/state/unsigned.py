@@ -11,23 +11,9 @@ from ..members import Members
 from ..outcomes import is_in_doubt
 from ..values import JsonText
 from .errors import refusal, unknown_outcome
-from .requests import TICKET_READS
+from .operations import STATE_OPERATIONS
 from .turns import MEMBER_TIMEOUT_SECONDS, Turns
 
-# Idempotent operations, which can safely be sent twice.
-REPEATABLE = {"get": "get_key", "list": "list_keys", "renew": "renew_leases", "acquire": "acquire_lock"}
-SENT_ONCE = {
-    "put": "put_key",
-    "delete": "delete_key",
-    "delete_prefix": "delete_prefix",
-    "txn": "run_transaction",
-    "grant": "grant_lease",
-    # A delayed copy could take the lock again after its lease was revoked.
-    "lock": "acquire_lock",
-    "revoke": "revoke_lease",
-}
-TICKET_WRITES = {"ask": "ask_ticket", "revoke_ticket": "revoke_ticket"}
-OF_PARTIES = ("vote", "start", "finish")
 TIMEOUT_MS_MIN, TIMEOUT_MS_MAX = 1000, 60000
 
 
@@ -48,22 +34,22 @@ class UnsignedRequests:
         op, fields = request["op"], {name: field for name, field in request.items() if name != "op"}
         if op == "get_lock":
             return self._lock(fields["name"], timeout)
-        if op in (*TICKET_READS, "list_changes"):
-            return self._view(op, fields, timeout)
-        if op in TICKET_WRITES:
-            return self._ticket_write(op, fields, timeout)
-        if op == "cancel_lock":
-            return self._repeated(op, "release_lock", fields, timeout, member_timeout)
-        if op in ("renew", "acquire"):
-            return self._repeated(op, REPEATABLE[op], fields, timeout, member_timeout)
-        if op in REPEATABLE:
+        entry = STATE_OPERATIONS[op]
+        if entry.view:
+            return self._view(entry.view, fields, timeout)
+        if not entry.route:
+            needs_operator = entry.permission != "anybody" or entry.reserved
+            whose = "an operator's key" if needs_operator else "a key that the policy names"
+            raise refusal("NOT_PERMITTED", f"this call requires {whose}: pass `genesis` and `key`")
+        if entry.read:
             call_at = self._members.call_at
             return self._turns.take(
-                lambda at, seconds: call_at(at, REPEATABLE[op], fields, seconds), timeout, member_timeout
+                lambda at, seconds: call_at(at, entry.route, fields, seconds), timeout, member_timeout
             )
-        if op not in SENT_ONCE:
-            whose = "a key that the policy names" if op in OF_PARTIES else "an operator's key"
-            raise refusal("NOT_PERMITTED", f"this call requires {whose}: pass `genesis` and `key`")
+        if "arguments" in fields:
+            fields["arguments"] = JsonText(fields["arguments"])
+        if entry.repeat != "never":
+            return self._repeated(op, entry.route, fields, timeout, member_timeout)
         timeout = min(timeout, TIMEOUT_MS_MAX / 1000)
         deadline = time.monotonic() + timeout
         return self._turns.take(lambda server, _: self._once(server, op, fields, deadline), timeout)
@@ -76,7 +62,7 @@ class UnsignedRequests:
         left = max(deadline - time.monotonic(), 0.001)
         timed = {**fields, "timeout_ms": max(int(left * 1000), TIMEOUT_MS_MIN)}
         try:
-            answer = self._members.call_at(server, SENT_ONCE[op], timed, left, once=True)
+            answer = self._members.call_at(server, STATE_OPERATIONS[op].route, timed, left, once=True)
             if "revision" not in answer:
                 raise SwarmError(0, "UNREACHABLE", f"{server}: the response has no revision")
             return answer
@@ -85,11 +71,6 @@ class UnsignedRequests:
                 raise
             self._members.avoid(server)
             raise unknown_outcome(op, failed) from failed
-
-    def _ticket_write(self, op: str, fields: Json, timeout: float) -> Any:
-        if "arguments" in fields:
-            fields = {**fields, "arguments": JsonText(fields["arguments"])}
-        return self._repeated(op, TICKET_WRITES[op], fields, timeout, MEMBER_TIMEOUT_SECONDS)
 
     def _repeated(self, op: str, name: str, fields: Json, timeout: float, member_timeout: float) -> Any:
         """Sends an idempotent write, with failover.

@@ -7,6 +7,15 @@ export { LeaseClock, type Elapsed } from './lease-clock';
 export { type Lease } from './leases';
 export { BOUNDS, DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
 export { type Namespace } from './namespaces';
+export {
+  isMemberOperation,
+  isRead,
+  type NameWith,
+  operationEntry,
+  operationNames,
+  STATE_OPERATIONS,
+  type StateRoute,
+} from './operations/table';
 export { PLAIN_MESSAGES, plainMessage } from './plain-messages';
 export { provenEntry, proveKey } from './proven';
 export { validateRequest, readStateRequest } from './read-request';
@@ -14,8 +23,6 @@ export {
   type Comparison,
   type Delegation,
   encodeStateRequest,
-  isMemberOperation,
-  isRead,
   type OperationName as StateOperationName,
   RELATIONS,
   type StateOperation,

@@ -13,10 +13,6 @@ export interface Caller {
   readonly signer?: string;
 }
 
-/** Returns a NOT_PERMITTED failure unless the caller is an operator. */
-export const forOperators = ({ isOperator }: Caller): Failure | undefined =>
-  isOperator ? undefined : fail('NOT_PERMITTED', "it takes an operator's key");
-
 /** A prefix under which only the listed clients may write keys and acquire locks. */
 export interface Namespace {
   readonly prefix: string;

@@ -2,7 +2,7 @@ import { canonicalJson, utf8Bytes } from '@concordat/protocol';
 import type { ChangeOperation } from './changes/types';
 import type { Renewal } from './expiry';
 import type { Limits } from './limits';
-import { TICKET_READS, type TicketOperation } from './tickets/requests';
+import type { TicketOperation } from './tickets/requests';
 
 // The requests of the shared state, exactly as they are encoded in JSON (Spec §14.3).
 
@@ -153,25 +153,6 @@ export interface Delegation {
 
 /** The payload of a request in the category `state`. */
 export type StateRequest = StateOperation & { readonly as?: Delegation };
-
-const READS: ReadonlySet<OperationName> = new Set([
-  'get',
-  'list',
-  'get_lock',
-  'tick',
-  'get_change',
-  'list_changes',
-  ...TICKET_READS,
-]);
-
-/** The operations that only a member's gateway may sign. */
-export type MemberOperation = Extract<StateOperation, { op: 'expire' | 'expire_tickets' | 'begin_votes' }>;
-
-export const isMemberOperation = (operation: StateOperation): operation is MemberOperation =>
-  operation.op === 'expire' || operation.op === 'expire_tickets' || operation.op === 'begin_votes';
-
-/** Returns true for operations that never change the state. */
-export const isRead = ({ op }: StateOperation): boolean => READS.has(op);
 
 /**
  * Encodes a request as canonical JSON in UTF-8, omitting undefined fields. Throws a RangeError if a string contains an

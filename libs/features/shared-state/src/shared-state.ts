@@ -14,18 +14,13 @@ import { SPACES } from './layout';
 import { Leases, type Lease } from './leases';
 import { LIMIT_NAMES, type Limits } from './limits';
 import { Locks } from './locks';
-import { forOperators, Namespaces, type Caller, type Namespace } from './namespaces';
+import { Namespaces, type Caller, type Namespace } from './namespaces';
+import { permissionRefusal } from './operations/permission';
+import { isMemberOperation, type MemberOperation } from './operations/table';
 import { readStateRequest, validateRequest } from './read-request';
 import { unchangedSince, writesOnlyKeys, type Evaluation } from './reads/evaluation';
 import { isUnorderedRead, type ReadQuestion, type UnorderedRead } from './reads/question';
-import {
-  isMemberOperation,
-  type Expire,
-  type List,
-  type MemberOperation,
-  type StateOperation,
-  type StateRequest,
-} from './requests';
+import { type Expire, type List, type StateOperation, type StateRequest } from './requests';
 import { fail, isFailure, type Entry, type LockState, type Outcomes, type Result } from './results';
 import { Store } from './store';
 import { TicketHandler, type TicketView } from './tickets/ticket-handler';
@@ -299,6 +294,10 @@ export class SharedState implements StateView {
   }
 
   private run(caller: Caller, request: Exclude<StateOperation, MemberOperation>, time: number): object {
+    return permissionRefusal(caller, request.op) ?? this.dispatch(caller, request, time);
+  }
+
+  private dispatch(caller: Caller, request: Exclude<StateOperation, MemberOperation>, time: number): object {
     const { store, keys, locks, leaseTable } = this;
     switch (request.op) {
       case 'get':
@@ -335,9 +334,9 @@ export class SharedState implements StateView {
       case 'get_lock':
         return { lock: locks.state(request.name) };
       case 'set_limits':
-        return forOperators(caller) ?? this.setLimits(request);
+        return this.setLimits(request);
       case 'set_namespace':
-        return forOperators(caller) ?? this.spaces.set(request.prefix, request.writers) ?? {};
+        return this.spaces.set(request.prefix, request.writers) ?? {};
       case 'tick':
         return {};
       case 'approve_change':

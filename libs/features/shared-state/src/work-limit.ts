@@ -1,6 +1,7 @@
 import { utf8Length } from '@concordat/protocol';
 import { BOUNDS } from './limits';
-import { isRead, type StateOperation } from './requests';
+import { isRead, operationEntry } from './operations/table';
+import type { StateOperation } from './requests';
 import { ANSWER_ITEM_BYTES, fail, type Failure } from './results';
 
 /**
@@ -64,10 +65,7 @@ export class WorkLimit {
   }
 
   private spentOn(request: StateOperation): { bytes: number; steps: number } | undefined {
-    if (request.op === 'renew' || request.op === 'expire') return undefined;
-    if (request.op === 'expire_tickets' || request.op === 'halt') return undefined;
-    if (request.op === 'begin_votes') return undefined;
-    if (request.op === 'approve_change' || request.op === 'withdraw_change') return undefined;
+    if (operationEntry(request.op).unmetered) return undefined;
     return isRead(request) ? this.reads : this.writes;
   }
 }

@@ -1,4 +1,5 @@
 import type { Caller } from '../namespaces';
+import { operationEntry } from '../operations/table';
 import type { StateOperation } from '../requests';
 import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
@@ -6,7 +7,7 @@ import type { Halts } from '../tickets/halts';
 import type { HaltName } from '../tickets/requests';
 import { Records } from './records';
 import type { Signers } from './signers';
-import { CHANGE_BOUNDS, OPERATOR_OPERATIONS } from './types';
+import { CHANGE_BOUNDS } from './types';
 
 /** The caller that executes approved changes. No client has this id, so the caller owns no lease and no ticket. */
 export const THE_OPERATORS: Caller = { id: 'operators', isOperator: true };
@@ -31,7 +32,7 @@ export class LoneOperators {
     if (request.op === 'resume' && this.halts.get(request) === undefined) return run(operator);
     const outcome = run({ ...operator, isOperator: false });
     const lacksRights = isFailure(outcome) && outcome.error === 'NOT_PERMITTED';
-    return lacksRights && OPERATOR_OPERATIONS.some((op) => op === request.op)
+    return lacksRights && operationEntry(request.op).inChangeSince !== undefined
       ? this.thresholdRequired('this request needs operator rights')
       : outcome;
   }

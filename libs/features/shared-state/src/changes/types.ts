@@ -23,26 +23,25 @@ export const CHANGE_BOUNDS = {
 } as const;
 
 /** The state operations that a change can execute with operator rights. */
-export const OPERATOR_OPERATIONS = [
-  'put',
-  'delete',
-  'delete_prefix',
-  'txn',
-  'revoke',
-  'set_limits',
-  'set_namespace',
-  'set_policy',
-  'set_budget',
-  'halt',
-  'resume',
-  'revoke_ticket',
-  'finish',
-] as const;
+export type OperationInChange =
+  | 'put'
+  | 'delete'
+  | 'delete_prefix'
+  | 'txn'
+  | 'revoke'
+  | 'set_limits'
+  | 'set_namespace'
+  | 'set_policy'
+  | 'set_budget'
+  | 'halt'
+  | 'resume'
+  | 'revoke_ticket'
+  | 'finish';
 
 /** A request to the shared state that is executed with operator rights. */
 export interface StateChange {
   readonly kind: 'state';
-  readonly request: { readonly op: (typeof OPERATOR_OPERATIONS)[number]; readonly [field: string]: unknown };
+  readonly request: { readonly op: OperationInChange; readonly [field: string]: unknown };
 }
 
 /** A command to the orchestrator. Members only record that it was approved. */

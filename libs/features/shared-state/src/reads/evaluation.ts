@@ -1,3 +1,4 @@
+import { operationEntry } from '../operations/table';
 import type { StateOperation } from '../requests';
 import { isFailure, type Outcomes } from '../results';
 import type { UnorderedRead } from './question';
@@ -22,8 +23,10 @@ export interface LastChanges {
 }
 
 /** Returns true for writes that cannot change the result of a read of locks, tickets, policies or halts. */
-export const writesOnlyKeys = ({ op }: StateOperation): boolean =>
-  op === 'put' || op === 'delete' || op === 'delete_prefix' || op === 'txn';
+export function writesOnlyKeys({ op }: StateOperation): boolean {
+  const { affects } = operationEntry(op);
+  return affects === 'key' || affects === 'keys';
+}
 
 /** Returns a revision from which a read has always had its current result. It need not be the lowest such revision. */
 export function unchangedSince(read: UnorderedRead, result: object, last: LastChanges): number {

@@ -1,4 +1,5 @@
 import { digestOfBytes, type Digest } from '@concordat/protocol';
+import { operationNames, type OperationWith } from '../operations/table';
 import type { StateOperation } from '../requests';
 
 /** The limits of unordered reads (Spec §14.10). */
@@ -11,23 +12,10 @@ export const READ_BOUNDS = {
 
 const NONCE_BYTES = 32;
 
-/** Budgets and pending changes are missing, because their results depend on log time. */
-const UNORDERED_READS = [
-  'get',
-  'list',
-  'get_lock',
-  'get_ticket',
-  'get_arguments',
-  'find_ticket',
-  'list_tickets',
-  'get_policy',
-  'list_policies',
-  'list_halts',
-] as const;
-const NAMES: ReadonlySet<string> = new Set(UNORDERED_READS);
+const NAMES: ReadonlySet<string> = new Set(operationNames(({ read }) => read === 'unordered'));
 
 /** A read that members can answer without ordering it. Its result does not depend on the caller. */
-export type UnorderedRead = Extract<StateOperation, { op: (typeof UNORDERED_READS)[number] }>;
+export type UnorderedRead = OperationWith<{ read: 'unordered' }>;
 
 export const isUnorderedRead = (operation: StateOperation): operation is UnorderedRead => NAMES.has(operation.op);
 

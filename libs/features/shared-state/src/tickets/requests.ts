@@ -119,17 +119,6 @@ export type TicketOperation =
   | { readonly op: 'list_budgets' }
   | { readonly op: 'list_halts' };
 
-export const TICKET_READS = [
-  'get_ticket',
-  'get_arguments',
-  'find_ticket',
-  'list_tickets',
-  'get_policy',
-  'list_policies',
-  'list_budgets',
-  'list_halts',
-] as const;
-
 interface OneTicket {
   readonly ticket: Ticket;
 }

@@ -1,5 +1,5 @@
 import type { Basis } from '../callers';
-import { forOperators, type Caller } from '../namespaces';
+import type { Caller } from '../namespaces';
 import type { Renewal } from '../expiry';
 import { fail } from '../results';
 import { Budgets } from './budgets';
@@ -62,13 +62,13 @@ export class TicketHandler implements TicketView {
       case 'upload_arguments':
         return this.lifecycle.upload(caller, request, time) ?? {};
       case 'set_policy':
-        return forOperators(caller) ?? policies.set(request);
+        return policies.set(request);
       case 'set_budget':
-        return forOperators(caller) ?? budgets.set(request.name, request.limit, request.window_ms, time);
+        return budgets.set(request.name, request.limit, request.window_ms, time);
       case 'halt':
-        return forOperators(caller) ?? halts.set(request, request.reason ?? '', caller.id);
+        return halts.set(request, request.reason ?? '', caller.id);
       case 'resume':
-        return forOperators(caller) ?? halts.resume(request);
+        return halts.resume(request);
       case 'find_ticket':
         return { ticket: registry.find(request.kind, request.key) ?? null };
       case 'list_tickets':

@@ -1,4 +1,4 @@
-import { PLAIN_MESSAGES } from '@concordat/shared-state';
+import { operationEntry, operationNames, PLAIN_MESSAGES, type StateOperationName } from '@concordat/shared-state';
 import type { Route } from '../routes';
 import { ALL_OPERATIONS, type NamedOperation, type OperationName } from '../table';
 import { callTables, errorTable, fieldsOf } from './markdown';
@@ -23,6 +23,16 @@ function pythonLines({ name, servedBy, http, query = [], idempotent, waits }: Na
   return [`    "${name}": Route(${[`"${http}"`, ...inQuery, ...flags].join(', ')}),`];
 }
 
+function pythonStateLine(op: StateOperationName): string {
+  const { permission, read, repeat, route, view, reserved } = operationEntry(op);
+  const texts = Object.entries({ read, repeat, route, view }).flatMap(([key, text]) =>
+    text === undefined ? [] : `${key}="${text}"`,
+  );
+  return `    "${op}": Operation(${[`"${permission}"`, ...texts, ...(reserved ? ['reserved=True'] : [])].join(', ')}),`;
+}
+
+const ofClients = operationNames(({ permission }) => permission !== 'member');
+
 /** Returns a Python string literal, split at spaces if it does not fit on one line, as the formatter expects. */
 function pythonText(text: string): string {
   const line = (part: string): string => `            ${JSON.stringify(part)}`;
@@ -43,6 +53,9 @@ const specified = called.filter(({ name, topic }) => topic === 'Proposals' || AL
  */
 export const GENERATED: Readonly<Record<string, string | Readonly<Record<string, string>>>> = {
   'libs/platform/api/src/routes.json': `{\n${called.map(routeLine).join(',\n')}\n}\n`,
+  'clients/python/concordat_client/state/operations.py': {
+    operations: ['STATE_OPERATIONS = {', ...ofClients.map(pythonStateLine), '}'].join('\n'),
+  },
   'clients/python/concordat_client/operations.py': {
     operations: ['OPERATIONS = {', ...called.flatMap(pythonLines), '}'].join('\n'),
   },

@@ -10,12 +10,12 @@ import {
   wireLimits,
   type Digest,
 } from '@concordat/protocol';
-import { type Basis, Callers, isFailure, readStateRequest } from '@concordat/shared-state';
+import { type Basis, Callers, isFailure, operationNames, readStateRequest } from '@concordat/shared-state';
 import { must } from '../verdict';
 import { batchTree, type PlainBatch, type PlainEnvelope } from './batch-tree';
 
 /** The operators' requests that leave no trace in the history of the shared state. */
-export const UNWATCHED_OPERATIONS: readonly string[] = ['set_limits', 'set_namespace'];
+export const UNWATCHED_OPERATIONS: readonly string[] = operationNames(({ unwatched }) => unwatched === true);
 
 /** An envelope in base64url, with its index and Merkle path in its batch (Spec §9.11). */
 export interface OperatorEnvelope {

@@ -1,6 +1,7 @@
 import {
   type AtRevision,
   isFailure,
+  operationEntry,
   READ_BOUNDS,
   type Result,
   type StateOperation,
@@ -39,11 +40,10 @@ class Writes {
   private other = false;
 
   add(write: StateOperation): void {
-    if (write.op === 'put' || write.op === 'delete') this.keys.add(write.key);
-    else if (write.op === 'txn' || write.op === 'delete_prefix') this.anyKey = true;
-    else if (write.op !== 'renew') this.other = true;
-    // Revoking a lease also deletes its keys.
-    if (write.op === 'revoke') this.anyKey = true;
+    const { affects } = operationEntry(write.op);
+    if (affects === 'key' && 'key' in write) this.keys.add(write.key);
+    if (affects === 'keys' || affects === 'all') this.anyKey = true;
+    if (affects === 'other' || affects === 'all') this.other = true;
   }
 
   mayAffect(read: UnorderedRead): boolean {

@@ -24,6 +24,7 @@ import {
   isFailure,
   isRead,
   isUnorderedRead,
+  operationEntry,
   type Outcomes,
   type Question,
   type Result,
@@ -105,25 +106,22 @@ const SMALLEST_READ = { op: 'get', key: '~epoch' } as const;
  * unused for longer than that time.
  */
 const RENEWALS_PER_LIFETIME = 3;
-/** The idempotent operations that operators must be able to execute while the client table is full. */
-const OF_OPERATORS: ReadonlySet<string> = new Set([
-  'approve_change',
-  'withdraw_change',
-  'get_change',
-  'list_changes',
-  'halt',
-]);
-/** How long such an operation waits before it is sent again with the operator's own key. */
+/** How long a `reserved` operation waits before it is sent again with the operator's own key. */
 const RESERVED_AFTER_MS = 1_000;
 /** The shares of a renewal's timeout after which the renewal is also ordered, and after which its keep-alive ends. */
 const KEEP_ALIVE_SHARE = { alone: 1 / 4, total: 1 / 2 };
-/** The writes that a member with a full disk accepts, and that are harmless if they are executed twice. */
-const REPEATED_ALONE: ReadonlySet<string> = new Set(['renew', 'revoke', 'cancel_lock', 'finish', 'revoke_ticket']);
 /**
  * For this time after a DISK_FULL, the client sends each request other than a put in its own envelope. A rejected put
  * then cannot block the deletes that free space.
  */
 const ALONE_AFTER_DISK_FULL_MS = 60_000;
+
+/** Returns whether a member with a full disk accepts the request, and the request may be executed twice. */
+function mayRepeatAlone({ op }: StateOperation): boolean {
+  const { onFullDisk, repeat } = operationEntry(op);
+  return onFullDisk !== 'refuse' && repeat !== 'never';
+}
+
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
 const reads = new WeakSet<Uint8Array>();
@@ -192,7 +190,7 @@ export class SignedChannel implements Channel {
   private async order(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
     const lane = this.laneOf(operation);
     const usual = this.usualLane();
-    if (OF_OPERATORS.has(operation.op) && usual.as !== undefined)
+    if (operationEntry(operation.op).reserved && usual.as !== undefined)
       return hedged(this.executeIn(usual, operation, limits), RESERVED_AFTER_MS, () =>
         this.executeReserved(operation, limits),
       );
@@ -233,7 +231,7 @@ export class SignedChannel implements Channel {
       // A member with a full disk rejects a whole envelope if it contains one new write.
       const hadNoSpace = 'doubt' in outcome && isDiskFull(outcome.doubt);
       if (hadNoSpace) this.diskFullAtMs = performance.now();
-      if (hadNoSpace && !isAlone && (isReading || REPEATED_ALONE.has(operation.op))) {
+      if (hadNoSpace && !isAlone && mayRepeatAlone(operation)) {
         isAlone = true;
         continue;
       }
@@ -299,7 +297,7 @@ export class SignedChannel implements Channel {
   }
 
   private requestOf(operation: StateOperation, value: Uint8Array, timeoutMs: number): Request {
-    const isHarmless = isRead(operation) || ['renew', 'revoke', 'cancel_lock'].includes(operation.op);
+    const isHarmless = isRead(operation) || operationEntry(operation.op).repeat === 'harmless';
     const expiresAt = this.deadlineIn(Math.max(timeoutMs, isHarmless ? HARMLESS_MS : 0));
     const priority = operation.op === 'renew' ? 'high' : 'normal';
     return { category: 'state', priority, proposer: '', expiresAt, value, metadata: NOTHING };

@@ -1,4 +1,3 @@
-import type { CallName } from '@concordat/api';
 import { routeOf } from '@concordat/api/routes';
 import {
   type AtRevision,
@@ -6,8 +5,9 @@ import {
   type Claim,
   FAILURES,
   isRead,
+  operationEntry,
   type StateOperation,
-  type StateOperationName,
+  type StateRoute,
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
@@ -20,51 +20,6 @@ import type { Channel, Outcome } from './channel';
 import { leftMs, Members, type CallLimits } from './members';
 import { StateError, type StateErrorCode, unknownOutcome } from './state-error';
 
-const CALLS: Partial<Record<StateOperationName, CallName>> = {
-  get: 'get_key',
-  list: 'list_keys',
-  put: 'put_key',
-  delete: 'delete_key',
-  delete_prefix: 'delete_prefix',
-  txn: 'run_transaction',
-  grant: 'grant_lease',
-  renew: 'renew_leases',
-  revoke: 'revoke_lease',
-  acquire: 'acquire_lock',
-  lock: 'acquire_lock',
-  cancel_lock: 'release_lock',
-  ask: 'ask_ticket',
-  upload_arguments: 'upload_arguments',
-  revoke_ticket: 'revoke_ticket',
-};
-/**
- * Reads that a member serves from its local state, which may be stale. To make them linearizable, the client first gets
- * the current revision with a linearizable read. It then accepts only responses from that revision or later.
- */
-const VIEWS = [
-  'get_ticket',
-  'get_arguments',
-  'find_ticket',
-  'list_tickets',
-  'get_policy',
-  'list_policies',
-  'list_budgets',
-  'list_halts',
-  'list_changes',
-] as const;
-/**
- * Idempotent writes, which can safely be sent twice. A delayed copy of `lock` could take the lock again after its lease
- * was revoked.
- */
-const REPEATABLE: ReadonlySet<StateOperationName> = new Set([
-  'renew',
-  'revoke',
-  'acquire',
-  'cancel_lock',
-  'ask',
-  'upload_arguments',
-  'revoke_ticket',
-]);
 /** The limit on concurrent requests. Over HTTP, each needs its own connection. */
 const IN_FLIGHT = { requestsMax: 256, bytesMax: Infinity, spanMax: Infinity };
 /** The range of `timeout_ms` that a gateway accepts. */
@@ -110,7 +65,7 @@ export class UnsignedChannel implements Channel {
   execute(request: StateOperation, limits: CallLimits): Promise<AtRevision> {
     if (request.op === 'tick') return this.tick(limits);
     if (request.op === 'get_lock') return this.lock(request.name, limits);
-    const view = VIEWS.find((name) => name === request.op);
+    const { view } = operationEntry(request.op);
     if (view !== undefined) return this.view(view, request, limits);
     if (request.op === 'renew') return this.send(request, limits);
     if (isRead(request) || this.ticks.size === 0) return this.sendInTurn(request, limits);
@@ -149,12 +104,12 @@ export class UnsignedChannel implements Channel {
     const fields = isWritten
       ? { ...requestFields, arguments: JSON.parse(request.arguments) as unknown }
       : requestFields;
-    const name = CALLS[op];
+    const { route: name, repeat } = operationEntry(op);
     if (name === undefined)
       throw new TypeError(
         `the operation "${op}" requires the genesis of the swarm, and a signing key that is permitted to run the operation`,
       );
-    const isOnce = !isRead(request) && !REPEATABLE.has(op);
+    const isOnce = repeat === 'never';
     const once = { tryMs: Infinity, mayRepeat: wasNotAccepted };
     let doubt: unknown;
     const ask = async (options: LinkOptions): Promise<AtRevision> => {
@@ -184,11 +139,11 @@ export class UnsignedChannel implements Channel {
     }
   }
 
-  private async view(
-    name: (typeof VIEWS)[number],
-    { op: _, ...fields }: StateOperation,
-    limits: CallLimits,
-  ): Promise<AtRevision> {
+  /**
+   * Reads from a member's local state, which may be stale. To make the read linearizable, the client first gets the
+   * current revision with a linearizable read. It then accepts only responses from that revision or later.
+   */
+  private async view(name: StateRoute, { op: _, ...fields }: StateOperation, limits: CallLimits): Promise<AtRevision> {
     const barrier = await this.execute(BARRIER, limits);
     const question =
       name === 'get_ticket' || name === 'get_arguments' ? { ...fields, at_least: barrier.revision } : fields;

@@ -1,0 +1,70 @@
+import type { OperationInChange } from '../changes/types';
+import type { Check, Checks, Shape } from '../checks';
+import type { OperationName } from '../requests';
+
+/**
+ * Who may request an operation. `anybody` leaves the decision to the item's own rules, such as a namespace's writers.
+ * `member` requires the signature of a member's gateway.
+ */
+export type Permission = 'anybody' | 'operator' | 'member';
+
+interface CommonColumns {
+  /** The first protocol that has the operation. */
+  readonly since: number;
+  /** The fields in that protocol. A function receives the check for a request inside an operators' change. */
+  readonly shape: Shape | ((requestInChange: Check) => Shape);
+  /** The optional fields that later protocols add, by protocol. */
+  readonly added?: Readonly<Record<number, Checks>>;
+  readonly permission: Permission;
+  /** The API operation through which a member signs the request for a caller without a key. */
+  readonly route?: string;
+  /** A small request can read or change a whole page of items, so load control charges more for it. */
+  readonly bulk?: true;
+  /** Operators need the operation while the client table is full, so clients also send it with a reserved key. */
+  readonly reserved?: true;
+}
+
+interface ReadColumns {
+  /** A read must be `ordered` if its result depends on log time. */
+  readonly read: 'unordered' | 'ordered';
+  /** The API operation that returns the same result from one member's copy of the state. */
+  readonly view?: string;
+}
+
+interface WriteColumns {
+  /**
+   * The unordered reads whose results the write can change: those of the request's `key`, of any keys, of everything
+   * except keys, all of them, or none.
+   */
+  readonly affects: 'key' | 'keys' | 'other' | 'all' | 'none';
+  /** An `idempotent` write may be sent twice. A `harmless` one may also be executed after the caller's timeout. */
+  readonly repeat: 'never' | 'idempotent' | 'harmless';
+  /**
+   * Whether a member with a nearly full disk accepts the write from a client that is no operator. It accepts writes
+   * that remove data, keep or end what has already begun, or carry an operator's signature.
+   */
+  readonly onFullDisk: 'accept' | 'refuse' | 'accept_without_puts';
+  /** The first protocol in which an operators' change may contain the request. */
+  readonly inChangeSince?: number;
+  /** The write is exempt from `WorkLimit`. */
+  readonly unmetered?: true;
+  /** An operator's request that leaves no trace in the history, so the audit log takes it from its envelope. */
+  readonly unwatched?: true;
+  /** Inside a change, the request can contain values or reasons that not every reader of the audit log may see. */
+  readonly hasUserData?: true;
+}
+
+type Without<Columns> = { readonly [Name in keyof Columns]?: never };
+
+/** Everything that members and clients need to know about a state operation, except how it is executed. */
+export type OperationEntry = CommonColumns &
+  ((ReadColumns & Without<WriteColumns>) | (WriteColumns & Without<ReadColumns>));
+
+/** A gateway's signature has more rights than a caller without a key, so only operations for anybody have a route. */
+type RouteRule = { readonly permission: 'anybody' } | { readonly route?: never };
+type ChangeRule<Op> = Op extends OperationInChange
+  ? { readonly inChangeSince: number }
+  : { readonly inChangeSince?: never };
+
+/** One entry for each operation. */
+export type OperationTable = { readonly [Op in OperationName]: OperationEntry & RouteRule & ChangeRule<Op> };

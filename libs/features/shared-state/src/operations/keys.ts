@@ -1,0 +1,110 @@
+import {
+  count,
+  flag,
+  integer,
+  isObject,
+  key,
+  list,
+  must,
+  object,
+  oneOf,
+  operation,
+  prefix,
+  text,
+  type Check,
+} from '../checks';
+import { BOUNDS } from '../limits';
+import { RELATIONS } from '../requests';
+import type { OperationTable } from './entry';
+
+const lease = integer(1);
+const value = text(BOUNDS.valueBytes);
+
+const COMPARED = { value, revision: count, created: count, version: count, lease: count };
+const ofKey = object(
+  { key },
+  {
+    is: oneOf(RELATIONS),
+    ...COMPARED,
+  },
+);
+const ofLock = object({ lock: key, fence: integer(1) });
+const comparison: Check = (input) => {
+  if (isObject(input) && 'lock' in input) return ofLock(input);
+  const fields = Object.keys(COMPARED);
+  return (
+    ofKey(input) ??
+    must(fields.filter((field) => field in (input as object)).length === 1, `about one of ${fields.join(', ')}`)
+  );
+};
+
+const steps = list(BOUNDS.txnSteps, operation({ get: [{ key }], put: [{ key, value }, { lease }], delete: [{ key }] }));
+/**
+ * Validates a transaction branch. A branch may write each key only once. The reason is that all writes are checked in
+ * advance against the state before the transaction, so a check would not see an earlier write to the same key.
+ */
+const branch: Check = (input) => {
+  const wrong = steps(input);
+  if (wrong !== undefined) return wrong;
+  const written = (input as { op: string; key: string }[]).filter(({ op }) => op !== 'get').map((step) => step.key);
+  return must(new Set(written).size === written.length, 'a list that writes each key once');
+};
+
+/** The operations on keys. */
+export const KEY_OPERATIONS = {
+  get: { since: 2, shape: [{ key }], permission: 'anybody', read: 'unordered', route: 'get_key' },
+  list: {
+    since: 2,
+    shape: [{ prefix }, { after: key, limit: integer(1, BOUNDS.keysAtOnce), keys_only: flag }],
+    permission: 'anybody',
+    read: 'unordered',
+    route: 'list_keys',
+    bulk: true,
+  },
+  put: {
+    since: 2,
+    shape: [
+      { key, value },
+      { lease, if_revision: count },
+    ],
+    permission: 'anybody',
+    affects: 'key',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    route: 'put_key',
+    inChangeSince: 3,
+    hasUserData: true,
+  },
+  delete: {
+    since: 2,
+    shape: [{ key }, { if_revision: count }],
+    permission: 'anybody',
+    affects: 'key',
+    repeat: 'never',
+    onFullDisk: 'accept',
+    route: 'delete_key',
+    inChangeSince: 3,
+  },
+  delete_prefix: {
+    since: 2,
+    shape: [{ prefix }],
+    permission: 'anybody',
+    affects: 'keys',
+    repeat: 'never',
+    onFullDisk: 'accept',
+    route: 'delete_prefix',
+    inChangeSince: 3,
+    bulk: true,
+  },
+  txn: {
+    since: 2,
+    shape: [{}, { if: list(BOUNDS.txnSteps, comparison), then: branch, else: branch }],
+    permission: 'anybody',
+    affects: 'keys',
+    repeat: 'never',
+    onFullDisk: 'accept_without_puts',
+    route: 'run_transaction',
+    inChangeSince: 3,
+    hasUserData: true,
+  },
+} as const satisfies Partial<OperationTable>;

@@ -1,0 +1,56 @@
+import { clientIdText, count, integer, list, must, pair, prefix } from '../checks';
+import { BOUNDS, LIMIT_NAMES } from '../limits';
+import type { OperationTable } from './entry';
+import { callId } from './leases';
+
+const writers = list(BOUNDS.writers, clientIdText);
+const limits = Object.fromEntries(LIMIT_NAMES.map((name) => [name, count]));
+
+/** The operations that configure the state, expire leases, or only advance the log. */
+export const MAINTENANCE_OPERATIONS = {
+  set_limits: {
+    since: 2,
+    shape: [{}, { ...limits, value_bytes: integer(0, BOUNDS.valueBytes) }],
+    permission: 'operator',
+    affects: 'other',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    inChangeSince: 3,
+    unwatched: true,
+  },
+  set_namespace: {
+    since: 2,
+    shape: [
+      {
+        prefix: (input) => prefix(input) ?? must(!(input as string).startsWith('~'), 'outside of ~'),
+        writers: (input) => (input === null ? undefined : writers(input)),
+      },
+    ],
+    permission: 'operator',
+    affects: 'all',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    inChangeSince: 3,
+    unwatched: true,
+  },
+  expire: {
+    since: 2,
+    shape: [{ leases: list(BOUNDS.leasesAtOnce, pair) }],
+    added: { 4: { epoch: count, generation: count } },
+    permission: 'member',
+    affects: 'all',
+    repeat: 'idempotent',
+    onFullDisk: 'accept',
+    unmetered: true,
+  },
+  begin_votes: {
+    since: 4,
+    shape: [{ run_id: callId }],
+    permission: 'member',
+    affects: 'other',
+    repeat: 'never',
+    onFullDisk: 'accept',
+    unmetered: true,
+  },
+  tick: { since: 2, shape: [{}], permission: 'anybody', read: 'ordered' },
+} as const satisfies Partial<OperationTable>;

@@ -1,0 +1,50 @@
+import { validateRequest } from '../read-request';
+import type { StateOperation } from '../requests';
+import { Bench } from '../testing/bench';
+import { operationEntry, type NameWith } from './table';
+
+const OF_PROTOCOL_2 =
+  'get, list, put, delete, delete_prefix, txn, grant, renew, revoke, acquire, release, get_lock, set_limits, ' +
+  'set_namespace, expire, tick, ask, vote, revoke_ticket, start, finish, expire_tickets, set_policy, set_budget, ' +
+  'halt, resume, get_ticket, find_ticket, list_tickets, get_policy, list_policies, list_budgets, list_halts';
+const NEW_IN_PROTOCOL_3 =
+  'approve_change, withdraw_change, get_change, list_changes, upload_arguments, get_arguments, lock, cancel_lock';
+const IN_CHANGES =
+  'put, delete, delete_prefix, txn, revoke, set_limits, set_namespace, set_policy, set_budget, halt, resume, ' +
+  'revoke_ticket, finish';
+
+const PRIVILEGED: Record<NameWith<{ permission: 'operator' | 'member' }>, object> = {
+  set_limits: { keys: 5 },
+  set_namespace: { prefix: 'a/', writers: [] },
+  set_policy: { name: 'pay', kinds: ['pay'], requesters: 'anybody', rule: 0, executors: [] },
+  set_budget: { name: 'daily', limit: 5 },
+  halt: { scope: 'all' },
+  resume: { scope: 'all' },
+  expire: { leases: [] },
+  expire_tickets: { tickets: [] },
+  begin_votes: { run_id: 'a'.repeat(16) },
+};
+
+describe('the table of state operations', () => {
+  it.each([
+    [2, { op: '?' }, `op: must be one of ${OF_PROTOCOL_2}`],
+    [3, { op: '?' }, `op: must be one of ${OF_PROTOCOL_2}, ${NEW_IN_PROTOCOL_3}`],
+    [
+      3,
+      { op: 'approve_change', change: { kind: 'state', request: { op: '?' } } },
+      `change.request.op: must be one of ${IN_CHANGES}`,
+    ],
+    [2, { op: 'ask', kind: 'pay', key: 'a', parts: [] }, 'parts: is not known'],
+    [3, { op: 'grant', ttl_ms: 1000, unordered: true }, 'unordered: is not known'],
+  ])('keeps the error that members of protocol %i sign for %j', (protocol, request, message) => {
+    expect(validateRequest(request, protocol)).toMatchObject({ error: 'INVALID_FIELD', message });
+  });
+
+  it.each(Object.entries(PRIVILEGED))('permits %s only to the callers that its entry names', (op, fields) => {
+    const request = { op, ...fields } as StateOperation;
+    const permitted = ['ann', 'operator', 'n0'].filter(
+      (caller) => (new Bench().ask(caller, request) as { error?: string }).error !== 'NOT_PERMITTED',
+    );
+    expect(permitted).toEqual([operationEntry(request.op).permission === 'member' ? 'n0' : 'operator']);
+  });
+});

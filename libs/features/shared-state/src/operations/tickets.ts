@@ -1,0 +1,252 @@
+import { VOTER_NAME_LENGTH_MAX, VOTER_TAGS, VOTER_WEIGHT_MAX } from '@concordat/ballots';
+import { bytesOf } from '../callers';
+import {
+  clientIdText,
+  count,
+  flag,
+  hexDigest as digest,
+  integer,
+  key,
+  list,
+  matching,
+  must,
+  object,
+  oneOf,
+  pair,
+  prefix,
+  text,
+  type Check,
+} from '../checks';
+import { areCanonical } from '../tickets/canonical-form';
+import { TICKET_BOUNDS as BOUNDS } from '../tickets/bounds';
+import { ENDS, HALT_SCOPES, RULES, TICKET_STATES } from '../tickets/types';
+import type { OperationTable } from './entry';
+
+const name = matching(/^[\w.:-]{1,64}$/, '1 to 64 letters, digits or _ . : -');
+const [ticket, cost, reason] = [integer(1), integer(0, BOUNDS.cost), text(BOUNDS.reasonBytes)];
+const timeMs = integer(BOUNDS.timeMsMin, BOUNDS.timeMsMax);
+const label: Check = (input) => text(VOTER_NAME_LENGTH_MAX)(input) ?? key(input);
+
+const argumentsText: Check = (input) =>
+  text(BOUNDS.argumentBytes)(input) ??
+  must(areCanonical(input as string), 'canonical JSON (RFC 8785) with numbers below 2^53');
+
+/** Builds a check for a list without duplicates. */
+const distinct =
+  (max: number, item: Check, field?: string): Check =>
+  (input) => {
+    const wrong = list(max, item)(input);
+    if (wrong !== undefined) return wrong;
+    const names = (input as Record<string, unknown>[]).map((each) => (field === undefined ? each : each[field]));
+    return must(new Set(names).size === names.length, `a list that has each ${field ?? 'item'} once`);
+  };
+
+const parties = distinct(BOUNDS.parties, clientIdText);
+const tags = object({}, Object.fromEntries(VOTER_TAGS.map((tag) => [tag, label])));
+const approver = object({ id: clientIdText }, { name: label, weight: integer(1, VOTER_WEIGHT_MAX), tags });
+const cap = object({ tag: oneOf(VOTER_TAGS), percent: integer(1, 99) });
+const rule: Check = (input) =>
+  must(
+    oneOf(RULES)(input) === undefined || integer(0, BOUNDS.approvers * VOTER_WEIGHT_MAX)(input) === undefined,
+    `the weight that has to approve, or one of ${RULES.join(' ')}`,
+  );
+const scope = oneOf(HALT_SCOPES);
+
+const partData: Check = (input) => {
+  const bytes = typeof input === 'string' ? (bytesOf(input)?.length ?? 0) : 0;
+  return must(bytes > 0 && bytes <= BOUNDS.partBytes, `1 to ${BOUNDS.partBytes} bytes in base64url without padding`);
+};
+
+/** The operations on tickets, policies, budgets and halts (Spec §15.3). */
+export const TICKET_OPERATIONS = {
+  ask: {
+    since: 2,
+    shape: [
+      { kind: name, key },
+      {
+        resource: prefix,
+        arguments: argumentsText,
+        digest,
+        purpose: reason,
+        cost_max: cost,
+        life_ms: timeMs,
+        again: ticket,
+      },
+    ],
+    added: { 3: { parts: list(BOUNDS.parts, digest) } },
+    permission: 'anybody',
+    affects: 'other',
+    repeat: 'idempotent',
+    onFullDisk: 'refuse',
+    route: 'ask_ticket',
+  },
+  vote: {
+    since: 2,
+    shape: [{ ticket, digest, cost_max: cost, approve: flag }, { reason }],
+    permission: 'anybody',
+    affects: 'other',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+  },
+  revoke_ticket: {
+    since: 2,
+    shape: [{ ticket }, { reason }],
+    permission: 'anybody',
+    affects: 'other',
+    repeat: 'idempotent',
+    onFullDisk: 'accept',
+    route: 'revoke_ticket',
+    inChangeSince: 3,
+    hasUserData: true,
+  },
+  start: {
+    since: 2,
+    shape: [{ ticket, kind: name, resource: prefix, digest, store: name }, { cost }],
+    permission: 'anybody',
+    affects: 'other',
+    repeat: 'idempotent',
+    onFullDisk: 'refuse',
+  },
+  finish: {
+    since: 2,
+    shape: [
+      { ticket, outcome: oneOf([...ENDS, 'unsure']) },
+      { cost, result: digest, reason },
+    ],
+    permission: 'anybody',
+    affects: 'other',
+    repeat: 'idempotent',
+    onFullDisk: 'accept',
+    inChangeSince: 3,
+    hasUserData: true,
+  },
+  expire_tickets: {
+    since: 2,
+    shape: [{ tickets: list(BOUNDS.expiredAtOnce, pair) }],
+    permission: 'member',
+    affects: 'other',
+    repeat: 'idempotent',
+    onFullDisk: 'accept',
+    unmetered: true,
+  },
+  set_policy: {
+    since: 2,
+    shape: [
+      {
+        name,
+        kinds: distinct(BOUNDS.kinds, name),
+        requesters: (input) =>
+          Array.isArray(input) ? parties(input) : must(input === 'anybody', "a list of client ids, or 'anybody'"),
+        rule,
+        executors: parties,
+      },
+      {
+        approvers: distinct(BOUNDS.approvers, approver, 'id'),
+        caps: distinct(VOTER_TAGS.length, cap, 'tag'),
+        budget: (input) => (input === null ? undefined : name(input)),
+        exclusive: flag,
+        life_ms: timeMs,
+        settle_ms: timeMs,
+        receipt_ms: integer(BOUNDS.timeMsMin, BOUNDS.receiptMsMax),
+        keep_ms: integer(BOUNDS.timeMsMin, BOUNDS.longMsMax),
+        halt_after: count,
+      },
+    ],
+    permission: 'operator',
+    affects: 'other',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    inChangeSince: 3,
+  },
+  set_budget: {
+    since: 2,
+    shape: [{ name, limit: cost }, { window_ms: integer(0, BOUNDS.longMsMax) }],
+    permission: 'operator',
+    affects: 'other',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    inChangeSince: 3,
+  },
+  halt: {
+    since: 2,
+    shape: [{ scope }, { name, reason }],
+    permission: 'operator',
+    affects: 'other',
+    repeat: 'idempotent',
+    onFullDisk: 'accept',
+    inChangeSince: 3,
+    unmetered: true,
+    reserved: true,
+  },
+  resume: {
+    since: 2,
+    shape: [{ scope }, { name }],
+    permission: 'operator',
+    affects: 'other',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    inChangeSince: 3,
+  },
+  get_ticket: { since: 2, shape: [{ ticket }], permission: 'anybody', read: 'unordered', view: 'get_ticket' },
+  find_ticket: {
+    since: 2,
+    shape: [{ kind: name, key }],
+    permission: 'anybody',
+    read: 'unordered',
+    view: 'find_ticket',
+  },
+  list_tickets: {
+    since: 2,
+    shape: [
+      {},
+      {
+        state: oneOf([...TICKET_STATES, 'open']),
+        kind: name,
+        party: clientIdText,
+        before: ticket,
+        limit: integer(1, BOUNDS.listed),
+      },
+    ],
+    permission: 'anybody',
+    read: 'unordered',
+    view: 'list_tickets',
+    bulk: true,
+  },
+  get_policy: {
+    since: 2,
+    shape: [{ name }, { version: integer(1) }],
+    permission: 'anybody',
+    read: 'unordered',
+    view: 'get_policy',
+  },
+  list_policies: {
+    since: 2,
+    shape: [{}, { after: name }],
+    permission: 'anybody',
+    read: 'unordered',
+    view: 'list_policies',
+  },
+  list_budgets: { since: 2, shape: [{}], permission: 'anybody', read: 'ordered', view: 'list_budgets' },
+  list_halts: { since: 2, shape: [{}], permission: 'anybody', read: 'unordered', view: 'list_halts' },
+} as const satisfies Partial<OperationTable>;
+
+/** The operations on large arguments (Spec §15.9). */
+export const ARGUMENT_OPERATIONS = {
+  upload_arguments: {
+    since: 3,
+    shape: [{ kind: name, key, data: partData }],
+    permission: 'anybody',
+    affects: 'other',
+    repeat: 'idempotent',
+    onFullDisk: 'refuse',
+    route: 'upload_arguments',
+  },
+  get_arguments: {
+    since: 3,
+    shape: [{ ticket }, { part: integer(0, BOUNDS.parts - 1) }],
+    permission: 'anybody',
+    read: 'unordered',
+    view: 'get_arguments',
+    bulk: true,
+  },
+} as const satisfies Partial<OperationTable>;
