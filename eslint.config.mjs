@@ -182,7 +182,7 @@ const TIME_STAMPS = [
   'libs/platform/service/src/guard/guard-standing.ts',
   'libs/platform/service/src/page/page-answers.ts',
   'libs/platform/service/src/problems/certificate-watch.ts',
-  'libs/sdk/client/src/swarm/{moment,signed-access,swarm-client,swarm-time}.ts',
+  'libs/sdk/client/src/swarm/{links/access-prover,moment,signed-access,swarm-client,swarm-time}.ts',
   'libs/sdk/client/src/{state/signed-channel,testing/state-link,tickets/with-ticket}.ts',
   'apps/consensus-node/src/testing/fake-sharing.ts',
   'apps/consensus-node/src/api/local-operator.ts',

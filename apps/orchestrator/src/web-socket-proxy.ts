@@ -19,7 +19,7 @@ export class WebSocketProxy implements OnApplicationBootstrap {
     proxyToMembers(
       this.http.httpAdapter.getHttpServer(),
       settings.PAGE_URLS,
-      (request) => void webSocketCaller(accessPolicy, 'proposer', request),
+      (request) => void webSocketCaller(accessPolicy, { role: 'proposer' }, request),
     );
   }
 }

@@ -7,7 +7,7 @@ export const CALLS = [
     section: '13.1',
     rule: 'An HTTP call requires the role that the table of operations specifies.',
     patches: [
-      patch('service/api/least-roles', '[routed(http), role]', "[routed(http), role === 'proposer' ? 'reader' : role]"),
+      patch('service/api/permissions', '[routed(http), role]', "[routed(http), role === 'proposer' ? 'reader' : role]"),
     ],
     killers: [test('node/api/access', 'POST /api/v1/propose requires the role proposer')],
   },

@@ -6,7 +6,7 @@ export const STATE_FRAMES = [
     name: 'readers-write-by-frames',
     section: '14',
     rule: 'A WebSocket frame for the shared state requires the role that the table of operations specifies.',
-    patches: [patch('node/live/state-calls', '!hasRole(caller, role)', "!hasRole(caller, 'reader')")],
+    patches: [patch('node/live/state-calls', 'checkPermission(caller, operation);', '')],
     killers: [
       test(
         'node/live/live-server',

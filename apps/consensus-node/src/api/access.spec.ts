@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { type Role } from '@concordat/api';
-import { type Access, type Caller, leastRolesOf, OPEN_ACCESS } from '@concordat/service';
+import { type Access, type Caller, permissionsOf, OPEN_ACCESS } from '@concordat/service';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { FakeMember } from '../testing/fake-member';
@@ -20,7 +20,7 @@ describe('token-based access control', () => {
     app = await createHttpApp({
       member: new FakeMember(),
       metrics: createMetrics(undefined, { processMetrics: false }),
-      accessPolicy: { ...OPEN_ACCESS, access, leastRoleOf: leastRolesOf('member') },
+      accessPolicy: { ...OPEN_ACCESS, access, permissionOf: permissionsOf('member') },
       logger: { error: () => undefined },
       onFatal: () => undefined,
     });

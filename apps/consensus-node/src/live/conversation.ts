@@ -1,6 +1,6 @@
 import { ApiError, errorReply, integer, OPERATIONS } from '@concordat/api';
 import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
-import { type Caller, type CallSource, hasRole, parsed, withTexts } from '@concordat/service';
+import { type Caller, type CallSource, checkPermission, parsed, withTexts } from '@concordat/service';
 import { z } from 'zod';
 import { type NodeApi } from '../api/node-api';
 import { type RelayApi } from '../api/relay-api';
@@ -101,8 +101,7 @@ export class Conversation {
         return undefined;
       }
       case 'propose': {
-        if (!hasRole(rights, 'proposer'))
-          throw new ApiError(403, 'FORBIDDEN', 'this client may read, but may not propose');
+        checkPermission(rights, OPERATIONS.propose);
         const proposal = parsed(OPERATIONS.propose.request, withTexts(OPERATIONS.propose, fields, frame));
         await member.load.thread.enter(createJob(type, 'normal', rights, proposal.timeout_ms));
         return { type: proposal.wait ? 'result' : 'accepted', ...(await api.propose(proposal)) };

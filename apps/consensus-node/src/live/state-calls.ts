@@ -1,5 +1,12 @@
-import { ApiError, OPERATIONS, operationsOf } from '@concordat/api';
-import { type Call, type Caller, type CallSource, type Handlers, hasRole, natsReader } from '@concordat/service';
+import { OPERATIONS, operationsOf } from '@concordat/api';
+import {
+  type Call,
+  type Caller,
+  type CallSource,
+  type Handlers,
+  checkPermission,
+  natsReader,
+} from '@concordat/service';
 import { type StateCallName } from '../api/state-handlers';
 
 /**
@@ -22,19 +29,14 @@ export function stateCalls(handlers: Handlers<StateCallName>): ReadonlyMap<strin
   );
   return new Map(
     operations.map((operation): [string, FrameCall] => {
-      const { name, role } = operation;
+      const { name } = operation;
       const [read, handle] = [natsReader(operation), handlers[name as StateCallName] as Handler];
       return [
         name,
         async (caller, fields, written) => {
-          if (role !== 'anybody' && !hasRole(caller, role))
-            throw new ApiError(
-              403,
-              'FORBIDDEN',
-              `this client has the role "${caller.role}", but the operation ${name} requires the role "${role}"`,
-            );
+          checkPermission(caller, operation);
           const { request, document } = read(fields, noHeader, written);
-          return handle(request, { document, header: noHeader, source: caller });
+          return handle(request, { document, header: noHeader, source: caller, caller });
         },
       ];
     }),

@@ -1,5 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { createAccessPolicy, type Environment, leastRolesOf, openBroker, type ServiceConfig } from '@concordat/service';
+import {
+  createAccessPolicy,
+  type Environment,
+  permissionsOf,
+  openBroker,
+  type ServiceConfig,
+} from '@concordat/service';
 import { type LocalOperator, readLocalOperator } from '../api/local-operator';
 import { loadSettings } from '../config/load-settings';
 import { type NodeSettings, settleSettings } from '../config/swarm-settings';
@@ -18,7 +24,7 @@ export function configure(env: Environment): NodeConfig {
   const loaded = loadSettings(env, (path) => readFileSync(path));
   const { genesis, identity, problems: found } = readSwarm(loaded);
   const problems = [...found];
-  const accessPolicy = createAccessPolicy(loaded.settings, leastRolesOf('member'), problems);
+  const accessPolicy = createAccessPolicy(loaded.settings, permissionsOf('member'), problems);
   const broker = openBroker(loaded.settings, problems);
   const { LOCAL_OPERATOR_KEY_FILE: file } = loaded.settings;
   const operator = file && genesis ? readLocalOperator(file, genesis, problems) : undefined;

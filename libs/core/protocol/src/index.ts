@@ -1,3 +1,11 @@
+export {
+  ACCESS_PROOF_MS,
+  accessBytes,
+  type AccessProof,
+  decodeAccessProof,
+  encodeAccessProof,
+  isAccessProof,
+} from './transport/access-proof';
 export { bareToken, bearerProtocol, tokenOfProtocol } from './transport/bearer-protocol';
 export { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
 export { utf8Bytes, utf8Length, utf8Text } from './utf8';

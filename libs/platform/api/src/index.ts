@@ -1,3 +1,4 @@
+export { ACCESS_RELOAD_MS, CLIENT_CHANGE_FILE, REFUSED_CHANGE_FILE } from './access-files';
 export { ApiError, errorReply, type ErrorBody, type ErrorReply } from './api-error';
 export { type ErrorCode, ERRORS } from './errors';
 export { fromText, httpParts } from './http-parts';

@@ -40,6 +40,13 @@ export interface Operation {
   readonly deprecated?: { readonly since: Version; readonly use: string };
   /** The minimum role that an HTTP caller needs if tokens are configured. */
   readonly role: Role | 'anybody';
+  /** Opens the operation to clients with the role `restricted`. Its handler must hide what they may not read. */
+  readonly restricted?: true;
+  /**
+   * Marks an operation for which the member's gateway signs a request, at the expense of the member's party. It is
+   * closed to restricted clients and to the clients of other parties.
+   */
+  readonly gatewaySigns?: true;
 
   /**
    * The HTTP method and path. Fields in braces are path parameters. The other fields are in the query of a GET or in

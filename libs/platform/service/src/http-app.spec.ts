@@ -135,7 +135,7 @@ describe('an HTTP application', () => {
   describe('Host and Origin checks', () => {
     const accessPolicy = {
       originCheck: new OriginCheck('127.0.0.1', ['https://board.example']),
-      leastRoleOf: byMethod,
+      permissionOf: byMethod,
     };
 
     it.each([

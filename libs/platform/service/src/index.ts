@@ -1,9 +1,9 @@
-export { type Access, type Caller, EVERYBODY, hasRole, callerOf } from './access/caller-check';
+export { type Access, type Caller, checkPermission, EVERYBODY, hasRole, callerOf } from './access/caller-check';
 export { type AccessPolicy, OPEN_ACCESS, createAccessPolicy } from './access/access-policy';
 export { type CallSource } from './access/call-source';
 export { ApiModule } from './api/api.module';
 export { apiController, pageControllers } from './api/controllers';
-export { leastRolesOf } from './api/least-roles';
+export { permissionsOf } from './api/permissions';
 export { UNREADY, type Unready } from './api/process-handlers';
 export { bootstrap, DRAIN, type Drain, STARTED_FIELDS, type StartedFields } from './app/bootstrap';
 export { BusModule } from './app/bus.module';

@@ -9,7 +9,7 @@ describe('a long-lived client connection to the members (LastingConnection)', ()
   const locate = jest.fn<Promise<ConnectOptions>, []>();
   const connect = jest.fn<Promise<SwarmClient>, [ConnectOptions]>();
 
-  const addressOf = (client: SwarmClient): unknown => (client as unknown as ConnectOptions).servers[0];
+  const addressOf = (client: SwarmClient): unknown => (client as unknown as ConnectOptions).servers?.[0];
   const reached = (signal?: AbortSignal): Promise<unknown> =>
     connection.use((client) => Promise.resolve(addressOf(client)), signal);
   const fail = (error: Error): Promise<void> => expect(connection.use(() => Promise.reject(error))).rejects.toBe(error);
@@ -20,7 +20,7 @@ describe('a long-lived client connection to the members (LastingConnection)', ()
     closed = [];
     locate.mockReset().mockImplementation(() => Promise.resolve({ servers }));
     connect.mockReset().mockImplementation((options) => {
-      const close = (): Promise<unknown> => Promise.resolve(closed.push(options.servers[0]));
+      const close = (): Promise<unknown> => Promise.resolve(closed.push(options.servers?.[0]));
       return Promise.resolve({ ...options, close } as unknown as SwarmClient);
     });
     connection = new LastingConnection({ locate, connect, version: () => version });

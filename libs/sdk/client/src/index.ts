@@ -147,6 +147,7 @@ export {
   type EpochTable,
   type Genesis,
 } from '@concordat/protocol';
+export type { MemberEndpoint } from './swarm/links/create-http-link';
 export { connect, type ConnectOptions } from './swarm/connect';
 export { type FetchAnswer, localFetch } from './swarm/links/local-fetch';
 export { memberAddress } from './swarm/links/member-address';

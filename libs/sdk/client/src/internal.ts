@@ -1,5 +1,7 @@
 // Helpers that the CLI and the guards share with the client. `@concordat/client` does not export them, so they are not
 // public API.
+export { type AccessProver, accessProver } from './swarm/links/access-prover';
+export { isAccessRefusal } from './swarm/links/access-refusals';
 export { clientOnBus } from './swarm/links/bus-client';
 export { errorIn, exchange as httpExchange, isSuccess } from './swarm/links/http-exchange';
 export { isInDoubt, isWrite } from './swarm/write-outcome';

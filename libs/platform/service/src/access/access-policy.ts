@@ -1,7 +1,7 @@
 import { OPERATIONS } from '@concordat/api';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { type SettingProblem } from '../settings';
-import { type Access, EVERYBODY, byMethod, checkRole, identify, type LeastRoleOf } from './caller-check';
+import { type Access, EVERYBODY, byMethod, checkRole, identify, type PermissionOf } from './caller-check';
 import { readApiTokens } from './api-tokens';
 import { type Certificate, readCertificate } from './certificate';
 import { clientLimit } from './client-limit';
@@ -10,7 +10,7 @@ import { OriginCheck } from './origin-check';
 /** The access policy of an HTTP server: authentication, roles, allowed origins and rate limit. */
 export interface AccessPolicy {
   readonly access: Access;
-  readonly leastRoleOf: LeastRoleOf;
+  readonly permissionOf: PermissionOf;
   readonly originCheck: OriginCheck;
   /** The rate limit of one client. 0 means no limit. */
   readonly requestsPerSecond: number;
@@ -32,7 +32,7 @@ interface AccessSettings {
 /** An access policy that admits every caller, without a rate limit. */
 export const OPEN_ACCESS: AccessPolicy = {
   access: EVERYBODY,
-  leastRoleOf: byMethod,
+  permissionOf: byMethod,
   originCheck: new OriginCheck('0.0.0.0', []),
   requestsPerSecond: 0,
 };
@@ -40,7 +40,7 @@ export const OPEN_ACCESS: AccessPolicy = {
 /** Creates the access policy from the settings. Appends any invalid settings to `problems`. */
 export function createAccessPolicy(
   settings: AccessSettings,
-  leastRoleOf: LeastRoleOf,
+  permissionOf: PermissionOf,
   problems: SettingProblem[],
 ): AccessPolicy {
   const {
@@ -53,7 +53,7 @@ export function createAccessPolicy(
   return {
     ...(certificate && { certificate }),
     access: (file === '' ? undefined : readApiTokens(file, problems)) ?? EVERYBODY,
-    leastRoleOf,
+    permissionOf,
     originCheck: new OriginCheck(host, origins, names),
     requestsPerSecond: settings.CLIENT_REQUESTS_PER_SECOND ?? 0,
   };
@@ -75,7 +75,7 @@ export function admitCallers(adapter: FastifyAdapter, accessPolicy: AccessPolicy
     accessPolicy.originCheck.check(request.headers, READING.has(request.method));
     identify(accessPolicy.access, request);
     if (!UNCOUNTED.has(request.routeOptions.url)) await count?.(request, reply);
-    checkRole(request, reply, accessPolicy.leastRoleOf);
+    checkRole(request, reply, accessPolicy.permissionOf);
   });
 }
 

@@ -1,10 +1,14 @@
-import { ApiError, type Role, ROLES } from '@concordat/api';
+import { ApiError, type Operation, type Role, ROLES } from '@concordat/api';
 
 /** An authenticated caller. */
 export interface Caller {
-  /** The name of the caller's token. Empty for a caller without a token. */
+  /** The name of the caller's token, or `party/name` of an admitted client. Empty for an anonymous caller. */
   readonly name: string;
-  readonly role: Role;
+  readonly role: Role | 'restricted';
+  /** Set if the caller has proven the key of an admitted client. */
+  readonly admitted?: { readonly id: string; readonly party: string };
+  /** True if the caller has proven a key that does not belong to this member's party. */
+  readonly isForeign?: boolean;
 }
 
 /** Authenticates callers. */
@@ -20,13 +24,37 @@ export interface Access {
 export const EVERYBODY: Access = { who: () => ({ name: '', role: 'proposer' }) };
 
 /** Returns whether the caller's role is at least `least`. */
-export const hasRole = ({ role }: Caller, least: Role): boolean => ROLES.indexOf(role) >= ROLES.indexOf(least);
+export const hasRole = ({ role }: Caller, least: Role): boolean =>
+  role !== 'restricted' && ROLES.indexOf(role) >= ROLES.indexOf(least);
 
-/** Returns the minimum role for a route, or undefined if the route is public. */
-export type LeastRoleOf = (method: string, route: string) => Role | undefined;
+/** The fields of an operation that determine who may call it. */
+export type Permission = Pick<Operation, 'role' | 'restricted' | 'gatewaySigns'>;
+
+/** Returns the permission that a route requires. */
+export type PermissionOf = (method: string, route: string) => Permission;
 
 /** The default roles: `reader` for GET and HEAD, and `proposer` for other methods. */
-export const byMethod: LeastRoleOf = (method) => (method === 'GET' || method === 'HEAD' ? 'reader' : 'proposer');
+export const byMethod: PermissionOf = (method) => ({
+  role: method === 'GET' || method === 'HEAD' ? 'reader' : 'proposer',
+});
+
+/** Throws an ApiError with status 403 if the caller may not use an operation. */
+export function checkPermission(caller: Caller, { role, restricted, gatewaySigns }: Permission): void {
+  if (role === 'anybody') return;
+  const isOpened = caller.role === 'restricted' && restricted === true && gatewaySigns !== true;
+  if (!isOpened && !hasRole(caller, role))
+    throw new ApiError(
+      403,
+      'FORBIDDEN',
+      `${caller.name || 'a caller without a token'} has the role ${caller.role}, but this operation requires the role ${role}`,
+    );
+  if (gatewaySigns === true && caller.isForeign === true)
+    throw new ApiError(
+      403,
+      'OTHER_PARTY',
+      `this member does not sign requests for ${caller.name}: sign the request, or send it to your own party's member`,
+    );
+}
 
 /** The parts of a Fastify request that identify the caller and the route. */
 export interface Call {
@@ -53,10 +81,10 @@ export function identify(access: Access, request: Call): Caller | undefined {
 }
 
 /** Throws an ApiError if the caller may not use the route: 401 for an unknown caller, 403 for an insufficient role. */
-export function checkRole(request: Call, reply: HeaderSink, leastRoleOf: LeastRoleOf): void {
+export function checkRole(request: Call, reply: HeaderSink, permissionOf: PermissionOf): void {
   const { url: route } = request.routeOptions;
-  const least = route === undefined ? undefined : leastRoleOf(request.method, route);
-  if (least === undefined) return;
+  const permission = route === undefined ? undefined : permissionOf(request.method, route);
+  if (permission === undefined || permission.role === 'anybody') return;
   const caller = callers.get(request);
   if (caller === undefined) {
     const hasToken = request.headers.authorization !== undefined;
@@ -66,10 +94,5 @@ export function checkRole(request: Call, reply: HeaderSink, leastRoleOf: LeastRo
       : 'a token is required: send the header Authorization: Bearer TOKEN';
     throw new ApiError(401, 'UNAUTHENTICATED', message);
   }
-  if (!hasRole(caller, least))
-    throw new ApiError(
-      403,
-      'FORBIDDEN',
-      `${caller.name || 'a caller without a token'} has the role ${caller.role}, but this operation requires the role ${least}`,
-    );
+  checkPermission(caller, permission);
 }

@@ -1,8 +1,8 @@
 import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
-import { ApiError, type Role } from '@concordat/api';
+import { ApiError } from '@concordat/api';
 import { tokenOfProtocol } from '@concordat/protocol';
 import { type CallSource } from './call-source';
-import { type Caller, hasRole } from './caller-check';
+import { type Caller, checkPermission, type Permission } from './caller-check';
 import { type AccessPolicy } from './access-policy';
 
 function authorizationOf(headers: IncomingHttpHeaders): string | undefined {
@@ -18,7 +18,7 @@ function authorizationOf(headers: IncomingHttpHeaders): string | undefined {
  */
 export function webSocketCaller(
   { access, originCheck }: Pick<AccessPolicy, 'access' | 'originCheck'>,
-  least: Role,
+  permission: Permission,
   { headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>,
 ): Caller & CallSource {
   // Treat the request as a write, because browsers let any page open a WebSocket to any host and read its messages.
@@ -30,12 +30,7 @@ export function webSocketCaller(
       'UNAUTHENTICATED',
       'a token is required: send the Authorization header, or the subprotocol concordat.bearer.TOKEN',
     );
-  if (!hasRole(caller, least))
-    throw new ApiError(
-      403,
-      'FORBIDDEN',
-      `${caller.name} has the role ${caller.role}, but this operation requires the role ${least}`,
-    );
+  checkPermission(caller, permission);
   // The client name for a caller without a token contains a space. Token names cannot, so the two kinds of name never
   // collide.
   return {

@@ -3,6 +3,7 @@ import { NATS_SERVICE, type ServiceContext } from '@concordat/nats';
 import { Get, HttpCode, Post, Req, Res, type Type } from '@nestjs/common';
 import { Ctx, MessagePattern, Payload } from '@nestjs/microservices';
 import { httpSource, natsSource } from '../access/call-source';
+import { callerOf } from '../access/caller-check';
 import { type Call, type HttpReply, type HttpRequest } from './handlers';
 import { httpReader, natsReader } from './read-request';
 
@@ -43,6 +44,7 @@ function routeMethod(http: string, operation: NamedOperation): Method {
         document,
         header,
         source: httpSource(request),
+        caller: callerOf(request),
         http: { request, reply },
       });
     },

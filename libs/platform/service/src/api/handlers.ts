@@ -1,5 +1,6 @@
 import { type AnswerOf, type InputOf, type OperationName, type ServedBy, type Service } from '@concordat/api';
 import { type CallSource, type SourcedRequest } from '../access/call-source';
+import { type Caller } from '../access/caller-check';
 
 /** The part of a Fastify request that operations use. */
 export interface HttpRequest extends SourcedRequest {
@@ -25,6 +26,8 @@ export interface Call {
   readonly header: (name: string) => string | undefined;
   /** Absent for a call that the process makes itself. */
   readonly source?: CallSource;
+  /** The authenticated caller. Absent over NATS, and for an unknown caller of a public operation. */
+  readonly caller?: Caller | undefined;
   /** The HTTP request and reply. Absent for a call over NATS. */
   readonly http?: { readonly request: HttpRequest; readonly reply: HttpReply };
 }

@@ -1,6 +1,6 @@
 import { type Service } from '@concordat/api';
 import { createAccessPolicy } from '../access/access-policy';
-import { leastRolesOf } from '../api/least-roles';
+import { permissionsOf } from '../api/permissions';
 import { type CommonSettings, type ServiceConfig } from '../app/process.module';
 import { openBroker } from '../broker-settings';
 import { type SettingProblem, SettingsError } from '../settings';
@@ -17,7 +17,7 @@ export function guardConfig(
   settings: Settings,
 ): ServiceConfig {
   const problems: SettingProblem[] = [];
-  const accessPolicy = createAccessPolicy(settings, leastRolesOf(service), problems);
+  const accessPolicy = createAccessPolicy(settings, permissionsOf(service), problems);
   const broker = openBroker(settings, problems);
   if (problems.length > 0) throw new SettingsError(problems);
   return { name: service, swarm: genesis.swarm, nodeId, common: settings, accessPolicy, broker };

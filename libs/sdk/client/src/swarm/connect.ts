@@ -1,17 +1,18 @@
 import { CALLER_HEADER } from '@concordat/api/routes';
 import { verifierPrimitives } from '@concordat/crypto';
 import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus, moveToReadyMember } from '@concordat/nats';
-import { type Genesis, genesisFromJson } from '@concordat/protocol';
+import { genesisFromJson } from '@concordat/protocol';
 import { WebSocket } from 'ws';
 import type { EpochPin } from '../epochs/epoch-pin';
 import { ANSWER_BYTES_MAX } from './links/answer-body';
-import { HttpLink } from './links/http-link';
+import { createHttpLink, type MemberEndpoint } from './links/create-http-link';
 import type { SwarmLink } from './links/link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import { type FetchText, quickFetch } from './links/local-fetch';
 import { isBrokerUrl } from './links/member-address';
 import { NatsLink } from './links/nats-link';
 import { SwarmClient } from './swarm-client';
+import type { Trust } from './trust';
 import { checkWithoutGenesis, trustOf } from './trust-of';
 
 /** The options of {@link connect}. */
@@ -20,7 +21,14 @@ export interface ConnectOptions {
    * Member addresses (`http://127.0.0.1:8002`) or broker addresses (`nats://127.0.0.1:4222`, `tls://...`), but not
    * both. Pass several for failover.
    */
-  readonly servers: string | readonly string[];
+  readonly servers?: string | readonly string[];
+  /**
+   * The members to which an admitted client proves its key, in addition to `servers` or in place of them. They never
+   * receive `token`, unless they are also in `servers`. Requires `genesis`.
+   */
+  readonly members?: readonly MemberEndpoint[] | undefined;
+  /** The path of the admitted key that the client proves to `members`. Default: the key with which it signs. */
+  readonly accessKeyFile?: string | undefined;
   /**
    * The swarm's parsed genesis.json, from a source that you trust. Without it, members sign requests on your behalf,
    * and the client does not verify responses.
@@ -40,10 +48,10 @@ export interface ConnectOptions {
   readonly privateKey?: Uint8Array;
   /** The path of a key file from `concordat key`, as an alternative to `privateKey`. Requires `genesis`. */
   readonly keyFile?: string;
-  /** The bearer token, if the members require one. */
+  /** The bearer token, if the `servers` require one. */
   readonly token?: string;
   /**
-   * The certificate authorities of HTTPS members, as PEM text. The client then trusts no others, and uses no proxy.
+   * The certificate authorities of HTTPS `servers`, as PEM text. The client then trusts no others, and uses no proxy.
    * Default: the authorities that Node.js trusts.
    */
   readonly ca?: string | undefined;
@@ -73,7 +81,7 @@ export async function connect(options: ConnectOptions): Promise<SwarmClient> {
   const genesis = options.genesis === undefined ? undefined : genesisFromJson(options.genesis);
   if (genesis === undefined) checkWithoutGenesis(options);
   const trust = genesis && trustOf(genesis, verifierPrimitives(genesis.table.signatureScheme), options);
-  const link = await linkOf(options, genesis);
+  const link = await linkOf(options, trust);
   return new SwarmClient({ link, confirmsAtOnce: true, ...(trust === undefined ? {} : { trust }) });
 }
 
@@ -88,14 +96,17 @@ function asOneCaller(fetchText: FetchText): FetchText {
   return (url, init) => fetchText(url, { ...init, headers: { ...init.headers, [CALLER_HEADER]: id } });
 }
 
-async function linkOf(
-  { servers, token, ca, brokerFiles = {}, swarm: named }: ConnectOptions,
-  genesis: Genesis | undefined,
-): Promise<SwarmLink> {
-  const swarm = genesis?.swarm ?? named;
-  const urls = typeof servers === 'string' ? [servers] : servers;
-  if (urls.length === 0) throw new TypeError('servers: at least one is needed');
-  if (!urls.some(isBrokerUrl)) return new HttpLink(urls, socketOpener(ca), token, asOneCaller(quickFetch(ca)));
+async function linkOf(options: ConnectOptions, trust: Trust | undefined): Promise<SwarmLink> {
+  const { servers = [], members = [], brokerFiles = {} } = options;
+  const genesis = trust?.genesis;
+  const swarm = genesis?.swarm ?? options.swarm;
+  const urls = [servers].flat();
+  if (urls.length + members.length === 0) throw new TypeError('servers: at least one is needed');
+  if (!urls.some(isBrokerUrl))
+    return createHttpLink(options, trust, (ca) => ({
+      fetch: asOneCaller(quickFetch(ca)),
+      openSocket: socketOpener(ca),
+    }));
   if (!urls.every(isBrokerUrl))
     throw new TypeError('servers: pass either HTTP addresses of members or broker addresses, not both');
   if (swarm === undefined) throw new TypeError("swarm: connecting over NATS requires the swarm's name or its genesis");

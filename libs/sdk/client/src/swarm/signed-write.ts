@@ -1,6 +1,7 @@
 import { RefusedRequest } from '../ask-members';
 import { backOffMs } from './back-off';
 import { isTemporary, NotDecidedError, NotSentError, SwarmError, UnknownOutcomeError, UnprovenError } from './errors';
+import { RefusedAccess } from './links/access-refusals';
 import type { AskingOptions, SwarmLink } from './links/link';
 import { pause, PAUSE_MS } from './waiting';
 import { isDiskFull, isInDoubt, isRefusal } from './write-outcome';
@@ -111,7 +112,8 @@ export class SignedWrite {
     // If the broker chose the member, its identity is unknown. Do not count its rejection, because the same member
     // could be counted twice. With f = 0 this does not matter, because one rejection is enough.
     if (member === undefined && this.f > 0) return;
-    this.verdicts.set(verdict, (this.verdicts.get(verdict) ?? new Set<string>()).add(member ?? ''));
+    const refusing = thrown instanceof RefusedAccess ? thrown.servers : [member ?? ''];
+    this.verdicts.set(verdict, new Set([...(this.verdicts.get(verdict) ?? []), ...refusing]));
   }
 
   private isSettled(thrown: unknown): boolean {

@@ -3,7 +3,7 @@ import type { Genesis } from '@concordat/protocol';
 import { callLimitsOf } from '../state/channel';
 import type { ConnectOptions } from './connect';
 import { SwarmError } from './errors';
-import { HttpLink } from './links/http-link';
+import { createHttpLink } from './links/create-http-link';
 import { call } from './links/link';
 import { quickFetch } from './links/local-fetch';
 import { isBrokerUrl } from './links/member-address';
@@ -27,12 +27,16 @@ const noSocket: OpenSocket = () => {
  * keeps the certificate form of its genesis in every epoch.
  */
 export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions, 'genesis'>): StateClient | undefined {
-  const urls = [options.servers].flat();
-  if (urls.length === 0 || urls.some(isBrokerUrl) || genesis.table.certificateForm !== 'signature-list')
+  const urls = [options.servers ?? []].flat();
+  if (
+    urls.length + (options.members?.length ?? 0) === 0 ||
+    urls.some(isBrokerUrl) ||
+    genesis.table.certificateForm !== 'signature-list'
+  )
     return undefined;
   const suite = signatureSuite(genesis.table.signatureScheme);
   const trust = trustOf(genesis, { hash: nativeHash, verifySignature: suite.verify.bind(suite) }, options);
-  const link = new HttpLink(urls, noSocket, options.token, quickFetch(options.ca));
+  const link = createHttpLink(options, trust, (ca) => ({ fetch: quickFetch(ca), openSocket: noSocket }));
   const closed = new AbortController();
   const { state, tickets, changes, confirmer, proofs } = createSignedAccess(link, trust, closed.signal);
   confirmer.start();

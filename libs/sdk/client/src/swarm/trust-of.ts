@@ -8,6 +8,7 @@ import type { Trust } from './trust';
 export interface TrustOptions {
   readonly privateKey?: Uint8Array;
   readonly keyFile?: string;
+  readonly accessKeyFile?: string | undefined;
   readonly pin?: EpochPin | undefined;
 }
 
@@ -16,9 +17,13 @@ function privateKeyOf({ privateKey, keyFile }: TrustOptions, genesis: Genesis | 
   if (privateKey !== undefined) throw new TypeError('keyFile: pass either keyFile or privateKey, not both');
   if (genesis === undefined)
     throw new TypeError('keyFile: requires the genesis, because a signature covers the swarm id');
-  const [key, scheme] = [readKeyFile(keyFile), genesis.table.signatureScheme];
-  if (key.scheme !== scheme)
-    throw new TypeError(`keyFile: the key is for ${key.scheme}, but the swarm signs with ${scheme}`);
+  return keyIn('keyFile', keyFile, genesis);
+}
+
+function keyIn(option: string, file: string, { table }: Genesis): Uint8Array {
+  const key = readKeyFile(file);
+  if (key.scheme !== table.signatureScheme)
+    throw new TypeError(`${option}: the key is for ${key.scheme}, but the swarm signs with ${table.signatureScheme}`);
   return key.privateKey;
 }
 
@@ -40,4 +45,10 @@ export function trustOf(genesis: Genesis, primitives: VerifierPrimitives, option
     createClientSigner({ suite, privateKey: key, hash: nativeHash, swarmId: id });
   const sessions = { createSession: () => signerOf(), isKeyShared: privateKey !== undefined };
   return { genesis, pin, primitives, signer: signerOf(privateKey), ...sessions };
+}
+
+/** Returns the signer of the key that the client proves to members. */
+export function accessSignerOf({ genesis, primitives, signer }: Trust, { accessKeyFile }: TrustOptions): ClientSigner {
+  if (accessKeyFile === undefined) return signer;
+  return trustOf(genesis, primitives, { privateKey: keyIn('accessKeyFile', accessKeyFile, genesis) }).signer;
 }

@@ -16,7 +16,14 @@ const IDEMPOTENT_WRITES: ReadonlySet<string | undefined> = new Set([
   'ballot.cast',
 ]);
 /** Error codes that mean that this member did not accept the request, but another member might. */
-const NOT_ACCEPTED: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_A_MEMBER', 'LEAVING', 'OVERLOADED', 'DISK_FULL']);
+const NOT_ACCEPTED: ReadonlySet<string> = new Set([
+  'NO_QUORUM',
+  'NOT_A_MEMBER',
+  'LEAVING',
+  'OVERLOADED',
+  'DISK_FULL',
+  'ACCESS_PENDING',
+]);
 
 /** Returns whether the operation changes the swarm's state. */
 export const isWrite = ({ http, idempotent, verb }: Route): boolean =>

@@ -3,6 +3,7 @@ import { bareToken, bearerProtocol, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
 import { isOverload } from '../back-off';
 import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError } from '../errors';
+import { AccessRefusals, isAccessRefusal } from './access-refusals';
 import { answerIn, type Exchange, exchange } from './http-exchange';
 import {
   addressesOf,
@@ -35,6 +36,20 @@ const CONNECTED_MS = 3_000;
 
 type Sent = Exchange & { readonly verb: ClientEndpoint };
 
+/** The means to reach one server. */
+export interface HttpTarget {
+  readonly fetch: FetchText;
+  readonly openSocket: OpenSocket;
+  /** Returns the proof of the client's key for this server. */
+  readonly proof?: () => string;
+}
+
+/** The members to which a link proves a key, by their normalized address. */
+interface Proving {
+  readonly client: string;
+  readonly members: ReadonlyMap<string, HttpTarget>;
+}
+
 /** The state of a call in progress. */
 interface Asked extends AskingOptions, Pick<Sent, 'verb' | 'call'> {
   readonly isOnce: boolean;
@@ -43,37 +58,54 @@ interface Asked extends AskingOptions, Pick<Sent, 'verb' | 'call'> {
   readonly endMs: number;
   /** One failure for each member that was tried. */
   readonly failures: unknown[];
+  /** Absent if the link proves no key. The refusal of a token is then final. */
+  readonly refusals: AccessRefusals | undefined;
 }
 
 /** Records a failure, and returns true if no other member may be tried after it. */
-function isFinal({ failures, endMs, isOnce }: Asked, failure: unknown): boolean {
+function isFinal({ failures, endMs, isOnce, refusals }: Asked, server: string, failure: unknown): boolean {
   failures.push(failure);
+  const isLate = endMs - performance.now() < TRY_MIN_MS;
+  if (refusals !== undefined && isAccessRefusal(failure)) {
+    refusals.add(server, failure);
+    return isLate || refusals.isSettled;
+  }
   // The caller backs off before it tries the next member.
   if (isOverload(failure)) return true;
-  return endMs - performance.now() < TRY_MIN_MS || (isOnce && !wasNotTaken(failure));
+  return isLate || (isOnce && !wasNotTaken(failure));
 }
 
 /** Reaches members over HTTP. Calls go to the first address that responds, until that address fails. */
 export class HttpLink implements SwarmLink {
   readonly isHttp = true;
+  readonly provenClient: string | undefined;
   private current = 0;
   private readonly closed = new AbortController();
   private readonly spread: Spread;
   private readonly servers: readonly string[];
   private readonly token: string | undefined;
+  private readonly tokenServers: readonly string[];
+  private readonly plain: HttpTarget;
+  /** The members whose last response refused the client's key. */
+  private readonly refusing = new Set<string>();
   private readonly answeredMs = new Map<string, number>();
 
   /**
-   * `servers` must contain at least one address, such as `http://127.0.0.1:8002`. Throws a TypeError for an invalid
+   * The link needs at least one address, such as `http://127.0.0.1:8002`. Throws a TypeError for an invalid
    * address or token.
    */
   constructor(
     servers: readonly string[],
-    private readonly openSocket: OpenSocket,
+    openSocket: OpenSocket,
     token?: string,
-    private readonly fetchAnswer: FetchText = (url, init) => fetch(url, init),
+    fetchAnswer: FetchText = (url, init) => fetch(url, init),
+    private readonly proving?: Proving,
   ) {
-    this.servers = servers.map(memberAddress);
+    const own = servers.map(memberAddress);
+    this.servers = [...own, ...[...(proving?.members.keys() ?? [])].filter((url) => !own.includes(url))];
+    this.tokenServers = token === undefined ? [] : own;
+    this.provenClient = this.tokenServers.length === 0 ? proving?.client : undefined;
+    this.plain = { fetch: fetchAnswer, openSocket };
     this.spread = new Spread(this.servers, (server) => this.probe(server));
     this.token = token === undefined ? undefined : bareToken(token);
   }
@@ -91,11 +123,12 @@ export class HttpLink implements SwarmLink {
     options.signal?.throwIfAborted();
     const endMs = performance.now() + timerMs(options.timeoutMs);
     const kind = { isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
-    return this.askInTurn({ ...options, ...kind, verb: endpoint, call, endMs, failures: [] });
+    const refusals = this.proving && new AccessRefusals(this.servers.length, this.tokenServers);
+    return this.askInTurn({ ...options, ...kind, verb: endpoint, call, endMs, failures: [], refusals });
   }
 
   get size(): number {
-    return new Set(this.servers).size;
+    return Math.max(1, new Set(this.servers).size - this.refusing.size);
   }
 
   next(): void {
@@ -112,9 +145,10 @@ export class HttpLink implements SwarmLink {
   }
 
   open(name: string, fields: Readonly<Record<string, string>>): SocketLike {
-    const protocols = ['concordat.v1', ...(this.token === undefined ? [] : [bearerProtocol(this.token)])];
+    const { openSocket, token } = this.targetOf(this.usual);
+    const protocols = ['concordat.v1', ...(token === undefined ? [] : [bearerProtocol(token)])];
     const { path } = httpCall({ http: 'GET /ws/{name}' }, { ...fields, name });
-    return this.openSocket(`${this.usual.replace(/^http/, 'ws')}${path}`, protocols);
+    return openSocket(`${this.usual.replace(/^http/, 'ws')}${path}`, protocols);
   }
 
   close(): Promise<void> {
@@ -124,6 +158,20 @@ export class HttpLink implements SwarmLink {
 
   private get usual(): string {
     return this.servers[this.current % this.servers.length] ?? '';
+  }
+
+  private targetOf(server: string): HttpTarget & Pick<Exchange, 'token'> {
+    const target = this.proving?.members.get(server) ?? this.plain;
+    return { ...target, token: this.tokenServers.includes(server) ? this.token : target.proof?.() };
+  }
+
+  /** Returns whether a failure is a member's response to the request itself, which another member would repeat. */
+  private isAnswer(failure: unknown): boolean {
+    return isRefusal(failure) && !wasNotTaken(failure) && !this.isKeyRefusal(failure);
+  }
+
+  private isKeyRefusal(failure: unknown): boolean {
+    return this.proving !== undefined && isAccessRefusal(failure);
   }
 
   private async askInTurn(asked: Asked): Promise<unknown> {
@@ -144,37 +192,40 @@ export class HttpLink implements SwarmLink {
       } catch (thrown) {
         asked.signal?.throwIfAborted();
         this.spread.failed(other);
-        if (isFinal(asked, thrown)) throw this.failureOf(asked);
+        if (isFinal(asked, other, thrown)) throw this.failureOf(asked);
       }
     }
-    for (let left = servers.length; left > 0; left--) {
-      const tried = this.current;
-      const server = this.usual;
+    for (const untried = [...servers]; untried.length > 0;) {
+      // Concurrent calls also advance `current`. This call must still reach every member.
+      const position = untried.indexOf(this.usual);
+      const tried = position < 0 ? undefined : this.current;
+      const [server = ''] = untried.splice(Math.max(0, position), 1);
       try {
-        const answer = this.attempt(server, asked, left > 1);
+        const answer = this.attempt(server, asked, untried.length > 0);
         return await (spread === undefined ? answer : this.spread.counted(server, answer));
       } catch (thrown) {
         asked.signal?.throwIfAborted();
-        const isAnswered = isRefusal(thrown) && !wasNotTaken(thrown);
+        const isAnswered = this.isAnswer(thrown);
         if (!isAnswered) {
           this.switchFrom(tried);
           this.spread.failed(server);
         }
-        if (isFinal(asked, thrown) || isAnswered) break;
+        if (isFinal(asked, server, thrown) || isAnswered) break;
       }
     }
     throw this.failureOf(asked);
   }
 
   /** Returns the error for the caller after all attempts have failed. */
-  private failureOf({ failures, isWrite }: Asked): unknown {
+  private failureOf({ failures, isWrite, refusals }: Asked): unknown {
     if (isWrite && failures.some(isInDoubt)) return new UnknownOutcomeError(failures);
     const received = failures.filter((failure) => !(failure instanceof NotSentError));
-    const last = received.at(-1);
-    if (last instanceof RefusedRequest) return last;
+    const last = received.filter((failure) => !this.isKeyRefusal(failure)).at(-1);
+    const refusal = last instanceof RefusedRequest && refusals?.isSettled !== true ? last : refusals?.cause();
+    if (refusal !== undefined) return refusal;
     const { cause } = (last ?? failures.at(-1)) as Error;
     const message = `no member responds at ${this.servers.join(', ')} (${reasonsOf(failures)})`;
-    return new (last === undefined ? NotSentError : UnreachableError)(message, { cause });
+    return new (received.length === 0 ? NotSentError : UnreachableError)(message, { cause });
   }
 
   /**
@@ -201,7 +252,7 @@ export class HttpLink implements SwarmLink {
   private async connect(server: string, options: LinkOptions): Promise<void> {
     if (performance.now() - (this.answeredMs.get(server) ?? -Infinity) < CONNECTED_MS) return;
     try {
-      await exchange(this.fetchAnswer, server, { ...options, call: HEALTH.call, token: this.token });
+      await this.exchange(server, { ...options, call: HEALTH.call });
     } catch (thrown) {
       throw thrown instanceof UnreachableError ? new NotSentError(thrown.message, { cause: thrown.cause }) : thrown;
     }
@@ -212,13 +263,20 @@ export class HttpLink implements SwarmLink {
   }
 
   /** Switches all calls to the next server. Concurrent failures of the same server cause only one switch. */
-  private switchFrom(tried: number): void {
+  private switchFrom(tried: number | undefined): void {
     if (this.current === tried) this.current++;
   }
 
+  private exchange(server: string, sent: Exchange): ReturnType<typeof exchange> {
+    const { fetch: fetchText, token } = this.targetOf(server);
+    return exchange(fetchText, server, { ...sent, token });
+  }
+
   private async send(server: string, sent: Sent): Promise<unknown> {
-    const response = await exchange(this.fetchAnswer, server, { ...sent, token: this.token });
+    const response = await this.exchange(server, sent);
     this.answeredMs.set(server, performance.now());
+    if (response.status === 401 && this.proving !== undefined) this.refusing.add(server);
+    else this.refusing.delete(server);
     return answerIn(sent.verb, response);
   }
 }

@@ -53,6 +53,8 @@ export interface SwarmLink {
   readonly isHttp?: true;
   /** The number of distinct members that the link can address. Default: 1. */
   readonly size?: number;
+  /** The id of the key that the link proves to members. Absent if the link has a token, or proves no key. */
+  readonly provenClient?: string | undefined;
   /**
    * Sends a request to any member. For `submit`, the envelope may be passed as bytes.
    *

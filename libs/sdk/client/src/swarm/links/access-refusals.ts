@@ -1,0 +1,58 @@
+import { RefusedRequest } from '../../ask-members';
+
+/** The refusals that do not depend on which party runs the member, most specific first. */
+const SWARM_WIDE: readonly string[] = ['ACCESS_ENDED', 'INVALID_PROOF', 'FORBIDDEN'];
+const CODES: readonly string[] = [...SWARM_WIDE, 'ACCESS_PENDING', 'UNAUTHENTICATED', 'OTHER_PARTY'];
+
+/** Returns whether a member has refused the caller, without looking at the request. */
+export const isAccessRefusal = (thrown: unknown): thrown is RefusedRequest =>
+  thrown instanceof RefusedRequest && CODES.includes(thrown.code);
+
+/** The reason why the members refuse a client. */
+export class RefusedAccess extends RefusedRequest {
+  constructor(
+    { status, code, message, reason, details }: RefusedRequest,
+    /** The addresses of all members that refused the call. */
+    readonly servers: readonly string[],
+  ) {
+    super(status, code, message, reason, details);
+  }
+}
+
+/** Collects the access refusals of one call. A single one proves nothing, because the member may lag or lie. */
+export class AccessRefusals {
+  private readonly byServer = new Map<string, RefusedRequest>();
+  private readonly f: number;
+
+  constructor(
+    private readonly size: number,
+    /** The servers that receive the client's token. */
+    private readonly tokenServers: readonly string[],
+  ) {
+    this.f = Math.floor((size - 1) / 3);
+  }
+
+  add(server: string, refusal: RefusedRequest): void {
+    this.byServer.set(server, refusal);
+  }
+
+  /** True if so many members refuse the client that the others, which may be down, need not be asked. */
+  get isSettled(): boolean {
+    return this.withCode(SWARM_WIDE).length >= this.size - this.f;
+  }
+
+  /** Returns the cause of the call's failure, or undefined if a member that did not respond may accept the client. */
+  cause(): RefusedAccess | undefined {
+    const ofToken = this.tokenServers.flatMap((server) => this.byServer.get(server) ?? []);
+    // Before protocol 4, and until an admission is ordered, other members do not know a client whose token is valid.
+    const counted = this.withCode(this.tokenServers.length > 0 ? SWARM_WIDE : [...SWARM_WIDE, 'UNAUTHENTICATED']);
+    if (ofToken.length === 0 && counted.length <= this.f && this.byServer.size < this.size) return undefined;
+    const confirmed = SWARM_WIDE.map((code) => this.withCode([code])).find((same) => same.length > this.f) ?? [];
+    const [best] = [...confirmed, ...ofToken, ...CODES.flatMap((code) => this.withCode([code]))];
+    return best && new RefusedAccess(best, [...this.byServer.keys()]);
+  }
+
+  private withCode(codes: readonly string[]): RefusedRequest[] {
+    return [...this.byServer.values()].filter(({ code }) => codes.includes(code));
+  }
+}
