@@ -37,6 +37,18 @@ export interface ChangeSettings {
   readonly nonceAbove?: number;
 }
 
+/** A change of the member table, and what its caller does on each of the two ways to submit it. */
+export interface ChangeSubmission<Outcome> {
+  /** Builds the change. A pending change needs another proof for a new key than a system request does. */
+  readonly build: (isPending: boolean) => Promise<RequestedChange> | RequestedChange;
+  /** True if the change is signed or proven offline, which only a pending change allows. */
+  readonly isOffline?: boolean;
+  /** Adds the caller's approvals to the pending change. */
+  readonly approve: (requested: RequestedChange) => Promise<Outcome>;
+  /** Waits for the system request, which has been sent. */
+  readonly awaitRequest: (state: Promise<ChangeState>) => Promise<Outcome>;
+}
+
 /**
  * The largest clock difference that the CLI corrects automatically. Nonces are timestamps, so an earlier change may
  * have used a nonce that is ahead of this machine's clock. In a local swarm, the CLI then retries with a higher nonce.
@@ -93,8 +105,24 @@ export class ChangeRequester {
     return proveMemberKey(this.genesis, node, key, await this.api.call('get_cluster_status'));
   }
 
-  /** Signs and submits a change, and waits for the result. Rejects with a CliError on failure. */
-  async change(requested: RequestedChange): Promise<ChangeState> {
+  /**
+   * Submits a change as a system request if the keys suffice, which works in every protocol. Otherwise the change becomes
+   * a pending one. Rejects with a CliError on failure.
+   */
+  async submit<Outcome>(submission: ChangeSubmission<Outcome>): Promise<Outcome> {
+    const isPending = submission.isOffline === true || (await this.needsOtherKeys());
+    const requested = await submission.build(isPending);
+    return isPending ? submission.approve(requested) : submission.awaitRequest(this.request(requested));
+  }
+
+  private async needsOtherKeys(): Promise<boolean> {
+    const { memberKey } = this.settings;
+    if (memberKey.length > 1) return false;
+    const { operator_threshold: threshold, total_nodes: members } = await this.api.call('get_cluster_status');
+    return threshold !== undefined && (memberKey.length === 1 ? members > 1 : threshold > 1);
+  }
+
+  private async request(requested: RequestedChange): Promise<ChangeState> {
     // The nonce is the current time in milliseconds, so it increases across all callers without any stored state.
     const nonce = Math.max(Date.now(), (this.settings.nonceAbove ?? 0) + 1);
     try {

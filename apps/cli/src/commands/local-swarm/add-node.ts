@@ -26,7 +26,7 @@ import {
 import { type Command } from 'commander';
 import { accessOf, brokerUrlOf } from '../../discovery/broker';
 import { folderOption, PartOption } from '../../discovery/parts';
-import { requestChange } from '../membership/change-request';
+import { printRequest } from '../membership/change-request';
 import { subjectToken } from '../../arguments/options';
 import { memberUrlOf, serverOption, tokenOf, type ServerOptions, type Session } from '../../session';
 
@@ -122,12 +122,12 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
     await swarm.start({ timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined, enough });
     const { requester } = operators;
     const change = { kind: 'join', ...(await requester.proven(node, readMemberKey(memberFiles.keyFile))) } as const;
-    if (operators.threshold > 1) {
-      await operators.approve(change);
-    } else {
-      const code = await requestChange(requester, () => change, { ...options, ...requester.settings }, session);
-      if (code !== EXIT.done) return code;
-    }
+    const code = await requester.submit<ExitCode>({
+      build: () => change,
+      approve: () => operators.approve(change).then(() => EXIT.done),
+      awaitRequest: (sent) => printRequest(sent, true, session),
+    });
+    if (code !== EXIT.done) return code;
     const [member] = swarm.members;
     await untilItVotes(new HttpApi(member?.url ?? ''), signal);
     const ready = { event: 'ready', node_id: node, url: member?.url, pid: member?.process.pid };

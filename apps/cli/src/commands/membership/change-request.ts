@@ -50,19 +50,6 @@ export function number(text: string): number {
   return value;
 }
 
-/** Returns true if the command adds one approval to a pending change, and false if its keys sign a complete system request. */
-async function addsOneApproval(
-  { api }: ChangeRequester,
-  { out, proof, memberKey }: ChangeRequestOptions,
-): Promise<boolean> {
-  const needsPending = out !== undefined || proof !== undefined;
-  if (needsPending && memberKey.length > 1)
-    throw usageError('with --out or --proof, run the command once for each --member-key.');
-  if (needsPending || memberKey.length > 1) return needsPending;
-  const { operator_threshold: threshold, total_nodes: members } = await api.call('get_cluster_status');
-  return threshold !== undefined && (memberKey.length === 1 ? members > 1 : threshold > 1);
-}
-
 /**
  * Signs and submits a change, waits for it, and prints the result. `build` learns whether the change will be a pending one.
  * Rejects with a CliError on failure.
@@ -73,18 +60,27 @@ export async function requestChange(
   options: ChangeRequestOptions,
   session: Session,
 ): Promise<ExitCode> {
-  const isPending = await addsOneApproval(requester, options);
-  const requested = await build(isPending);
-  if (isPending) {
+  const isOffline = options.out !== undefined || options.proof !== undefined;
+  if (isOffline && options.memberKey.length > 1)
+    throw usageError('with --out or --proof, run the command once for each --member-key.');
+  const approve = async (requested: RequestedChange): Promise<ExitCode> => {
     // The `--key` of `join` and `rotate` is the new member's key, and must not become the key of the client.
     const approval = { ...options, key: undefined, memberKey: options.memberKey[0] };
     const applied = { ...(await approveChange(requested, approval, session)), node_id: requested.node_id };
     return printApplied(applied, options, session);
-  }
-  const { output } = session;
-  const { wait } = options;
+  };
+  return await requester.submit({
+    build,
+    isOffline,
+    approve,
+    awaitRequest: (sent) => printRequest(sent, options.wait, session),
+  });
+}
+
+/** Waits for a system request, prints its result, and returns the exit code. */
+export async function printRequest(sent: Promise<ChangeState>, wait: boolean, { output }: Session): Promise<ExitCode> {
   const progress = output.progress(wait ? 'waiting for the change to take effect' : 'waiting for the decision');
-  const state = await requester.change(requested).finally(() => progress.stop());
+  const state = await sent.finally(() => progress.stop());
   output.result(state, () => describeChange(state));
   return state.status === 'effective' || (!wait && state.status === 'accepted') ? EXIT.done : EXIT.no;
 }

@@ -64,11 +64,16 @@ export class LocalOperators {
   }
 
   /** Changes a member, in any protocol. Resolves with the first epoch that has the change, which may not have begun. */
-  async changeMember(requested: RequestedChange): Promise<number> {
-    if (this.threshold > 1) return this.approve(requested);
-    const { status, effective_epoch: epoch = 0 } = await this.requester.change(requested);
-    if (status === 'effective') return epoch;
-    throw notEffective(requested.kind, status);
+  changeMember(requested: RequestedChange): Promise<number> {
+    return this.requester.submit({
+      build: () => requested,
+      approve: () => this.approve(requested),
+      awaitRequest: async (sent) => {
+        const { status, effective_epoch: epoch = 0 } = await sent;
+        if (status === 'effective') return epoch;
+        throw notEffective(requested.kind, status);
+      },
+    });
   }
 
   /** Approves a change with one key after another until it is applied. Needs protocol 3. Resolves like `changeMember`. */

@@ -1,4 +1,4 @@
-import { READ_BOUNDS } from '@concordat/shared-state';
+import { READ_BOUNDS, type StateOperation } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
@@ -61,6 +61,18 @@ describe("a client's reads that a quorum of members signs without running consen
     await settled(value());
     expect(link.executed).toHaveLength(1);
   });
+
+  it.each(['revoke', 'cancel_lock', 'approve_change'])(
+    'are ordered after a concurrent %s, which can change any key',
+    async (op) => {
+      const paths = { unordered: jest.fn(), ordered: () => Promise.resolve({ revision: 7 }) };
+      const queue = new ReadQueue(paths);
+      queue.onWrite({ op } as StateOperation);
+      const limits = { startMs: performance.now(), timeoutMs: 1000, signal: undefined };
+      expect(await settled(queue.read({ op: 'get', key: 'a' }, limits))).toEqual({ revision: 7 });
+      expect(paths.unordered).not.toHaveBeenCalled();
+    },
+  );
 
   it.each<[string, MemberBehavior, number]>([
     ['no quorum agrees', refusing(409, 'NO_READ_QUORUM'), 0],
