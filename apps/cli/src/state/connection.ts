@@ -100,6 +100,7 @@ export async function reachOf(
 const EXIT_OF: Readonly<Record<string, ExitCode>> = {
   ALREADY_APPLIED: EXIT.done,
   INVALID_FIELD: EXIT.usage,
+  UNKNOWN_CLIENT: EXIT.absent,
   UNKNOWN_TICKET: EXIT.absent,
   UNKNOWN_OUTCOME: EXIT.unreachable,
 };

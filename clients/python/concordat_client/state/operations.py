@@ -62,6 +62,14 @@ STATE_OPERATIONS = {
     "get_arguments": Operation("anybody", read="unordered", view="get_arguments"),
     "lock": Operation("anybody", repeat="never", route="acquire_lock"),
     "cancel_lock": Operation("anybody", repeat="harmless", route="release_lock"),
+    "admit_client": Operation("party", repeat="idempotent"),
+    "revoke_client": Operation("party", repeat="idempotent", reserved=True),
+    "free_client": Operation("party", repeat="idempotent"),
+    "get_clients": Operation("anybody", read="unordered"),
+    "list_clients": Operation("anybody", read="unordered"),
+    "get_quotas": Operation("anybody", read="ordered"),
+    "set_share": Operation("operator", repeat="never"),
+    "set_access": Operation("operator", repeat="never"),
 }
 # end of operations
 

@@ -1,9 +1,24 @@
 import { invariant, LayoutError, Writer, type Millis, type Reader } from '@concordat/protocol';
 
+const NO_GROUPS: readonly string[] = [];
+
+/** The number of entries in each group. The key `undefined` counts the entries without a group. */
+export type GroupSizes = Map<string | undefined, number>;
+
+function countGroups(sizes: GroupSizes, { groups }: Client, amount: number): void {
+  for (const group of groups.length === 0 ? [undefined] : groups) {
+    const size = (sizes.get(group) ?? 0) + amount;
+    if (size === 0) sizes.delete(group);
+    else sizes.set(group, size);
+  }
+}
+
 /** The nonce window of one signer: the highest executed nonce, and a bitmap of the executed nonces below it. */
 class Client {
   /** The cached encoding of this entry. Cleared when the entry changes. */
   record: Uint8Array | undefined;
+  /** The groups whose quotas this entry counts towards (Spec §17.3). */
+  groups: readonly string[] = NO_GROUPS;
 
   constructor(
     /** The highest executed nonce. */
@@ -34,6 +49,7 @@ export class Deduplication {
   /** The cached, sorted keys of `clients`. Cleared when a client is added or removed. */
   private sortedKeys: readonly string[] | undefined;
 
+  private readonly groupSizes: GroupSizes = new Map();
   private readonly bigWindow: bigint;
 
   constructor(
@@ -67,8 +83,18 @@ export class Deduplication {
     return hasRoom || this.reserved.has(signerKey);
   }
 
+  /** Returns true if the signer needs a new entry, and quotas apply to that entry. */
+  isNewClient(signerKey: string): boolean {
+    return !this.clients.has(signerKey) && signerKey.startsWith('c:') && !this.reserved.has(signerKey);
+  }
+
+  /** Returns the number of entries in a group, or of those without a group. */
+  sizeOf(group?: string): number {
+    return this.groupSizes.get(group) ?? 0;
+  }
+
   /** Marks a fresh nonce as executed. The signer's entry is kept at least until the log time `forgetAfter`. */
-  mark(signerKey: string, nonce: bigint, forgetAfter: Millis): void {
+  mark(signerKey: string, nonce: bigint, forgetAfter: Millis, groups = NO_GROUPS): void {
     invariant(this.verdict(signerKey, nonce) === 'fresh', 'a nonce must not be executed twice');
     let client = this.clients.get(signerKey);
     if (client === undefined) {
@@ -77,6 +103,8 @@ export class Deduplication {
         'the client table must have room for a new client before its nonce is marked',
       );
       client = new Client(nonce, new Uint32Array(this.window / 32), forgetAfter);
+      client.groups = groups;
+      countGroups(this.groupSizes, client, 1);
       this.clients.set(signerKey, client);
       this.sortedKeys = undefined;
     }
@@ -112,15 +140,22 @@ export class Deduplication {
       if (!key.startsWith('c:') || client.forgetAfter >= logTime) continue;
       if (retained?.has(key.slice(2)) === true) continue;
       this.clients.delete(key);
+      countGroups(this.groupSizes, client, -1);
       this.sortedKeys = undefined;
     }
   }
 
-  /** Returns the number of clients that `forget` would remove at `logTime`. Does not change the table. */
-  countExpired(logTime: Millis, retained?: ReadonlySet<string>): number {
+  /**
+   * Returns the number of clients that `forget` would remove at `logTime`, and adds them to `byGroup`. Does not change
+   * the table.
+   */
+  countExpired(logTime: Millis, retained?: ReadonlySet<string>, byGroup?: GroupSizes): number {
     let count = 0;
-    for (const [key, { forgetAfter }] of this.clients)
-      if (forgetAfter < logTime && key.startsWith('c:') && retained?.has(key.slice(2)) !== true) count++;
+    for (const [key, client] of this.clients) {
+      if (client.forgetAfter >= logTime || !key.startsWith('c:') || retained?.has(key.slice(2)) === true) continue;
+      count++;
+      if (byGroup !== undefined) countGroups(byGroup, client, 1);
+    }
     return count;
   }
 
@@ -141,7 +176,7 @@ export class Deduplication {
     invariant(this.clients.size === 0, 'the deduplication table must be empty before it is restored');
     const count = reader.u32();
     for (let i = 0; i < count; i++) {
-      const key = reader.text();
+      const [key = '', ...groups] = reader.text().split(' ');
       const client = new Client(reader.bigU64(), new Uint32Array(this.window / 32), reader.u64() as Millis);
       const words = reader.u16();
       for (let word = 0; word < words; word++) {
@@ -149,6 +184,8 @@ export class Deduplication {
         if (index >= client.used.length) throw new LayoutError('a nonce is outside the deduplication window');
         client.used[index] = reader.u32();
       }
+      client.groups = groups;
+      countGroups(this.groupSizes, client, 1);
       this.clients.set(key, client);
     }
     this.sortedKeys = undefined;
@@ -164,7 +201,8 @@ export class Deduplication {
   }
 
   private encodeClient(key: string, client: Client): Uint8Array {
-    const writer = new Writer(128).text(key).bigU64(client.highest).u64(client.forgetAfter);
+    const name = [key, ...client.groups].join(' ');
+    const writer = new Writer(128).text(name).bigU64(client.highest).u64(client.forgetAfter);
     const { used } = client;
     writer.u16(used.reduce((words, bits) => (bits === 0 ? words : words + 1), 0));
     for (let index = 0; index < used.length; index++) {

@@ -5,6 +5,7 @@ import {
   digestOfBytes,
   epochTableHash,
   invariant,
+  isRefusal,
   LayoutError,
   merged,
   NULL_DIGEST,
@@ -30,6 +31,7 @@ import {
   type ExecutionVerifier,
   type Hash,
   type Millis,
+  type Refusal,
   type Request,
   type Sequence,
   type StateTree,
@@ -41,6 +43,7 @@ import { Membership, type ChangeResult } from './membership/membership';
 import type { Module, ModuleContext } from './modules/module';
 import { ModuleStates } from './modules/module-states';
 import { ResultCollector, type BatchResults } from './modules/results';
+import { RecordQuotas } from './record-quotas';
 import type { RequestedChange } from './replica';
 import { readOwner, STATE_LAYOUTS, stateTreeOf } from './state-layout';
 
@@ -90,6 +93,7 @@ export class Ledger {
   private deduplication: Deduplication;
   private membership: Membership;
   private modules: ModuleStates;
+  private recordQuotas: RecordQuotas;
   /** The size in bytes of the state's last encoding. */
   private encodedBytes = 0;
   private readonly hash: Hash;
@@ -114,6 +118,7 @@ export class Ledger {
     this.deduplication = this.emptyDeduplication();
     this.membership = this.membershipOf(committee);
     this.modules = new ModuleStates(options.modules, this.contextOf(committee));
+    this.recordQuotas = new RecordQuotas(this.deduplication, this.modules);
     this.head = purposeDigest(hash, 'history', digestBytes(committee.hash));
   }
 
@@ -179,6 +184,11 @@ export class Ledger {
     return this.deduplication.hasRoomFor(signerKey);
   }
 
+  /** Returns a refusal if the envelope's signer needs an entry in the client table that would exceed a quota. */
+  recordRefusal(envelope: Envelope, time: Millis): Refusal | undefined {
+    return this.recordQuotas.refusal(envelope, time);
+  }
+
   /** The number of entries in the client table, including gateways. */
   get clients(): number {
     return this.deduplication.size;
@@ -221,7 +231,7 @@ export class Ledger {
    * expired clients from the state. Every member does that at the same sequence, so the states stay equal.
    */
   checkpoint(): { readonly content: CheckpointContent; readonly tree: StateTree } {
-    this.deduplication.forget(this.time, this.modules.retainedClients());
+    this.recordQuotas.forget(this.time);
     const tree = stateTreeOf(this.hash, this.encode());
     const { boundary, nextTable } = this;
     const nextTableHash = nextTable === undefined ? ZERO_DIGEST : epochTableHash(this.hash, nextTable);
@@ -284,6 +294,7 @@ export class Ledger {
     this.deduplication = deduplication;
     this.membership = membership;
     this.modules = modules;
+    this.recordQuotas = new RecordQuotas(deduplication, modules);
   }
 
   /** Returns a new ledger for the given epoch, with the same dependencies and the genesis state. */
@@ -324,7 +335,9 @@ export class Ledger {
   }
 
   private executeEnvelope(envelope: Envelope, gathered: Gathered): void {
-    if (this.isDecidedWhole(envelope)) {
+    const isNew = this.deduplication.isNewClient(envelope.signerKey);
+    const groups = isNew ? this.recordQuotas.place(envelope, this.sequence, this.time) : undefined;
+    if (!isNew && this.isDecidedWhole(envelope) && this.permits(envelope)) {
       const { count } = envelope.summary;
       this.deduplication.markRange(envelope.signerKey, envelope.firstNonce, count, this.forgetAfter());
       this.decidedCount += count;
@@ -332,7 +345,7 @@ export class Ledger {
       return;
     }
     envelope.requests.forEach((request, index) => {
-      let outcome = this.spendNonce(envelope.signerKey, envelope.firstNonce + BigInt(index), request);
+      let outcome = this.spendNonce(envelope.signerKey, envelope.firstNonce + BigInt(index), request, groups);
       if (outcome === OUTCOMES.decided) outcome = this.apply(request, envelope, index, gathered);
       if (outcome === OUTCOMES.decided) this.decidedCount++;
       gathered.outcomes.push(outcome);
@@ -353,6 +366,10 @@ export class Ledger {
     );
   }
 
+  private permits(envelope: Envelope): boolean {
+    return this.modules.accessControl?.permits?.(envelope, this.time) ?? true;
+  }
+
   /** Applies a request that passed deduplication, and returns the outcome code `decided` or `invalid`. */
   private apply(request: Request, envelope: Envelope, index: number, gathered: Gathered): number {
     const { sequence, time } = this;
@@ -362,6 +379,7 @@ export class Ledger {
       return change.accepted ? OUTCOMES.decided : OUTCOMES.invalid;
     }
     const claimant = this.modules.claimantOf(request.category);
+    if (claimant?.machine !== this.modules.accessControl && !this.permits(envelope)) return OUTCOMES.invalid;
     if (claimant === undefined) return ORDINARY.has(request.category) ? OUTCOMES.decided : OUTCOMES.invalid;
     const ordered = { request, envelope, index, sequence, time };
     const { outcome, result } = claimant.machine.execute(ordered);
@@ -373,7 +391,7 @@ export class Ledger {
   }
 
   /** Marks the nonce as used and returns the outcome code `decided`, or returns the reason not to apply the request. */
-  private spendNonce(signerKey: string, nonce: bigint, request: Request): number {
+  private spendNonce(signerKey: string, nonce: bigint, request: Request, groups?: readonly string[] | Refusal): number {
     const verdict = this.deduplication.verdict(signerKey, nonce);
     if (verdict === 'used') return OUTCOMES.duplicate;
     if (request.expiresAt < this.time) return OUTCOMES.expired;
@@ -381,7 +399,8 @@ export class Ledger {
     // nonces has been removed, so it could be executed a second time.
     if (request.expiresAt > this.time + this.table.requestLifetimeMaxMs) return OUTCOMES.refused;
     if (verdict === 'below-window' || !this.deduplication.hasRoomFor(signerKey)) return OUTCOMES.refused;
-    this.deduplication.mark(signerKey, nonce, this.forgetAfter());
+    if (groups !== undefined && isRefusal(groups)) return OUTCOMES.refused;
+    this.deduplication.mark(signerKey, nonce, this.forgetAfter(), groups);
     return OUTCOMES.decided;
   }
 

@@ -113,6 +113,7 @@ export {
   type OperatorFields,
 } from './epochs/operators';
 export {
+  hasAdmittedClients,
   hasFastPath,
   hasKeepAlive,
   hasLockRequest,

@@ -45,3 +45,6 @@ export const hasQuietMode = (table: Pick<EpochTable, 'members'>): boolean => pro
 
 /** Returns true if leases can be renewed without ordering (Spec §14.12). */
 export const hasKeepAlive = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
+
+/** Returns true if an epoch has admitted clients, quotas and read permissions (Spec §17). */
+export const hasAdmittedClients = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;

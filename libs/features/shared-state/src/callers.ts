@@ -5,13 +5,16 @@ import {
   digestBytes,
   dropOldest,
   fromBase64Url,
+  utf8Text,
   type Committee,
   type Digest,
   type Envelope,
+  type Epochs,
   type Hash,
   type TableAccess,
 } from '@concordat/protocol';
 import { Signers } from './changes/signers';
+import { base64Url, isObject } from './checks';
 import type { Caller } from './namespaces';
 import type { Delegation } from './requests';
 import { fail, type Failure } from './results';
@@ -24,6 +27,8 @@ export interface Basis {
   readonly verify: (publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array) => boolean;
   /** Absent if the state runs without an engine. The member table is then fixed. */
   readonly tableAccess?: TableAccess;
+  /** Absent if the state runs without an engine. `committee` then counts as that of the genesis. */
+  readonly epochs?: Pick<Epochs, 'all'>;
 }
 
 const DELEGATION_DOMAIN = asciiBytes('concordat/1 delegate\n');
@@ -69,6 +74,13 @@ export class Callers {
     return { id, isOperator: this.signers.operatorIds.has(id), signer: own };
   }
 
+  /** Returns the client that owns the signer of an envelope: the one for which its first request acts, valid or not. */
+  ownerOf({ signerKey, requests: [first] }: Pick<Envelope, 'signerKey' | 'requests'>): string {
+    const own = signerKey.slice(2);
+    const as = first?.category === 'state' ? delegationIn(first.value) : undefined;
+    return (as && this.delegator(own, as)) ?? own;
+  }
+
   private delegator(delegate: string, as: Delegation): string | undefined {
     const { hash, swarmId, verify } = this.basis;
     const all = `${delegate} ${as.key} ${as.signature}`;
@@ -80,6 +92,18 @@ export class Callers {
       dropOldest(this.verified, VERIFIED_MAX);
     }
     return this.verified.get(all);
+  }
+}
+
+function delegationIn(value: Uint8Array): Delegation | undefined {
+  try {
+    const request: unknown = JSON.parse(utf8Text(value));
+    const as = isObject(request) ? request['as'] : undefined;
+    if (!isObject(as) || (base64Url(as['key']) ?? base64Url(as['signature'])) !== undefined) return undefined;
+    return { key: as['key'] as string, signature: as['signature'] as string };
+  } catch (error) {
+    if (error instanceof SyntaxError || error instanceof RangeError) return undefined;
+    throw error;
   }
 }
 

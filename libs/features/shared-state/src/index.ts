@@ -116,3 +116,26 @@ export {
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
 export { tally } from './tickets/tally';
+export { admissionBytes, clientStatus, fullName } from './clients/client-record';
+export {
+  type AccessRules,
+  type AdmitClient,
+  type AdmittedClient,
+  CLIENT_BOUNDS,
+  CLIENT_ROLES,
+  type ClientOperation,
+  type ClientOutcomes,
+  type ClientRole,
+  type ClientStatus,
+  type ClientsView,
+  type Freed,
+  type Holdings,
+  POOL,
+  type Quota,
+  QUOTA_NAMES,
+  type QuotaReport,
+  type Resource,
+  type SetShare,
+  type Share,
+  SHARE_NAMES,
+} from './clients/types';

@@ -1,6 +1,6 @@
 import { PAGES_CHUNK_BYTES } from '@concordat/protocol';
 import { BOUNDS, DEFAULT_LIMITS, type Comparison, type Limits, type StateRequest, type Step } from './index';
-import { Bench } from './testing/bench';
+import { Bench, upgradedBasis } from './testing/bench';
 
 const put = (key: string, value = 'v') => ({ op: 'put', key, value }) as const;
 const A = { key: 'a', value: 'two', revision: 3, created: 2, version: 2, lease: null };
@@ -12,7 +12,7 @@ const C = { key: 'b/é', value: '𝄞', revision: 5, created: 5, version: 1, lea
  * C.
  */
 function filled(): Bench {
-  const bench = new Bench();
+  const bench = new Bench(upgradedBasis());
   bench.grant('ann');
   bench.batch('ann', [put('a', 'one'), put('a', 'two'), { ...put('b/1', ''), lease: 1 }, put('b/é', '𝄞')]);
   return bench;

@@ -1,9 +1,14 @@
 import { utf8Bytes, utf8Text } from '@concordat/protocol';
+import { POOL_ACCOUNT, type Account } from './clients/accounts';
+import { accountOf } from './clients/quotas';
 import {
+  accountOfEntry,
+  accountSuffix,
   decodeEntry,
   decodeEntryHead,
   encodeEntryHead,
   ENTRY_HEAD_BYTES,
+  entryLength,
   later,
   storageKeyOf,
   type EntryHead,
@@ -14,7 +19,6 @@ import type { Caller } from './namespaces';
 import type { Parts } from './parts';
 import type { Delete, List, Put } from './requests';
 import { ANSWER_ITEM_BYTES, full, isFailure, type Entry, type Failure, type Outcomes } from './results';
-import { growth } from './store';
 
 /** The work that one key lookup counts toward the work limits, in tree steps (see `Store.steps`). */
 const LOOK_UP_STEPS = 8;
@@ -28,6 +32,9 @@ export interface Write {
   /** Undefined for a delete. */
   readonly value: Uint8Array | undefined;
   readonly lease: number | null;
+  /** A key counts against the account of its last writer. */
+  readonly account: Account;
+  readonly accountBefore: Account;
 }
 
 /** Returns true if the write changes the state. Only a delete of an absent key changes nothing. */
@@ -59,14 +66,14 @@ export class Keys {
       if (entries.length === limit || bytes > BOUNDS.answerBytes) return { entries, more: true };
       const shown = keysOnly ? stored.subarray(0, ENTRY_HEAD_BYTES) : stored;
       entries.push(decodeEntry(utf8Text(storageKey.subarray(1)), shown));
-      bytes += ANSWER_ITEM_BYTES + storageKey.length - 1 + shown.length - ENTRY_HEAD_BYTES;
+      bytes += ANSWER_ITEM_BYTES + storageKey.length - 1 + entryLength(shown) - ENTRY_HEAD_BYTES;
     }
     return { entries, more: false };
   }
 
   /** Executes a single put or delete outside a transaction. Returns the number of keys changed. */
   writeOne(caller: Caller, request: Put | Delete): number | Failure {
-    const write = this.plan(request);
+    const write = this.plan(request, caller);
     const { key, if_revision: wanted } = request;
     const found = write.before?.revision ?? 0;
     if (wanted !== undefined && wanted !== found) {
@@ -92,7 +99,10 @@ export class Keys {
   }
 
   /** Prepares a write without changing the state. A write without a value is a delete. */
-  plan({ key, value, lease }: { readonly key: string; readonly value?: string; readonly lease?: number }): Write {
+  plan(
+    { key, value, lease }: { readonly key: string; readonly value?: string; readonly lease?: number },
+    writer?: Caller,
+  ): Write {
     const storageKey = storageKeyOf('key', key);
     const stored = this.parts.store.tree.get(storageKey);
     this.parts.store.steps += LOOK_UP_STEPS;
@@ -104,6 +114,8 @@ export class Keys {
       before,
       value: value === undefined ? undefined : utf8Bytes(value),
       lease: lease ?? null,
+      account: writer === undefined ? POOL_ACCOUNT : accountOf(writer),
+      accountBefore: stored === undefined ? POOL_ACCOUNT : accountOfEntry(stored),
     };
   }
 
@@ -112,16 +124,13 @@ export class Keys {
    * be applied.
    */
   refusal(caller: Caller, writes: readonly Write[]): Failure | undefined {
-    const { store, leases, namespaces } = this.parts;
+    const { store, leases, namespaces, quotas } = this.parts;
     const attached = new Map<number, number>();
-    let [bytes, keys] = [0, 0];
     for (const write of writes) {
       const { key, value, lease, before } = write;
       const refusal = namespaces.refusal(caller, key);
       if (refusal !== undefined) return refusal;
       if ((value?.length ?? 0) > store.limits.value_bytes) return full('value_bytes', store.limits.value_bytes);
-      bytes += growthBy(write);
-      keys += Number(value !== undefined) - Number(before !== undefined);
       if (lease !== null) attached.set(lease, (attached.get(lease) ?? 0) + Number(before?.lease !== lease));
     }
     for (const [id, more] of attached) {
@@ -129,7 +138,8 @@ export class Keys {
       const refusal = isFailure(lease) ? lease : leases.lackOfRoom(lease, more);
       if (refusal !== undefined) return refusal;
     }
-    return store.lackOfRoom(bytes, keys);
+    const { bytes, keys } = growthBy(writes);
+    return store.lackOfRoom(bytes, keys) ?? quotas.refusal(caller, growthBy(writes, accountOf(caller)));
   }
 
   /** Applies a write at the current revision. */
@@ -141,6 +151,10 @@ export class Keys {
     if (leaseBefore !== null && leaseBefore !== lease) leases.detach(leaseBefore, storageKey);
     if (lease !== null && leaseBefore !== lease) leases.attach(lease, storageKey);
     store.keys += Number(value !== undefined) - Number(before !== undefined);
+    store.accounts.add(write.accountBefore, 'keys', -Number(before !== undefined));
+    store.accounts.add(write.accountBefore, 'bytes', -bytesBefore(write));
+    store.accounts.add(write.account, 'keys', Number(value !== undefined));
+    store.accounts.add(write.account, 'bytes', bytesAfter(write));
     if (value === undefined) {
       this.lastDeletion = store.revision;
       store.remove(storageKey);
@@ -154,14 +168,31 @@ export class Keys {
       version: (before?.version ?? 0) + 1,
       lease,
     });
-    store.setParts(storageKey, [head, value], stored);
+    store.setParts(storageKey, [head, value, accountSuffix(write.account)], stored);
     history.record('put', storageKey.subarray(1), head, value);
   }
 }
 
-/** Returns the number of bytes by which a write grows the state. */
-function growthBy({ storageKey, stored, before, value, lease }: Write): number {
-  const attachments = (Number(lease !== null) - Number((before?.lease ?? null) !== null)) * attachmentBytes(storageKey);
-  if (value !== undefined) return attachments + growth(storageKey, stored, ENTRY_HEAD_BYTES + value.length);
-  return attachments - (stored === undefined ? 0 : storageKey.length + stored.length);
+/** Returns the bytes that a key uses, including its attachment to a lease. `length` is that of its stored entry. */
+export const keyBytes = (storageKey: Uint8Array, length: number, lease: number | null): number =>
+  storageKey.length + length + (lease === null ? 0 : attachmentBytes(storageKey));
+
+const bytesBefore = ({ storageKey, stored, before }: Write): number =>
+  stored === undefined ? 0 : keyBytes(storageKey, stored.length, before?.lease ?? null);
+
+function bytesAfter({ storageKey, value, lease, account }: Write): number {
+  if (value === undefined) return 0;
+  const suffixBytes = account === POOL_ACCOUNT ? 0 : 1 + account.length;
+  return keyBytes(storageKey, ENTRY_HEAD_BYTES + value.length + suffixBytes, lease);
+}
+
+/** Returns what one caller's writes add to the state, or to that caller's account. */
+function growthBy(writes: readonly Write[], account?: Account): { bytes: number; keys: number } {
+  const growth = { bytes: 0, keys: 0 };
+  for (const write of writes) {
+    const isReplaced = write.stored !== undefined && (account === undefined || write.accountBefore === account);
+    growth.bytes += bytesAfter(write) - (isReplaced ? bytesBefore(write) : 0);
+    growth.keys += Number(write.value !== undefined) - Number(isReplaced);
+  }
+  return growth;
 }

@@ -4,12 +4,18 @@ import type { Entry } from './results';
 /** The key spaces of the tree. The first byte of a storage key identifies the type of its entry (Spec §14.2). */
 export const SPACES = {
   appliedChange: 0x41,
+  account: 0x42,
   cancelledApproval: 0x43,
+  accessRules: 0x44,
   uploadExpiry: 0x45,
   haltCooldown: 0x48,
+  client: 0x49,
+  clientList: 0x4a,
   arguments: 0x4c,
+  clientName: 0x4e,
   pendingChange: 0x50,
   retainedArguments: 0x52,
+  ticketAccount: 0x54,
   upload: 0x55,
   voteGeneration: 0x56,
   cancelledCall: 0x58,
@@ -72,10 +78,33 @@ export function decodeEntryHead(stored: Uint8Array): EntryHead {
   return { revision, created, version, lease: lease === 0 ? null : lease };
 }
 
+/** The byte that separates a key's value from its account (Spec §17.3). It never occurs in UTF-8. */
+const ACCOUNT_MARK = 0xff;
+const ACCOUNT_BYTES_MAX = 64;
+const NOTHING = new Uint8Array(0);
+
+/** Returns the bytes that follow the value of a key that counts against this account. The pool's keys have none. */
+export const accountSuffix = (account: string): Uint8Array =>
+  account === '' ? NOTHING : new Writer(1 + account.length).u8(ACCOUNT_MARK).raw(utf8Bytes(account)).bytes();
+
+/** Returns the length of a key's stored entry without its account. */
+export function entryLength(stored: Uint8Array): number {
+  const first = Math.max(ENTRY_HEAD_BYTES, stored.length - 1 - ACCOUNT_BYTES_MAX);
+  const mark = stored.indexOf(ACCOUNT_MARK, first);
+  return mark < 0 ? stored.length : mark;
+}
+
+export const valueOfEntry = (stored: Uint8Array): Uint8Array => stored.subarray(ENTRY_HEAD_BYTES, entryLength(stored));
+
+export function accountOfEntry(stored: Uint8Array): string {
+  const length = entryLength(stored);
+  return length === stored.length ? '' : utf8Text(stored.subarray(length + 1));
+}
+
 /** Decodes the stored metadata and value of a user's key. */
 export function decodeEntry(key: string, stored: Uint8Array): Entry {
   const { revision, created, version, lease } = decodeEntryHead(stored);
-  return { key, value: utf8Text(stored.subarray(ENTRY_HEAD_BYTES)), revision, created, version, lease };
+  return { key, value: utf8Text(valueOfEntry(stored)), revision, created, version, lease };
 }
 
 /** Encodes a ticket, policy, budget or halt for storage in the tree. */

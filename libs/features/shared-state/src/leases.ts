@@ -1,4 +1,6 @@
 import { Reader, Writer, type Committee } from '@concordat/protocol';
+import type { Account } from './clients/accounts';
+import { accountOf, type Quotas } from './clients/quotas';
 import { hasEnoughExpiryVotes, hasExpiryQuorum, withExpiryVote, type Renewal } from './expiry';
 import { inSpace } from './layout';
 import { BOUNDS } from './limits';
@@ -22,6 +24,8 @@ export interface Lease {
   readonly epoch: number;
   /** Present for an unordered lease: the client whose keep-alives renew it (Spec §14.12). */
   readonly renewer?: string;
+  /** The account against which the lease and its locks count. Absent for the pool. */
+  readonly account?: Account;
 }
 
 /** The storage key of an item attached to a lease: a user's key or a lock. */
@@ -30,6 +34,8 @@ export type Attached = Uint8Array;
 const NOTHING = new Uint8Array(0);
 /** Added to the stored ttl of a lease that has a renewer. */
 const UNORDERED_BIT = 2 ** 31;
+/** Added to the stored ttl of a lease that has an account. */
+const ACCOUNT_BIT = 2 ** 30;
 const leaseKey = (id: number): Uint8Array => inSpace('lease', 8).u64(id).bytes();
 const attachmentKey = (id: number, item: Attached): Uint8Array =>
   inSpace('attachment', 8 + item.length)
@@ -44,10 +50,11 @@ export const attachmentBytes = (item: Attached): number => 9 + item.length;
 export const grantedOf = ({ id, renewer }: Lease): Outcomes['grant'] =>
   renewer === undefined ? { lease: id } : { lease: id, unordered: true };
 
-function encodeLease({ owner, ttlMs, renewals, attached, epoch, expiredBy, renewer }: Lease): Uint8Array {
-  const storedTtl = renewer === undefined ? ttlMs : ttlMs + UNORDERED_BIT;
+function encodeLease({ owner, ttlMs, renewals, attached, epoch, expiredBy, renewer, account }: Lease): Uint8Array {
+  const storedTtl = ttlMs + (renewer === undefined ? 0 : UNORDERED_BIT) + (account === undefined ? 0 : ACCOUNT_BIT);
   const writer = new Writer(128).text(owner).u32(storedTtl).u64(renewals).u16(attached).u64(epoch);
   if (renewer !== undefined) writer.text(renewer);
+  if (account !== undefined) writer.text(account);
   for (const node of expiredBy) writer.text(node);
   return writer.bytes();
 }
@@ -62,9 +69,10 @@ function decodeLease(id: number, stored: Uint8Array): Lease {
     reader.u64(),
   ];
   const renewer = storedTtl >= UNORDERED_BIT && { renewer: reader.text() };
+  const account = storedTtl % UNORDERED_BIT >= ACCOUNT_BIT && { account: reader.text() };
   const expiredBy: string[] = [];
   while (reader.left > 0) expiredBy.push(reader.text());
-  return { id, owner, ttlMs: storedTtl % UNORDERED_BIT, renewals, attached, expiredBy, epoch, ...renewer };
+  return { id, owner, ttlMs: storedTtl % ACCOUNT_BIT, renewals, attached, expiredBy, epoch, ...renewer, ...account };
 }
 
 /**
@@ -77,7 +85,10 @@ export class Leases {
   /** The leases that were already renewed in the current batch. */
   private readonly renewed = new Set<number>();
 
-  constructor(private readonly store: Store) {
+  constructor(
+    private readonly store: Store,
+    private readonly quotas: Quotas,
+  ) {
     for (const [storageKey, stored] of store.below(inSpace('lease').bytes())) {
       const lease = decodeLease(new Reader(storageKey.subarray(1)).u64(), stored);
       this.byId.set(lease.id, lease);
@@ -98,8 +109,9 @@ export class Leases {
   }
 
   /** Creates a lease, if the state has room for it and for `moreBytes` that the same request will add. */
-  grant({ id: owner, signer }: Caller, terms: LeaseTerms, moreBytes = 0): Outcomes['grant'] | Failure {
+  grant(caller: Caller, terms: LeaseTerms, moreBytes = 0): Outcomes['grant'] | Failure {
     const { store } = this;
+    const { id: owner, signer, account } = caller;
     const { ttl_ms: ttlMs, unordered = false } = terms;
     if (unordered && (signer === undefined || ttlMs > BOUNDS.unorderedTtlMsMax))
       return fail(
@@ -110,10 +122,13 @@ export class Leases {
     if (this.byId.size >= leases) return full('leases', leases);
     if ((this.ofOwner.get(owner) ?? 0) >= ofOne) return full('owner_leases', ofOne);
     const ordered = { id: store.revision + 1, owner, ttlMs, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
-    const lease = unordered && signer !== undefined ? { ...ordered, renewer: signer } : ordered;
-    const lack = store.lackOfRoom(leaseKey(lease.id).length + encodeLease(lease).length + moreBytes);
+    const renewer = unordered && signer !== undefined && { renewer: signer };
+    const lease = { ...ordered, ...renewer, ...(account !== undefined && { account }) };
+    const bytes = leaseKey(lease.id).length + encodeLease(lease).length + moreBytes;
+    const lack = store.lackOfRoom(bytes) ?? this.quotas.refusal(caller, { bytes, leases: 1 });
     if (lack !== undefined) return lack;
     store.revision++;
+    store.accounts.add(accountOf(lease), 'leases', 1);
     this.count(owner, 1);
     this.keep(lease);
     return grantedOf(lease);
@@ -164,13 +179,13 @@ export class Leases {
     return this.store.tree.get(attachmentKey(id, item));
   }
 
-  attach(id: number, item: Attached, data: Uint8Array = NOTHING): void {
-    this.store.set(attachmentKey(id, item), data);
+  attach(id: number, item: Attached, data: Uint8Array = NOTHING, account?: Account): void {
+    this.store.set(attachmentKey(id, item), data, account);
     this.countAttached(id, 1);
   }
 
-  detach(id: number, item: Attached): void {
-    this.store.remove(attachmentKey(id, item));
+  detach(id: number, item: Attached, account?: Account): void {
+    this.store.remove(attachmentKey(id, item), account);
     this.countAttached(id, -1);
   }
 
@@ -181,15 +196,16 @@ export class Leases {
   }
 
   /** Removes a lease. The caller must already have detached its keys and locks. */
-  remove({ id, owner }: Lease): void {
+  remove({ id, owner, account }: Lease): void {
     this.byId.delete(id);
     this.count(owner, -1);
-    this.store.remove(leaseKey(id));
+    this.store.remove(leaseKey(id), account);
+    this.store.accounts.add(accountOf({ account }), 'leases', -1);
   }
 
   private keep(lease: Lease): void {
     this.byId.set(lease.id, lease);
-    this.store.set(leaseKey(lease.id), encodeLease(lease));
+    this.store.set(leaseKey(lease.id), encodeLease(lease), lease.account);
   }
 
   private countAttached(id: number, more: number): void {

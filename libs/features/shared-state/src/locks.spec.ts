@@ -1,13 +1,13 @@
 import { BOUNDS } from './limits';
 import { validateRequest } from './read-request';
-import { Bench, idOf } from './testing/bench';
+import { Bench, idOf, upgradedBasis } from './testing/bench';
 
 const callOf = (number: number) => ({ name: 'l', call_id: String(number).padStart(16, '0') });
 const lock = (number: number, more: object = {}) => ({ op: 'lock', ttl_ms: 1000, ...callOf(number), ...more }) as const;
 const cancel = (number: number) => ({ op: 'cancel_lock', ...callOf(number) }) as const;
 
 let bench: Bench;
-beforeEach(() => (bench = new Bench()));
+beforeEach(() => (bench = new Bench(upgradedBasis())));
 
 describe('a lock request', () => {
   it('creates a lease that either holds the lock or waits in the queue', () => {

@@ -34,7 +34,7 @@ export class Locks {
     caller: Caller,
     { name, lease: id, permits = 1, value = '', queue = true }: Acquire,
   ): Outcomes['acquire'] | Failure {
-    const { store, leases, namespaces } = this.parts;
+    const { store, leases, namespaces, quotas } = this.parts;
     const lease = namespaces.refusal(caller, name) ?? leases.own(caller, id);
     if (isFailure(lease)) return lease;
     const lock = storageKeyOf('queue', name);
@@ -46,8 +46,12 @@ export class Locks {
     if (claims.length >= permits && !queue) return { fence: null, ahead: null };
     if (claims.length >= BOUNDS.queue) return full('queue', BOUNDS.queue);
     const terms = { permits, callId: undefined, value: utf8Bytes(value) };
+    const bytes = claimBytes(lock, terms);
     return (
-      leases.lackOfRoom(lease, 1) ?? store.lackOfRoom(claimBytes(lock, terms)) ?? this.join(lock, claims, id, terms)
+      leases.lackOfRoom(lease, 1) ??
+      store.lackOfRoom(bytes) ??
+      quotas.refusal({ ...caller, account: lease.account }, { bytes }) ??
+      this.join(lock, claims, id, terms)
     );
   }
 
@@ -103,8 +107,8 @@ export class Locks {
     const { store, leases, history } = this.parts;
     const claim = this.claimOf(lock, id);
     invariant(claim !== undefined, 'a lock that is attached to a lease must have a claim of that lease in its queue');
-    leases.detach(id, lock);
-    store.remove(claim.storageKey);
+    leases.detach(id, lock, this.accountOf(id));
+    store.remove(claim.storageKey, this.accountOf(id));
     if (claim.fence === 0) return;
     history.record('released', lock.subarray(1), encodeHolder(id, claim.value));
     const next = this.claims(lock, claim.permits).find(({ fence }) => fence === 0);
@@ -168,9 +172,9 @@ export class Locks {
     const { permits } = terms;
     const revision = ++store.revision;
     const claim = createClaim(lock, revision, lease, terms);
-    leases.attach(lease, lock, new Writer(8).u64(revision).bytes());
+    leases.attach(lease, lock, new Writer(8).u64(revision).bytes(), this.accountOf(lease));
     if (claims.length < permits) this.grantTo(lock, claim);
-    else store.set(claim.storageKey, encodeClaim(claim));
+    else store.set(claim.storageKey, encodeClaim(claim), this.accountOf(lease));
     return acquireOutcome(claims.length < permits ? revision : 0, claims.length - permits);
   }
 
@@ -182,8 +186,12 @@ export class Locks {
 
   private grantTo(lock: Uint8Array, claim: StoredClaim): void {
     const { store, history } = this.parts;
-    store.set(claim.storageKey, encodeClaim({ ...claim, fence: store.revision }));
+    store.set(claim.storageKey, encodeClaim({ ...claim, fence: store.revision }), this.accountOf(claim.lease));
     history.record('acquired', lock.subarray(1), encodeHolder(claim.lease, claim.value));
+  }
+
+  private accountOf(lease: number): string | undefined {
+    return this.parts.leases.all.get(lease)?.account;
   }
 
   private claimOf(lock: Uint8Array, id: number): StoredClaim | undefined {

@@ -11,6 +11,12 @@ export interface Caller {
   readonly isOperator: boolean;
   /** The client that signed the envelope. It differs from `id` under a delegation, and is absent for a gateway. */
   readonly signer?: string;
+  /** The member whose gateway or key made the request. It may manage that party's clients. */
+  readonly party?: string;
+  /** The account against which the caller's items count (Spec §17.3). Absent for the pool. */
+  readonly account?: string | undefined;
+  /** True for an admitted client with the role `restricted`. */
+  readonly isRestricted?: boolean;
 }
 
 /** A prefix under which only the listed clients may write keys and acquire locks. */

@@ -1,3 +1,4 @@
+import type { Quotas } from './clients/quotas';
 import type { History } from './history';
 import type { Leases } from './leases';
 import type { Namespaces } from './namespaces';
@@ -9,4 +10,5 @@ export interface Parts {
   readonly history: History;
   readonly leases: Leases;
   readonly namespaces: Namespaces;
+  readonly quotas: Quotas;
 }

@@ -1,5 +1,6 @@
 import { canonicalJson, utf8Bytes } from '@concordat/protocol';
 import type { ChangeOperation } from './changes/types';
+import type { ClientOperation } from './clients/types';
 import type { Renewal } from './expiry';
 import type { Limits } from './limits';
 import type { TicketOperation } from './tickets/requests';
@@ -138,7 +139,8 @@ export type StateOperation =
   /** A no-op that only occupies a position in the log. */
   | { readonly op: 'tick' }
   | TicketOperation
-  | ChangeOperation;
+  | ChangeOperation
+  | ClientOperation;
 
 export type OperationName = StateOperation['op'];
 

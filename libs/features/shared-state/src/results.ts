@@ -1,4 +1,5 @@
 import type { ChangeOutcomes } from './changes/types';
+import type { ClientOutcomes } from './clients/types';
 import type { Limits } from './limits';
 import type { OperationName } from './requests';
 import type { TicketOutcomes } from './tickets/requests';
@@ -79,9 +80,10 @@ export type StepResult = { readonly entry: Entry | null } | { readonly deleted: 
 /** The result fields of each operation. Every result also contains the revision. */
 export interface Outcomes
   extends
-    Record<Exclude<OperationName, keyof TicketOutcomes | keyof ChangeOutcomes>, object>,
+    Record<Exclude<OperationName, keyof TicketOutcomes | keyof ChangeOutcomes | keyof ClientOutcomes>, object>,
     TicketOutcomes,
-    ChangeOutcomes {
+    ChangeOutcomes,
+    ClientOutcomes {
   get: { readonly entry: Entry | null };
   list: { readonly entries: readonly Entry[]; readonly more: boolean };
   delete: { readonly deleted: number };
@@ -107,10 +109,12 @@ export interface Outcomes
 /** The error codes of rejected requests, with their HTTP status. A rejected request changes nothing. */
 export const FAILURES = {
   INVALID_FIELD: 400,
+  NOT_ADMITTED: 403,
   NOT_PERMITTED: 403,
   THRESHOLD_REQUIRED: 403,
   LEASE_ENDED: 404,
   NO_POLICY: 404,
+  UNKNOWN_CLIENT: 404,
   UNKNOWN_TICKET: 404,
   ALREADY_APPLIED: 409,
   ARGUMENTS_DIFFER: 409,
@@ -142,6 +146,8 @@ export interface Failure {
   /** For STATE_FULL: the name of the limit that was reached. `max` is its value. */
   readonly limit?: string;
   readonly max?: number;
+  /** For STATE_FULL, if a quota or share was reached: the client's full name, the party, or `~pool`. */
+  readonly holder?: string;
   /** For PARTS_MISSING: the positions in `parts` of the parts to upload. */
   readonly missing?: readonly number[];
 }

@@ -55,7 +55,9 @@ function watched(state: StateView, from: number): Change[] {
 }
 
 function expectSums({ state }: Bench): void {
-  const entries = [...state.commit()!.entries()].filter(([place]) => place[0] !== SPACES.cancelledCall);
+  const entries = [...state.commit()!.entries()].filter(
+    ([place]) => place[0] !== SPACES.cancelledCall && place[0] !== SPACES.accessRules,
+  );
   const history = entries.filter(([place]) => place[0] === SPACES.history);
   expect(state.usage).toMatchObject({
     bytes: entries.reduce(

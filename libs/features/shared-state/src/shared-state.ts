@@ -1,5 +1,13 @@
 import type { Version } from '@concordat/page-tree';
-import { protocolOf, utf8Text, type Envelope, type Reader, type Writer } from '@concordat/protocol';
+import {
+  hasAdmittedClients,
+  protocolOf,
+  utf8Text,
+  type Envelope,
+  type Reader,
+  type Refusal,
+  type Writer,
+} from '@concordat/protocol';
 import { answerBytes, WorkLimit } from './work-limit';
 import { Callers, WITHOUT_KEY, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
@@ -7,6 +15,9 @@ import { ChangeEffects } from './changes/effects';
 import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
 import type { Signers } from './changes/signers';
 import type { OperatorRequest } from './changes/subject';
+import { ClientHandler } from './clients/client-handler';
+import type { HoldingParts } from './clients/free-client';
+import type { ClientsView } from './clients/types';
 import { History, type Changes, type Scan, type WatchQuestion } from './history';
 import { VoteGenerations, type VoteGeneration } from './keep-alive/vote-generations';
 import { Keys } from './keys';
@@ -16,12 +27,12 @@ import { LIMIT_NAMES, type Limits } from './limits';
 import { Locks } from './locks';
 import { Namespaces, type Caller, type Namespace } from './namespaces';
 import { permissionRefusal } from './operations/permission';
-import { isMemberOperation, type MemberOperation } from './operations/table';
+import { isMemberOperation, isRead, type MemberOperation } from './operations/table';
 import { readStateRequest, validateRequest } from './read-request';
 import { unchangedSince, writesOnlyKeys, type Evaluation } from './reads/evaluation';
 import { isUnorderedRead, type ReadQuestion, type UnorderedRead } from './reads/question';
 import { type Expire, type List, type StateOperation, type StateRequest } from './requests';
-import { fail, isFailure, type Entry, type LockState, type Outcomes, type Result } from './results';
+import { fail, isFailure, type Entry, type Failure, type LockState, type Outcomes, type Result } from './results';
 import { Store } from './store';
 import { TicketHandler, type TicketView } from './tickets/ticket-handler';
 import { transact } from './transaction';
@@ -46,6 +57,7 @@ export interface StateView {
   readonly namespaces: readonly Namespace[];
   readonly tickets: TicketView;
   readonly operatorChanges: ChangeView;
+  readonly clients: ClientsView;
   /** Returns a member's current vote generation (Spec §14.12), if it has begun one. */
   voteGeneration(node: string): VoteGeneration | undefined;
   get(key: string): Entry | null;
@@ -80,6 +92,7 @@ type Signed = Pick<Envelope, 'signer' | 'signerKey'>;
 export class SharedState implements StateView {
   readonly tickets: TicketHandler;
   readonly operatorChanges: ChangeHandler;
+  readonly clients: ClientHandler;
   private readonly loneOperators: LoneOperators;
   private readonly store: Store;
   private readonly history: History;
@@ -102,15 +115,20 @@ export class SharedState implements StateView {
     from?: Version,
   ) {
     const store = new Store(basis.hash, from);
-    const parts = { store, history: new History(store), leases: new Leases(store), namespaces: new Namespaces(store) };
+    const signers = (): Signers => this.callers.signers;
+    const isNew = from === undefined && hasAdmittedClients((basis.epochs?.all[0] ?? basis.committee).table);
+    this.clients = new ClientHandler({ store, signers, basis: () => this.basis }, isNew, () => holders);
+    const { quotas } = this.clients.parts;
+    const leases = new Leases(store, quotas);
+    const parts = { store, quotas, leases, history: new History(store), namespaces: new Namespaces(store) };
     [this.store, this.history, this.leaseTable, this.spaces] = [store, parts.history, parts.leases, parts.namespaces];
     this.generations = new VoteGenerations(store);
     this.keys = new Keys(parts);
     this.locks = new Locks(parts);
     this.tickets = new TicketHandler(parts, basis);
+    const holders: HoldingParts = { ...parts, keys: this.keys, tickets: this.tickets, endLease: this.end.bind(this) };
     this.callers = new Callers(basis);
     const { halts } = this.tickets;
-    const signers = (): Signers => this.callers.signers;
     const effects = new ChangeEffects({
       halts,
       table: () => this.basis.tableAccess,
@@ -129,6 +147,7 @@ export class SharedState implements StateView {
     state.store.revision = revision;
     state.keys.lastDeletion = revision;
     state.lastOtherChange = revision;
+    state.clients.lastChange = revision;
     state.store.read(reader);
     state.history.read(reader);
     return state;
@@ -222,11 +241,27 @@ export class SharedState implements StateView {
     };
   }
 
+  /** Returns false if the signer of an envelope may not make requests outside the shared state (Spec §17.2). */
+  permits({ signer, signerKey }: Signed, time: number): boolean {
+    if (signer.kind === 'gateway' || this.revision === 0) return true;
+    return this.clients.access.refusal(signerKey.slice(2), true, time) === undefined;
+  }
+
+  /** Returns the groups in which the record of an envelope's signer counts, or a refusal if one is full (Spec §17.3). */
+  recordGroups(
+    envelope: Pick<Envelope, 'signerKey' | 'requests'>,
+    sizeOf: (group?: string) => number,
+  ): readonly string[] | Refusal {
+    if (this.revision === 0 || !hasAdmittedClients(this.basis.committee.table)) return [];
+    return this.clients.access.recordGroups(this.callers.ownerOf(envelope), sizeOf);
+  }
+
   /** Flushes the change history and resets the per-batch limits. Must be called after each batch. */
   endBatch(): void {
     this.history.flush();
     this.leaseTable.endBatch();
     this.operatorChanges.endBatch();
+    this.clients.endBatch();
     this.batchLimit = new WorkLimit('batch');
   }
 
@@ -272,7 +307,7 @@ export class SharedState implements StateView {
   }
 
   private execute(envelope: Signed, request: StateRequest, time: number): object {
-    const caller = this.callers.of(envelope, request.as);
+    const caller = this.callerOf(envelope, request, time);
     if (isFailure(caller)) return caller;
     if (!isMemberOperation(request))
       return caller.isOperator && this.callers.signers.threshold > 1
@@ -284,6 +319,16 @@ export class SharedState implements StateView {
     if (request.op === 'expire') this.expire(signer.nodeId, request);
     else this.generations.begin(signer.nodeId, request.run_id);
     return {};
+  }
+
+  private callerOf(envelope: Signed, request: StateRequest, time: number): Caller | Failure {
+    const caller = this.callers.of(envelope, request.as);
+    if (isFailure(caller)) return caller;
+    const [{ access }, { signer }] = [this.clients, envelope];
+    // These requests contain an operator's or member's signature, so any key may relay them.
+    const isRelayed = request.op === 'approve_change' || request.op === 'withdraw_change';
+    const refusal = isRelayed ? undefined : access.refusal(caller.id, !isRead(request), time);
+    return refusal ?? access.describe(caller, signer.kind === 'gateway' ? signer.nodeId : undefined);
   }
 
   private runApproved(request: OperatorRequest, time: number): object {
@@ -344,14 +389,27 @@ export class SharedState implements StateView {
       case 'get_change':
       case 'list_changes':
         return this.operatorChanges.run(request, time);
+      case 'admit_client':
+      case 'revoke_client':
+      case 'free_client':
+      case 'get_clients':
+      case 'list_clients':
+      case 'get_quotas':
+      case 'set_share':
+      case 'set_access':
+        return this.clients.run(caller, request, time);
       default:
         return this.tickets.run(caller, request, time);
     }
   }
 
-  private setLimits(input: Partial<Limits>): Outcomes['set_limits'] {
+  private setLimits(input: Partial<Limits>): Outcomes['set_limits'] | Failure {
     const { store } = this;
-    for (const name of LIMIT_NAMES) store.limits = { ...store.limits, [name]: input[name] ?? store.limits[name] };
+    const limits = { ...store.limits };
+    for (const name of LIMIT_NAMES) limits[name] = input[name] ?? limits[name];
+    const refusal = this.clients.parts.shares.fitInto(limits);
+    if (refusal !== undefined) return refusal;
+    store.limits = limits;
     store.revision++;
     return { limits: store.limits };
   }

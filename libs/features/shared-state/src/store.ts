@@ -1,5 +1,6 @@
 import { lengthOf, PageTree, type Version } from '@concordat/page-tree';
 import type { Hash, Reader, Writer } from '@concordat/protocol';
+import { Accounts, POOL_ACCOUNT } from './clients/accounts';
 import { startsWith } from './layout';
 import { DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
 import { full, type Failure } from './results';
@@ -13,6 +14,7 @@ export const WRITE_STEPS = 8;
 /** The tree of the shared state, together with its revision, usage counters and limits. */
 export class Store {
   readonly tree: PageTree;
+  readonly accounts: Accounts;
   /** Increases with each change that is visible to clients. */
   revision = 0;
   /** The total size of the keys and values in the tree, excluding the change history. */
@@ -29,23 +31,27 @@ export class Store {
 
   constructor(hash: Hash, from?: Version) {
     this.tree = new PageTree(hash, from);
+    this.accounts = new Accounts(this.tree);
   }
 
-  /** Writes an entry. A caller that has already read the previous value can pass it as `before`. */
-  set(storageKey: Uint8Array, value: Uint8Array, before = this.tree.get(storageKey)): void {
+  /** Writes an entry. Each write and the removal of one entry must name the same account. */
+  set(storageKey: Uint8Array, value: Uint8Array, account = POOL_ACCOUNT): void {
+    const before = this.tree.get(storageKey);
+    this.accounts.addBytes(account, storageKey, growth(storageKey, before, value.length));
     this.setParts(storageKey, [value], before);
   }
 
-  /** Like `set`, for a value that is the concatenation of `parts`. */
+  /** Writes the concatenation of `parts` over the value `before`. The caller updates the accounts. */
   setParts(storageKey: Uint8Array, parts: readonly Uint8Array[], before: Uint8Array | undefined): void {
     this.bytes += growth(storageKey, before, lengthOf(parts));
     this.steps += WRITE_STEPS;
     this.tree.put(storageKey, ...parts);
   }
 
-  remove(storageKey: Uint8Array): void {
+  remove(storageKey: Uint8Array, account = POOL_ACCOUNT): void {
     const before = this.tree.get(storageKey);
     if (before === undefined) return;
+    this.accounts.addBytes(account, storageKey, -storageKey.length - before.length);
     this.bytes -= storageKey.length + before.length;
     this.steps += WRITE_STEPS;
     this.tree.delete(storageKey);

@@ -1,7 +1,8 @@
 import type { Version } from '@concordat/page-tree';
 import { Writer, type Hash } from '@concordat/protocol';
 import { History } from './history';
-import { decodeEntryHead, SPACES, type Space } from './layout';
+import { keyBytes } from './keys';
+import { accountOfEntry, decodeEntryHead, SPACES, type Space } from './layout';
 import type { Limits } from './limits';
 import { Store } from './store';
 import { inheritTickets } from './tickets/inherit';
@@ -29,7 +30,13 @@ const INHERITED: readonly Space[] = [
   'dropping',
   'arguments',
   'retainedArguments',
+  'ticketAccount',
+  'client',
+  'clientName',
+  'clientList',
 ];
+/** The inherited key spaces that count towards no limit. */
+const UNCOUNTED: ReadonlySet<number | undefined> = new Set([SPACES.account, SPACES.accessRules]);
 
 /**
  * Returns the revision after which a successor continues: the time at which the old swarm had stopped, in microseconds.
@@ -50,8 +57,14 @@ export function successorState(
   const store = new Store(hash, old.pages);
   const inherited = new Set<number | undefined>(INHERITED.map((space) => SPACES[space]));
   for (const [storageKey, stored] of old.pages?.entries() ?? []) {
+    if (UNCOUNTED.has(storageKey[0])) continue;
     const isKey = storageKey[0] === SPACES.key;
     const isLeased = isKey && decodeEntryHead(stored).lease !== null;
+    if (isLeased) {
+      const account = accountOfEntry(stored);
+      store.accounts.add(account, 'keys', -1);
+      store.accounts.add(account, 'bytes', -keyBytes(storageKey, stored.length, decodeEntryHead(stored).lease));
+    }
     if (isLeased || !inherited.has(storageKey[0])) store.tree.delete(storageKey);
     else {
       store.bytes += storageKey.length + stored.length;
@@ -65,6 +78,8 @@ export function successorState(
   history.compacted = store.revision;
   inheritTickets({ store, history }, stoppedAt);
   history.flush();
+  store.accounts.dropTransient();
+  store.accounts.flush();
   const counters = new Writer();
   store.write(counters);
   history.write(counters);

@@ -1,6 +1,6 @@
 import { equalBytes, utf8Bytes } from '@concordat/protocol';
 import { changes, type Keys } from './keys';
-import { ENTRY_HEAD_BYTES, later } from './layout';
+import { entryLength, later, valueOfEntry } from './layout';
 import { BOUNDS } from './limits';
 import type { Locks } from './locks';
 import type { Caller } from './namespaces';
@@ -28,7 +28,7 @@ function evaluate({ keys, locks }: TxnParts, comparison: Comparison): boolean {
   const { stored, before } = keys.plan({ key });
   if ('value' in comparison) {
     if (stored === undefined) return false;
-    const [found, operand] = [stored.subarray(ENTRY_HEAD_BYTES), utf8Bytes(comparison.value)];
+    const [found, operand] = [valueOfEntry(stored), utf8Bytes(comparison.value)];
     return RELATION_TESTS[is](equalBytes(found, operand) ? 0 : later(found, operand) === found ? 1 : -1);
   }
   if ('revision' in comparison) return RELATION_TESTS[is]((before?.revision ?? 0) - comparison.revision);
@@ -44,12 +44,15 @@ function evaluate({ keys, locks }: TxnParts, comparison: Comparison): boolean {
 export function transact(parts: TxnParts, caller: Caller, txn: Txn): Outcomes['txn'] | Failure {
   const { store, keys } = parts;
   const succeeded = (txn.if ?? []).every((comparison) => evaluate(parts, comparison));
-  const steps = ((succeeded ? txn.then : txn.else) ?? []).map((step) => ({ op: step.op, plan: keys.plan(step) }));
+  const steps = ((succeeded ? txn.then : txn.else) ?? []).map((step) => ({
+    op: step.op,
+    plan: keys.plan(step, caller),
+  }));
   const writes = steps.filter(({ op }) => op !== 'get').map(({ plan }) => plan);
   let read = 0;
   for (const { op, plan } of steps) {
     const written = writes.find(({ key }) => key === plan.key)?.value;
-    if (op === 'get') read += Math.max(plan.stored?.length ?? 0, written?.length ?? 0);
+    if (op === 'get') read += Math.max(plan.stored === undefined ? 0 : entryLength(plan.stored), written?.length ?? 0);
   }
   if (read > BOUNDS.txnAnswerBytes)
     return fail('ANSWER_TOO_LARGE', `a transaction reads ${BOUNDS.txnAnswerBytes} bytes at most`);

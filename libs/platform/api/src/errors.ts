@@ -32,6 +32,10 @@ export const ERRORS = {
   ],
   FOREIGN_PAGE: [403, 'The controls of a local swarm accept requests only from the live page on the same machine.'],
   NOT_LOCAL: [403, 'The controls of the live page work only in a swarm that `concordat up` runs.'],
+  NOT_ADMITTED: [
+    403,
+    'The signing key was revoked or has expired, its party has left, or nobody admitted it to a closed swarm.',
+  ],
   NOT_PERMITTED: [
     403,
     'The caller does not own the key, lock or lease, or the policy does not list the caller, or the operation requires an operator key.',
@@ -57,6 +61,7 @@ export const ERRORS = {
     'The member does not know this proposal. It may lag behind the member that accepted the proposal.',
   ],
   UNKNOWN_SEQUENCE: [404, 'The member has no batch, or no stable checkpoint, at that sequence.'],
+  UNKNOWN_CLIENT: [404, 'No party has admitted a client with this id.'],
   UNKNOWN_TICKET: [404, "The ticket does not exist, or it ended and was deleted after its policy's retention time."],
   METHOD_NOT_ALLOWED: [405, 'The route does not accept this HTTP method.'],
   REQUEST_TIMEOUT: [408, 'The complete request was not received within 30 s.'],

@@ -123,18 +123,22 @@ export class Admission {
   }
 
   /**
-   * Rejects a new client while the client table is full (Spec §9.5). The check applies only to envelopes that no member
-   * has admitted yet. Once a member has admitted an envelope, the envelope must be ordered. Otherwise that member would
+   * Rejects a new client while the client table, or its quota of that table, is full (Spec §9.5).
+   * The check applies only to envelopes that no member has admitted yet.
+   * Once a member has admitted an envelope, the envelope must be ordered. Otherwise that member would
    * time out and start a view change alone.
    */
-  private refuseNewClient({ id, signerKey }: Authentic): Rejection | undefined {
-    const { ledger, pool, committee } = this.context;
-    if (ledger.hasRoomFor(signerKey) || pool.get(id) !== undefined) return undefined;
+  private refuseNewClient(envelope: Authentic): Rejection | undefined {
+    const { id, signerKey } = envelope;
+    const { ledger, pool, committee, clock } = this.context;
+    const overQuota = ledger.recordRefusal(envelope, Math.max(clock, ledger.logTime) as Millis);
+    if ((overQuota === undefined && ledger.hasRoomFor(signerKey)) || pool.get(id) !== undefined) return undefined;
     const { clientsMax, requestLifetimeMaxMs, logTimeBoundMs } = committee.table;
+    const limit = overQuota?.refused ?? `clients_max is ${String(clientsMax)}`;
     const keptSeconds = Math.ceil((requestLifetimeMaxMs + logTimeBoundMs) / 1000);
     return reject(
       'pool_full',
-      `the client table is full (clients_max is ${String(clientsMax)}), so new clients are refused. A client's record expires ${String(keptSeconds)} s after its last request: retry later, and reuse one client for many requests`,
+      `the client table is full (${limit}), so new clients are refused. A client's record expires ${String(keptSeconds)} s after its last request: retry later, and reuse one client for many requests`,
     );
   }
 

@@ -56,6 +56,11 @@ export class ModuleStates {
     return new Set(this.all.flatMap(({ machine }) => [...(machine.retainedClients?.() ?? [])]));
   }
 
+  /** The state machine that decides which signers are accepted, if there is one. */
+  get accessControl(): StateMachine | undefined {
+    return this.all.find(({ machine }) => machine.permits !== undefined)?.machine;
+  }
+
   beginEpoch(context: ModuleContext): void {
     for (const { machine } of this.all) machine.beginEpoch(context);
   }

@@ -8,6 +8,7 @@ import type {
   Hash,
   Millis,
   Reader,
+  Refusal,
   Request,
   Sequence,
   TableAccess,
@@ -93,6 +94,17 @@ export interface StateMachine<View = unknown, Result = unknown> {
   endBatch?(): void;
   /** Returns the ids of the clients whose records stay in the client table even if they are idle (Spec §9.5). */
   retainedClients?(): Iterable<string>;
+  /**
+   * Returns false to give a signer's requests the outcome `invalid`. It applies to all categories except `system` and
+   * this module's own. The engine uses this method and `recordGroups` of the first module that has it.
+   */
+  permits?(envelope: Envelope, time: Millis): boolean;
+  /**
+   * Returns the groups in which a new record of the client table counts, or a refusal if a group is full. `sizeOf` counts
+   * the records of a group, or those without one. The names have no spaces, and at most 200 ASCII characters together.
+   * The method must change nothing, because a member also calls it before it admits an envelope.
+   */
+  recordGroups?(envelope: Envelope, sizeOf: (group?: string) => number): readonly string[] | Refusal;
   /**
    * Returns the page tree of a state that is too large to encode at every checkpoint. The engine stores and transfers
    * only the pages that changed. At most one module of a list may have this method.

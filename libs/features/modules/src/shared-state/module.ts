@@ -31,6 +31,8 @@ export const sharedStateModule: Module<StateView, Result> = {
       *retainedClients() {
         for (const { renewer } of state.leases.values()) if (renewer !== undefined) yield renewer;
       },
+      permits: (envelope, time) => state.permits(envelope, time),
+      recordGroups: (envelope, sizeOf) => state.recordGroups(envelope, sizeOf),
       pages() {
         const version = state.commit();
         return version === undefined ? undefined : { version, revision: state.revision };

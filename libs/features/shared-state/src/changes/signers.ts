@@ -17,6 +17,8 @@ export class Signers {
   readonly threshold: number;
   /** The client ids of the operators. */
   readonly operatorIds: ReadonlySet<string>;
+  /** The node ids of the members, by the client ids of their keys. */
+  readonly memberNames = new Map<string, string>();
   private readonly byKey = new Map<string, ChangeSigner>();
 
   constructor(
@@ -27,6 +29,8 @@ export class Signers {
     this.threshold = operatorThresholdOf(table);
     this.operatorIds = new Set(table.operators.map((key) => clientId(hash, key)));
     for (const operator of namedOperators(table)) this.byKey.set(operator.key, { ...operator, role: 'operator' });
+    for (const { nodeId, publicKey } of table.members)
+      if (committee.indexOf(nodeId) !== undefined) this.memberNames.set(clientId(hash, publicKey), nodeId);
     const remaining = new Set(
       table.members.filter(({ isolated }) => !isolated).map(({ publicKey }) => toBase64Url(publicKey)),
     );

@@ -21,6 +21,10 @@ function subjectOfRequest(id: string, request: OperatorRequest): string | string
     }
     case 'set_limits':
       return 'limits';
+    case 'set_share':
+      return `share/${request.party}`;
+    case 'set_access':
+      return 'access';
     case 'set_namespace':
       return `namespace/${request.prefix}`;
     case 'set_policy':

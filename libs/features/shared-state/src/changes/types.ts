@@ -36,7 +36,11 @@ export type OperationInChange =
   | 'halt'
   | 'resume'
   | 'revoke_ticket'
-  | 'finish';
+  | 'finish'
+  | 'revoke_client'
+  | 'free_client'
+  | 'set_share'
+  | 'set_access';
 
 /** A request to the shared state that is executed with operator rights. */
 export interface StateChange {

@@ -11,6 +11,10 @@ export function permissionRefusal(
   switch (STATE_OPERATIONS[op].permission) {
     case 'anybody':
       return undefined;
+    case 'party':
+      return caller.party !== undefined || caller.isOperator
+        ? undefined
+        : fail('NOT_PERMITTED', "only a party's member key manages its clients");
     case 'operator':
       return caller.isOperator ? undefined : fail('NOT_PERMITTED', "it takes an operator's key");
   }

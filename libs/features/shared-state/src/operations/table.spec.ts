@@ -20,6 +20,8 @@ const PRIVILEGED: Record<NameWith<{ permission: 'operator' | 'member' }>, object
   set_budget: { name: 'daily', limit: 5 },
   halt: { scope: 'all' },
   resume: { scope: 'all' },
+  set_share: { party: 'n0', keys: 5 },
+  set_access: { closed: true },
   expire: { leases: [] },
   expire_tickets: { tickets: [] },
   begin_votes: { run_id: 'a'.repeat(16) },

@@ -1,5 +1,6 @@
 import type { OperationName, StateOperation } from '../requests';
 import { CHANGE_OPERATIONS } from './changes';
+import { CLIENT_OPERATIONS } from './clients';
 import type { OperationEntry, OperationTable } from './entry';
 import { KEY_OPERATIONS } from './keys';
 import { LEASE_OPERATIONS, LOCK_CALL_OPERATIONS } from './leases';
@@ -18,6 +19,7 @@ export const STATE_OPERATIONS = {
   ...CHANGE_OPERATIONS,
   ...ARGUMENT_OPERATIONS,
   ...LOCK_CALL_OPERATIONS,
+  ...CLIENT_OPERATIONS,
 } as const satisfies OperationTable;
 
 /** The names of the operations whose entries have these columns. */

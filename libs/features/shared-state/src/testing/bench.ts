@@ -33,9 +33,11 @@ export const idOf = (name: string): string => clientId(hash, keyOf(name));
 export const signatureOf = (name: string, bytes: Uint8Array): Uint8Array => signed(keyOf(name), bytes);
 const signed = (key: Uint8Array, bytes: Uint8Array): Uint8Array => concatBytes(hash(key, bytes), hash(bytes, key));
 
-/** Returns the configuration of a shared state with the members n0 to n3 and the operator `operator`. */
-export function basisOf(epoch = 0): Basis {
-  const members = ['n0', 'n1', 'n2', 'n3'].map((name) => ({ nodeId: nodeId(name), publicKey: keyOf(name) }));
+const MEMBERS = ['n0', 'n1', 'n2', 'n3'];
+
+/** Returns the configuration of a shared state with the operator `operator`, and by default the members n0 to n3. */
+export function basisOf(epoch = 0, names = MEMBERS): Basis {
+  const members = names.map((name) => ({ nodeId: nodeId(name), publicKey: keyOf(name) }));
   const table = { ...createEpochTable({ members, operators: [keyOf('operator')] }), epoch: epoch as Epoch };
   return {
     hash,
@@ -43,6 +45,14 @@ export function basisOf(epoch = 0): Basis {
     committee: new Committee(table, hash),
     verify: (key, bytes, signature) => equalBytes(signed(key, bytes), signature),
   };
+}
+
+/** Returns the configuration of a swarm that was founded with protocol 3, and therefore has no default shares. */
+export function upgradedBasis(): Basis {
+  const basis = basisOf();
+  const { table } = basis.committee;
+  const members = table.members.map((member) => ({ ...member, protocol: 3 }));
+  return { ...basis, epochs: { all: [new Committee({ ...table, members }, hash)] } };
 }
 
 /** Returns a delegation with which `name` allows `delegate` to act on its behalf. */
@@ -61,9 +71,13 @@ export function signedBy(name: string): Pick<Envelope, 'signer' | 'signerKey'> {
 
 /** A shared state on which tests execute requests as a named caller. */
 export class Bench {
-  state = new SharedState(basisOf());
+  state: SharedState;
   /** The current log time. */
   time = 0;
+
+  constructor(basis = basisOf()) {
+    this.state = new SharedState(basis);
+  }
 
   /** Executes one envelope in the current batch. */
   envelope(name: string, requests: readonly StateRequest[]): Result[] {
@@ -95,13 +109,13 @@ export class Bench {
   }
 
   /** Simulates a restart by restoring the state from only the bytes that a member stores. */
-  restart(epoch = 0): void {
+  restart(epoch = 0, members = MEMBERS): void {
     const version = this.state.commit();
     if (version === undefined) return;
     const pages = new Map(version.pagesBeyond().map(({ digest, bytes }) => [digest, bytes]));
     const loaded = versionLoader(hash, (digest) => pages.get(digest))(version.digest);
     this.state = SharedState.read(basisOf(), new Reader(this.bytes()), loaded, this.state.revision);
-    if (epoch > 0) this.state.beginEpoch(basisOf(epoch));
+    if (epoch > 0) this.state.beginEpoch(basisOf(epoch, members));
   }
 
   /** Replaces the state with that of a successor. */

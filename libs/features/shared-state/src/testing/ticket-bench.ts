@@ -3,7 +3,7 @@ import type { StateRequest } from '../requests';
 import { isFailure, type Failure, type Result } from '../results';
 import type { Ask, Finish, Start, Vote } from '../tickets/requests';
 import type { PolicyTerms, Ticket, TicketBudget, TicketState } from '../tickets/types';
-import { Bench, idOf } from './bench';
+import { basisOf, Bench, idOf } from './bench';
 
 /**
  * The test policy. Two of the three approvers ann, bob and cat must approve a ticket. The clients named `payer` and
@@ -49,11 +49,13 @@ export class TicketBench {
    */
   refusalsMayDrop = false;
   private epoch = 0;
+  private members: string[] | undefined;
   private keys = 0;
-  private readonly steady = new Bench();
-  private readonly restarting = new Bench();
+  private readonly steady: Bench;
+  private readonly restarting: Bench;
 
-  constructor(terms: Partial<PolicyTerms> = {}) {
+  constructor(terms: Partial<PolicyTerms> = {}, basis = basisOf()) {
+    [this.steady, this.restarting] = [new Bench(basis), new Bench(basis)];
     this.run('operator', { op: 'set_budget', name: 'money', limit: 250 });
     invariant(this.policy(terms).error === undefined, 'the terms of a bench are valid');
   }
@@ -76,16 +78,17 @@ export class TicketBench {
       bench.time = this.time;
       return bench.ask(name, request);
     });
-    this.restarting.restart(this.epoch);
+    this.restarting.restart(this.epoch, this.members);
     invariant(result !== undefined && canonicalJson(result) === canonicalJson(other), 'a restart changes no result');
     invariant(this.written === this.restarting.written, 'a restart changes no byte');
     invariant(!isFailure(result) || this.refusalsMayDrop || this.written === before, 'a refusal changes nothing');
     return result as Answer;
   }
 
-  nextEpoch(): void {
+  nextEpoch(members?: string[]): void {
+    this.members = members;
     this.epoch++;
-    for (const bench of [this.steady, this.restarting]) bench.restart(this.epoch);
+    for (const bench of [this.steady, this.restarting]) bench.restart(this.epoch, this.members);
   }
 
   /** Continues as a successor that starts now. */

@@ -204,7 +204,7 @@ describe('storage for large ticket arguments', () => {
   });
 
   it("rejects an upload when key-value data has used up the cluster's storage limit", () => {
-    for (let key = 0; key < 12; key++) bench.run('ann', { op: 'put', key: `${key}`, value: 'x'.repeat(63 * KIB) });
+    for (let key = 0; key < 12; key++) bench.run('operator', { op: 'put', key: `${key}`, value: 'x'.repeat(63 * KIB) });
     expect(upload(split())?.limit).toBe('bytes');
   });
 

@@ -1,4 +1,6 @@
 import { concatBytes, utf8Text, type Hash } from '@concordat/protocol';
+import type { Account } from '../clients/accounts';
+import { accountOf, type Payer, type Quotas } from '../clients/quotas';
 import { fail, full, type Failure } from '../results';
 import type { Store } from '../store';
 import { argumentsDigest } from './arguments';
@@ -34,6 +36,7 @@ export class LargeArguments {
     private readonly store: Store,
     private readonly hash: Hash,
     open: Iterable<Ticket>,
+    private readonly quotas: Quotas,
   ) {
     this.stored = new StoredArguments(store);
     this.uploads = new Uploads(store, hash, (requester, bytes) => this.charge(requester, bytes));
@@ -41,12 +44,14 @@ export class LargeArguments {
   }
 
   /** Stores one part, unless it is already stored. */
-  upload(name: UploadName, data: Uint8Array, time: number): Failure | undefined {
+  upload(payer: Payer, name: UploadName, data: Uint8Array, time: number): Failure | undefined {
     this.store.steps += Math.ceil(data.length / BYTES_PER_STEP.upload);
     const part = partHash(this.hash, data);
     if (this.uploads.get(name, part) !== undefined) return undefined;
-    const refusal = this.lackOfRoom(name.requester, chargeOf(data));
-    if (refusal === undefined) this.uploads.add(name, part, data, time);
+    const refusal =
+      this.lackOfRoom(name.requester, chargeOf(data)) ??
+      this.quotas.refusal(payer, { bytes: chargeOf(data), tickets: 0 });
+    if (refusal === undefined) this.uploads.add(name, part, data, { time, account: payer.account });
     return refusal;
   }
 
@@ -54,7 +59,7 @@ export class LargeArguments {
    * Joins and verifies the parts with these hashes, and stores them as the arguments of a new ticket. Returns the ticket
    * with their size. A failure leaves the parts in place, because another caller may have uploaded them.
    */
-  attach(ticket: Ticket, hashes: readonly string[]): Ticket | Failure {
+  attach(payer: Payer, ticket: Ticket, hashes: readonly string[]): Ticket | Failure {
     const uploaded = new Map(hashes.map((part) => [part, this.uploads.get(ticket, part)]));
     const missing = [...uploaded].flatMap(([part, data]) => (data === undefined ? [hashes.indexOf(part)] : []));
     if (missing.length > 0)
@@ -68,21 +73,26 @@ export class LargeArguments {
     if (size <= least || size > most)
       return fail('INVALID_FIELD', `arguments: have ${size} bytes, but must have ${least + 1} to ${most} if uploaded`);
     // A part that occurs several times was uploaded once, so the arguments can need more room than their parts.
-    const noRoom = this.lackOfRoom(ticket.requester, size - sum([...new Set(parts)].map(chargeOf)));
+    const distinct = [...new Set(parts)];
+    const noRoom =
+      this.lackOfRoom(ticket.requester, size - sum(distinct.map(chargeOf))) ??
+      this.quotas.refusal(payer, { bytes: size - sum(distinct.map(({ length }) => length)), tickets: 0 });
     if (noRoom !== undefined) return noRoom;
     const bytes = concatBytes(...parts);
     const invalid = this.verify(ticket, bytes);
     if (invalid !== undefined) return invalid;
     for (const part of uploaded.keys()) this.uploads.remove(ticket, part);
     this.stored.write(ticket.id, bytes);
+    this.store.accounts.add(accountOf(payer), 'bytes', size);
     this.charge(ticket.requester, size);
     return { ...ticket, arguments_bytes: size };
   }
 
   /** Stops counting the arguments of a ticket that has just ended towards its requester's limit. */
-  onEnded(ticket: Ticket): void {
+  onEnded(ticket: Ticket, account: Account): void {
     if (ticket.arguments_bytes === undefined) return;
     this.charge(ticket.requester, -ticket.arguments_bytes);
+    this.store.accounts.add(account, 'bytes', -ticket.arguments_bytes);
     this.stored.retain(ticket, ticket.arguments_bytes);
   }
 

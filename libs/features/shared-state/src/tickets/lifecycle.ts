@@ -1,5 +1,6 @@
 import { fromBase64Url } from '@concordat/protocol';
 import type { Basis } from '../callers';
+import { accountOf, type Quotas } from '../clients/quotas';
 import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from '../expiry';
 import type { Caller } from '../namespaces';
 import { fail, isFailure, type Failure } from '../results';
@@ -11,7 +12,7 @@ import type { LargeArguments } from './large-arguments';
 import type { Policies } from './policies';
 import type { Ask, Finish, Start, TicketOutcomes, UploadArguments, Vote } from './requests';
 import { keptReason, tally } from './tally';
-import type { TicketRegistry } from './ticket-registry';
+import { ticketBytes, type TicketRegistry } from './ticket-registry';
 import { isFinal, type Policy, type Ticket, type TicketState } from './types';
 
 /** The components that the ticket state machine reads and writes. */
@@ -22,6 +23,7 @@ export interface LifecycleParts extends Pick<Basis, 'hash' | 'committee'> {
   readonly budgets: Budgets;
   readonly halts: Halts;
   readonly large: LargeArguments;
+  readonly quotas: Quotas;
 }
 
 type Step = { readonly ticket: Ticket } | Failure;
@@ -30,7 +32,7 @@ type Step = { readonly ticket: Ticket } | Failure;
  * The final states in which a ticket's action had no effect. After a ticket ends in one of these states, its ticket key
  * may be used for a new ticket.
  */
-const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
+export const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
 const RESERVING: readonly TicketState[] = ['granted', 'started', 'unsure'];
 const NOT_STARTED = { executor: null, store: null, fence: null, started_at: null, use_by: null, settle_by: null };
 const NOT_ENDED = { cost: null, result: null, ended_by: null, reason: '' };
@@ -88,7 +90,7 @@ export class Lifecycle {
     const halted = halts.refusal(kind, [name.requester]);
     if (halted !== undefined) return halted;
     large.uploads.dropExpired(time);
-    return large.upload(name, fromBase64Url(data), time);
+    return large.upload(caller, name, fromBase64Url(data), time);
   }
 
   vote(caller: Caller, ticket: Ticket, { digest, cost_max: costMax, approve, reason = '' }: Vote, time: number): Step {
@@ -242,11 +244,12 @@ export class Lifecycle {
     // space.
     registry.drop(time, (old) => large.stored.drop(old));
     large.uploads.dropExpired(time);
-    const full = registry.lackOfRoom(ticket);
+    const bytes = ticketBytes(ticket);
+    const full = registry.lackOfRoom(ticket, bytes) ?? this.parts.quotas.refusal(caller, { bytes, tickets: 1 });
     if (full !== undefined) return full;
-    const complete = request.parts === undefined ? ticket : large.attach(ticket, request.parts);
+    const complete = request.parts === undefined ? ticket : large.attach(caller, ticket, request.parts);
     if (isFailure(complete)) return complete;
-    registry.claimKey(ticket);
+    registry.claimKey(ticket, accountOf(caller));
     return { ...this.count(complete, time), repeated: false };
   }
 
@@ -278,7 +281,7 @@ export class Lifecycle {
       { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change },
       time + policy.keep_ms,
     );
-    if (isFinal(ticket.state)) this.parts.large.onEnded(ticket);
+    if (isFinal(ticket.state)) this.parts.large.onEnded(ticket, registry.accountOf(ticket.id));
     if (from.state === 'started') halts.count(ticket.kind, ticket.state, policy.halt_after);
     return { ticket };
   }

@@ -15,7 +15,8 @@ const isContinuationByte = (byte = 0): boolean => byte >> 6 === 2;
 
 /** Stores the verified large arguments of tickets (Spec §15.9). */
 export class StoredArguments {
-  private retainedBytes = 0;
+  /** The size of the arguments of ended tickets. They have a limit of their own, and count towards no quota. */
+  retainedBytes = 0;
 
   constructor(private readonly store: Store) {
     for (const [, stored] of store.below(inSpace('retainedArguments').bytes()))

@@ -2,10 +2,11 @@ import type { Basis } from '../callers';
 import type { Caller } from '../namespaces';
 import type { Renewal } from '../expiry';
 import { fail } from '../results';
+import type { Parts } from '../parts';
 import { Budgets } from './budgets';
 import { Halts } from './halts';
 import { LargeArguments } from './large-arguments';
-import { Lifecycle } from './lifecycle';
+import { Lifecycle, WITHOUT_EFFECT } from './lifecycle';
 import { Policies } from './policies';
 import type { TicketOperation } from './requests';
 import type { TicketParts } from './named-store';
@@ -21,6 +22,9 @@ export interface TicketView {
   readonly large: { readonly stored: Pick<StoredArguments, 'read'> };
 }
 
+/** The work of finding and decoding one ticket, in tree steps. */
+const LOOK_UP_STEPS = 8;
+
 type Request = Exclude<TicketOperation, { op: 'expire_tickets' }>;
 
 /** Dispatches each ticket request to the component that executes it (Spec §15.3). */
@@ -33,13 +37,13 @@ export class TicketHandler implements TicketView {
   private lifecycle: Lifecycle;
 
   constructor(
-    private readonly parts: TicketParts,
+    private readonly parts: TicketParts & Pick<Parts, 'quotas'>,
     basis: Pick<Basis, 'hash' | 'committee'>,
   ) {
     const [registry, budgets, halts] = [new TicketRegistry(parts), new Budgets(parts), new Halts(parts)];
     const policies = new Policies(parts, budgets);
     [this.registry, this.policies, this.budgets, this.halts] = [registry, policies, budgets, halts];
-    this.large = new LargeArguments(parts.store, basis.hash, registry.open.values());
+    this.large = new LargeArguments(parts.store, basis.hash, registry.open.values(), parts.quotas);
     this.lifecycle = this.lifecycleOf(basis);
   }
 
@@ -52,6 +56,27 @@ export class TicketHandler implements TicketView {
   expire(node: string, tickets: readonly Renewal[], time: number): object {
     for (const each of tickets) this.lifecycle.expire(node, each, time);
     return {};
+  }
+
+  /**
+   * Frees the ticket of an entry in the key space `open` or `dropping`, if a revoked client requested it (Spec §17.5). A
+   * ticket that may have run is kept, because its ticket key prevents a second run.
+   */
+  free(client: Caller, storageKey: Uint8Array, time: number): 'tickets' | 'kept_tickets' | undefined {
+    const { registry, parts } = this;
+    const id = registry.idOfIndex(storageKey);
+    parts.store.steps += LOOK_UP_STEPS;
+    const ticket = registry.accountOf(id) === client.id ? registry.get(id) : registry.open.get(id);
+    if (ticket?.requester !== client.id) return undefined;
+    if (ticket.state === 'asked' || ticket.state === 'granted') {
+      this.lifecycle.revoke(client, ticket, 'its requester was revoked', time);
+      return undefined;
+    }
+    if (!WITHOUT_EFFECT.includes(ticket.state)) return 'kept_tickets';
+    parts.store.revision++;
+    registry.delete(ticket, storageKey);
+    this.large.stored.drop(ticket);
+    return 'tickets';
   }
 
   run(caller: Caller, request: Request, time: number): object {
@@ -113,6 +138,7 @@ export class TicketHandler implements TicketView {
 
   private lifecycleOf({ hash, committee }: Pick<Basis, 'hash' | 'committee'>): Lifecycle {
     const { registry, policies, budgets, halts, large } = this;
-    return new Lifecycle({ store: this.parts.store, hash, committee, registry, policies, budgets, halts, large });
+    const { store, quotas } = this.parts;
+    return new Lifecycle({ store, quotas, hash, committee, registry, policies, budgets, halts, large });
   }
 }

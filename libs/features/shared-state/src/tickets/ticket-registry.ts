@@ -1,7 +1,8 @@
-import { invariant, Reader, utf8Bytes, Writer } from '@concordat/protocol';
+import { invariant, Reader, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
 import { answerBytes } from '../work-limit';
+import { POOL_ACCOUNT, type Account } from '../clients/accounts';
 import type { Timed, ExpiryVotes } from '../expiry';
-import { decodeJson, encodeJson, inSpace, storageKeyOf } from '../layout';
+import { decodeJson, encodeJson, inSpace, SPACES, storageKeyOf } from '../layout';
 import { BOUNDS } from '../limits';
 import { full, type Failure } from '../results';
 import { TICKET_BOUNDS } from './bounds';
@@ -13,7 +14,7 @@ import { isFinal, type Ticket, type TicketState } from './types';
  * Returns a ticket's storage key. The id is inverted so that the newest ticket sorts first, because the tree iterates
  * only in ascending order.
  */
-const storageKeyIn = (space: 'ticket' | 'open', id: number): Uint8Array =>
+const storageKeyIn = (space: 'ticket' | 'open' | 'ticketAccount', id: number): Uint8Array =>
   inSpace(space, 8)
     .u64(Number.MAX_SAFE_INTEGER - id)
     .bytes();
@@ -36,6 +37,10 @@ const END_COST = 32;
 const INDEX_BYTES = 128;
 /** When tickets are listed, this many bytes read count as one step toward the work limit. */
 const BYTES_PER_STEP = 64;
+
+/** Returns the estimated number of bytes that a new ticket adds to the state. */
+export const ticketBytes = (ticket: Ticket): number =>
+  encodeJson(ticket).length + keyIndexKey(ticket.kind, ticket.key).length + INDEX_BYTES;
 
 const isRunning = ({ state }: Ticket): boolean => state === 'started' || state === 'unsure';
 
@@ -132,18 +137,33 @@ export class TicketRegistry {
    * Returns a failure if a new ticket would exceed a limit. Existing tickets may still grow and end when limits are
    * exceeded.
    */
-  lackOfRoom(ticket: Ticket): Failure | undefined {
+  lackOfRoom(ticket: Ticket, bytes: number): Failure | undefined {
     if (this.openById.size >= TICKET_BOUNDS.open) return full('open_tickets', TICKET_BOUNDS.open);
     if ((this.ofRequester.get(ticket.requester) ?? 0) >= TICKET_BOUNDS.openOfOne)
       return full('requester_tickets', TICKET_BOUNDS.openOfOne);
-    return this.parts.store.lackOfRoom(
-      encodeJson(ticket).length + keyIndexKey(ticket.kind, ticket.key).length + INDEX_BYTES,
-    );
+    return this.parts.store.lackOfRoom(bytes);
   }
 
-  /** Indexes the ticket under its kind and ticket key. */
-  claimKey({ kind, key, id }: Ticket): void {
-    this.parts.store.set(keyIndexKey(kind, key), new Writer(8).u64(id).bytes());
+  /** Returns the account against which a ticket counts until it is deleted. */
+  accountOf(id: number): Account {
+    const stored = this.parts.store.tree.get(storageKeyIn('ticketAccount', id));
+    return stored === undefined ? POOL_ACCOUNT : utf8Text(stored);
+  }
+
+  /** Indexes a new ticket under its kind and ticket key, and counts it against the account. */
+  claimKey({ kind, key, id }: Ticket, account: Account): void {
+    const { store } = this.parts;
+    const earlier = this.find(kind, key);
+    const accountBefore = earlier === undefined ? account : this.accountOf(earlier.id);
+    if (accountBefore !== account) store.remove(keyIndexKey(kind, key), accountBefore);
+    store.set(keyIndexKey(kind, key), new Writer(8).u64(id).bytes(), account);
+    if (account !== POOL_ACCOUNT) store.set(storageKeyIn('ticketAccount', id), utf8Bytes(account), account);
+    store.accounts.add(account, 'tickets', 1);
+  }
+
+  /** Returns the id of the ticket to which an entry of the key space `open` or `dropping` refers. */
+  idOfIndex(storageKey: Uint8Array): number {
+    return storageKey[0] === SPACES.open ? idAt(storageKey) : new Reader(storageKey.subarray(9)).u64();
   }
 
   /**
@@ -156,21 +176,23 @@ export class TicketRegistry {
     const [{ id }, json] = [ticket, encodeJson(ticket)];
     const timed = this.timedById.get(id);
     const votes = timed?.renewals === (ticket.fence ?? 0) ? timed : NO_VOTES;
-    store.set(storageKeyIn('ticket', id), json);
+    const account = this.accountOf(id);
+    store.set(storageKeyIn('ticket', id), json, account);
     history.record('ticket', utf8Bytes(`${ticket.kind}/${id}`), json);
     this.forget(id);
     if (!isFinal(ticket.state)) this.storeExpiryVotes(ticket, votes);
     else {
       this.endedByState.set(ticket.state, (this.endedByState.get(ticket.state) ?? 0) + 1);
-      store.remove(storageKeyIn('open', id));
-      store.set(inSpace('dropping').u64(keepUntil).u64(id).bytes(), new Uint8Array(0));
+      store.remove(storageKeyIn('open', id), account);
+      store.accounts.add(account, 'tickets', -1);
+      store.set(inSpace('dropping').u64(keepUntil).u64(id).bytes(), new Uint8Array(0), account);
     }
     return ticket;
   }
 
   /** Stores the expiry votes of an open ticket, without notifying watchers. */
   storeExpiryVotes(ticket: Ticket, { expiredBy, epoch }: ExpiryVotes): void {
-    this.parts.store.set(storageKeyIn('open', ticket.id), encodeJson({ expiredBy, epoch }));
+    this.parts.store.set(storageKeyIn('open', ticket.id), encodeJson({ expiredBy, epoch }), this.accountOf(ticket.id));
     this.forget(ticket.id);
     this.remember(ticket, { expiredBy, epoch });
   }
@@ -184,12 +206,19 @@ export class TicketRegistry {
       const reader = new Reader(storageKey.subarray(1));
       if (reader.u64() > time) return;
       const ticket = this.stored(reader.u64());
-      const { id, kind, key } = ticket;
-      if (this.find(kind, key)?.id === id) store.remove(keyIndexKey(kind, key));
-      store.remove(storageKeyIn('ticket', id));
-      store.remove(storageKey);
+      this.delete(ticket, storageKey);
       onDropped(ticket);
     }
+  }
+
+  /** Deletes an ended ticket. `storageKey` is its entry in the key space `dropping`. */
+  delete({ id, kind, key }: Ticket, storageKey: Uint8Array): void {
+    const { store } = this.parts;
+    const account = this.accountOf(id);
+    if (this.find(kind, key)?.id === id) store.remove(keyIndexKey(kind, key), account);
+    store.remove(storageKeyIn('ticket', id), account);
+    store.remove(storageKey, account);
+    store.remove(storageKeyIn('ticketAccount', id), account);
   }
 
   private stored(id: number): Ticket {

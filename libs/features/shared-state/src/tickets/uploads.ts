@@ -1,4 +1,5 @@
 import { Reader, toHex, Writer, type Hash } from '@concordat/protocol';
+import type { Account } from '../clients/accounts';
 import { decodeJson, encodeJson, inSpace } from '../layout';
 import type { Store } from '../store';
 import { TICKET_BOUNDS } from './bounds';
@@ -7,8 +8,8 @@ import type { Ticket } from './types';
 /** The future ticket to which uploaded parts belong. */
 export type UploadName = Pick<Ticket, 'requester' | 'kind' | 'key'>;
 
-/** The bytes that a part counts towards its requester's limit. */
-type Charge = readonly [requester: string, bytes: number];
+/** The bytes that a part counts towards its requester's limit, and its account unless that is the pool. */
+type Charge = readonly [requester: string, bytes: number, account?: Account];
 
 /** The maximum number of expired parts that one request deletes. */
 const EXPIRED_AT_ONCE = 1024;
@@ -47,12 +48,18 @@ export class Uploads {
   }
 
   /** Stores a part that is not stored yet. `part` is the hash of `data`. */
-  add(name: UploadName, part: string, data: Uint8Array, time: number): void {
+  add(
+    name: UploadName,
+    part: string,
+    data: Uint8Array,
+    { time, account }: { time: number; account: Account | undefined },
+  ): void {
     const id = this.idOf(name, part);
     const expiresAt = time + TICKET_BOUNDS.uploadMs;
-    const charge: Charge = [name.requester, chargeOf(data)];
-    this.store.set(dataKey(id), new Writer(TIME_BYTES + data.length).u64(expiresAt).raw(data).bytes());
-    this.store.set(expiryKey(expiresAt, id), encodeJson(charge));
+    const charge: Charge =
+      account === undefined ? [name.requester, chargeOf(data)] : [name.requester, chargeOf(data), account];
+    this.store.set(dataKey(id), new Writer(TIME_BYTES + data.length).u64(expiresAt).raw(data).bytes(), account);
+    this.store.set(expiryKey(expiresAt, id), encodeJson(charge), account);
     this.charge(...charge);
   }
 
@@ -76,8 +83,10 @@ export class Uploads {
     const stored = this.store.tree.get(dataKey(id));
     if (stored === undefined) return;
     this.charge(requester, -chargeOf(stored.subarray(TIME_BYTES)));
-    this.store.remove(expiryKey(new Reader(stored).u64(), id));
-    this.store.remove(dataKey(id));
+    const storageKey = expiryKey(new Reader(stored).u64(), id);
+    const [, , account] = decodeJson(this.store.tree.get(storageKey) as Uint8Array) as Charge;
+    this.store.remove(storageKey, account);
+    this.store.remove(dataKey(id), account);
   }
 
   private idOf({ requester, kind, key }: UploadName, part: string): Uint8Array {

@@ -1,0 +1,92 @@
+import { canonicalJson, clientId, toBase64Url } from '@concordat/protocol';
+import { bytesOf } from '../callers';
+import type { Caller } from '../namespaces';
+import { fail, isFailure, type Failure } from '../results';
+import { admissionsAccount } from './accounts';
+import type { ClientParts } from './client-parts';
+import { admissionBytes, fullName } from './client-record';
+import { recordBytes } from './client-registry';
+import type { AdmitClient, AdmittedClient } from './types';
+
+/** The work that verifying a signature counts toward the work limits, in tree steps. */
+const VERIFY_STEPS = 500;
+
+type Outcome = { readonly client: AdmittedClient } | Failure;
+
+export const unknownClient = (id: string): Failure => fail('UNKNOWN_CLIENT', `no party has admitted the client ${id}`);
+
+/** Admits and revokes clients (Spec §17.1). */
+export class Admissions {
+  constructor(private readonly parts: ClientParts) {}
+
+  admit(caller: Caller, request: AdmitClient): Outcome {
+    const { registry, rules, store, basis, signers } = this.parts;
+    const { party, name, role, quota = {}, expires_at: expiresAt = null } = request;
+    if (caller.party !== party) return fail('NOT_PERMITTED', `only the member ${party} admits clients of ${party}`);
+    const publicKey = bytesOf(request.key);
+    if (publicKey === undefined) return fail('INVALID_FIELD', 'key: must be base64url text');
+    const id = clientId(basis().hash, publicKey);
+    if (signers().operatorIds.has(id) || signers().memberNames.has(id))
+      return fail('INVALID_FIELD', "key: must not be an operator's or a member's key");
+    const terms = { id, party, name, key: toBase64Url(publicKey), role, quota, expires_at: expiresAt };
+    const client: AdmittedClient = { ...terms, state: 'admitted', revision: store.revision + 1 };
+    const before = registry.byId(id);
+    if (before !== undefined && canonicalJson(before) === canonicalJson({ ...client, revision: before.revision }))
+      return { client: before };
+    const refusal =
+      this.conflict(client, before, request.if_revision) ??
+      (before?.party === party ? undefined : (this.proofRefusal(publicKey, request) ?? this.lackOfRoom(client)));
+    if (refusal !== undefined) return refusal;
+    if (rules.terms.default_shares === 'after_first_client') rules.set({ default_shares: 'on' });
+    return { client: registry.write(client) };
+  }
+
+  revoke(caller: Caller, id: string): Outcome {
+    const client = this.managed(caller, id);
+    if (isFailure(client)) return client;
+    return {
+      client: client.state === 'admitted' ? this.parts.registry.write({ ...client, state: 'revoked' }) : client,
+    };
+  }
+
+  /** Returns a client's record if the caller is its party or has operator rights. */
+  managed(caller: Caller, id: string): AdmittedClient | Failure {
+    const client = this.parts.registry.byId(id);
+    if (client === undefined) return unknownClient(id);
+    if (caller.isOperator || caller.party === client.party) return client;
+    return fail('NOT_PERMITTED', `only the member ${client.party} or the operators manage ${fullName(client)}`);
+  }
+
+  private conflict(client: AdmittedClient, before?: AdmittedClient, revision?: number): Failure | undefined {
+    const { registry, shares } = this.parts;
+    const name = fullName(client);
+    if (before !== undefined) {
+      // The key may be stolen, and policies may still list it.
+      if (before.state !== 'admitted')
+        return fail('CONFLICT', `the key was revoked as ${fullName(before)}: admit a new key`);
+      if (fullName(before) !== name && shares.isParty(before.party))
+        return fail('CONFLICT', `the key is already admitted as ${fullName(before)}`);
+    }
+    const named = registry.byName(name);
+    if (named?.state === 'admitted' && named.id !== client.id)
+      return fail('CONFLICT', `${name} has another key: revoke that client first, or choose another name`);
+    if (revision === undefined || revision === (before?.revision ?? 0)) return undefined;
+    return fail('CONFLICT', `the record of ${name} has changed: read it again`);
+  }
+
+  /** Without the proof, a party could admit somebody else's key, and then revoke it. */
+  private proofRefusal(publicKey: Uint8Array, { party, name, proof }: AdmitClient): Failure | undefined {
+    const { swarmId, verify } = this.parts.basis();
+    this.parts.store.steps += VERIFY_STEPS;
+    const signature = proof === undefined ? undefined : bytesOf(proof);
+    if (signature !== undefined && verify(publicKey, admissionBytes(swarmId, party, name), signature)) return undefined;
+    return fail('INVALID_FIELD', "proof: must be the client's signature over this swarm, party and name");
+  }
+
+  private lackOfRoom(client: AdmittedClient): Failure | undefined {
+    const { store, quotas } = this.parts;
+    const bytes = recordBytes(client);
+    const payer = { account: admissionsAccount(client.party), isOperator: false };
+    return store.lackOfRoom(bytes) ?? quotas.refusal(payer, { bytes, clients: 1 });
+  }
+}

@@ -1,0 +1,78 @@
+import { refuse, type Refusal } from '@concordat/protocol';
+import type { Caller } from '../namespaces';
+import { fail, type Failure } from '../results';
+import { keylessAccount } from './accounts';
+import type { ClientParts } from './client-parts';
+import { clientStatus, fullName } from './client-record';
+import { RESERVED_RECORDS } from './shares';
+import { POOL, type AdmittedClient, type ClientStatus } from './types';
+
+const ENDED = {
+  revoked: 'was revoked',
+  expired: 'has expired: ask its party to extend it',
+  departed: 'belongs to a party that has left the swarm: ask another party to admit its key',
+} as const;
+
+/** Decides whether execution accepts a caller, and against whom the caller's items count (Spec §17.2). */
+export class ClientAccess {
+  constructor(private readonly parts: ClientParts) {}
+
+  status(client: AdmittedClient, time: number): ClientStatus {
+    return clientStatus(client, time, this.parts.shares.isParty(client.party));
+  }
+
+  /** Adds the party, account and role to a caller. `gateway` is the member that signed for a caller without a key. */
+  describe(caller: Caller, gateway: string | undefined): Caller {
+    const { registry, shares, signers } = this.parts;
+    const party = gateway ?? signers().memberNames.get(caller.id);
+    if (party !== undefined)
+      return shares.isLimited(party) ? { ...caller, party, account: keylessAccount(party) } : { ...caller, party };
+    const client = caller.isOperator ? undefined : registry.byId(caller.id);
+    return client === undefined
+      ? caller
+      : { ...caller, account: client.id, isRestricted: client.role === 'restricted' };
+  }
+
+  /** Returns a failure if execution does not accept this request of the key with the given id. */
+  refusal(id: string, isWrite: boolean, time: number): Failure | undefined {
+    if (id === '' || this.isInMemberTable(id)) return undefined;
+    const client = this.parts.registry.byId(id);
+    if (client === undefined)
+      return this.parts.rules.terms.closed
+        ? fail('NOT_ADMITTED', `the swarm is closed, and no party has admitted the key ${id}`)
+        : undefined;
+    const status = this.status(client, time);
+    if (status !== 'active') return fail('NOT_ADMITTED', `the client ${fullName(client)} ${ENDED[status]}`);
+    if (isWrite && client.role === 'reader')
+      return fail('NOT_PERMITTED', `the client ${fullName(client)} has the role reader, so it cannot write`);
+    return undefined;
+  }
+
+  /**
+   * Returns the groups in which a new record of the client table counts if it belongs to the key `owner`, or a refusal if
+   * one of them is full. `sizeOf()` counts the records without a group, which are the pool's.
+   */
+  recordGroups(owner: string, sizeOf: (group?: string) => number): readonly string[] | Refusal {
+    const { registry, shares, quotas, basis } = this.parts;
+    const lack = (holder: string, max: number | undefined, group?: string): Refusal | undefined =>
+      max !== undefined && sizeOf(group) >= max ? refuse(`${holder} may hold at most ${max} records`) : undefined;
+    const isPrivileged = this.isInMemberTable(owner);
+    const client = isPrivileged ? undefined : registry.byId(owner);
+    if (client !== undefined && this.status(client, 0) === 'active') {
+      const { party } = client;
+      const ofParty = keylessAccount(party);
+      const refusal = lack(fullName(client), quotas.maxOf(client, 'records'), owner);
+      return refusal ?? lack(`the party ${party}`, shares.of(party, 'records'), ofParty) ?? [owner, ofParty];
+    }
+    const refusal = lack('the keys that no party admitted', shares.of(POOL, 'records'));
+    if (refusal === undefined || !isPrivileged) return refusal ?? [];
+    const { clientsMax, members, operators } = basis().committee.table;
+    const reserved = Math.ceil((clientsMax * RESERVED_RECORDS) / (members.length + operators.length));
+    return lack("an operator's or member's key", reserved, owner) ?? [owner];
+  }
+
+  private isInMemberTable(id: string): boolean {
+    const { operatorIds, memberNames } = this.parts.signers();
+    return operatorIds.has(id) || memberNames.has(id);
+  }
+}

@@ -1,0 +1,154 @@
+import { bytesOf } from '../callers';
+import type { Caller } from '../namespaces';
+import { fail, isFailure, type Failure } from '../results';
+import { Admissions, unknownClient } from './admissions';
+import { ClientAccess } from './client-access';
+import type { ClientParts } from './client-parts';
+import { fullName } from './client-record';
+import { ClientRegistry, RECORD_STEPS } from './client-registry';
+import { ClientCleanup, type HoldingParts } from './free-client';
+import { Quotas } from './quotas';
+import { Rules } from './rules';
+import { Shares } from './shares';
+import {
+  POOL,
+  type AccessRules,
+  type AdmittedClient,
+  type ClientOperation,
+  type ClientOutcomes,
+  type ClientStatus,
+  type ClientsView,
+  type Holdings,
+  type QuotaReport,
+} from './types';
+
+type RequestOf<Op> = Extract<ClientOperation, { op: Op }>;
+
+/** Dispatches each request about clients and quotas to the component that executes it (Spec §17). */
+export class ClientHandler implements ClientsView {
+  readonly parts: ClientParts;
+  readonly access: ClientAccess;
+  lastChange = 0;
+  private readonly admissions: Admissions;
+
+  /** `holders` is a function, because those components are created later: they need the quotas. */
+  constructor(
+    base: Pick<ClientParts, 'store' | 'basis' | 'signers'>,
+    isNew: boolean,
+    private readonly holders: () => HoldingParts,
+  ) {
+    const { store, basis } = base;
+    const [registry, rules] = [new ClientRegistry(store), new Rules(store, isNew)];
+    const shares = new Shares(store, rules, () => basis().committee.table);
+    const quotas = new Quotas(store, shares, registry, (resource) => this.totalOf(resource));
+    this.parts = { ...base, registry, rules, shares, quotas };
+    this.access = new ClientAccess(this.parts);
+    this.admissions = new Admissions(this.parts);
+  }
+
+  get rules(): AccessRules {
+    const { closed, default_shares: defaults } = this.parts.rules.terms;
+    return { closed, default_shares: defaults };
+  }
+
+  get(client: string): AdmittedClient | undefined {
+    const { registry } = this.parts;
+    return client.includes('/') ? registry.byName(client) : registry.byId(client);
+  }
+
+  status(client: AdmittedClient, time: number): ClientStatus {
+    return this.access.status(client, time);
+  }
+
+  list(question: Omit<RequestOf<'list_clients'>, 'op'>): ClientOutcomes['list_clients'] {
+    return this.parts.registry.list(question);
+  }
+
+  quotas(client?: AdmittedClient): QuotaReport[] {
+    const { quotas, basis, store } = this.parts;
+    if (client !== undefined) return [quotas.reportOfClient(client)];
+    const members = basis().committee.table.members.map(({ nodeId }) => nodeId);
+    return [...new Set([...members, ...store.accounts.parties, POOL])].map((holder) => quotas.reportOfShare(holder));
+  }
+
+  run(caller: Caller, request: ClientOperation, time: number): object {
+    const { store } = this.parts;
+    const { revision } = store;
+    const outcome = this.dispatch(caller, request, time);
+    if (store.revision > revision) this.lastChange = store.revision;
+    return outcome;
+  }
+
+  endBatch(): void {
+    this.parts.rules.endBatch();
+    this.parts.store.accounts.flush();
+  }
+
+  private dispatch(caller: Caller, request: ClientOperation, time: number): object {
+    switch (request.op) {
+      case 'admit_client':
+        return this.admissions.admit(caller, request);
+      case 'revoke_client':
+        return this.admissions.revoke(caller, request.id);
+      case 'free_client':
+        return this.free(caller, request, time);
+      case 'get_clients':
+        this.parts.store.steps += RECORD_STEPS * request.clients.length;
+        return { clients: request.clients.map((client) => this.get(client) ?? null) };
+      case 'list_clients':
+        return this.list(request);
+      case 'get_quotas':
+        return this.getQuotas(request.client);
+      case 'set_share':
+        return this.setShare(request);
+      case 'set_access':
+        return this.setAccess(request);
+    }
+  }
+
+  private getQuotas(id: string | undefined): ClientOutcomes['get_quotas'] | Failure {
+    const client = id === undefined ? undefined : this.get(id);
+    return id !== undefined && client === undefined
+      ? unknownClient(id)
+      : { ...this.rules, quotas: this.quotas(client) };
+  }
+
+  private setShare(request: RequestOf<'set_share'>): ClientOutcomes['set_share'] | Failure {
+    const refusal = this.parts.shares.set(request);
+    if (refusal !== undefined) return refusal;
+    this.parts.store.revision++;
+    return { quotas: this.quotas() };
+  }
+
+  private setAccess({ closed = this.rules.closed, default_shares: defaults }: RequestOf<'set_access'>): AccessRules {
+    const { rules, store } = this.parts;
+    rules.set(defaults === undefined ? { closed } : { closed, default_shares: defaults ? 'on' : 'off' });
+    store.revision++;
+    return this.rules;
+  }
+
+  private free(caller: Caller, { id, after }: RequestOf<'free_client'>, time: number): object {
+    const client = this.admissions.managed(caller, id);
+    if (isFailure(client)) return client;
+    if (client.state === 'admitted') return fail('WRONG_STATE', `${fullName(client)} is not revoked: revoke it first`);
+    const freed = new ClientCleanup(this.holders(), id, time).run(after === undefined ? undefined : bytesOf(after));
+    if (freed.next === null && client.state === 'revoked') this.parts.registry.write({ ...client, state: 'freed' });
+    return freed;
+  }
+
+  private totalOf(resource: keyof Holdings): number {
+    const { store, leases, tickets } = this.holders();
+    switch (resource) {
+      case 'bytes':
+        return store.bytes - tickets.large.stored.retainedBytes;
+      case 'keys':
+        return store.keys;
+      case 'leases':
+        return leases.all.size;
+      case 'tickets':
+        return tickets.registry.open.size;
+      case 'clients':
+        return store.accounts.total.clients;
+    }
+  }
+}

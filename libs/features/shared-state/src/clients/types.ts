@@ -1,0 +1,132 @@
+/** Fixed limits of admitted clients, which are part of the protocol (Spec §17). */
+export const CLIENT_BOUNDS = {
+  /** The maximum number of clients that are admitted and not yet freed. */
+  clients: 100_000,
+  /** The maximum number of clients that one request looks up or lists. */
+  listed: 256,
+  /** The work in tree steps after which `free_client` returns a cursor. */
+  freeSteps: 20_000,
+} as const;
+
+/** A `restricted` client reads and writes only its own items. A `reader` reads everything, and a `proposer` also writes. */
+export const CLIENT_ROLES = ['restricted', 'reader', 'proposer'] as const;
+export type ClientRole = (typeof CLIENT_ROLES)[number];
+
+/** The resources that a client's quota limits. `tickets` are open tickets, and `records` are in the client table. */
+export const QUOTA_NAMES = ['bytes', 'keys', 'leases', 'tickets', 'records'] as const;
+/** The resources that a party's share limits. */
+export const SHARE_NAMES = [...QUOTA_NAMES, 'clients'] as const;
+export type Resource = (typeof SHARE_NAMES)[number];
+
+/** The most that one client may hold. */
+export type Quota = Readonly<Partial<Record<(typeof QUOTA_NAMES)[number], number>>>;
+/** The most that a party's clients, or all keys that nobody admitted, may hold together. */
+export type Share = Readonly<Partial<Record<Resource, number>>>;
+/** What a client, a party or the pool holds. The engine counts the records of the client table. */
+export type Holdings = Readonly<Record<Exclude<Resource, 'records'>, number>>;
+
+/** The name of the share for keys that nobody admitted. No party can have this name. */
+export const POOL = '~pool';
+
+/** A client that a party has admitted. Its full name is `party/name`. */
+export interface AdmittedClient {
+  /** The client id, which is the hash of `key`. */
+  readonly id: string;
+  /** The node id of the member that admitted the client. */
+  readonly party: string;
+  /** The client's name within its party. A new client can take the name of a revoked one. */
+  readonly name: string;
+  /** The public key in base64url. */
+  readonly key: string;
+  /** What the client may read and write. */
+  readonly role: ClientRole;
+  /** The limits that the party has set. The others are a quarter of the party's share. */
+  readonly quota: Quota;
+  /** The log time from which members refuse the client, in milliseconds since 1970, or null for never. */
+  readonly expires_at: number | null;
+  /** `revoked` and `freed` are final: the key is never accepted again. */
+  readonly state: 'admitted' | 'revoked' | 'freed';
+  /** The revision of the last change to this record. */
+  readonly revision: number;
+}
+
+/** Whether members accept a client now. A client has `departed` while its party is not a member. */
+export type ClientStatus = 'active' | 'expired' | 'revoked' | 'departed';
+
+/** Admits a client, or replaces the role, quota and expiry of one that the same party admitted under the same name. */
+export interface AdmitClient extends Pick<AdmittedClient, 'party' | 'name' | 'key' | 'role'> {
+  readonly op: 'admit_client';
+  /** The client's signature over `admissionBytes`, in base64url. Only a change of an existing client may omit it. */
+  readonly proof?: string;
+  readonly quota?: Quota;
+  readonly expires_at?: number;
+  /** Makes a change only if the record has this revision. 0 means only if there is no record. */
+  readonly if_revision?: number;
+}
+
+/** Changes the listed limits of a party's share, or of `POOL`. Null restores the default. */
+export type SetShare = { readonly op: 'set_share'; readonly party: string } & Readonly<
+  Partial<Record<Resource, number | null>>
+>;
+
+/** The operators' rules for clients. */
+export interface AccessRules {
+  /** If true, execution refuses keys that nobody admitted. */
+  readonly closed: boolean;
+  /** Whether shares that the operators have not set are limited. An upgraded swarm starts with `off`. */
+  readonly default_shares: 'off' | 'on' | 'after_first_client';
+}
+
+/** The operations on admitted clients and quotas. They require protocol 4. */
+export type ClientOperation =
+  | AdmitClient
+  | { readonly op: 'revoke_client'; readonly id: string }
+  /** `after` is the `next` of the previous result. */
+  | { readonly op: 'free_client'; readonly id: string; readonly after?: string }
+  /** Each item is a client id or a full name. */
+  | { readonly op: 'get_clients'; readonly clients: readonly string[] }
+  /** Lists the clients that are not freed, by party and name. `after` is the `next` of the previous result. */
+  | { readonly op: 'list_clients'; readonly party?: string; readonly after?: string }
+  /** Reports the quota of the client with the id `client`, or else the shares of all parties and the pool. */
+  | { readonly op: 'get_quotas'; readonly client?: string }
+  | SetShare
+  | { readonly op: 'set_access'; readonly closed?: boolean; readonly default_shares?: boolean };
+
+/** The limits and holdings of a client, a party or the pool. */
+export interface QuotaReport {
+  /** A client's full name, a party's name, or `POOL`. */
+  readonly holder: string;
+  /** The limits in force, including defaults. Only the swarm's own limit applies to a resource that is absent. */
+  readonly max: Share;
+  /** The current holdings. */
+  readonly used: Holdings;
+}
+
+/** The number of items that `free_client` removed, and of those that it had to keep. */
+export type Freed = Readonly<Record<'keys' | 'leases' | 'tickets' | 'kept_keys' | 'kept_tickets', number>>;
+
+/** The result fields of the operations on clients and quotas. */
+export interface ClientOutcomes {
+  admit_client: { readonly client: AdmittedClient };
+  revoke_client: { readonly client: AdmittedClient };
+  /** `next` is null when nothing is left to do. */
+  free_client: Freed & { readonly next: string | null };
+  get_clients: { readonly clients: readonly (AdmittedClient | null)[] };
+  list_clients: { readonly clients: readonly AdmittedClient[]; readonly next: string | null };
+  get_quotas: AccessRules & { readonly quotas: readonly QuotaReport[] };
+  set_share: { readonly quotas: readonly QuotaReport[] };
+  set_access: AccessRules;
+}
+
+/** Read-only access to one member's current copy of the admitted clients. */
+export interface ClientsView {
+  readonly rules: AccessRules;
+  /** No client or rule has changed after this revision. It is not part of the agreed state. */
+  readonly lastChange: number;
+  /** Looks up a client by its id or full name. A name refers to the client that took it last. */
+  get(client: string): AdmittedClient | undefined;
+  status(client: AdmittedClient, time: number): ClientStatus;
+  list(question: { readonly party?: string; readonly after?: string }): ClientOutcomes['list_clients'];
+  /** Returns the quota of one client, or else the shares of all parties and the pool. */
+  quotas(client?: AdmittedClient): QuotaReport[];
+}

@@ -1,0 +1,72 @@
+import { base64Url, clientIdText, count, flag, list, matching, object, oneOf, text, type Check } from '../checks';
+import { CLIENT_BOUNDS, CLIENT_ROLES, POOL, QUOTA_NAMES, SHARE_NAMES } from '../clients/types';
+import type { OperationTable } from './entry';
+
+const party = matching(/^[\w-]{1,63}$/, "a member's node id");
+const name = matching(/^[a-z][a-z0-9-]{0,39}$/, '1 to 40 characters from a-z 0-9 -, starting with a letter');
+const idOrName = matching(/^([\w-]{43}|[\w-]{1,63}\/[a-z0-9-]{1,40})$/, 'a client id, or party/name');
+const quota = object({}, Object.fromEntries(QUOTA_NAMES.map((resource) => [resource, count])));
+const countOrNull: Check = (value) => (value === null ? undefined : count(value));
+
+const BY_PARTY = { since: 4, permission: 'party', affects: 'all', repeat: 'idempotent' } as const;
+const BY_OPERATORS = {
+  since: 4,
+  permission: 'operator',
+  affects: 'other',
+  repeat: 'never',
+  onFullDisk: 'refuse',
+  inChangeSince: 4,
+  unwatched: true,
+} as const;
+
+/** The operations on admitted clients and quotas (Spec §17). */
+export const CLIENT_OPERATIONS = {
+  admit_client: {
+    ...BY_PARTY,
+    shape: [
+      { party, name, key: base64Url, role: oneOf(CLIENT_ROLES) },
+      { proof: base64Url, quota, expires_at: count, if_revision: count },
+    ],
+    onFullDisk: 'refuse',
+  },
+  // Unmetered, so that a client cannot delay its own revocation by using up the work limit.
+  revoke_client: {
+    ...BY_PARTY,
+    shape: [{ id: clientIdText }],
+    onFullDisk: 'accept',
+    inChangeSince: 4,
+    unmetered: true,
+    reserved: true,
+  },
+  free_client: {
+    ...BY_PARTY,
+    shape: [{ id: clientIdText }, { after: base64Url }],
+    onFullDisk: 'accept',
+    inChangeSince: 4,
+    bulk: true,
+  },
+  get_clients: {
+    since: 4,
+    shape: [{ clients: list(CLIENT_BOUNDS.listed, idOrName) }],
+    permission: 'anybody',
+    read: 'unordered',
+    bulk: true,
+  },
+  list_clients: {
+    since: 4,
+    shape: [{}, { party, after: text(256) }],
+    permission: 'anybody',
+    read: 'unordered',
+    bulk: true,
+  },
+  // Ordered, because holdings also change without a new revision.
+  get_quotas: { since: 4, shape: [{}, { client: clientIdText }], permission: 'anybody', read: 'ordered' },
+  set_share: {
+    ...BY_OPERATORS,
+    shape: [
+      { party: (value) => (value === POOL ? undefined : party(value)) },
+      Object.fromEntries(SHARE_NAMES.map((resource) => [resource, countOrNull])),
+    ],
+  },
+  set_access: { ...BY_OPERATORS, shape: [{}, { closed: flag, default_shares: flag }] },
+} as const satisfies Partial<OperationTable>;
