@@ -72,7 +72,7 @@ async function hasStarted(swarm: StateClient, epoch: number, timeoutMs: number):
 
 /** Waits until an applied change is in effect. Throws a CliError with the exit code `pending` if it lacks approvals. */
 export async function settle(swarm: StateClient, outcome: ApprovalOutcome, options: ApprovalOptions): Promise<Applied> {
-  if (outcome.status === 'pending') throw pendingError(pendingMessage(outcome));
+  if (outcome.status === 'pending') throw pendingError(pendingMessage(outcome), outcome.id);
   const applied: Omit<Applied, 'status'> = { id: outcome.id, revision: outcome.revision, ...outcome.result };
   const { effective_epoch: epoch } = applied;
   const isEffective =

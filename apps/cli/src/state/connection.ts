@@ -105,19 +105,23 @@ const EXIT_OF: Readonly<Record<string, ExitCode>> = {
   UNKNOWN_OUTCOME: EXIT.unreachable,
 };
 
-/** Returns the error that ends a command whose change needs more approvals. */
-export const pendingError = (progress: string): CliError =>
+/**
+ * Returns the error that ends a command whose change needs more approvals. It names the change, because the same command
+ * line can give another operator a different change, as it does with `me`.
+ */
+export const pendingError = (progress: string, id: string): CliError =>
   new CliError(
     EXIT.pending,
     'APPROVALS_PENDING',
-    `${cellText(progress)}. The others run the same command, or \`concordat change approve\` with this id.`,
+    `${cellText(progress)}. The others read it with \`concordat change show\`, and run \`concordat change approve ${id}\`.`,
   );
 
 /** Converts an error of the client library to a CliError with the matching exit code. */
 export function toCliError(thrown: unknown): unknown {
   const cliError = (exitCode: ExitCode, code: string, message: string): CliError =>
     new CliError(exitCode, code, cellText(message).replace(/\.?$/, '.'), { cause: thrown });
-  if (thrown instanceof StateError && thrown.code === 'APPROVALS_PENDING') return pendingError(thrown.message);
+  if (thrown instanceof StateError && thrown.progress !== undefined)
+    return pendingError(thrown.message, thrown.progress.id);
   if (thrown instanceof StateError) return cliError(EXIT_OF[thrown.code] ?? EXIT.no, thrown.code, thrown.message);
   if (thrown instanceof RefusedRequest) return cliError(exitCodeOfStatus(thrown.status), thrown.code, thrown.reason);
   if (thrown instanceof UnprovenError) return cliError(EXIT.no, 'UNPROVEN', thrown.message);
