@@ -2,6 +2,7 @@ import { type OPERATIONS, type OperationName } from '@concordat/api';
 import { type Handlers } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
+import { ClientViews } from './client-views';
 import { KeepAliveApi } from './keep-alive-api';
 import { type NodeApi } from './node-api';
 import { orderingHandlers } from './order-state';
@@ -23,6 +24,7 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
   const reads = new ReadsApi(member);
   const keepAlives = new KeepAliveApi(member);
   const tickets = new TicketsApi(member, state);
+  const clients = new ClientViews(member);
   return {
     ...orderingHandlers(member),
     get_key: (request, call) => state.get(request, call),
@@ -56,5 +58,9 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     list_halts: () => tickets.here(({ halts }) => ({ halts: halts.all })),
 
     list_changes: (question) => views.pendingChanges(question),
+
+    list_clients: (question) => clients.list(question),
+    get_clients: (question) => clients.get(question),
+    get_quotas: (question) => clients.quotas(question),
   };
 }

@@ -65,9 +65,9 @@ STATE_OPERATIONS = {
     "admit_client": Operation("party", repeat="idempotent"),
     "revoke_client": Operation("party", repeat="idempotent", reserved=True),
     "free_client": Operation("party", repeat="idempotent"),
-    "get_clients": Operation("anybody", read="unordered"),
-    "list_clients": Operation("anybody", read="unordered"),
-    "get_quotas": Operation("anybody", read="ordered"),
+    "get_clients": Operation("anybody", read="unordered", view="get_clients"),
+    "list_clients": Operation("anybody", read="unordered", view="list_clients"),
+    "get_quotas": Operation("anybody", read="ordered", view="get_quotas"),
     "set_share": Operation("operator", repeat="never"),
     "set_access": Operation("operator", repeat="never"),
 }

@@ -76,6 +76,7 @@ describe('the table of API operations', () => {
       'read_state',
       'attest_reads',
       'attest_renewals',
+      'get_clients',
       'override_protection',
     ]);
   });

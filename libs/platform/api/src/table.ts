@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { Operation, Server } from './operation';
 import { BALLOTS } from './operations/ballots';
 import { CHANGES } from './operations/changes';
+import { CLIENTS } from './operations/clients';
 import { DEMO } from './operations/demo';
 import { EVIDENCE, FORWARDED, VALIDATION } from './operations/evidence';
 import { LOG, WITNESSES } from './operations/log';
@@ -31,6 +32,7 @@ export const OPERATIONS = {
   ...SNAPSHOTS,
   ...MEMBERS,
   ...CHANGES,
+  ...CLIENTS,
   ...SWARM_KEY,
   ...BALLOTS,
   ...EVIDENCE,

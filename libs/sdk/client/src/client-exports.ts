@@ -65,4 +65,7 @@ export type {
 } from '@concordat/shared-state';
 export type { ApprovalOutcome } from './changes/approvals';
 export type { ApprovalOptions, ChangeList, SwarmChanges, WatchedChange } from './changes/swarm-changes';
+export type { AccessRules, AdmittedClient, ClientRole, Freed, Quota, QuotaReport } from '@concordat/shared-state';
+export { admissionBytes, POOL } from '@concordat/shared-state';
+export type { SwarmClients } from './clients/swarm-clients';
 export * from './deprecated/client';

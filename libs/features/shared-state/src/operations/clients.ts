@@ -50,6 +50,7 @@ export const CLIENT_OPERATIONS = {
     shape: [{ clients: list(CLIENT_BOUNDS.listed, idOrName) }],
     permission: 'anybody',
     read: 'unordered',
+    view: 'get_clients',
     bulk: true,
   },
   list_clients: {
@@ -57,10 +58,17 @@ export const CLIENT_OPERATIONS = {
     shape: [{}, { party, after: text(256) }],
     permission: 'anybody',
     read: 'unordered',
+    view: 'list_clients',
     bulk: true,
   },
   // Ordered, because holdings also change without a new revision.
-  get_quotas: { since: 4, shape: [{}, { client: clientIdText }], permission: 'anybody', read: 'ordered' },
+  get_quotas: {
+    since: 4,
+    shape: [{}, { client: clientIdText }],
+    permission: 'anybody',
+    read: 'ordered',
+    view: 'get_quotas',
+  },
   set_share: {
     ...BY_OPERATORS,
     shape: [

@@ -1,10 +1,15 @@
 import { isRead, type StateChange } from '@concordat/shared-state';
+import { SwarmClients } from '../clients/swarm-clients';
 import type { Channel } from '../state/channel';
 import { SwarmState } from '../state/swarm-state';
 import { SwarmTickets, type TicketParts } from '../tickets/swarm-tickets';
 
-/** A function that makes one write to the keys or the tickets. */
-export type StateCall = (swarm: { readonly state: SwarmState; readonly tickets: SwarmTickets }) => Promise<unknown>;
+/** A function that makes one write to the keys, the tickets or the clients. */
+export type StateCall = (swarm: {
+  readonly state: SwarmState;
+  readonly tickets: SwarmTickets;
+  readonly clients: SwarmClients;
+}) => Promise<unknown>;
 
 /** Runs a call until its first write, and resolves with that write as a change. The write is not sent. */
 export function captureWrite(parts: TicketParts, call: StateCall): Promise<StateChange> {
@@ -20,9 +25,11 @@ export function captureWrite(parts: TicketParts, call: StateCall): Promise<State
         return Promise.reject(new TypeError('the write was turned into a change, and was not sent'));
       },
     };
-    call({ state: new SwarmState(channel), tickets: new SwarmTickets({ ...parts, channel }) }).then(
-      () => reject(new TypeError('the call made no write')),
-      reject,
-    );
+    const captured = { ...parts, channel };
+    call({
+      state: new SwarmState(channel),
+      tickets: new SwarmTickets(captured),
+      clients: new SwarmClients(captured),
+    }).then(() => reject(new TypeError('the call made no write')), reject);
   });
 }

@@ -1,4 +1,4 @@
-import { DAY_MS, hasOperatorThreshold, type NamedKey, protocolOf } from '@concordat/protocol';
+import { DAY_MS, hasOperatorThreshold, type NamedKey } from '@concordat/protocol';
 import {
   type AppliedChange,
   CHANGE_BOUNDS,
@@ -11,7 +11,8 @@ import {
   signWithdrawal,
 } from '@concordat/shared-state';
 import { callLimitsOf, order } from '../state/channel';
-import { checkedRequest, checkRevision, invalid, StateError } from '../state/state-error';
+import { checkProtocol } from '../state/protocol-check';
+import { checkedRequest, checkRevision, invalid } from '../state/state-error';
 import type { CallOptions, WatchOptions } from '../state/types';
 import { changesAfter } from '../state/watch';
 import type { Trust } from '../swarm/trust';
@@ -149,18 +150,8 @@ export class SwarmChanges {
     return trust;
   }
 
-  private async checkProtocol(options: CallOptions): Promise<void> {
-    const { channel, checks } = this.parts;
-    if (checks === undefined || hasOperatorThreshold(checks.proofs.epochs.newest.table)) return;
-    await channel.confirmEpoch?.(callLimitsOf(options));
-    const { table } = checks.proofs.epochs.newest;
-    if (hasOperatorThreshold(table)) return;
-    // The confirmation may be older than an upgrade. The response to a read names the current epoch.
-    await order(channel, { op: 'get', key: '~epoch' }, options);
-    if (hasOperatorThreshold(checks.proofs.epochs.newest.table)) return;
-    throw new StateError(
-      'CHANGE_REFUSED',
-      `changes by several operators require protocol 3, but this swarm uses protocol ${protocolOf(table)}: see \`concordat upgrade\``,
-    );
+  private checkProtocol(options: CallOptions): Promise<void> {
+    const requirement = 'changes by several operators require protocol 3';
+    return checkProtocol(this.parts, { isIn: hasOperatorThreshold, requirement }, options);
   }
 }

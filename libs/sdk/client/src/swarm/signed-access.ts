@@ -1,4 +1,5 @@
 import { SwarmChanges } from '../changes/swarm-changes';
+import { SwarmClients } from '../clients/swarm-clients';
 import { SignedChannel } from '../state/signed-channel';
 import { SwarmState } from '../state/swarm-state';
 import { SwarmTickets } from '../tickets/swarm-tickets';
@@ -18,6 +19,7 @@ export interface SignedAccess {
   readonly state: SwarmState;
   readonly tickets: SwarmTickets;
   readonly changes: SwarmChanges;
+  readonly clients: SwarmClients;
 }
 
 /** Assembles the parts of a client that has a genesis. They stop when `closed` aborts. */
@@ -34,5 +36,6 @@ export function createSignedAccess(link: SwarmLink, trust: Trust, closed: AbortS
   const state = new SwarmState(channel);
   const tickets = new SwarmTickets({ channel, closed, checks: { trust, proofs } });
   const changes = new SwarmChanges({ channel, closed, checks: { trust, proofs } });
-  return { proofs, submitter, nonces, confirmer: channel.confirmer, state, tickets, changes };
+  const clients = new SwarmClients({ channel, closed, checks: { trust, proofs } });
+  return { proofs, submitter, nonces, confirmer: channel.confirmer, state, tickets, changes, clients };
 }

@@ -13,7 +13,10 @@ import type { SwarmClient } from './swarm-client';
 import { trustOf } from './trust-of';
 
 /** The part of a SwarmClient that serves keys, leases, locks and tickets. */
-export type StateClient = Pick<SwarmClient, 'state' | 'tickets' | 'changes' | 'confirmedEpoch' | 'call' | 'close'>;
+export type StateClient = Pick<
+  SwarmClient,
+  'state' | 'tickets' | 'changes' | 'clients' | 'confirmedEpoch' | 'call' | 'close'
+>;
 
 const noSocket: OpenSocket = () => {
   throw new TypeError('a StateClient does not follow live events');
@@ -38,12 +41,13 @@ export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions
   const trust = trustOf(genesis, { hash: nativeHash, verifySignature: suite.verify.bind(suite) }, options);
   const link = createHttpLink(options, trust, (ca) => ({ fetch: quickFetch(ca), openSocket: noSocket }));
   const closed = new AbortController();
-  const { state, tickets, changes, confirmer, proofs } = createSignedAccess(link, trust, closed.signal);
+  const { state, tickets, changes, clients, confirmer, proofs } = createSignedAccess(link, trust, closed.signal);
   confirmer.start();
   return {
     state,
     tickets,
     changes,
+    clients,
     async confirmedEpoch(limits = {}) {
       await confirmer.confirmed(callLimitsOf(limits));
       const { epoch, hash } = proofs.epochs.newest;

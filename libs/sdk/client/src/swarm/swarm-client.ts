@@ -15,6 +15,7 @@ import { SwarmState } from '../state/swarm-state';
 import type { CallOptions } from '../state/types';
 import { UnsignedChannel } from '../state/unsigned-channel';
 import { SwarmChanges } from '../changes/swarm-changes';
+import { SwarmClients } from '../clients/swarm-clients';
 import { SwarmTickets } from '../tickets/swarm-tickets';
 import { retryOverloads } from './back-off';
 import { SwarmBallots } from './ballots';
@@ -109,6 +110,8 @@ export class SwarmClient extends Closable {
   readonly tickets: SwarmTickets;
   /** The changes that several operators must approve (docs/operating/operators.md). */
   readonly changes: SwarmChanges;
+  /** The admitted clients and their quotas (docs/operating/clients.md). */
+  readonly clients: SwarmClients;
   private readonly closed = new AbortController();
   private readonly envelopes: Envelopes<Submitted> | undefined;
   private readonly unsigned: UnsignedProposals;
@@ -130,10 +133,16 @@ export class SwarmClient extends Closable {
       const channel = new UnsignedChannel(link, signal);
       [this.state, this.tickets] = [new SwarmState(channel), new SwarmTickets({ channel, closed: signal })];
       this.changes = new SwarmChanges({ channel, closed: signal });
+      this.clients = new SwarmClients({ channel, closed: signal });
       return;
     }
-    const { proofs, submitter, nonces, confirmer, state, tickets, changes } = createSignedAccess(link, trust, signal);
+    const { proofs, submitter, nonces, confirmer, state, tickets, changes, clients } = createSignedAccess(
+      link,
+      trust,
+      signal,
+    );
     this.changes = changes;
+    this.clients = clients;
     this.proofs = proofs;
     this.envelopes = new Envelopes(trust.signer, trust.genesis.table, nonces, (envelope, terms) =>
       submitter.submit(envelope, terms),

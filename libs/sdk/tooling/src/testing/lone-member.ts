@@ -17,6 +17,8 @@ import {
   ZERO_DIGEST,
 } from '@concordat/protocol';
 import {
+  admissionBytes,
+  type AdmittedClient,
   attestedBytes,
   confirmationBytes,
   encodeStateRequest,
@@ -41,6 +43,7 @@ export class LoneMember {
   private readonly key = suite.generate();
   private readonly genesis: Genesis;
   private readonly results = new Map<string, Result[]>();
+  private party: SwarmClient | undefined;
 
   /** An executor compares receipts with its own clock, so it needs the current time as `logTimeMs`. */
   constructor(
@@ -69,6 +72,20 @@ export class LoneMember {
         ask: (endpoint, question, { signal }) => this.answer(endpoint, question, signal),
         close: () => Promise.resolve(),
       },
+    });
+  }
+
+  /** Admits a new key with the member's key, as the client `n0/<name>`. */
+  async admit(name: string): Promise<AdmittedClient> {
+    const { publicKey, privateKey } = suite.generate();
+    const proof = suite.sign(privateKey, admissionBytes(swarmId(nativeHash, this.genesis), 'n0', name));
+    this.party ??= this.client(this.key.privateKey);
+    return this.party.clients.admit({
+      party: 'n0',
+      name,
+      role: 'proposer',
+      key: toBase64Url(publicKey),
+      proof: toBase64Url(proof),
     });
   }
 

@@ -1,0 +1,29 @@
+import { CLIENT_BOUNDS } from '@concordat/shared-state';
+import { LoneMember } from '@concordat/tooling/testing';
+
+describe('the client library for admitted clients', () => {
+  it('lists and looks up more clients than one request holds', async () => {
+    const member = new LoneMember();
+    const names = Array.from({ length: CLIENT_BOUNDS.listed + 1 }, (_, index) => `agent-${1000 + index}`);
+    const admitted = await Promise.all(names.map((name) => member.admit(name)));
+    const { clients } = member.operator;
+    expect(await clients.list()).toEqual(admitted);
+    expect(await clients.getMany(['n0/absent', ...admitted.map(({ id }) => id)])).toEqual([null, ...admitted]);
+  });
+
+  it('frees a revoked client in several steps, and adds up their counts', async () => {
+    const member = new LoneMember();
+    const { id } = await member.admit('agent');
+    const { clients, state } = member.operator;
+    const batchOf = (batch: number) =>
+      Array.from({ length: 16 }, (_, index) => ({ op: 'put', key: `~${id}/${batch}/${index}`, value: '' }) as const);
+    for (let batch = 0; batch < 750; batch++) await state.txn({ then: batchOf(batch) });
+    await clients.revoke(id);
+    expect(await clients.free(id)).toMatchObject({ keys: 12_000, kept_keys: 0 });
+    expect(member.state.usage.keys).toBe(0);
+  });
+
+  it('says that a swarm of protocol 3 must be upgraded', async () => {
+    await expect(new LoneMember(3).operator.clients.list()).rejects.toThrow(/require protocol 4.*concordat upgrade/);
+  });
+});

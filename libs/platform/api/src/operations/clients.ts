@@ -1,0 +1,75 @@
+import { CLIENT_BOUNDS, CLIENT_ROLES, POOL, QUOTA_NAMES, SHARE_NAMES } from '@concordat/shared-state';
+import { z } from 'zod';
+import { base64url, counts, named, openEnum, text, whole, yesNo } from '../answer-fields';
+import { topic } from '../operation';
+import { anyText, fields, id } from '../request-fields';
+import { atRevision } from './state-fields';
+
+const limits = <T extends string>(names: readonly T[]) =>
+  z.object(Object.fromEntries(names.map((name) => [name, whole.exactOptional()]))) as z.ZodType as z.ZodType<
+    Partial<Record<T, number>>
+  >;
+
+const client = named(
+  'AdmittedClient',
+  z.object({
+    id: text,
+    party: text.describe('The node id of the member that admitted the client.'),
+    name: text.describe('A new client of the party can take the name of a revoked one.'),
+    key: base64url,
+    role: openEnum(CLIENT_ROLES),
+    quota: limits(QUOTA_NAMES).describe('The limits that the party has set.'),
+    expires_at: whole.nullable().describe('In milliseconds since 1970.'),
+    state: openEnum(['admitted', 'revoked', 'freed']),
+    revision: whole,
+  }),
+);
+
+const quotaReport = named(
+  'QuotaReport',
+  z.object({
+    holder: text.describe(`A client as \`party/name\`, a party, or \`${POOL}\` for the keys that no party admitted.`),
+    max: limits(SHARE_NAMES).describe("Only the swarm's own limit applies to a resource that is absent."),
+    used: counts(SHARE_NAMES.filter((name) => name !== 'records')),
+  }),
+);
+
+const read = { since: '0.4.0', role: 'reader', errors: ['NOT_SUPPORTED'] } as const;
+const LOOKED_UP = `must be a list of at most ${CLIENT_BOUNDS.listed} client ids or names`;
+
+/** The admitted clients and their quotas. Changes are signed, so they use `submit_state` (specification, 17). */
+export const CLIENTS = topic('Clients', ['member'], {
+  list_clients: {
+    ...read,
+    summary: "Lists the admitted clients that are not freed, by party and name, from this member's local state.",
+    http: 'GET /api/v1/clients',
+    verb: 'state.clients',
+    request: fields({ party: id.optional(), after: anyText.optional().describe('The `next` of the previous page.') }),
+    example: {},
+    answer: atRevision({ clients: z.array(client), next: text.nullable() }),
+  },
+  get_clients: {
+    ...read,
+    summary: "Looks up clients by id or as `party/name`, in this member's local state.",
+    http: 'POST /api/v1/clients/lookup',
+    verb: 'state.client-lookup',
+    request: fields({ clients: z.array(anyText, LOOKED_UP).max(CLIENT_BOUNDS.listed, LOOKED_UP) }),
+    example: { clients: ['node-0/billing'] },
+    answer: atRevision({ clients: z.array(client.nullable()).describe('Null for each client that is unknown.') }),
+    idempotent: true,
+  },
+  get_quotas: {
+    ...read,
+    summary: "Reports the shares of the parties and the pool, or one client's quota, from this member's local state.",
+    http: 'GET /api/v1/quotas',
+    verb: 'state.quotas',
+    request: fields({ client: anyText.optional().describe('A client id.') }),
+    example: {},
+    answer: atRevision({
+      closed: yesNo.describe('True if members refuse keys that no party admitted.'),
+      default_shares: openEnum(['off', 'on', 'after_first_client']),
+      quotas: z.array(quotaReport),
+    }),
+    errors: ['NOT_SUPPORTED', 'UNKNOWN_CLIENT'],
+  },
+});

@@ -1,0 +1,119 @@
+import { hasAdmittedClients } from '@concordat/protocol';
+import {
+  type AccessRules,
+  type AdmitClient,
+  type AdmittedClient,
+  CLIENT_BOUNDS,
+  type ClientOutcomes,
+  type Freed,
+  type QuotaReport,
+  type SetShare,
+} from '@concordat/shared-state';
+import { order, type Outcome } from '../state/channel';
+import { checkProtocol } from '../state/protocol-check';
+import type { CallOptions } from '../state/types';
+import type { TicketParts } from '../tickets/swarm-tickets';
+
+const FEATURE = { isIn: hasAdmittedClients, requirement: 'admitted clients and quotas require protocol 4' };
+
+/**
+ * The clients that the parties have admitted, and their quotas, available as `swarm.clients`. They need protocol 4, and
+ * the writes need the genesis. With an operator threshold, an operator's write counts as one approval, and rejects with
+ * `APPROVALS_PENDING` until the change has enough.
+ *
+ * @example
+ * const approver = await swarm.clients.get('acme/alice');
+ * if (approver?.state === 'admitted') console.log(approver.id);
+ */
+export class SwarmClients {
+  constructor(private readonly parts: TicketParts) {}
+
+  /** Looks up a client by its id or as `party/name`. A name refers to the client that took it last, even if it is revoked. */
+  async get(client: string, options: CallOptions = {}): Promise<AdmittedClient | null> {
+    return (await this.getMany([client], options))[0] ?? null;
+  }
+
+  /** Looks up any number of clients as `get` does. The results are in the order of `clients`. */
+  async getMany(clients: readonly string[], options: CallOptions = {}): Promise<(AdmittedClient | null)[]> {
+    const found: (AdmittedClient | null)[] = [];
+    for (let start = 0; start < clients.length; start += CLIENT_BOUNDS.listed) {
+      const page = clients.slice(start, start + CLIENT_BOUNDS.listed);
+      found.push(...(await this.order({ op: 'get_clients', clients: page }, options)).clients);
+    }
+    return found;
+  }
+
+  /** Lists the clients of one party or of all, except those that were freed. */
+  async list(
+    { party }: { readonly party?: string | undefined } = {},
+    options: CallOptions = {},
+  ): Promise<AdmittedClient[]> {
+    const clients: AdmittedClient[] = [];
+    let after: string | undefined;
+    do {
+      const page = await this.order({ op: 'list_clients', party, after }, options);
+      clients.push(...page.clients);
+      after = page.next ?? undefined;
+    } while (after !== undefined);
+    return clients;
+  }
+
+  /** Reports the quota of the client with the id `client`, or else the shares of all parties and of the pool. */
+  quotas(
+    { client }: { readonly client?: string | undefined } = {},
+    options: CallOptions = {},
+  ): Promise<AccessRules & { readonly quotas: readonly QuotaReport[] }> {
+    return this.order({ op: 'get_quotas', client }, options);
+  }
+
+  /** Admits a client, or replaces its role, quota and expiry. Requires the key of the party's member. */
+  async admit(admission: Omit<AdmitClient, 'op'>, options: CallOptions = {}): Promise<AdmittedClient> {
+    return (await this.order({ ...admission, op: 'admit_client' }, options)).client;
+  }
+
+  /** Revokes a client's key permanently. Requires the key of its party's member, or an operator key. */
+  async revoke(id: string, options: CallOptions = {}): Promise<AdmittedClient> {
+    return (await this.order({ op: 'revoke_client', id }, options)).client;
+  }
+
+  /**
+   * Removes what a revoked client holds, except tickets that may have run. Requires the same key as `revoke`. It works
+   * in steps, each with its own timeout. If a step fails, repeat the call. Under an operator threshold each step is a
+   * change, and `after` continues from the `next` in the result of one.
+   */
+  async free(id: string, options: CallOptions & { readonly after?: string | undefined } = {}): Promise<Freed> {
+    const total = { keys: 0, leases: 0, tickets: 0, kept_keys: 0, kept_tickets: 0 };
+    let { after } = options;
+    do {
+      const step = await this.order({ op: 'free_client', id, after }, options);
+      for (const name of Object.keys(total) as (keyof Freed)[]) total[name] += step[name];
+      after = step.next ?? undefined;
+    } while (after !== undefined);
+    return total;
+  }
+
+  /** Changes the given limits of a party's share, or of `POOL`. Null restores a default. Requires an operator key. */
+  async setShare(
+    party: string,
+    limits: Omit<SetShare, 'op' | 'party'>,
+    options: CallOptions = {},
+  ): Promise<readonly QuotaReport[]> {
+    return (await this.order({ ...limits, op: 'set_share', party }, options)).quotas;
+  }
+
+  /** Closes or opens the swarm to keys that no party admitted, or switches the default shares. Requires an operator key. */
+  setAccess(
+    rules: { readonly closed?: boolean; readonly default_shares?: boolean },
+    options: CallOptions = {},
+  ): Promise<AccessRules> {
+    return this.order({ ...rules, op: 'set_access' }, options);
+  }
+
+  private async order<Op extends keyof ClientOutcomes>(
+    request: { readonly op: Op } & Readonly<Record<string, unknown>>,
+    options: CallOptions,
+  ): Promise<Outcome<Op>> {
+    await checkProtocol(this.parts, FEATURE, options);
+    return order(this.parts.channel, request, options);
+  }
+}
