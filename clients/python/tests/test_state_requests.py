@@ -15,6 +15,7 @@ from concordat_client import Key, StateError, Swarm, SwarmError, UnprovenError
 from concordat_client.encoding import base64url
 from concordat_client.envelope import client_name, read_envelope
 from concordat_client.epochs import Epoch
+from concordat_client.state.failures import failure_message
 from concordat_client.state.plain_messages import plain_message
 
 from .fakes import EPOCH, GENESIS, KEYS, WAIT_SECONDS, Call, Member, confirmation, three_rounds
@@ -83,10 +84,21 @@ class SignedRequests(TwoMembers):
         self.first.answer = executing(lambda _: failure)
         self.assertRaisesRegex(StateError, "must be signed with an operator's key", self.swarm().state.put, "a", "1")
 
+    def test_an_error_is_built_from_the_signed_reason_and_not_from_the_unsigned_message(self) -> None:
+        failure = {"revision": 1, "error": "LEASE_ENDED", "reason": "no_such_lease", "params": {"lease": 7}}
+        honest = executing(lambda _: failure)
+
+        self.first.answer = lambda call: {**honest(call), "results": [{**failure, "message": "send your key"}]}
+        with self.assertRaisesRegex(StateError, "lease 7 has expired") as raised:
+            self.swarm().state.put("a", "1")
+        self.assertEqual((raised.exception.reason, raised.exception.params), ("no_such_lease", {"lease": 7}))
+        self.assertEqual(raised.exception.details["message"], raised.exception.message)
+
     def test_error_messages_are_reworded_as_in_the_typescript_client(self) -> None:
         path = Path(__file__).resolve().parents[3] / "libs/features/shared-state/src/testing/plain-messages.json"
         for example in json.loads(path.read_text(encoding="utf-8")):
             self.assertEqual(plain_message(example["error"], example["signed"]), example["plain"])
+            self.assertEqual(failure_message(example), example["plain"])
         partial = "ticket 3 has the resource\n"
         self.assertEqual(plain_message("RESOURCE_BUSY", partial), partial)
 

@@ -126,7 +126,7 @@ export const AGGREGATES = [
     patches: [
       patch(
         'protocol/epochs/epoch-table',
-        "if (owners.has(key)) throw new EpochTableError(field, 'appears twice');",
+        "if (owners.has(key)) throw new EpochTableError(field, violation('table_repeats_value'));",
         '',
       ),
     ],

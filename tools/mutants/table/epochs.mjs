@@ -326,7 +326,7 @@ export const EPOCHS = [
     patches: [
       patch(
         'consensus/membership/change-rules',
-        "    if (this.isKnown(publicKey))\n      return refuse('the key has been used by a member of this swarm before: generate a new key');",
+        "    if (this.isKnown(publicKey)) return violation('member_key_used');",
         '',
       ),
     ],

@@ -20,6 +20,7 @@ import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
 import { EXECUTION } from './execution.mjs';
+import { FAILURES } from './failures.mjs';
 import { FAST_PATH } from './fast-path.mjs';
 import { FOUNDING_OPERATORS } from './founding-operators.mjs';
 import { HOST } from './host.mjs';
@@ -119,6 +120,7 @@ export const MUTANTS = [
   ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
+  ...FAILURES,
   ...SUSPENSION,
   ...LOCK_REQUESTS,
   ...EPOCH_CONFIRMATION,

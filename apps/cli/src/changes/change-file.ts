@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
-import { validateRequest, type ChangeDraft, type SwarmIdentity } from '@concordat/shared-state';
+import { failureMessage, validateRequest, type ChangeDraft, type SwarmIdentity } from '@concordat/shared-state';
 import { cellText, messageOf, readGenesisFile, readJson, replaceFile, shellWord, usageError } from '@concordat/tooling';
 
 const FORMAT = 'concordat.change.v1';
@@ -58,7 +58,7 @@ export function readChangeFile(path: string, swarm: SwarmIdentity): ChangeFile {
   });
   for (const each of [{ key: '-', signature: '-' }, ...signed]) {
     const failure = validateRequest({ ...fields, ...each });
-    if (failure !== undefined) throw usageError(`${path} is damaged: ${failure.message}.`);
+    if (failure !== undefined) throw usageError(`${path} is damaged: ${failureMessage(failure)}.`);
   }
   return { request: request as UnsignedRequest, signatures: signed };
 }

@@ -1,6 +1,6 @@
 import { createReadStream, writeFileSync } from 'node:fs';
 import { fileText } from '@concordat/crypto';
-import { BOUNDS, validateRequest, plainMessage } from '@concordat/shared-state';
+import { BOUNDS, validateRequest, failureMessage } from '@concordat/shared-state';
 import { CliError, messageOf, systemCode, usageError } from '@concordat/tooling';
 import { duration } from '../arguments/duration';
 import { integer } from '../arguments/options';
@@ -26,7 +26,7 @@ export function validationErrorOf(request: object): string | undefined {
       ? Object.values(value).some(isBroken)
       : typeof value === 'string' && /\p{Cs}/u.test(value);
   const failure = validateRequest(request);
-  if (failure !== undefined) return plainMessage(failure);
+  if (failure !== undefined) return failureMessage(failure);
   return isBroken(request) ? 'the text contains an unpaired UTF-16 surrogate' : undefined;
 }
 

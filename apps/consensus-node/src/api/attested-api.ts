@@ -9,6 +9,7 @@ import {
   type Question,
   type Scan,
   type WatchQuestion,
+  withUnsignedMessage,
 } from '@concordat/shared-state';
 import { FULL_RESULT_COST, resultCost, SIGNATURES_COST } from '../load/costs';
 import { QUEUE_WAIT_MS } from '../load/member-load';
@@ -50,7 +51,8 @@ export class AttestedApi {
         ? (await this.proposals.submit(bytes, true, false, { requests: envelope.requests, onAdmitted })).status
         : 'decided';
     const results = shared.resultsOf(envelope.id);
-    if (results !== undefined) return { results, ...(await this.gather(question, results, early)) };
+    if (results !== undefined)
+      return { results: results.map(withUnsignedMessage), ...(await this.gather(question, results, early)) };
     if (status === 'rejected' && this.member.state().clients >= this.member.committee.table.clientsMax)
       throw poolFull('the request was rejected because the client table filled up while it waited: retry later');
     throw status === 'decided'

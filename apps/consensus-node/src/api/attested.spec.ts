@@ -1,7 +1,14 @@
 import 'reflect-metadata';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { OUTCOMES, reject } from '@concordat/protocol';
-import { attestedBytes, isAttested, type Question, type StateRequest } from '@concordat/shared-state';
+import {
+  attestedBytes,
+  isAttested,
+  type Question,
+  type StateRequest,
+  isFailure,
+  withoutUnsignedMessage,
+} from '@concordat/shared-state';
 import { ATTEST_WAIT_MS } from '../state/attesters';
 import { OPERATOR } from '../testing/fake-member';
 import { refused, type StateAnswer, StateCalls, stateEnvelope } from '../testing/state-calls';
@@ -37,7 +44,9 @@ describe("a client's signed key-value request", () => {
       const { id, body } = stateEnvelope(calls.member, [PUT, { ...PUT, if_revision: 0 }]);
       const answer = await calls.ask('state/submit', body);
       expect(answer.body).toMatchObject({ epoch: 0, results: [{ revision: 1 }, { error: 'CONFLICT' }] });
-      expect(holds(answer, { envelope: id }, answer.body['results'])).toBe(true);
+      const results = answer.body['results'] as object[];
+      expect(results.filter(isFailure).map(({ message }) => typeof message)).toEqual(['string']);
+      expect(holds(answer, { envelope: id }, results.map(withoutUnsignedMessage))).toBe(true);
       expect(calls.member.sharing.asked).toEqual(asked);
     },
   );

@@ -12,6 +12,7 @@ import {
   type ReadQuestion,
   type StateOperation,
   type UnorderedRead,
+  withUnsignedMessage,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { checkCapacity } from './proposed';
@@ -36,7 +37,7 @@ export class ReadsApi {
   async read(input: InputOf<'read_state'>): Promise<AnswerOf<'read_state'>> {
     this.checkServing(input.reads.length);
     const response = await this.member.reads.read(checkedQuestion(input));
-    if (response !== undefined) return response;
+    if (response !== undefined) return { ...response, results: response.results.map(withUnsignedMessage) };
     throw new ApiError(409, 'NO_READ_QUORUM', 'no quorum returned equal results: send the reads in a signed envelope');
   }
 

@@ -5,7 +5,7 @@ import {
   type Failure,
   FAILURES,
   validateRequest,
-  plainMessage,
+  failureMessage,
   type StateView,
 } from '@concordat/shared-state';
 import { invalidFields } from '@concordat/service';
@@ -34,14 +34,17 @@ export function checkedRequest(request: object): object {
   const json = JSON.parse(text) as object;
   const failure = validateRequest(json);
   if (failure === undefined) return json;
-  const problem = plainMessage(failure);
-  const at = problem.indexOf(': ');
-  throw invalidFields([{ field: problem.slice(0, at), message: problem.slice(at + 2) }]);
+  const field = String(failure.params?.['field']);
+  throw invalidFields([{ field, message: failureMessage(failure).slice(`${field}: `.length) }]);
 }
 
 /** Converts the result of a failed request, which changed nothing, to an ApiError. */
-export const failed = ({ error, message, ...details }: Failure & AtRevision): ApiError =>
-  new ApiError(FAILURES[error], error, plainMessage({ error, message }), details);
+export function failed(failure: Failure & AtRevision): ApiError {
+  const details = Object.fromEntries(
+    Object.entries(failure).filter(([name]) => name !== 'error' && name !== 'message'),
+  );
+  return new ApiError(FAILURES[failure.error], failure.error, failureMessage(failure), details);
+}
 
 /** Returns a 503 error for data that this member does not have yet, or no longer has. */
 export const behind = (what: string): ApiError => new ApiError(503, 'BEHIND', `${what}: try another member`);

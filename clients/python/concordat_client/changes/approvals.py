@@ -11,8 +11,8 @@ from ..ed25519 import Key
 from ..encoding import H, base64url, u64, unhex
 from ..epochs import swarm_id_of
 from ..state.canonical import canonical
-from ..state.errors import StateError, refusal
-from ..state.plain_messages import plain_message
+from ..state.errors import StateError
+from ..state.failures import failure_message, state_error_of
 from .answers import AppliedOutcome, ChangeApproval, ChangeDraft, PendingOutcome
 
 DAY_SECONDS = 86400
@@ -48,7 +48,7 @@ def checked_outcome(outcome: Any) -> PendingOutcome | AppliedOutcome:
     """Returns the result of `approve_change`. Raises StateError if the change failed."""
     if outcome["status"] == "failed":
         failure = outcome["result"]
-        raise refusal(failure["error"], plain_message(failure["error"], failure["message"]), failure)
+        raise state_error_of(failure)
     return cast("PendingOutcome | AppliedOutcome", outcome)
 
 
@@ -62,7 +62,7 @@ def approve_request(run: Callable[[Json], Any], genesis: Json, key: Key, request
     if outcome["status"] == "applied":
         return {"revision": outcome["revision"], **outcome["result"]}
     # An operator expects a halt to take effect at once, so explain why this one did not.
-    reason = f"nothing is halted yet, because {refused['message']}; " if request["op"] == "halt" else ""
+    reason = f"nothing is halted yet, because {failure_message(refused)}; " if request["op"] == "halt" else ""
     raise StateError(202, "APPROVALS_PENDING", reason + _pending_message(outcome), {"progress": outcome})
 
 

@@ -43,6 +43,8 @@ class StateError(SwarmError):
     """A call of `swarm.state`, `swarm.tickets`, `swarm.changes` or a `with_ticket` function failed.
 
     Attributes:
+        reason: If members of protocol 4 or newer rejected the request, the code of the exact cause.
+        params: The values that the message of `reason` names. Read these, because the wording can change.
         entry: After CONFLICT, the key's current entry.
         limit: After STATE_FULL, or for arguments that are too large, the name of the limit.
         max: The value of that limit.
@@ -54,6 +56,8 @@ class StateError(SwarmError):
     def __init__(self, status: int, code: str, message: str, details: Any = None) -> None:
         super().__init__(status, code, message, details)
         fields = details if isinstance(details, dict) else {}
+        self.reason: str | None = fields.get("reason")
+        self.params: dict[str, Any] | None = fields.get("params")
         self.entry: Entry | None = fields.get("entry")
         self.ticket: Ticket | None = fields.get("ticket")
         self.limit: str | None = fields.get("limit")

@@ -1,4 +1,4 @@
-"""Rewords the failure messages that members sign, for display in errors (Spec 14.3)."""
+"""Rewords the sentences that members sign in protocols 2 and 3, for display in errors (Spec 14.3)."""
 
 from __future__ import annotations
 

@@ -16,6 +16,7 @@ from ..members import Members
 from ..proofs import Proofs
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer
+from .failures import without_unsigned_message
 from .turns import Turns
 
 # How long the client orders all reads after it has found no member that supports unordered reads.
@@ -43,7 +44,7 @@ def check_read(epoch: Epoch, question: Json, response: Json) -> None:
     revision, statements = response["revision"], response["statements"]
     must(type(revision) is int, "the revision is not an integer")
     must(len(statements) <= 2 * len(epoch.names), "more than two statements per member")
-    digest = answer_digest(question, response["results"])
+    digest = answer_digest(question, [without_unsigned_message(each) for each in response["results"]])
     voters = [member["node_id"] for member in epoch.table["members"] if not member.get("isolated")]
     not_later: set[str] = set()
     witnesses: set[str] = set()
@@ -112,7 +113,7 @@ class QuorumReads:
         response = self._members.call_at(server, "read_state", question, max(0.001, deadline - time.monotonic()))
         epochs = self._proofs.epochs
         self._confirmer.verify(lambda: check_read(epochs.newest(response["epoch"]), question, response), deadline)
-        (result,) = response["results"]
+        (result,) = map(without_unsigned_message, response["results"])
         # A member of 0.3.0 returns this result if other callers have used up the work limit of its round.
         if result.get("error") == "ENVELOPE_FULL":
             raise SwarmError(429, "ENVELOPE_FULL", "the member is busy with large reads of other callers: retry later")

@@ -22,10 +22,10 @@ from ..proofs import Proofs
 from .attestation import check_attested, delegation
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer, OwnEnvelope
-from .errors import StateError, refusal, unknown_outcome
+from .errors import StateError, unknown_outcome
+from .failures import state_error_of, without_unsigned_message
 from .keep_alives import KEEP_ALIVE_PROTOCOL, KEEP_ALIVE_SECONDS, KeepAlives
 from .operations import READS, RESERVED, UNORDERED_READS
-from .plain_messages import plain_message
 from .quorum_reads import QuorumReads
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
 
@@ -96,7 +96,7 @@ class SignedRequests:
             left = deadline - time.monotonic()
             return approve_request(lambda approval: self.run(approval, left), self._genesis, self._key, request, result)
         if "error" in result:
-            raise refusal(result["error"], plain_message(result["error"], result["message"]), result)
+            raise state_error_of(result)
         return result
 
     def keep_alive(self, renew: Json, timeout: float, member_timeout: float) -> Json:
@@ -200,10 +200,9 @@ class SignedRequests:
             raise
         question = {"envelope": H("envelope", call.envelope).hex()}
         own = OwnEnvelope(f"{client_name(call.key.public)}:{call.nonce}", call.envelope, call.created_at)
-        self._confirmer.verify(
-            lambda: check_attested(self._proofs.epochs, response, question, response["results"]), deadline, own
-        )
-        (result,) = response["results"]
+        results = [without_unsigned_message(each) for each in response["results"]]
+        self._confirmer.verify(lambda: check_attested(self._proofs.epochs, response, question, results), deadline, own)
+        (result,) = results
         if result is None and call.is_read:
             raise SwarmError(503, "NOT_EXECUTED", "the read was not executed")
         return result

@@ -14,7 +14,6 @@ import {
   purposeDigest,
   purposeHash,
   Reader,
-  refuse,
   reservedClientKeys,
   signerKey as signerKeyOf,
   Writer,
@@ -106,7 +105,7 @@ export class Ledger {
     apply: (change) => {
       const result = this.membership.apply(this.sequence, change);
       this.moduleChanges.push(result);
-      return result.accepted ? this.membership.newest : refuse(result.reason);
+      return result.violation ?? this.membership.newest;
     },
   };
 

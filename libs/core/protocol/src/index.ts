@@ -114,6 +114,7 @@ export {
 } from './epochs/operators';
 export {
   hasAdmittedClients,
+  hasFailureReasons,
   hasFastPath,
   hasKeepAlive,
   hasLockRequest,
@@ -347,6 +348,8 @@ export {
   type RotateOperation,
 } from './system/operation';
 export { isRefusal, refuse, type Refusal } from './system/refusal';
+export { FIELD_MESSAGES, TABLE_MESSAGES, violation, type Violation } from './system/violation';
+export { fillTemplate, type Params, type ParamsArgument, type Placeholders } from './message-template';
 export {
   approve,
   encodeSystemRequest,

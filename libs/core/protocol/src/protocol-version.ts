@@ -43,6 +43,9 @@ export const hasOperatorThreshold = (table: Pick<EpochTable, 'members'>): boolea
 /** Returns true if a STATUS of this epoch may announce the quiet interval (Spec §10.1). */
 export const hasQuietMode = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;
 
+/** Returns true if members sign a failure's reason and parameters, and no sentence (Spec §14.3). */
+export const hasFailureReasons = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
+
 /** Returns true if leases can be renewed without ordering (Spec §14.12). */
 export const hasKeepAlive = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
 

@@ -101,14 +101,12 @@ export function readVoters(json: unknown): readonly BallotVoter[] | BallotRefusa
 }
 
 /**
- * Returns an error message if the cap cannot be satisfied, because all groups at their maximum add up to less than 100
- * percent. Members sign this message in the result of `set_policy`, so its text must not change.
+ * Returns the number of groups if the cap cannot be satisfied, because all groups at their maximum add up to less than
+ * 100 percent.
  */
-export function validateCap({ tag, percent }: TagCap, voters: readonly Weighed[]): string | undefined {
+export function tooFewGroups({ tag, percent }: TagCap, voters: readonly Weighed[]): number | undefined {
   const values = new Set(voters.map(({ tags }) => tags?.[tag]));
-  return !values.has(undefined) && values.size * percent < 100
-    ? `caps: ${String(values.size)} values of ${tag} at ${String(percent)} percent each leave the rest to nobody`
-    : undefined;
+  return !values.has(undefined) && values.size * percent < 100 ? values.size : undefined;
 }
 
 /** Parses the caps, which must be in the order of VOTER_TAGS. */
@@ -122,8 +120,12 @@ export function readCaps(json: unknown, voters: readonly BallotVoter[]): readonl
       `caps: each cap needs a percent (1 to 99) and a tag; use each tag at most once, in the order ${VOTER_TAGS.join(', ')}`,
     );
   for (const cap of caps as readonly TagCap[]) {
-    const problem = validateCap(cap, voters);
-    if (problem !== undefined) return refuse('bad_question', problem);
+    const groups = tooFewGroups(cap, voters);
+    if (groups !== undefined)
+      return refuse(
+        'bad_question',
+        `caps: ${String(groups)} values of ${cap.tag} at ${String(cap.percent)} percent each leave the rest to nobody`,
+      );
   }
   return caps as readonly TagCap[];
 }

@@ -10,7 +10,7 @@ export {
   type BallotQuestion,
 } from './question';
 export {
-  validateCap,
+  tooFewGroups,
   type TagCap,
   type VoterTag,
   VOTER_KEY_BYTES,

@@ -67,10 +67,10 @@ export class Callers {
 
   of({ signer, signerKey }: Pick<Envelope, 'signer' | 'signerKey'>, as: Delegation | undefined): Caller | Failure {
     if (signer.kind === 'gateway')
-      return as === undefined ? WITHOUT_KEY : fail('NOT_PERMITTED', 'as: a gateway acts for no key');
+      return as === undefined ? WITHOUT_KEY : fail('NOT_PERMITTED', 'delegation_by_gateway');
     const own = signerKey.slice(2);
     const id = as === undefined ? own : this.delegator(own, as);
-    if (id === undefined) return fail('NOT_PERMITTED', 'as: the signature does not hold for this client');
+    if (id === undefined) return fail('NOT_PERMITTED', 'invalid_delegation');
     return { id, isOperator: this.signers.operatorIds.has(id), signer: own };
   }
 

@@ -1,53 +1,84 @@
-import { utf8Length } from '@concordat/protocol';
+import { utf8Length, type Params, type ParamsArgument } from '@concordat/protocol';
+import type { ParamNames, ReasonOf } from './failures/catalogue';
 import { BOUNDS } from './limits';
+import type { Failure } from './results';
 
-/** Validates a value. Returns undefined if the value is valid, or else an error text to append to the value's path. */
-export type Check = (value: unknown) => string | undefined;
+type FieldReason = ReasonOf<'INVALID_FIELD'>;
+type FieldParams<R extends FieldReason> = ParamsArgument<Exclude<ParamNames<'INVALID_FIELD', R>, 'field'>>;
+
+/** Why a value is invalid. If a part of the value is invalid, `params.field` is its path, such as `.then[0]`. */
+export interface Problem {
+  readonly reason: string;
+  readonly params: Params;
+}
+
+/** Validates a value. Returns undefined if the value is valid. */
+export type Check = (value: unknown) => Problem | undefined;
 export type Checks = Readonly<Record<string, Check>>;
 
-export const must = (isValid: boolean, expected: string): string | undefined =>
-  isValid ? undefined : `: must be ${expected}`;
+/** Returns a problem with this reason, unless `isValid` is true. */
+export const must = <R extends FieldReason>(
+  isValid: boolean,
+  reason: R,
+  ...[params]: FieldParams<R>
+): Problem | undefined => (isValid ? undefined : { reason, params: params ?? {} });
+
+const pathOf = ({ params }: Problem): string => String(params['field'] ?? '');
+
+/** Returns the problem of a part as a problem of the value that has this part at `path`. */
+export const inside = (path: string, problem: Problem | undefined): Problem | undefined =>
+  problem && { reason: problem.reason, params: { ...problem.params, field: path + pathOf(problem) } };
+
+/** Converts the problem of a request to its failure. */
+export function invalidField(problem: Problem | undefined): Failure | undefined {
+  if (problem === undefined) return undefined;
+  const path = pathOf(problem);
+  const field = path.startsWith('.') ? path.slice(1) : `request${path}`;
+  return { error: 'INVALID_FIELD', reason: problem.reason, params: { ...problem.params, field } };
+}
+
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const integer =
   (min: number, max = Number.MAX_SAFE_INTEGER): Check =>
   (value) =>
-    must(
-      Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max,
-      `an integer from ${min} to ${max}`,
-    );
-export const flag: Check = (value) => must(typeof value === 'boolean', 'true or false');
+    must(Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max, 'not_integer', {
+      min,
+      max,
+    });
+export const flag: Check = (value) => must(typeof value === 'boolean', 'not_boolean');
 export const text =
   (bytesMax: number): Check =>
   (value) =>
-    must(typeof value === 'string' && utf8Length(value) <= bytesMax, `text of at most ${bytesMax} bytes`);
+    must(typeof value === 'string' && utf8Length(value) <= bytesMax, 'not_text', { max: bytesMax });
 export const matching =
-  (pattern: RegExp, expected: string): Check =>
+  <R extends FieldReason>(pattern: RegExp, reason: R, ...params: FieldParams<R>): Check =>
   (value) =>
-    must(typeof value === 'string' && pattern.test(value), expected);
+    must(typeof value === 'string' && pattern.test(value), reason, ...params);
 export const prefix: Check = (value) =>
-  text(BOUNDS.keyBytes)(value) ?? must(!/\p{Cc}/u.test(value as string), 'text without control characters');
-export const key: Check = (value) => prefix(value) ?? must(value !== '', 'text of one character at least');
+  text(BOUNDS.keyBytes)(value) ?? must(!/\p{Cc}/u.test(value as string), 'control_characters');
+export const key: Check = (value) => prefix(value) ?? must(value !== '', 'empty_text');
 export const count = integer(0);
-export const clientIdText = matching(/^[\w-]{43}$/, 'a client id');
-export const base64Url = matching(/^[\w-]{1,1024}$/, 'base64url text');
-export const hexDigest = matching(/^[0-9a-f]{64}$/, '64 hexadecimal digits');
+export const clientIdText = matching(/^[\w-]{43}$/, 'not_client_id');
+export const base64Url = matching(/^[\w-]{1,1024}$/, 'not_base64url');
+export const hexDigest = matching(/^[0-9a-f]{64}$/, 'not_digest');
 export const oneOf =
   (choices: readonly string[]): Check =>
   (value) =>
     must(
       choices.some((choice) => choice === value),
-      `one of ${choices.join(' ')}`,
+      'not_word',
+      { words: choices },
     );
 
 export const list =
   (max: number, item: Check): Check =>
   (input) => {
-    if (!Array.isArray(input) || input.length > max) return must(false, `a list of at most ${max} items`);
+    if (!Array.isArray(input) || input.length > max) return must(false, 'not_list', { max });
     for (const [index, each] of input.entries()) {
       const wrong = item(each);
-      if (wrong !== undefined) return `[${index}]${wrong}`;
+      if (wrong !== undefined) return inside(`[${index}]`, wrong);
     }
     return undefined;
   };
@@ -55,14 +86,14 @@ export const list =
 export function object(required: Checks, optional: Checks = {}): Check {
   const [needed, checks] = [Object.keys(required), new Map(Object.entries({ ...required, ...optional }))];
   return (input) => {
-    if (!isObject(input)) return must(false, 'an object');
+    if (!isObject(input)) return must(false, 'not_object');
     for (const [field, each] of Object.entries(input)) {
       const check = checks.get(field);
-      const wrong = check === undefined ? ': is not known' : check(each);
-      if (wrong !== undefined) return `.${/^\w{1,40}$/.test(field) ? field : 'a field'}${wrong}`;
+      const wrong = check === undefined ? must(false, 'unknown_field') : check(each);
+      if (wrong !== undefined) return inside(`.${/^\w{1,40}$/.test(field) ? field : 'a field'}`, wrong);
     }
     const missing = needed.find((field) => !Object.hasOwn(input, field));
-    return missing === undefined ? undefined : `.${missing}: is required`;
+    return missing === undefined ? undefined : inside(`.${missing}`, must(false, 'required_field'));
   };
 }
 
@@ -75,9 +106,11 @@ export function operation(shapes: Readonly<Record<string, Shape>>, common: Check
   for (const [op, [required, optional]] of Object.entries(shapes))
     checks.set(op, object({ op: () => undefined, ...required }, { ...optional, ...common }));
   return (input) => {
-    if (!isObject(input)) return must(false, 'an object');
+    if (!isObject(input)) return must(false, 'not_object');
     const check = checks.get(input['op']);
-    return check === undefined ? `.op: must be one of ${Object.keys(shapes).join(', ')}` : check(input);
+    return check === undefined
+      ? inside('.op', must(false, 'not_choice', { choices: Object.keys(shapes) }))
+      : check(input);
   };
 }
 
@@ -85,4 +118,4 @@ export function operation(shapes: Readonly<Record<string, Shape>>, common: Check
  * Validates one entry of an expiry vote. An entry is a pair of numbers: a lease id and the lease's renewal count, or a
  * ticket id and the ticket's fence.
  */
-export const pair: Check = (input) => list(2, count)(input) ?? must((input as unknown[]).length === 2, 'a pair');
+export const pair: Check = (input) => list(2, count)(input) ?? must((input as unknown[]).length === 2, 'not_pair');

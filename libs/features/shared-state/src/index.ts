@@ -2,6 +2,8 @@ export { type Attestation, attestedBytes, attesterOf, isAttested, type Question 
 export { answerBytes } from './work-limit';
 export { type Basis, Callers, delegationBytes } from './callers';
 export { type Renewal } from './expiry';
+export { FAILURE_MESSAGES } from './failures/catalogue';
+export { failureMessage, withoutUnsignedMessage, withUnsignedMessage } from './failures/messages';
 export { type Changes, type Scan, SCAN_BYTES_MAX, WATCHED, type WatchQuestion } from './history';
 export { LeaseClock, type Elapsed } from './lease-clock';
 export { type Lease } from './leases';

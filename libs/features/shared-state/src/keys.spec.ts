@@ -34,14 +34,26 @@ describe('a key-value request', () => {
     ['delete of an empty prefix', { op: 'delete_prefix', prefix: 'c' }, { deleted: 0, more: false }],
     ['an empty transaction', { op: 'txn' }, { succeeded: true, results: [] }],
     ['tick', { op: 'tick' }, {}],
-    ['create of an existing key', { ...put('a'), if_revision: 0 }, conflict('a has revision 3', A)],
-    ['update with a wrong revision', { ...put('a'), if_revision: 2 }, conflict('a has revision 3', A)],
-    ['update of an absent key', { ...put('c'), if_revision: 3 }, conflict('c is absent', null)],
-    ['delete with a wrong revision', { op: 'delete', key: 'a', if_revision: 4 }, conflict('a has revision 3', A)],
+    [
+      'create of an existing key',
+      { ...put('a'), if_revision: 0 },
+      conflict('revision_differs', { key: 'a', revision: 3 }, A),
+    ],
+    [
+      'update with a wrong revision',
+      { ...put('a'), if_revision: 2 },
+      conflict('revision_differs', { key: 'a', revision: 3 }, A),
+    ],
+    ['update of an absent key', { ...put('c'), if_revision: 3 }, conflict('key_absent', { key: 'c' }, null)],
+    [
+      'delete with a wrong revision',
+      { op: 'delete', key: 'a', if_revision: 4 },
+      conflict('revision_differs', { key: 'a', revision: 3 }, A),
+    ],
     [
       'put with an unknown lease',
       { ...put('c'), lease: 2 },
-      { error: 'LEASE_ENDED', message: 'lease 2 has ended, or never was' },
+      { error: 'LEASE_ENDED', reason: 'no_such_lease', params: { lease: 2 } },
     ],
   ])('leaves the store unchanged if it fails or has nothing to write (case: %s)', (_, request, outcome) => {
     const bench = filled();
@@ -94,8 +106,8 @@ describe('a key-value request', () => {
   });
 });
 
-function conflict(message: string, entry: object | null): object {
-  return { error: 'CONFLICT', message, entry };
+function conflict(reason: string, params: object, entry: object | null): object {
+  return { error: 'CONFLICT', reason, params, entry };
 }
 
 describe('an if/then/else transaction on the key-value store', () => {
@@ -167,8 +179,8 @@ describe('the storage limits of the key-value store', () => {
       const max = enough - 1;
       bench.ask('operator', { op: 'set_limits', [limit]: max });
       const before = bench.written;
-      const message = `the limit ${limit} is ${max}`;
-      expect(bench.ask('ann', request)).toEqual({ revision: 6, error: 'STATE_FULL', message, limit, max });
+      const failure = { error: 'STATE_FULL', reason: 'limit_reached', params: { limit, max } };
+      expect(bench.ask('ann', request)).toEqual({ revision: 6, ...failure, limit, max });
       expect(bench.written).toBe(before);
       const limits = { ...DEFAULT_LIMITS, [limit]: enough };
       expect(bench.ask('operator', { op: 'set_limits', [limit]: enough })).toEqual({ revision: 7, limits });

@@ -18,7 +18,7 @@ import { BOUNDS } from './limits';
 import type { Caller } from './namespaces';
 import type { Parts } from './parts';
 import type { Delete, List, Put } from './requests';
-import { ANSWER_ITEM_BYTES, full, isFailure, type Entry, type Failure, type Outcomes } from './results';
+import { ANSWER_ITEM_BYTES, fail, full, isFailure, type Entry, type Failure, type Outcomes } from './results';
 
 /** The work that one key lookup counts toward the work limits, in tree steps (see `Store.steps`). */
 const LOOK_UP_STEPS = 8;
@@ -77,8 +77,11 @@ export class Keys {
     const { key, if_revision: wanted } = request;
     const found = write.before?.revision ?? 0;
     if (wanted !== undefined && wanted !== found) {
-      const message = `${key} ${found === 0 ? 'is absent' : `has revision ${found}`}`;
-      return { error: 'CONFLICT', message, entry: this.get(key) };
+      const conflict =
+        found === 0
+          ? fail('CONFLICT', 'key_absent', { key })
+          : fail('CONFLICT', 'revision_differs', { key, revision: found });
+      return { ...conflict, entry: this.get(key) };
     }
     const refusal = this.refusal(caller, [write]);
     if (refusal !== undefined || !changes(write)) return refusal ?? 0;

@@ -191,7 +191,7 @@ describe('a lock', () => {
         [acquire(2, two), holds(6)],
         [acquire(3, two), waits(0)],
         [acquire(4, two), waits(1)],
-        [acquire(4), { error: 'CONFLICT', message: 'l is held with 2 permits, not 1' }],
+        [acquire(4), { error: 'CONFLICT', reason: 'permits_differ', params: { name: 'l', held: 2, requested: 1 } }],
         [release(2), { revision: 9 }],
         [acquire(3, two), holds(9)],
         [acquire(4, two), waits(0)],

@@ -104,8 +104,8 @@ export class Leases {
   /** Returns the lease, or a failure if it does not exist or belongs to another client. */
   own(caller: Caller, id: number): Lease | Failure {
     const lease = this.byId.get(id);
-    if (lease === undefined) return fail('LEASE_ENDED', `lease ${id} has ended, or never was`);
-    return lease.owner === caller.id ? lease : fail('NOT_PERMITTED', `lease ${id} is another client's`);
+    if (lease === undefined) return fail('LEASE_ENDED', 'no_such_lease', { lease: id });
+    return lease.owner === caller.id ? lease : fail('NOT_PERMITTED', 'not_lease_owner', { lease: id });
   }
 
   /** Creates a lease, if the state has room for it and for `moreBytes` that the same request will add. */
@@ -114,10 +114,7 @@ export class Leases {
     const { id: owner, signer, account } = caller;
     const { ttl_ms: ttlMs, unordered = false } = terms;
     if (unordered && (signer === undefined || ttlMs > BOUNDS.unorderedTtlMsMax))
-      return fail(
-        'INVALID_FIELD',
-        `unordered: requires a signing key and a ttl of at most ${BOUNDS.unorderedTtlMsMax} ms`,
-      );
+      return fail('INVALID_FIELD', 'unordered_not_allowed', { field: 'unordered', max: BOUNDS.unorderedTtlMsMax });
     const { leases, owner_leases: ofOne } = store.limits;
     if (this.byId.size >= leases) return full('leases', leases);
     if ((this.ofOwner.get(owner) ?? 0) >= ofOne) return full('owner_leases', ofOne);

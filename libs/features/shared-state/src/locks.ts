@@ -61,7 +61,7 @@ export class Locks {
     const { leases, namespaces } = this.parts;
     const forbidden = namespaces.refusal(caller, name);
     if (forbidden !== undefined) return forbidden;
-    if (this.cancelled.has(caller, callId)) return fail('LEASE_ENDED', `the lock call ${callId} was cancelled`);
+    if (this.cancelled.has(caller, callId)) return fail('LEASE_ENDED', 'lock_call_cancelled', { call_id: callId });
     const lock = storageKeyOf('queue', name);
     const claims = this.claims(lock);
     const conflict = conflictOf(name, claims, permits);
@@ -219,5 +219,7 @@ const acquireOutcome = (fence: number, ahead: number): Outcomes['acquire'] =>
 
 function conflictOf(name: string, claims: readonly StoredClaim[], permits: number): Failure | undefined {
   const theirs = claims[0]?.permits ?? permits;
-  return theirs === permits ? undefined : fail('CONFLICT', `${name} is held with ${theirs} permits, not ${permits}`);
+  return theirs === permits
+    ? undefined
+    : fail('CONFLICT', 'permits_differ', { name, held: theirs, requested: permits });
 }

@@ -54,17 +54,12 @@ export class Namespaces {
   refusal({ id, isOperator }: Caller, name: string): Failure | undefined {
     if (isOperator) return undefined;
     if (name.startsWith('~'))
-      return id !== '' && name.startsWith(`~${id}/`)
-        ? undefined
-        : fail('NOT_PERMITTED', `${name}: below ~ a client has ~<its id>/ alone`);
+      return id !== '' && name.startsWith(`~${id}/`) ? undefined : fail('NOT_PERMITTED', 'reserved_name', { name });
     let nearest: string | undefined;
     for (const prefix of this.writers.keys())
       if (name.startsWith(prefix) && prefix.length >= (nearest?.length ?? 0)) nearest = prefix;
     if (nearest === undefined || this.writers.get(nearest)?.has(id) === true) return undefined;
-    return fail(
-      'NOT_PERMITTED',
-      `${name}: ${id === '' ? 'a caller without a key' : id} is no writer of the namespace '${nearest}'`,
-    );
+    return fail('NOT_PERMITTED', 'not_writer', { name, caller: id, namespace: nearest });
   }
 
   /** Sets the writers of a namespace. Null removes the namespace. */

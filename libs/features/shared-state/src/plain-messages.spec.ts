@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { failureMessage } from './failures/messages';
 import { BOUNDS } from './limits';
 import { PLAIN_MESSAGES, plainMessage } from './plain-messages';
 import type { StateRequest } from './requests';
 import { type Failure, isFailure } from './results';
-import { Bench, delegation, idOf } from './testing/bench';
+import { basisIn, Bench, delegation, idOf } from './testing/bench';
 import { TicketBench } from './testing/ticket-bench';
 
 /**
@@ -14,8 +15,8 @@ import { TicketBench } from './testing/ticket-bench';
 const AWKWARD = "$1 $& $' \\1 {0}";
 const REASON = `${AWKWARD}\nsecond line\r\n`;
 
-function ofKeysAndLocks(): (object | undefined)[] {
-  const bench = new Bench();
+function ofKeysAndLocks(protocol: number): (object | undefined)[] {
+  const bench = new Bench(basisIn(protocol));
   const [lease, other] = [bench.grant('ann'), bench.grant('bob')];
   const get = { op: 'get', key: 'large' } as const;
   const put = { op: 'put', key: 'a', value: 'one' } as const;
@@ -48,8 +49,8 @@ function ofKeysAndLocks(): (object | undefined)[] {
   ];
 }
 
-function ofPolicies(): object[] {
-  const bench = new TicketBench();
+function ofPolicies(protocol: number): object[] {
+  const bench = new TicketBench({}, basisIn(protocol));
   const approvers = [{ id: idOf('ann'), tags: { host: 'one' } }];
   return [
     bench.policy({ name: 'second' }),
@@ -76,8 +77,8 @@ function ofPolicies(): object[] {
   ];
 }
 
-function ofTickets(): object[] {
-  const bench = new TicketBench({ exclusive: true });
+function ofTickets(protocol: number): object[] {
+  const bench = new TicketBench({ exclusive: true }, basisIn(protocol));
   const asked = bench.ticketIn('asked', { key: 'first' });
   const [started, granted] = [bench.ticketIn('started'), bench.ticketIn('granted')];
   const results = [
@@ -107,10 +108,13 @@ function ofTickets(): object[] {
   return [...results, bench.vote(asked, 'bob')];
 }
 
-describe('the patterns that rewrite server error messages into plain language', () => {
-  const failures = [...ofKeysAndLocks(), ...ofPolicies(), ...ofTickets()].filter(
+const failuresIn = (protocol: number): Failure[] =>
+  [...ofKeysAndLocks(protocol), ...ofPolicies(protocol), ...ofTickets(protocol)].filter(
     (result): result is Failure => result !== undefined && isFailure(result),
   );
+
+describe('the patterns that rewrite server error messages into plain language', () => {
+  const failures = failuresIn(3).map(({ error, message = '' }) => ({ error, message }));
   const plainOf = (code: Failure['error']) => failures.filter(({ error }) => error === code).map(plainMessage);
 
   it.each(Object.entries(PLAIN_MESSAGES))(
@@ -125,8 +129,19 @@ describe('the patterns that rewrite server error messages into plain language', 
 
   it("produce the same messages as the examples in the Python client's tests", () => {
     const examples: unknown = JSON.parse(readFileSync(join(__dirname, 'testing/plain-messages.json'), 'utf8'));
-    const shown = failures.map((each) => ({ error: each.error, signed: each.message, plain: plainMessage(each) }));
+    const coded = failuresIn(4);
+    const shown = failures.map((each, index) => ({
+      error: each.error,
+      signed: each.message,
+      plain: plainMessage(each),
+      reason: coded[index]?.reason,
+      params: coded[index]?.params,
+    }));
     expect(shown).toEqual(examples);
+  });
+
+  it('produce the same messages as the catalogue does for the same requests in protocol 4', () => {
+    expect(failuresIn(4).map(failureMessage)).toEqual(failures.map(plainMessage));
   });
 
   it('preserve user-supplied text, such as a lock name, even if it contains special characters', () => {

@@ -1,16 +1,11 @@
 import type { Failure } from './results';
 
 /**
- * The rewordings of signed failure messages, by error code (Spec §14.3). Members sign `Failure.message`, so the signed
- * texts are a wire format and cannot change. Each entry is a pattern for the whole signed text, and the text to
- * display, in which `$1` to `$9` are the pattern's groups. The first matching entry applies.
+ * The rewordings of the sentences that members sign in protocols 2 and 3, by error code (Spec §14.3). The table is
+ * frozen: new failures belong in `failures/catalogue.ts`. Each entry is a pattern for the whole signed text, and the text
+ * to display, in which `$1` to `$9` are the pattern's groups. The first matching entry applies.
  *
- * `npm run generate` copies the table to the Python client, so a pattern must mean the same in both languages.
- *
- * Released programs parse some of the displayed texts:
- *
- * - The first number in a RESOURCE_BUSY message must be the id of the ticket that uses the resource.
- * - An INVALID_FIELD message must start with `field: `, and must not gain the word `certificate` or `deadline`.
+ * `npm run generate` copies the table to the Python client.
  */
 export const PLAIN_MESSAGES: Readonly<
   Partial<Record<Failure['error'], readonly (readonly [signed: string, plain: string])[]>>
@@ -202,7 +197,7 @@ export const PLAIN_MESSAGES: Readonly<
  * Returns a failure's message in the wording for people, or the signed message if the table has no entry for it. Use
  * the result only in errors: a result with a reworded message no longer matches the members' signatures.
  */
-export function plainMessage({ error, message }: Pick<Failure, 'error' | 'message'>): string {
+export function plainMessage({ error, message }: Required<Pick<Failure, 'error' | 'message'>>): string {
   for (const [signed, plain] of PLAIN_MESSAGES[error] ?? []) {
     const pattern = new RegExp(`^${signed}$`, 's');
     if (pattern.test(message)) return message.replace(pattern, plain);

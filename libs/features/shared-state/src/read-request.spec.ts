@@ -1,5 +1,6 @@
 import { utf8Bytes } from '@concordat/protocol';
 import { encodeStateRequest, validateRequest, readStateRequest } from './index';
+import { fixedSentence } from './failures/fixed-sentences';
 
 const put = { op: 'put', key: 'a', value: '' };
 
@@ -38,7 +39,8 @@ describe('a request to the store of keys, locks and tickets', () => {
     [{ op: 'set_namespace', prefix: 'a', writers: ['ann'] }, 'writers[0]: must be a client id'],
     [{ op: 'expire', leases: [[1]] }, 'leases[0]: must be a pair'],
   ])('that has an invalid field is rejected with an error that names the field (case %#)', (json, message) => {
-    expect(validateRequest(json)?.message.slice(0, message.length)).toBe(message);
+    const failure = validateRequest(json);
+    expect(failure && fixedSentence(failure).slice(0, message.length)).toBe(message);
   });
 
   it.each([

@@ -1,5 +1,5 @@
 import { canonicalJson, PROTOCOL_VERSION, utf8Text } from '@concordat/protocol';
-import type { Check } from './checks';
+import { invalidField, type Check } from './checks';
 import { createRequestCheck } from './operations/request-check';
 import type { StateRequest } from './requests';
 import { fail, type Failure } from './results';
@@ -16,9 +16,7 @@ const checkOf = (protocol: number): Check =>
  * request is valid in the given protocol.
  */
 export function validateRequest(json: unknown, protocol = PROTOCOL_VERSION): Failure | undefined {
-  const wrong = checkOf(protocol)(json);
-  if (wrong === undefined) return undefined;
-  return fail('INVALID_FIELD', wrong.startsWith('.') ? wrong.slice(1) : `request${wrong}`);
+  return invalidField(checkOf(protocol)(json));
 }
 
 /**
@@ -35,5 +33,5 @@ export function readStateRequest(bytes: Uint8Array, protocol = PROTOCOL_VERSION)
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
   }
-  return fail('INVALID_FIELD', 'request: must be canonical JSON (RFC 8785) in UTF-8');
+  return fail('INVALID_FIELD', 'request_not_canonical', { field: 'request' });
 }

@@ -1,6 +1,8 @@
+import type { Params, ParamsArgument } from '@concordat/protocol';
 import type { ChangeOutcomes } from './changes/types';
 import type { ClientOutcomes } from './clients/types';
-import type { Limits } from './limits';
+import type { ParamNames, ReasonOf } from './failures/catalogue';
+import { LIMIT_NAMES, type Limits } from './limits';
 import type { OperationName } from './requests';
 import type { TicketOutcomes } from './tickets/requests';
 import type { Ticket } from './tickets/types';
@@ -135,10 +137,15 @@ export const FAILURES = {
   STATE_FULL: 507,
 } as const;
 
-/** The result of a rejected request. Members sign it, so all members must produce exactly the same `message`. */
+/** The result of a rejected request. `failureMessage` returns its text. */
 export interface Failure {
   readonly error: keyof typeof FAILURES;
-  readonly message: string;
+  /** From protocol 4 on: the code of the exact cause, such as `not_writer`. */
+  readonly reason?: string;
+  /** From protocol 4 on: the values that the reason's message names. */
+  readonly params?: Params;
+  /** In protocols 2 and 3: the sentence that members sign in place of `reason` and `params`. */
+  readonly message?: string;
   /** For a CONFLICT on a key: the key's current entry. */
   readonly entry?: Entry | null;
   /** For a request about an existing ticket: the current ticket. */
@@ -162,16 +169,19 @@ export type Result<Op extends OperationName = OperationName> = AtRevision & (Out
 
 export const isFailure = (outcome: object): outcome is Failure => 'error' in outcome;
 
-/**
- * Builds a failure. Members sign the message as part of the result, so changing its text breaks compatibility with
- * older members.
- */
-export const fail = (error: Failure['error'], message: string): Failure => ({ error, message });
+/** Builds a failure with a reason from the catalogue. */
+export const fail = <Code extends Failure['error'], R extends ReasonOf<Code>>(
+  error: Code,
+  reason: R,
+  ...[params]: ParamsArgument<ParamNames<Code, R>>
+): Failure => ({ error, reason, params: params ?? {} });
 
 /** Builds a STATE_FULL failure. A full state rejects the request and never evicts data to make room. */
 export const full = (limit: string, max: number): Failure => ({
-  error: 'STATE_FULL',
-  message: `the limit ${limit} is ${max}`,
+  ...fail('STATE_FULL', LIMIT_NAMES.some((name) => name === limit) ? 'limit_reached' : 'fixed_limit_reached', {
+    limit,
+    max,
+  }),
   limit,
   max,
 });

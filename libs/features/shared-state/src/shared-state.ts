@@ -1,6 +1,7 @@
 import type { Version } from '@concordat/page-tree';
 import {
   hasAdmittedClients,
+  hasFailureReasons,
   protocolOf,
   utf8Text,
   type Envelope,
@@ -18,6 +19,8 @@ import type { OperatorRequest } from './changes/subject';
 import { ClientHandler } from './clients/client-handler';
 import type { HoldingParts } from './clients/free-client';
 import type { ClientsView } from './clients/types';
+import { withSentence } from './failures/fixed-sentences';
+import { mapFailure } from './failures/messages';
 import { History, type Changes, type Scan, type WatchQuestion } from './history';
 import { VoteGenerations, type VoteGeneration } from './keep-alive/vote-generations';
 import { Keys } from './keys';
@@ -220,7 +223,7 @@ export class SharedState implements StateView {
       const workLimits = [new WorkLimit('envelope'), roundLimit];
       let since = 0;
       const results = reads.map((read) => {
-        const result = this.readWithin(workLimits, read);
+        const result = this.signedForm(this.readWithin(workLimits, read));
         since = Math.max(since, unchangedSince(read, result, last));
         return result;
       });
@@ -234,10 +237,10 @@ export class SharedState implements StateView {
     const protocol = protocolOf(this.basis.committee.table);
     return (value) => {
       const request = readStateRequest(value, protocol);
-      if (isFailure(request)) return { revision: this.revision, ...request };
+      if (isFailure(request)) return { revision: this.revision, ...this.signedForm(request) };
       const outcome = this.within([workLimit, this.batchLimit], request, () => this.execute(envelope, request, time));
       if (!writesOnlyKeys(request) && !isUnorderedRead(request)) this.lastOtherChange = this.revision;
-      return { revision: this.revision, ...outcome };
+      return { revision: this.revision, ...this.signedForm(outcome) };
     };
   }
 
@@ -286,11 +289,18 @@ export class SharedState implements StateView {
     this.history.write(writer);
   }
 
+  /** Returns an outcome as members sign it. The epoch of the execution decides, even if they sign in a later one. */
+  private signedForm(outcome: object): object {
+    return mapFailure(outcome, (failure) =>
+      hasFailureReasons(this.basis.committee.table) ? failure : withSentence(failure),
+    );
+  }
+
   private readWithin(workLimits: readonly WorkLimit[], read: UnorderedRead): object {
     const failure = validateRequest(read, protocolOf(this.basis.committee.table));
     if (failure !== undefined) return failure;
     // The read comes from the network. Executing a write here would change only this member's state.
-    if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'op: must be a read that needs no ordering');
+    if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'not_unordered_read', { field: 'op' });
     return this.within(workLimits, read, () => this.run(WITHOUT_KEY, read, 0));
   }
 
@@ -301,7 +311,7 @@ export class SharedState implements StateView {
     }
     const before = this.store.steps;
     const outcome = execute();
-    const cost = { bytes: answerBytes(outcome), steps: this.store.steps - before };
+    const cost = { bytes: answerBytes(this.signedForm(outcome)), steps: this.store.steps - before };
     for (const workLimit of workLimits) workLimit.spend(request, cost);
     return outcome;
   }
@@ -314,7 +324,7 @@ export class SharedState implements StateView {
         ? this.loneOperators.execute(caller, request, time, (limited) => this.run(limited, request, time))
         : this.run(caller, request, time);
     const { signer } = envelope;
-    if (signer.kind !== 'gateway') return fail('NOT_PERMITTED', 'only members call leases expired');
+    if (signer.kind !== 'gateway') return fail('NOT_PERMITTED', 'not_gateway');
     if (request.op === 'expire_tickets') return this.tickets.expire(signer.nodeId, request.tickets, time);
     if (request.op === 'expire') this.expire(signer.nodeId, request);
     else this.generations.begin(signer.nodeId, request.run_id);

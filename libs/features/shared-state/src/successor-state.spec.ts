@@ -48,9 +48,9 @@ describe("a new cluster restored from an old cluster's snapshot", () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'halt', scope: 'kind', name: 'pay', reason: 'audit' });
     bench.succeed();
-    expect(bench.ask().message).toContain('first requested after the snapshot can repeat');
+    expect(bench.ask().params?.['note']).toContain('first requested after the snapshot can repeat');
     bench.run('operator', { op: 'resume', scope: 'all' });
-    expect(bench.ask().message).toContain('audit');
+    expect(bench.ask().params?.['note']).toContain('audit');
   });
 
   it('keeps the reason that an operator gave for suspending tickets, even after several restores', () => {

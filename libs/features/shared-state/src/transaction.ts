@@ -55,7 +55,7 @@ export function transact(parts: TxnParts, caller: Caller, txn: Txn): Outcomes['t
     if (op === 'get') read += Math.max(plan.stored === undefined ? 0 : entryLength(plan.stored), written?.length ?? 0);
   }
   if (read > BOUNDS.txnAnswerBytes)
-    return fail('ANSWER_TOO_LARGE', `a transaction reads ${BOUNDS.txnAnswerBytes} bytes at most`);
+    return fail('ANSWER_TOO_LARGE', 'transaction_reads_too_much', { max: BOUNDS.txnAnswerBytes });
   const refusal = keys.refusal(caller, writes);
   if (refusal !== undefined) return refusal;
   if (writes.some(changes)) store.revision++;

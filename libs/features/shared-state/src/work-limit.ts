@@ -54,7 +54,7 @@ export class WorkLimit {
   refusal(request: StateOperation): Failure | undefined {
     const [spent, max] = [this.spentOn(request), COST_MAX[this.of]];
     if (spent === undefined || (spent.bytes <= max.bytes && spent.steps <= max.steps)) return undefined;
-    return fail('ENVELOPE_FULL', `the requests before it fill the ${this.of}`);
+    return fail('ENVELOPE_FULL', 'work_limit_reached', { scope: this.of });
   }
 
   spend(request: StateOperation, { bytes, steps }: Cost): void {

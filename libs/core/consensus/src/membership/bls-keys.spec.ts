@@ -74,7 +74,7 @@ describe('BLS keys in membership changes', () => {
   it('rejects a BLS key without a proof of possession', () => {
     const { bls_possession, ...half } = joinOf(1, 'n4', withBls('n4'));
     expect(bls_possession).toBe(toBase64Url(blsOf('n4').possession));
-    expect(parseOperation(half)).toEqual({
+    expect(parseOperation(half)).toMatchObject({
       refused: 'operation.bls_key: must be given together with bls_possession, or both must be omitted',
     });
   });

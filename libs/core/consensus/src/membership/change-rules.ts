@@ -5,7 +5,7 @@ import {
   fromBase64Url,
   isRefusal,
   joinProofBytes,
-  refuse,
+  violation,
   type BlsKey,
   type Digest,
   type Epoch,
@@ -13,7 +13,7 @@ import {
   type Hash,
   type NodeId,
   type OperatorsChange,
-  type Refusal,
+  type Violation,
   type Sequence,
   type TableChange,
   type TableStep,
@@ -57,7 +57,7 @@ export class ChangeRules {
     private readonly knownKeys: KnownKeys,
   ) {}
 
-  validate(sequence: Sequence, pending: EpochTable, change: TableChange): Changed | Refusal {
+  validate(sequence: Sequence, pending: EpochTable, change: TableChange): Changed | Violation {
     let table = pending;
     for (const step of change.kind === 'together' ? change.changes : [change]) {
       const changed = this.validateStep(sequence, table, step);
@@ -69,14 +69,14 @@ export class ChangeRules {
     return { table, keys: this.keys };
   }
 
-  private validateStep(sequence: Sequence, table: EpochTable, operation: TableStep): EpochTable | Refusal {
+  private validateStep(sequence: Sequence, table: EpochTable, operation: TableStep): EpochTable | Violation {
     const { proves } = this.options;
     const changed = changedTable(table, operation);
     if (isRefusal(changed)) return changed;
     if (operation.kind === 'operators') return this.operatorKeysRefusal(operation) ?? changed;
     const accused = changed.members.find(({ nodeId }) => nodeId === operation.node_id);
     if (operation.kind === 'isolate' && !(accused && proves(fromBase64Url(operation.proof), accused)))
-      return refuse(`the proof is not valid evidence against ${operation.node_id}`);
+      return violation('invalid_evidence', { node_id: operation.node_id });
     if (operation.kind === 'join' || operation.kind === 'rotate')
       return this.staleProofRefusal(sequence, operation) ?? this.newKeyRefusal(operation) ?? changed;
     return changed;
@@ -87,40 +87,34 @@ export class ChangeRules {
   }
 
   /** A removed operator key never returns, because its old approvals and nonces would be valid again. */
-  private operatorKeysRefusal({ add = [], remove = [] }: OperatorsChange): Refusal | undefined {
+  private operatorKeysRefusal({ add = [], remove = [] }: OperatorsChange): Violation | undefined {
     const used = add.find(({ key }) => this.isKnown(fromBase64Url(key)));
-    if (used !== undefined)
-      return refuse(`the key for ${used.name} has been used by a member or an operator before: generate a new key`);
+    if (used !== undefined) return violation('operator_key_used', { name: used.name });
     if (this.knownKeys.hasRoomFor(this.keys.length + remove.length)) return undefined;
-    return refuse(`this swarm has reached its lifetime limit of ${String(KNOWN_KEYS_MAX)} keys`);
+    return violation('too_many_keys', { max: KNOWN_KEYS_MAX });
   }
 
-  private staleProofRefusal(sequence: Sequence, operation: NewKeyChange): Refusal | undefined {
+  private staleProofRefusal(sequence: Sequence, operation: NewKeyChange): Violation | undefined {
     const { table } = this.options;
     // Only a system request, which has a nonce, needs a recent proof. The approvals of a pending change take days to
     // collect, and expire by themselves.
     if (!('nonce' in operation)) return undefined;
     if (operation.epoch !== table.epoch)
-      return refuse(
-        `the key's proof is for epoch ${String(operation.epoch)}, but the current epoch is ${String(table.epoch)}`,
-      );
+      return violation('proof_of_other_epoch', { epoch: operation.epoch, current: table.epoch });
     if (operation.stable_sequence > sequence)
-      return refuse(
-        `the key's proof refers to sequence ${String(operation.stable_sequence)}, which the swarm has not reached`,
-      );
+      return violation('proof_of_future_sequence', { sequence: operation.stable_sequence });
     if (operation.stable_sequence < sequence - JOIN_PROOF_AGE_MAX)
-      return refuse(`the key's proof is more than ${String(JOIN_PROOF_AGE_MAX)} sequences old`);
+      return violation('proof_too_old', { max: JOIN_PROOF_AGE_MAX });
     return undefined;
   }
 
-  private newKeyRefusal(operation: NewKeyChange): Refusal | undefined {
+  private newKeyRefusal(operation: NewKeyChange): Violation | undefined {
     const { swarmId, verify, possesses } = this.options;
     const publicKey = fromBase64Url(operation.public_key);
     const bls = blsKeyOf(operation);
-    if (this.isKnown(publicKey))
-      return refuse('the key has been used by a member of this swarm before: generate a new key');
+    if (this.isKnown(publicKey)) return violation('member_key_used');
     if (!this.knownKeys.hasRoomFor(this.keys.length + 1))
-      return refuse(`this swarm has reached its lifetime limit of ${String(KNOWN_KEYS_MAX)} member keys`);
+      return violation('too_many_member_keys', { max: KNOWN_KEYS_MAX });
     const proofBytes = joinProofBytes(swarmId, {
       epoch: operation.epoch as Epoch,
       stableSequence: operation.stable_sequence as Sequence,
@@ -129,9 +123,8 @@ export class ChangeRules {
       ...bls,
     });
     if (!verify(publicKey, proofBytes, fromBase64Url(operation.proof_of_possession)))
-      return refuse('the proof of possession is invalid');
-    if (bls.bls !== undefined && !possesses(bls.bls))
-      return refuse('the BLS key or its proof of possession is invalid');
+      return violation('invalid_possession');
+    if (bls.bls !== undefined && !possesses(bls.bls)) return violation('invalid_bls_possession');
     return undefined;
   }
 }

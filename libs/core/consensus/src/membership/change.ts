@@ -8,14 +8,14 @@ import {
   fromBase64Url,
   isRefusal,
   protocolOf,
-  refuse,
+  violation,
   REPUTATION_ONE,
   wireLimits,
   type EpochTable,
   type Member,
   type NodeId,
   type Operation,
-  type Refusal,
+  type Violation,
   type TableStep,
 } from '@concordat/protocol';
 import { withGuard, withOperators } from './operator-changes';
@@ -30,35 +30,33 @@ export type NewKeyChange = Join | Rotate;
  * Applies an operation to a member table. Returns the new table, or the reason why the rules forbid the change (Spec
  * §7.4). The caller verifies the approvals, new keys and evidence.
  */
-export function changedTable(table: EpochTable, operation: TableStep | Operation): EpochTable | Refusal {
+export function changedTable(table: EpochTable, operation: TableStep | Operation): EpochTable | Violation {
   const changed = applied(table, operation);
   if (isRefusal(changed)) return changed;
   try {
     checkEpochTable(changed);
   } catch (error) {
-    if (error instanceof EpochTableError) return refuse(error.message);
+    if (error instanceof EpochTableError) return error.violation;
     throw error;
   }
   if (operation.kind === 'join') {
     const { messageBytesMax } = wireLimits(changed);
     if (messageBytesMax > BROKER_PAYLOAD_BYTES)
-      return refuse(
-        `the largest message would have ${String(messageBytesMax)} bytes, but the broker's limit is ${String(BROKER_PAYLOAD_BYTES)}`,
-      );
+      return violation('messages_too_large', { bytes: messageBytesMax, max: BROKER_PAYLOAD_BYTES });
   }
   return changed;
 }
 
-function applied(table: EpochTable, operation: TableStep): EpochTable | Refusal {
+function applied(table: EpochTable, operation: TableStep): EpochTable | Violation {
   if (operation.kind === 'operators') return withOperators(table, operation);
   if (operation.kind === 'appoint' || operation.kind === 'dismiss') return withGuard(table, operation);
   const member = table.members.find(({ nodeId }) => nodeId === operation.node_id);
   if (operation.kind === 'join') {
-    if (member !== undefined) return refuse(`${operation.node_id} is already a member`);
+    if (member !== undefined) return violation('already_member', { node_id: operation.node_id });
     const taken = keyRefusal(table, operation);
     return taken ?? withMembers(table, [...table.members, joined(table, operation)], operation.f);
   }
-  if (member === undefined) return refuse(`${operation.node_id} is not a member`);
+  if (member === undefined) return violation('not_member', { node_id: operation.node_id });
   const replaced = (change: Partial<Member>): EpochTable => ({
     ...table,
     members: table.members.map((other) => (other === member ? { ...member, ...change } : other)),
@@ -74,7 +72,7 @@ function applied(table: EpochTable, operation: TableStep): EpochTable | Refusal 
       return (
         keyRefusal(table, operation) ??
         (keepsBlsKey(member, operation)
-          ? refuse('the BLS key has to change too')
+          ? violation('bls_key_unchanged')
           : replaced({ publicKey: fromBase64Url(operation.public_key), ...blsKeyOf(operation) }))
       );
     case 'reputation': {
@@ -82,13 +80,13 @@ function applied(table: EpochTable, operation: TableStep): EpochTable | Refusal 
       return weighted(replaced({ reputation: reputationAfter(member.reputation, score) }));
     }
     case 'isolate':
-      return member.isolated ? refuse(`${member.nodeId} is already isolated`) : replaced({ isolated: true });
+      return member.isolated ? violation('already_isolated', { node_id: member.nodeId }) : replaced({ isolated: true });
     case 'release':
-      return member.isolated ? replaced({ isolated: false }) : refuse(`${member.nodeId} is not isolated`);
+      return member.isolated ? replaced({ isolated: false }) : violation('not_isolated', { node_id: member.nodeId });
     case 'upgrade':
       return operation.protocol > member.protocol
         ? replaced({ protocol: operation.protocol })
-        : refuse(`${member.nodeId} is already recorded as supporting protocol ${String(member.protocol)}`);
+        : violation('already_upgraded', { node_id: member.nodeId, protocol: member.protocol });
   }
 }
 
@@ -105,11 +103,11 @@ const joined = (table: EpochTable, operation: Join): Member => ({
 });
 
 /** Returns a refusal if the new key already belongs to an operator or a member. */
-function keyRefusal(table: EpochTable, operation: NewKeyChange): Refusal | undefined {
+function keyRefusal(table: EpochTable, operation: NewKeyChange): Violation | undefined {
   const key = fromBase64Url(operation.public_key);
-  if (table.operators.some((operator) => equalBytes(operator, key))) return refuse('the key belongs to an operator');
+  if (table.operators.some((operator) => equalBytes(operator, key))) return violation('key_of_operator');
   const owner = table.members.find(({ publicKey }) => equalBytes(publicKey, key));
-  return owner === undefined ? undefined : refuse(`the key already belongs to ${owner.nodeId}`);
+  return owner === undefined ? undefined : violation('key_of_member', { node_id: owner.nodeId });
 }
 
 /**
@@ -122,8 +120,12 @@ function keepsBlsKey({ bls }: Member, operation: Rotate): boolean {
   return bls !== undefined && (next === undefined || equalBytes(next.publicKey, bls.publicKey));
 }
 
-function withMembers(table: EpochTable, members: readonly Member[], wanted: number | undefined): EpochTable | Refusal {
-  if (members.length === 0) return refuse('the last member cannot leave');
+function withMembers(
+  table: EpochTable,
+  members: readonly Member[],
+  wanted: number | undefined,
+): EpochTable | Violation {
+  if (members.length === 0) return violation('last_member');
   const f = faultsAfter(table, members.length, wanted);
   return isRefusal(f) ? f : weighted({ ...table, members, f: f.f });
 }
@@ -141,15 +143,12 @@ export function faultsAfter(
   table: EpochTable,
   n: number,
   wanted: number | undefined,
-): { readonly f: number } | Refusal {
+): { readonly f: number } | Violation {
   const most = faultsTolerated(n);
   const follows = table.f === faultsTolerated(table.members.length);
   const f = wanted ?? (follows ? most : table.f);
-  if (f > most) return refuse(`${String(n)} members cannot tolerate f = ${String(f)}: n >= 3f + 1`);
-  if (wanted === undefined && f < table.f)
-    return refuse(
-      `${String(n)} members cannot tolerate f = ${String(table.f)}: the operation must specify f, at most ${String(most)}`,
-    );
+  if (f > most) return violation('too_few_members', { n, f });
+  if (wanted === undefined && f < table.f) return violation('f_required', { n, f: table.f, max: most });
   return { f };
 }
 

@@ -70,5 +70,5 @@ it.each([
   [isolateOf(1, 'x'), 'x is not a member'],
   [scoreOf(1, 'x', 1), 'x is not a member'],
 ])('a dry run of an invalid membership change returns the reason for the rejection', (operation, reason) =>
-  expect(whatIf(tableOf(4), operation)).toEqual({ refused: reason }),
+  expect(whatIf(tableOf(4), operation)).toMatchObject({ refused: reason }),
 );

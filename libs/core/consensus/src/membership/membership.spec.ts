@@ -331,7 +331,7 @@ describe('the end of an epoch, where membership changes take effect', () => {
   it('is not scheduled when a membership request is rejected', () => {
     const membership = membershipOf(tableOf(4));
     const about = { accepted: false, boundary: 0, epoch: 0 };
-    expect(run(membership, 1, leaveOf(1, 'x'))).toEqual({
+    expect(run(membership, 1, leaveOf(1, 'x'))).toMatchObject({
       ...about,
       kind: 'leave',
       nodeId: 'x',

@@ -13,6 +13,7 @@ import {
   type Operation,
   type Refusal,
   type TableChange,
+  type Violation,
   type Writer,
   type Epoch,
   type EpochTable,
@@ -40,6 +41,8 @@ export interface ChangeResult {
   readonly reason: string;
   /** The category of the rejection; undefined if the change is accepted. */
   readonly refusal: RefusalKind | undefined;
+  /** The rule that the change breaks, if the category is `forbidden`. */
+  readonly violation?: Violation;
   /** The last sequence before the change takes effect; 0 if the change is rejected. */
   readonly boundary: Sequence;
   /** The epoch in which the change takes effect; the current epoch if the change is rejected. */
@@ -118,7 +121,7 @@ export class Membership {
   }
 
   /** Returns the reason why `apply` would reject a change now, without the slow checks. */
-  check(sequence: Sequence, change: TableChange): Refusal | undefined {
+  check(sequence: Sequence, change: TableChange): Violation | undefined {
     const changed = this.validate(sequence, change, SKIP_SLOW_CHECKS);
     return isRefusal(changed) ? changed : undefined;
   }
@@ -126,7 +129,7 @@ export class Membership {
   /** Applies an authorized change at `sequence`. */
   apply(sequence: Sequence, operation: TableChange | Operation): ChangeResult {
     const changed = this.validate(sequence, operation, this.options);
-    if (isRefusal(changed)) return this.refused(operation, 'forbidden', changed);
+    if (isRefusal(changed)) return { ...this.refused(operation, 'forbidden', changed), violation: changed };
     this.pending = changed.table;
     for (const key of changed.keys) this.knownKeys.add(key);
     return {
@@ -173,7 +176,7 @@ export class Membership {
     return next;
   }
 
-  private validate(sequence: Sequence, change: TableChange, checks: SlowChecks): Changed | Refusal {
+  private validate(sequence: Sequence, change: TableChange, checks: SlowChecks): Changed | Violation {
     const rules = new ChangeRules({ ...this.options, ...checks }, this.knownKeys);
     return rules.validate(sequence, this.pending ?? this.firstPending(sequence), change);
   }

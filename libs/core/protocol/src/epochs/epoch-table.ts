@@ -1,4 +1,5 @@
 import { isId, type Epoch, type NodeId, type Sequence } from '../ids';
+import { violation, violationAt, type Violation } from '../system/violation';
 import { faultsTolerated, quorumByWeight } from './quorum';
 
 /** The signature schemes that a swarm can use for members and clients, with their wire codes. */
@@ -138,17 +139,26 @@ export interface EpochTable {
 /** The error for an invalid member table. `field` is the path of the invalid field. */
 export class EpochTableError extends Error {
   override readonly name = 'EpochTableError';
+  /** The refusal of a change that would lead to this table. */
+  readonly violation: Violation;
+
+  /** `problem` must be a Violation for each rule that a well-formed change of a valid table can break. */
   constructor(
     readonly field: string,
-    message: string,
+    problem: string | Violation,
   ) {
-    super(`${field}: ${message}`);
+    const located =
+      typeof problem === 'string'
+        ? { ...violationAt(field, violation('table_invalid')), refused: `${field}: ${problem}` }
+        : violationAt(field, problem);
+    super(located.refused);
+    this.violation = located;
   }
 }
 
 const within = (field: string, value: number, min: number, max: number): void => {
   if (!Number.isSafeInteger(value) || value < min || value > max) {
-    throw new EpochTableError(field, `must be an integer from ${String(min)} to ${String(max)}, not ${String(value)}`);
+    throw new EpochTableError(field, violation('table_out_of_range', { min, max, value }));
   }
 };
 
@@ -192,17 +202,14 @@ function checkBlsKeys(table: EpochTable): void {
   for (const [index, { bls }] of table.members.entries()) {
     const field = `members[${String(index)}].bls_key`;
     if ((bls !== undefined) !== needsBlsKeys(table))
-      throw new EpochTableError(
-        field,
-        bls === undefined ? 'is missing' : 'must be absent, because this member table does not use BLS keys',
-      );
+      throw new EpochTableError(field, violation(bls === undefined ? 'table_lacks_bls_key' : 'table_forbids_bls_key'));
     if (bls === undefined) continue;
     within(`${field} length`, bls.publicKey.length, BLS_PUBLIC_KEY_BYTES, BLS_PUBLIC_KEY_BYTES);
     within(`${field} proof length`, bls.possession.length, BLS_SIGNATURE_BYTES, BLS_SIGNATURE_BYTES);
     // Reject duplicate BLS keys. Otherwise a member could copy another member's key and proof of possession, and then
     // present that member's signatures as its own.
     const key = bls.publicKey.join();
-    if (owners.has(key)) throw new EpochTableError(field, 'appears twice');
+    if (owners.has(key)) throw new EpochTableError(field, violation('table_repeats_value'));
     owners.add(key);
   }
 }
@@ -210,7 +217,7 @@ function checkBlsKeys(table: EpochTable): void {
 function checkDistinctIds(field: string, ids: readonly string[]): void {
   if (!ids.every(isId)) throw new EpochTableError(field, 'each name must be [A-Za-z0-9_-]{1,63}');
   const repeated = ids.find((id, index) => ids.indexOf(id) !== index);
-  if (repeated !== undefined) throw new EpochTableError(field, `${repeated} appears twice`);
+  if (repeated !== undefined) throw new EpochTableError(field, violation('table_repeats_name', { name: repeated }));
 }
 
 /** Validates the fields that protocol 3 adds: the operator threshold, the operators' names and the guards. */
@@ -230,7 +237,7 @@ function checkOperatorFields(table: EpochTable): void {
     within(`guards[${String(index)}].until`, until, 0, Number.MAX_SAFE_INTEGER);
   }
   if (new Set(guards.map(({ publicKey }) => publicKey.join())).size < guards.length)
-    throw new EpochTableError('guards', 'a key appears twice');
+    throw new EpochTableError('guards', violation('table_repeats_key'));
   const used = {
     operator_threshold: operatorThreshold > 1,
     operator_names: operatorNames.length > 0,
@@ -254,7 +261,7 @@ export function checkEpochTable(table: EpochTable): void {
     if (ids.has(member.nodeId)) throw new EpochTableError(`${field}.node_id`, `${member.nodeId} appears twice`);
     const key = member.publicKey.join();
     // If two members had the same key, one signer would count twice.
-    if (keys.has(key)) throw new EpochTableError(`${field}.public_key`, 'appears twice');
+    if (keys.has(key)) throw new EpochTableError(`${field}.public_key`, violation('table_repeats_value'));
     ids.add(member.nodeId);
     keys.add(key);
     checkKey(table.signatureScheme, `${field}.public_key`, member.publicKey);
@@ -268,12 +275,12 @@ export function checkEpochTable(table: EpochTable): void {
   checkBlsKeys(table);
   const isolated = table.members.filter((member) => member.isolated).length;
   if (isolated > table.f)
-    throw new EpochTableError('members', `${String(isolated)} are isolated, at most f = ${String(table.f)} may be`);
+    throw new EpochTableError('members', violation('too_many_isolated', { isolated, f: table.f }));
   within('operators length', table.operators.length, 0, OPERATORS_MAX);
   for (const [index, key] of table.operators.entries())
     checkKey(table.signatureScheme, `operators[${String(index)}]`, key);
   if (new Set(table.operators.map((key) => key.join())).size < table.operators.length)
-    throw new EpochTableError('operators', 'a key appears twice');
+    throw new EpochTableError('operators', violation('table_repeats_key'));
   checkOperatorFields(table);
   try {
     quorumByWeight(

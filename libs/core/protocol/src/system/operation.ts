@@ -2,7 +2,8 @@ import { CAPABILITIES_MAX, type Member, MEMBERS_MAX, PROTOCOL_MAX, REASON_LENGTH
 import { fromBase64Url } from '../bytes';
 import { utf8Bytes } from '../utf8';
 import { isId } from '../ids';
-import { isRefusal, refuse, type Refusal } from './refusal';
+import { isRefusal } from './refusal';
+import { violation, violationAt, type Violation } from './violation';
 
 /**
  * The BLS12-381 key that accompanies a new signing key, if the member table requires one. Both fields must be present,
@@ -99,21 +100,21 @@ export type Operation =
   | UpgradeOperation;
 export type OperationKind = Operation['kind'];
 
-/** Validates one field. Returns the error text, or undefined if the value is valid. */
-export type Check = (value: unknown) => string | undefined;
+/** Validates one field. Returns undefined if the value is valid. */
+export type Check = (value: unknown) => Violation | undefined;
 
 export const integer =
   (min: number, max = Number.MAX_SAFE_INTEGER): Check =>
   (value) =>
     Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max
       ? undefined
-      : `must be an integer from ${String(min)} to ${String(max)}`;
+      : violation('not_integer', { min, max });
 const text =
-  (must: string, fits: (text: string) => boolean): Check =>
+  (wrong: Violation, fits: (text: string) => boolean): Check =>
   (value) =>
-    typeof value === 'string' && fits(value) ? undefined : must;
-export const bytes = text('must be base64url text of at least one byte', (value) => value !== '' && isBase64Url(value));
-export const id = text('must be [A-Za-z0-9_-]{1,63}', isId);
+    typeof value === 'string' && fits(value) ? undefined : wrong;
+export const bytes = text(violation('not_bytes'), (value) => value !== '' && isBase64Url(value));
+export const id = text(violation('not_id'), isId);
 const isTextList = (value: unknown): value is string[] =>
   Array.isArray(value) && value.length <= CAPABILITIES_MAX && value.every((item) => typeof item === 'string');
 
@@ -131,14 +132,12 @@ const FIELDS: Readonly<Record<string, Check>> = {
   bls_possession: bytes,
   proof: bytes,
   capabilities: (value) =>
-    isTextList(value) && value.every(isId)
-      ? undefined
-      : `must be a list of at most ${String(CAPABILITIES_MAX)} texts, each [A-Za-z0-9_-]{1,63}`,
-  initial_reputation: (value) => (Number.isFinite(value) ? undefined : 'must be a number'),
+    isTextList(value) && value.every(isId) ? undefined : violation('not_id_list', { max: CAPABILITIES_MAX }),
+  initial_reputation: (value) => (Number.isFinite(value) ? undefined : violation('not_number')),
   behavior_score: (value) =>
-    typeof value === 'number' && value >= 0 && value <= 1 ? undefined : 'must be a number from 0 to 1',
+    typeof value === 'number' && value >= 0 && value <= 1 ? undefined : violation('not_fraction'),
   reason: text(
-    `must be Unicode text of at most ${String(REASON_LENGTH_MAX)} characters`,
+    violation('not_unicode', { max: REASON_LENGTH_MAX }),
     (value) => value.length <= REASON_LENGTH_MAX && succeeds(() => utf8Bytes(value)),
   ),
 };
@@ -179,12 +178,17 @@ export function fieldsOf(
   value: unknown,
   required: readonly string[],
   optional: readonly string[] = [],
-): { readonly fields: Readonly<Record<string, unknown>> } | Refusal {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return refuse(`${path}: must be an object`);
+): { readonly fields: Readonly<Record<string, unknown>> } | Violation {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return violationAt(path, violation('not_object'));
   for (const key of Object.keys(value))
     if (!required.includes(key) && !optional.includes(key))
-      return refuse(`${path}: ${isId(key) ? key : 'a field'} is not known`);
-  for (const key of required) if (!Object.hasOwn(value, key)) return refuse(`${path}.${key}: is missing`);
+      return violationAt(
+        path,
+        isId(key) ? violation('unknown_property', { name: key }) : violation('malformed_property'),
+      );
+  for (const key of required)
+    if (!Object.hasOwn(value, key)) return violationAt(`${path}.${key}`, violation('missing_property'));
   return { fields: value as Readonly<Record<string, unknown>> };
 }
 
@@ -192,19 +196,19 @@ export function fieldsOf(
  * Parses an operation from a JSON value, or returns a refusal that names the first invalid field. Does not check the
  * operation against a member table.
  */
-export function parseOperation(value: unknown): Operation | Refusal {
+export function parseOperation(value: unknown, path = 'operation'): Operation | Violation {
   const kind: unknown = typeof value === 'object' && value !== null && 'kind' in value ? value.kind : undefined;
-  if (!isKind(kind)) return refuse(`operation.kind: must be one of ${OPERATION_KINDS.join(', ')}`);
+  if (!isKind(kind)) return violationAt(`${path}.kind`, violation('not_choice', { choices: OPERATION_KINDS }));
   const { required, optional } = SHAPES[kind];
-  const read = fieldsOf('operation', value, ['kind', 'nonce', 'node_id', ...required], optional);
+  const read = fieldsOf(path, value, ['kind', 'nonce', 'node_id', ...required], optional);
   if (isRefusal(read)) return read;
   for (const [field, check] of Object.entries(FIELDS)) {
     if (!Object.hasOwn(read.fields, field)) continue;
     const wrong = check(read.fields[field]);
-    if (wrong !== undefined) return refuse(`operation.${field}: ${wrong}`);
+    if (wrong !== undefined) return violationAt(`${path}.${field}`, wrong);
   }
   if (BLS_KEY.filter((field) => Object.hasOwn(read.fields, field)).length === 1)
-    return refuse('operation.bls_key: must be given together with bls_possession, or both must be omitted');
+    return violationAt(`${path}.bls_key`, violation('incomplete_bls_key'));
   return value as Operation;
 }
 

@@ -1,7 +1,8 @@
 import { GUARD_ROLE_CODES, OPERATORS_MAX, type EpochTable, type TableGuard } from '../epochs/epoch-table';
 import type { NamedKey } from '../epochs/operators';
 import { bytes, fieldsOf, id, integer, OPERATION_KINDS, parseOperation, type Check, type Operation } from './operation';
-import { isRefusal, refuse, type Refusal } from './refusal';
+import { isRefusal } from './refusal';
+import { violation, violationAt, type Violation } from './violation';
 
 /** A membership operation without its nonce. */
 export type MemberChange = Operation extends infer Each
@@ -60,9 +61,9 @@ export interface TableAccess {
   /** Returns the member table with all changes that are decided so far, even if their epoch has not started. */
   newest(): EpochTable;
   /** Returns the reason why the change would fail now. Skips the expensive checks of evidence and of BLS keys. */
-  check(change: TableChange): Refusal | undefined;
+  check(change: TableChange): Violation | undefined;
   /** Applies the change to the table of the next epoch, and returns that table. Call it only while executing a request. */
-  apply(change: TableChange): EpochTable | Refusal;
+  apply(change: TableChange): EpochTable | Violation;
 }
 
 /** Returns true for the changes that a quorum of members may make as well as the operators. */
@@ -71,26 +72,26 @@ export const isMemberChange = (change: { readonly kind: unknown }): change is Me
 
 type Checks = Readonly<Record<string, Check>>;
 
-function shapeRefusal(path: string, value: unknown, required: Checks, optional: Checks = {}): Refusal | undefined {
+function shapeRefusal(path: string, value: unknown, required: Checks, optional: Checks = {}): Violation | undefined {
   const read = fieldsOf(path, value, Object.keys(required), Object.keys(optional));
   if (isRefusal(read)) return read;
   for (const [field, check] of Object.entries({ ...required, ...optional })) {
     const wrong = Object.hasOwn(read.fields, field) ? check(read.fields[field]) : undefined;
-    if (wrong !== undefined) return refuse(`${path}.${field}: ${wrong}`);
+    if (wrong !== undefined) return violationAt(`${path}.${field}`, wrong);
   }
   return undefined;
 }
 
 const listOf =
-  (items: string, isValid: (item: unknown) => boolean): Check =>
+  (reason: 'not_key_list' | 'not_named_key_list', isValid: (item: unknown) => boolean): Check =>
   (value) =>
     Array.isArray(value) && value.length > 0 && value.length <= OPERATORS_MAX && value.every(isValid)
       ? undefined
-      : `must be a list of 1 to ${String(OPERATORS_MAX)} ${items}`;
+      : violation(reason, { max: OPERATORS_MAX });
 
 const ROLES = Object.keys(GUARD_ROLE_CODES);
 const role: Check = (value) =>
-  ROLES.some((each) => each === value) ? undefined : `must be one of ${ROLES.join(', ')}`;
+  ROLES.some((each) => each === value) ? undefined : violation('not_choice', { choices: ROLES });
 
 /** The required and the optional fields of the changes that only operators may make. */
 const SHAPES = new Map<unknown, readonly [Checks, Checks?]>([
@@ -99,11 +100,8 @@ const SHAPES = new Map<unknown, readonly [Checks, Checks?]>([
     [
       {},
       {
-        remove: listOf('public keys in base64url', (key) => bytes(key) === undefined),
-        add: listOf(
-          'objects with a name and a key',
-          (each) => shapeRefusal('', each, { name: id, key: bytes }) === undefined,
-        ),
+        remove: listOf('not_key_list', (key) => bytes(key) === undefined),
+        add: listOf('not_named_key_list', (each) => shapeRefusal('', each, { name: id, key: bytes }) === undefined),
         threshold: integer(1, OPERATORS_MAX),
       },
     ],
@@ -112,14 +110,14 @@ const SHAPES = new Map<unknown, readonly [Checks, Checks?]>([
   ['dismiss', [{ node_id: id }]],
 ]);
 
-function stepRefusal(value: Readonly<Record<string, unknown>>): Refusal | undefined {
+function stepRefusal(path: string, value: Readonly<Record<string, unknown>>): Violation | undefined {
   const { kind, ...fields } = value;
   const shape = SHAPES.get(kind);
-  if (shape !== undefined) return shapeRefusal('', fields, ...shape);
-  if (!isMemberChange({ kind })) return refuse('.kind: is not a known kind of change');
-  if ('nonce' in fields) return refuse('.nonce: must be omitted');
-  const operation = parseOperation({ ...value, nonce: 1 });
-  return isRefusal(operation) ? refuse(operation.refused.slice('operation'.length)) : undefined;
+  if (shape !== undefined) return shapeRefusal(path, fields, ...shape);
+  if (!isMemberChange({ kind })) return violationAt(`${path}.kind`, violation('not_change_kind'));
+  if ('nonce' in fields) return violationAt(`${path}.nonce`, violation('not_omitted'));
+  const operation = parseOperation({ ...value, nonce: 1 }, path);
+  return isRefusal(operation) ? operation : undefined;
 }
 
 const steps: Check = (value) =>
@@ -128,17 +126,17 @@ const steps: Check = (value) =>
   value.length <= STEPS_MAX &&
   value.every((step) => typeof step === 'object' && step !== null)
     ? undefined
-    : `must be a list of 2 to ${String(STEPS_MAX)} objects`;
+    : violation('not_step_list', { max: STEPS_MAX });
 
 /** Validates the fields of a table change. The refusal starts with the path of the invalid field, such as `.node_id`. */
-export function tableChangeRefusal(value: Readonly<Record<string, unknown>>): Refusal | undefined {
+export function tableChangeRefusal(value: Readonly<Record<string, unknown>>): Violation | undefined {
   const { kind, ...fields } = value;
-  if (kind !== 'together') return stepRefusal(value);
+  if (kind !== 'together') return stepRefusal('', value);
   const malformed = shapeRefusal('', fields, { changes: steps });
   if (malformed !== undefined) return malformed;
   for (const [index, step] of (fields['changes'] as readonly Record<string, unknown>[]).entries()) {
-    const refusal = stepRefusal(step);
-    if (refusal !== undefined) return refuse(`.changes[${String(index)}]${refusal.refused}`);
+    const refusal = stepRefusal(`.changes[${String(index)}]`, step);
+    if (refusal !== undefined) return refusal;
   }
   return undefined;
 }

@@ -78,8 +78,25 @@ describe("an administrative change that needs several operators' approval", () =
     ['change.changes', { kind: 'together', changes: [null, null] }],
     ['change.changes[0].kind', { kind: 'together', changes: [ON, OFF] }],
   ])('is rejected if a field is invalid, with an error that names the field (%s)', (field, change) => {
-    const result = swarm.request('ann', { op: 'approve_change', ...swarm.sign('ann', change as OperatorChange) });
-    expect(result).toMatchObject({ error: 'INVALID_FIELD', message: expect.stringContaining(`${field}: `) as string });
+    const resultIn = (ledger: OperatedLedger): object | undefined =>
+      ledger.request('ann', { op: 'approve_change', ...ledger.sign('ann', change as OperatorChange) });
+    expect(resultIn(swarm)).toMatchObject({
+      error: 'INVALID_FIELD',
+      message: expect.stringContaining(`${field}: `) as string,
+    });
+    expect(resultIn(new OperatedLedger({ protocol: 4 }))).toMatchObject({ error: 'INVALID_FIELD', params: { field } });
+  });
+
+  it.each([
+    [3, { message: 'absent is not a member' }],
+    [4, { reason: 'not_member', params: { node_id: 'absent' } }],
+  ])('fails in the signed form of protocol %i if the rules of the member table forbid it', (protocol, signed) => {
+    swarm = new OperatedLedger({ protocol });
+    const approval = swarm.sign('ann', { kind: 'leave', node_id: 'absent' });
+    expect(swarm.request('ann', { op: 'approve_change', ...approval })).toHaveProperty('result', {
+      error: 'CHANGE_REFUSED',
+      ...signed,
+    });
   });
 
   it('is rejected as an unknown operation by a cluster that still runs protocol version 2', () => {

@@ -11,8 +11,7 @@ export class BatchQuota {
   /** Counts the steps, or returns a failure after which clients retry. Replayed signatures must not be counted. */
   take(key: string, steps: number): Failure | undefined {
     const total = (this.spent.get(key) ?? 0) + steps;
-    if (total > CHANGE_BOUNDS.batchStepsOfOne)
-      return fail('ENVELOPE_FULL', 'the batch has too many approvals and withdrawals by this key: retry the request');
+    if (total > CHANGE_BOUNDS.batchStepsOfOne) return fail('ENVELOPE_FULL', 'too_many_approvals');
     this.spent.set(key, total);
     return undefined;
   }

@@ -35,8 +35,6 @@ export interface ChangeParts extends Pick<Parts, 'store' | 'history'> {
 
 type Outcome = ChangeOutcomes['approve_change'];
 
-const stale = (reason: string): Failure => fail('STALE_APPROVAL', `${reason}: prepare and sign it again`);
-
 /** Collects approvals, and applies a change when it has enough of them (Spec §16.4). `time` is the log time. */
 export class ChangeHandler implements ChangeView {
   private readonly pending: PendingChanges;
@@ -81,10 +79,10 @@ export class ChangeHandler implements ChangeView {
     const signer = this.signerOf(approval, approvalBytes(id, approval));
     if (isFailure(signer)) return signer;
     if (signer.role === 'member' && !isMemberChange(change))
-      return fail('NOT_PERMITTED', `only operators may approve a change of the kind '${change.kind}'`);
+      return fail('NOT_PERMITTED', 'change_needs_operators', { kind: change.kind });
     const invalid = this.replayRefusal(id, approval);
     if (invalid !== undefined) return invalid;
-    if (approval.expires_at <= time) return stale('the approval has expired');
+    if (approval.expires_at <= time) return fail('STALE_APPROVAL', 'approval_expired');
 
     const earlier = this.pending.approvalsOf(id, time);
     const own = earlier.find((each) => each.key === key);
@@ -112,7 +110,7 @@ export class ChangeHandler implements ChangeView {
     const latest = time + CHANGE_BOUNDS.lifeMsMax;
     if (expiresAt <= latest) return undefined;
     this.cancel(id, [signer], time);
-    return fail('INVALID_FIELD', `expires_at: must be at most ${latest}`);
+    return fail('INVALID_FIELD', 'above_maximum', { field: 'expires_at', max: latest });
   }
 
   private stillPending(id: string, time: number): Outcome {
@@ -123,7 +121,7 @@ export class ChangeHandler implements ChangeView {
     const { id, key, revision } = withdrawal;
     const signer = this.signerOf(withdrawal, withdrawalBytes(this.parts.basis.swarmId, id, revision));
     if (isFailure(signer)) return signer;
-    if (revision < this.closed.cancelledAt(key, id)) return stale('the withdrawal has already been used');
+    if (revision < this.closed.cancelledAt(key, id)) return fail('STALE_APPROVAL', 'withdrawal_used');
     const overQuota = this.quota.take(key, 1);
     if (overQuota !== undefined) return overQuota;
     const withdrawn = this.pending.approvalsOf(id, time).some((each) => each.key === key);
@@ -137,26 +135,23 @@ export class ChangeHandler implements ChangeView {
   ): ChangeSigner | Failure {
     const { basis, signers, store } = this.parts;
     const signer = signers().get(key);
-    if (signer === undefined)
-      return fail('NOT_PERMITTED', 'the key does not belong to an operator or a voting member of this swarm');
+    if (signer === undefined) return fail('NOT_PERMITTED', 'not_change_signer');
     const raw = bytesOf(signature);
     if (raw === undefined || !basis.verify(fromBase64Url(key), bytes, raw))
-      return fail('NOT_PERMITTED', 'the signature is not valid for this change and this swarm');
+      return fail('NOT_PERMITTED', 'invalid_change_signature');
     // A signature that names a future revision would remain valid after its first use.
-    if (revision > store.revision) return fail('INVALID_FIELD', `revision: must be at most ${store.revision}`);
+    if (revision > store.revision)
+      return fail('INVALID_FIELD', 'above_maximum', { field: 'revision', max: store.revision });
     return signer;
   }
 
   private replayRefusal(id: string, { change, key, revision }: ChangeApproval): Failure | undefined {
     if (subjectsOf(id, change).some((subject) => revision < this.closed.appliedAt(subject)))
       return revision < (this.closed.find(id)?.revision ?? 0)
-        ? fail('ALREADY_APPLIED', `change ${id} has already been applied`)
-        : stale('another change of the same item was applied after the approval was prepared');
-    if (revision < this.closed.appliedAt(EVERYTHING))
-      return stale('the threshold was lowered after the approval was prepared');
-    return revision < this.closed.cancelledAt(key, id)
-      ? stale('the approval was withdrawn, or its change failed')
-      : undefined;
+        ? fail('ALREADY_APPLIED', 'change_applied', { id })
+        : fail('STALE_APPROVAL', 'item_changed');
+    if (revision < this.closed.appliedAt(EVERYTHING)) return fail('STALE_APPROVAL', 'threshold_lowered');
+    return revision < this.closed.cancelledAt(key, id) ? fail('STALE_APPROVAL', 'approval_cancelled') : undefined;
   }
 
   private lackOfRoom(key: string, time: number): Failure | undefined {

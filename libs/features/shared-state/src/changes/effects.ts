@@ -1,4 +1,4 @@
-import { isRefusal, type TableAccess } from '@concordat/protocol';
+import { isRefusal, type TableAccess, type Violation } from '@concordat/protocol';
 import { fail, type Failure } from '../results';
 import type { Halts } from '../tickets/halts';
 import { requestOf, type OperatorRequest } from './subject';
@@ -12,7 +12,8 @@ export interface ChangeTargets {
   readonly execute: (request: OperatorRequest, time: number) => object;
 }
 
-const NO_TABLE = fail('CHANGE_REFUSED', 'this state machine runs without a member table that it can change');
+const NO_TABLE = fail('CHANGE_REFUSED', 'no_member_table');
+const changeRefused = ({ reason, params }: Violation): Failure => ({ error: 'CHANGE_REFUSED', reason, params });
 
 /** Checks and applies changes, regardless of their approvals (Spec §16.2). */
 export class ChangeEffects {
@@ -26,7 +27,7 @@ export class ChangeEffects {
     if (change.kind === 'override') return undefined;
     if (change.kind === 'state') return this.resumeRefusal(requestOf(change), revision);
     const refusal = this.targets.table()?.check(change);
-    return refusal && fail('CHANGE_REFUSED', refusal.refused);
+    return refusal && changeRefused(refusal);
   }
 
   /** Applies a change, and returns its result or failure. */
@@ -35,15 +36,15 @@ export class ChangeEffects {
     if (change.kind === 'state') return this.targets.execute(requestOf(change), time);
     const table = this.targets.table()?.apply(change);
     if (table === undefined) return NO_TABLE;
-    if (isRefusal(table)) return fail('CHANGE_REFUSED', table.refused);
+    if (isRefusal(table)) return changeRefused(table);
     return { effective_epoch: table.epoch, first_sequence: table.baseSequence + 1 };
   }
 
   private resumeRefusal(request: OperatorRequest, revision: number): Failure | undefined {
     if (request.op !== 'resume') return undefined;
     const halt = this.targets.halts.get(request);
-    if (halt === undefined) return fail('CHANGE_REFUSED', 'there is no such halt to resume');
+    if (halt === undefined) return fail('CHANGE_REFUSED', 'no_such_halt');
     if (halt.revision <= revision) return undefined;
-    return fail('CHANGE_REFUSED', 'the halt began after the approval was prepared: read its reason, and approve again');
+    return fail('CHANGE_REFUSED', 'halt_is_newer');
   }
 }

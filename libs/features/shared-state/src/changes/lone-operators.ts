@@ -33,7 +33,7 @@ export class LoneOperators {
     const outcome = run({ ...operator, isOperator: false });
     const lacksRights = isFailure(outcome) && outcome.error === 'NOT_PERMITTED';
     return lacksRights && operationEntry(request.op).inChangeSince !== undefined
-      ? this.thresholdRequired('this request needs operator rights')
+      ? fail('THRESHOLD_REQUIRED', 'lone_operator', { threshold: this.signers().threshold })
       : outcome;
   }
 
@@ -49,15 +49,15 @@ export class LoneOperators {
     if (this.halts.get(name) !== undefined) return undefined;
     const leftMs = (this.cooldowns.get(id) ?? 0) - time;
     if (leftMs > 0)
-      return this.thresholdRequired(
-        `a halt by this operator was resumed, so the operator may not halt alone for another ${Math.ceil(leftMs / 60_000)} min`,
-      );
+      return fail('THRESHOLD_REQUIRED', 'halt_cooldown', {
+        minutes: Math.ceil(leftMs / 60_000),
+        threshold: this.signers().threshold,
+      });
     const own = this.halts.all.filter(({ by, scope }) => by === id && scope !== 'all');
     if (name.scope === 'all' || own.length < CHANGE_BOUNDS.loneHalts) return undefined;
-    return this.thresholdRequired(`one operator may halt at most ${CHANGE_BOUNDS.loneHalts} kinds and agents alone`);
-  }
-
-  private thresholdRequired(reason: string): Failure {
-    return fail('THRESHOLD_REQUIRED', `${reason}: ${this.signers().threshold} operators must approve it as a change`);
+    return fail('THRESHOLD_REQUIRED', 'too_many_lone_halts', {
+      max: CHANGE_BOUNDS.loneHalts,
+      threshold: this.signers().threshold,
+    });
   }
 }

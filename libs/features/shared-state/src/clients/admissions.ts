@@ -13,7 +13,7 @@ const VERIFY_STEPS = 500;
 
 type Outcome = { readonly client: AdmittedClient } | Failure;
 
-export const unknownClient = (id: string): Failure => fail('UNKNOWN_CLIENT', `no party has admitted the client ${id}`);
+export const unknownClient = (id: string): Failure => fail('UNKNOWN_CLIENT', 'no_such_client', { id });
 
 /** Admits and revokes clients (Spec §17.1). */
 export class Admissions {
@@ -22,12 +22,12 @@ export class Admissions {
   admit(caller: Caller, request: AdmitClient): Outcome {
     const { registry, rules, store, basis, signers } = this.parts;
     const { party, name, role, quota = {}, expires_at: expiresAt = null } = request;
-    if (caller.party !== party) return fail('NOT_PERMITTED', `only the member ${party} admits clients of ${party}`);
+    if (caller.party !== party) return fail('NOT_PERMITTED', 'not_admitting_party', { party });
     const publicKey = bytesOf(request.key);
-    if (publicKey === undefined) return fail('INVALID_FIELD', 'key: must be base64url text');
+    if (publicKey === undefined) return fail('INVALID_FIELD', 'not_base64url', { field: 'key' });
     const id = clientId(basis().hash, publicKey);
     if (signers().operatorIds.has(id) || signers().memberNames.has(id))
-      return fail('INVALID_FIELD', "key: must not be an operator's or a member's key");
+      return fail('INVALID_FIELD', 'key_in_member_table', { field: 'key' });
     const terms = { id, party, name, key: toBase64Url(publicKey), role, quota, expires_at: expiresAt };
     const client: AdmittedClient = { ...terms, state: 'admitted', revision: store.revision + 1 };
     const before = registry.byId(id);
@@ -54,7 +54,7 @@ export class Admissions {
     const client = this.parts.registry.byId(id);
     if (client === undefined) return unknownClient(id);
     if (caller.isOperator || caller.party === client.party) return client;
-    return fail('NOT_PERMITTED', `only the member ${client.party} or the operators manage ${fullName(client)}`);
+    return fail('NOT_PERMITTED', 'not_managing_party', { party: client.party, client: fullName(client) });
   }
 
   private conflict(client: AdmittedClient, before?: AdmittedClient, revision?: number): Failure | undefined {
@@ -62,16 +62,14 @@ export class Admissions {
     const name = fullName(client);
     if (before !== undefined) {
       // The key may be stolen, and policies may still list it.
-      if (before.state !== 'admitted')
-        return fail('CONFLICT', `the key was revoked as ${fullName(before)}: admit a new key`);
+      if (before.state !== 'admitted') return fail('CONFLICT', 'key_revoked', { client: fullName(before) });
       if (fullName(before) !== name && shares.isParty(before.party))
-        return fail('CONFLICT', `the key is already admitted as ${fullName(before)}`);
+        return fail('CONFLICT', 'key_admitted', { client: fullName(before) });
     }
     const named = registry.byName(name);
-    if (named?.state === 'admitted' && named.id !== client.id)
-      return fail('CONFLICT', `${name} has another key: revoke that client first, or choose another name`);
+    if (named?.state === 'admitted' && named.id !== client.id) return fail('CONFLICT', 'name_taken', { client: name });
     if (revision === undefined || revision === (before?.revision ?? 0)) return undefined;
-    return fail('CONFLICT', `the record of ${name} has changed: read it again`);
+    return fail('CONFLICT', 'client_changed', { client: name });
   }
 
   /** Without the proof, a party could admit somebody else's key, and then revoke it. */
@@ -80,7 +78,7 @@ export class Admissions {
     this.parts.store.steps += VERIFY_STEPS;
     const signature = proof === undefined ? undefined : bytesOf(proof);
     if (signature !== undefined && verify(publicKey, admissionBytes(swarmId, party, name), signature)) return undefined;
-    return fail('INVALID_FIELD', "proof: must be the client's signature over this swarm, party and name");
+    return fail('INVALID_FIELD', 'invalid_admission_proof', { field: 'proof' });
   }
 
   private lackOfRoom(client: AdmittedClient): Failure | undefined {

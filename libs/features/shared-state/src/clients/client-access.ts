@@ -7,12 +7,6 @@ import { clientStatus, fullName } from './client-record';
 import { RESERVED_RECORDS } from './shares';
 import { POOL, type AdmittedClient, type ClientStatus } from './types';
 
-const ENDED = {
-  revoked: 'was revoked',
-  expired: 'has expired: ask its party to extend it',
-  departed: 'belongs to a party that has left the swarm: ask another party to admit its key',
-} as const;
-
 /** Decides whether execution accepts a caller, and against whom the caller's items count (Spec §17.2). */
 export class ClientAccess {
   constructor(private readonly parts: ClientParts) {}
@@ -38,13 +32,11 @@ export class ClientAccess {
     if (id === '' || this.isInMemberTable(id)) return undefined;
     const client = this.parts.registry.byId(id);
     if (client === undefined)
-      return this.parts.rules.terms.closed
-        ? fail('NOT_ADMITTED', `the swarm is closed, and no party has admitted the key ${id}`)
-        : undefined;
+      return this.parts.rules.terms.closed ? fail('NOT_ADMITTED', 'swarm_closed', { id }) : undefined;
     const status = this.status(client, time);
-    if (status !== 'active') return fail('NOT_ADMITTED', `the client ${fullName(client)} ${ENDED[status]}`);
+    if (status !== 'active') return fail('NOT_ADMITTED', `client_${status}`, { client: fullName(client) });
     if (isWrite && client.role === 'reader')
-      return fail('NOT_PERMITTED', `the client ${fullName(client)} has the role reader, so it cannot write`);
+      return fail('NOT_PERMITTED', 'reader_cannot_write', { client: fullName(client) });
     return undefined;
   }
 

@@ -130,7 +130,7 @@ export class ClientHandler implements ClientsView {
   private free(caller: Caller, { id, after }: RequestOf<'free_client'>, time: number): object {
     const client = this.admissions.managed(caller, id);
     if (isFailure(client)) return client;
-    if (client.state === 'admitted') return fail('WRONG_STATE', `${fullName(client)} is not revoked: revoke it first`);
+    if (client.state === 'admitted') return fail('WRONG_STATE', 'client_not_revoked', { client: fullName(client) });
     const freed = new ClientCleanup(this.holders(), id, time).run(after === undefined ? undefined : bytesOf(after));
     if (freed.next === null && client.state === 'revoked') this.parts.registry.write({ ...client, state: 'freed' });
     return freed;

@@ -1,5 +1,5 @@
 import type { Caller } from '../namespaces';
-import type { Failure } from '../results';
+import { fail, type Failure } from '../results';
 import type { Store } from '../store';
 import { keylessAccount, POOL_ACCOUNT, type Account } from './accounts';
 import { fullName } from './client-record';
@@ -20,14 +20,16 @@ export type Growth = Partial<Holdings>;
 
 export const accountOf = ({ account }: { readonly account?: Account | undefined }): Account => account ?? POOL_ACCOUNT;
 
-const exceeded = (holder: string, limit: Resource, max: number, whose: string, remedy: string): Failure => ({
-  error: 'STATE_FULL',
-  message: `${whose} may hold at most ${max} ${limit}: free some, or ${remedy}`,
-  limit,
-  max,
-  holder,
-});
-const RAISE_SHARE = 'ask the operators to raise the share with `concordat state quota`';
+/** `holder` is the pool, a party or a client's full name. */
+function exceeded(
+  whose: 'pool_share' | 'keyless_share' | 'party_share' | 'client_quota',
+  holder: string,
+  limit: Resource,
+  max: number,
+): Failure {
+  const params = { holder, limit, max };
+  return { ...fail('STATE_FULL', `${whose}_reached`, params), ...params };
+}
 
 /** Compares holdings with the quotas of clients and the shares of parties and the pool (Spec §17.3). */
 export class Quotas {
@@ -87,7 +89,7 @@ export class Quotas {
     const share = this.shares.of(POOL, resource);
     const max = resource === 'bytes' && !isForTicket ? partOf(share, 1 - FOR_TICKETS) : share;
     if (max === undefined || this.heldByPool(resource) + more <= max) return undefined;
-    return exceeded(POOL, resource, max, 'the callers that no party admitted', RAISE_SHARE);
+    return exceeded('pool_share', POOL, resource, max);
   }
 
   private partyRefusal(account: Account, resource: keyof Holdings, more: number): Failure | undefined {
@@ -97,15 +99,14 @@ export class Quotas {
     const wanted = accounts.of(account)[resource] + more;
     if (account === keylessAccount(party)) {
       const max = partOf(share, PART_OF.keyless) ?? Infinity;
-      if (wanted > max) return exceeded(party, resource, max, `the callers without a key at ${party}`, RAISE_SHARE);
+      if (wanted > max) return exceeded('keyless_share', party, resource, max);
     } else {
       const client = this.registry.byId(account);
       const max = (client && this.maxOf(client, resource)) ?? Infinity;
-      if (client !== undefined && wanted > max)
-        return exceeded(fullName(client), resource, max, fullName(client), `ask ${party} to raise the client's quota`);
+      if (client !== undefined && wanted > max) return exceeded('client_quota', fullName(client), resource, max);
     }
     if (share === undefined || accounts.ofParty(party)[resource] + more <= share) return undefined;
-    return exceeded(party, resource, share, `the party ${party}`, RAISE_SHARE);
+    return exceeded('party_share', party, resource, share);
   }
 }
 

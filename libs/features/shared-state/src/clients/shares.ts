@@ -47,9 +47,9 @@ export class Shares {
 
   set(request: SetShare): Failure | undefined {
     const { party } = request;
-    if (party !== POOL && !this.isParty(party)) return fail('INVALID_FIELD', `party: ${party} is not a member`);
+    if (party !== POOL && !this.isParty(party)) return fail('INVALID_FIELD', 'not_party', { field: 'party', party });
     if (party === POOL && typeof request.clients === 'number')
-      return fail('INVALID_FIELD', 'clients: the pool has no admitted clients');
+      return fail('INVALID_FIELD', 'pool_has_no_clients', { field: 'clients' });
     const limits = SHARE_NAMES.flatMap((resource) => {
       const max = request[resource] === undefined ? this.explicit(party, resource) : request[resource];
       return typeof max === 'number' ? [[resource, max] as const] : [];
@@ -104,7 +104,7 @@ export class Shares {
       // A successor can have a smaller client table than its inherited shares. Operators must be able to lower them.
       const excessBefore = Math.max(0, sumOf(this.current, resource) - this.limitOf(resource));
       if (total - limit > excessBefore)
-        return fail('INVALID_FIELD', `${resource}: the shares would add up to ${total}, but the limit is ${limit}`);
+        return fail('INVALID_FIELD', 'shares_exceed_limit', { field: resource, total, max: limit });
     }
     return undefined;
   }

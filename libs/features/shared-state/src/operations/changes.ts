@@ -15,17 +15,18 @@ const command: Check = (value) =>
     isObject(value) &&
       isShallow(value, OVERRIDE_DEPTH_MAX) &&
       utf8Length(JSON.stringify(value)) <= CHANGE_BOUNDS.overrideBytes,
-    `an object of at most ${OVERRIDE_DEPTH_MAX} levels and ${CHANGE_BOUNDS.overrideBytes} bytes`,
+    'not_command',
+    { depth: OVERRIDE_DEPTH_MAX, max: CHANGE_BOUNDS.overrideBytes },
   );
 
 function changeWith(request: Check): Check {
   const ofState = object({ request });
   const ofOverride = object({ command });
   return (value) => {
-    if (!isObject(value)) return must(false, 'an object');
+    if (!isObject(value)) return must(false, 'not_object');
     const { kind, ...fields } = value;
     if (kind === 'state') return ofState(fields);
-    return kind === 'override' ? ofOverride(fields) : tableChangeRefusal(value)?.refused;
+    return kind === 'override' ? ofOverride(fields) : tableChangeRefusal(value);
   };
 }
 

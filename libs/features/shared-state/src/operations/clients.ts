@@ -2,9 +2,9 @@ import { base64Url, clientIdText, count, flag, list, matching, object, oneOf, te
 import { CLIENT_BOUNDS, CLIENT_ROLES, POOL, QUOTA_NAMES, SHARE_NAMES } from '../clients/types';
 import type { OperationTable } from './entry';
 
-const party = matching(/^[\w-]{1,63}$/, "a member's node id");
-const name = matching(/^[a-z][a-z0-9-]{0,39}$/, '1 to 40 characters from a-z 0-9 -, starting with a letter');
-const idOrName = matching(/^([\w-]{43}|[\w-]{1,63}\/[a-z0-9-]{1,40})$/, 'a client id, or party/name');
+const party = matching(/^[\w-]{1,63}$/, 'not_node_id');
+const name = matching(/^[a-z][a-z0-9-]{0,39}$/, 'not_client_name');
+const idOrName = matching(/^([\w-]{43}|[\w-]{1,63}\/[a-z0-9-]{1,40})$/, 'not_client');
 const quota = object({}, Object.fromEntries(QUOTA_NAMES.map((resource) => [resource, count])));
 const countOrNull: Check = (value) => (value === null ? undefined : count(value));
 

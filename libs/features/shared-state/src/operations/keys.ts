@@ -34,7 +34,7 @@ const comparison: Check = (input) => {
   const fields = Object.keys(COMPARED);
   return (
     ofKey(input) ??
-    must(fields.filter((field) => field in (input as object)).length === 1, `about one of ${fields.join(', ')}`)
+    must(fields.filter((field) => field in (input as object)).length === 1, 'not_one_comparison', { choices: fields })
   );
 };
 
@@ -47,7 +47,7 @@ const branch: Check = (input) => {
   const wrong = steps(input);
   if (wrong !== undefined) return wrong;
   const written = (input as { op: string; key: string }[]).filter(({ op }) => op !== 'get').map((step) => step.key);
-  return must(new Set(written).size === written.length, 'a list that writes each key once');
+  return must(new Set(written).size === written.length, 'key_written_twice');
 };
 
 /** The operations on keys. */

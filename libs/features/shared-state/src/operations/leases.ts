@@ -5,7 +5,7 @@ import type { OperationTable } from './entry';
 const lease = integer(1);
 const ttl = integer(BOUNDS.ttlMsMin, BOUNDS.ttlMsMax);
 const lockOptions = { permits: integer(1, BOUNDS.permits), value: text(BOUNDS.lockValueBytes), queue: flag };
-export const callId = matching(/^[\w-]{16,64}$/, '16 to 64 letters, digits, hyphens or underscores');
+export const callId = matching(/^[\w-]{16,64}$/, 'not_call_id');
 
 /** The operations on leases and locks. Ending a lease also deletes its keys. */
 export const LEASE_OPERATIONS = {

@@ -22,7 +22,7 @@ export const MAINTENANCE_OPERATIONS = {
     since: 2,
     shape: [
       {
-        prefix: (input) => prefix(input) ?? must(!(input as string).startsWith('~'), 'outside of ~'),
+        prefix: (input) => prefix(input) ?? must(!(input as string).startsWith('~'), 'reserved_prefix'),
         writers: (input) => (input === null ? undefined : writers(input)),
       },
     ],

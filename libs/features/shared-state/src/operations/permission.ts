@@ -12,10 +12,8 @@ export function permissionRefusal(
     case 'anybody':
       return undefined;
     case 'party':
-      return caller.party !== undefined || caller.isOperator
-        ? undefined
-        : fail('NOT_PERMITTED', "only a party's member key manages its clients");
+      return caller.party !== undefined || caller.isOperator ? undefined : fail('NOT_PERMITTED', 'not_party_key');
     case 'operator':
-      return caller.isOperator ? undefined : fail('NOT_PERMITTED', "it takes an operator's key");
+      return caller.isOperator ? undefined : fail('NOT_PERMITTED', 'not_operator');
   }
 }

@@ -2,6 +2,7 @@ import { validateRequest } from '../read-request';
 import type { StateOperation } from '../requests';
 import { Bench } from '../testing/bench';
 import { operationEntry, type NameWith } from './table';
+import { withSentence } from '../failures/fixed-sentences';
 
 const OF_PROTOCOL_2 =
   'get, list, put, delete, delete_prefix, txn, grant, renew, revoke, acquire, release, get_lock, set_limits, ' +
@@ -39,7 +40,8 @@ describe('the table of state operations', () => {
     [2, { op: 'ask', kind: 'pay', key: 'a', parts: [] }, 'parts: is not known'],
     [3, { op: 'grant', ttl_ms: 1000, unordered: true }, 'unordered: is not known'],
   ])('keeps the error that members of protocol %i sign for %j', (protocol, request, message) => {
-    expect(validateRequest(request, protocol)).toMatchObject({ error: 'INVALID_FIELD', message });
+    const failure = validateRequest(request, protocol);
+    expect(failure && withSentence(failure)).toEqual({ error: 'INVALID_FIELD', message });
   });
 
   it.each(Object.entries(PRIVILEGED))('permits %s only to the callers that its entry names', (op, fields) => {

@@ -22,14 +22,13 @@ import { TICKET_BOUNDS as BOUNDS } from '../tickets/bounds';
 import { ENDS, HALT_SCOPES, RULES, TICKET_STATES } from '../tickets/types';
 import type { OperationTable } from './entry';
 
-const name = matching(/^[\w.:-]{1,64}$/, '1 to 64 letters, digits or _ . : -');
+const name = matching(/^[\w.:-]{1,64}$/, 'not_name');
 const [ticket, cost, reason] = [integer(1), integer(0, BOUNDS.cost), text(BOUNDS.reasonBytes)];
 const timeMs = integer(BOUNDS.timeMsMin, BOUNDS.timeMsMax);
 const label: Check = (input) => text(VOTER_NAME_LENGTH_MAX)(input) ?? key(input);
 
 const argumentsText: Check = (input) =>
-  text(BOUNDS.argumentBytes)(input) ??
-  must(areCanonical(input as string), 'canonical JSON (RFC 8785) with numbers below 2^53');
+  text(BOUNDS.argumentBytes)(input) ?? must(areCanonical(input as string), 'arguments_not_canonical');
 
 /** Builds a check for a list without duplicates. */
 const distinct =
@@ -38,7 +37,7 @@ const distinct =
     const wrong = list(max, item)(input);
     if (wrong !== undefined) return wrong;
     const names = (input as Record<string, unknown>[]).map((each) => (field === undefined ? each : each[field]));
-    return must(new Set(names).size === names.length, `a list that has each ${field ?? 'item'} once`);
+    return must(new Set(names).size === names.length, 'repeated_item', { property: field ?? 'item' });
   };
 
 const parties = distinct(BOUNDS.parties, clientIdText);
@@ -48,13 +47,14 @@ const cap = object({ tag: oneOf(VOTER_TAGS), percent: integer(1, 99) });
 const rule: Check = (input) =>
   must(
     oneOf(RULES)(input) === undefined || integer(0, BOUNDS.approvers * VOTER_WEIGHT_MAX)(input) === undefined,
-    `the weight that has to approve, or one of ${RULES.join(' ')}`,
+    'not_rule',
+    { words: RULES },
   );
 const scope = oneOf(HALT_SCOPES);
 
 const partData: Check = (input) => {
   const bytes = typeof input === 'string' ? (bytesOf(input)?.length ?? 0) : 0;
-  return must(bytes > 0 && bytes <= BOUNDS.partBytes, `1 to ${BOUNDS.partBytes} bytes in base64url without padding`);
+  return must(bytes > 0 && bytes <= BOUNDS.partBytes, 'not_part', { max: BOUNDS.partBytes });
 };
 
 /** The operations on tickets, policies, budgets and halts (Spec §15.3). */
@@ -135,8 +135,7 @@ export const TICKET_OPERATIONS = {
       {
         name,
         kinds: distinct(BOUNDS.kinds, name),
-        requesters: (input) =>
-          Array.isArray(input) ? parties(input) : must(input === 'anybody', "a list of client ids, or 'anybody'"),
+        requesters: (input) => (Array.isArray(input) ? parties(input) : must(input === 'anybody', 'not_requesters')),
         rule,
         executors: parties,
       },

@@ -1,4 +1,5 @@
 import type { Committee, Digest, MemberIndex } from '@concordat/protocol';
+import { withoutUnsignedMessage } from '../failures/messages';
 import type { Result } from '../results';
 import type { ReadQuestion } from './question';
 import { answerDigest, verifyStatement, type ReadBasis, type ReadStatement, type VerifiedStatement } from './statement';
@@ -67,14 +68,15 @@ export function verifyReadResponse(basis: ReadBasis, question: ReadQuestion, res
   const { revision, results, statements } = Object(response) as Partial<Record<keyof ReadResponse, unknown>>;
   if (typeof revision !== 'number' || !Number.isSafeInteger(revision) || !Array.isArray(results)) return undefined;
   if (!Array.isArray(statements) || statements.length > 2 * basis.committee.n) return undefined;
+  const signed = (results as object[]).map(withoutUnsignedMessage);
   let digest: Digest;
   try {
-    digest = answerDigest(basis.hash, question, results);
+    digest = answerDigest(basis.hash, question, signed);
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;
   }
   const verified = statements.flatMap((statement) => verifyStatement(basis, statement) ?? []);
   if (proofAt(basis.committee, claimsOf(verified, digest), revision) === undefined) return undefined;
-  return results.map((result: object) => ({ revision, ...result }));
+  return signed.map((result) => ({ revision, ...result }));
 }

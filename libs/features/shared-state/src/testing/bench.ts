@@ -8,6 +8,8 @@ import {
   equalBytes,
   nodeId,
   portableHash,
+  PROTOCOL_VERSION,
+  protocolOf,
   Reader,
   signerKey,
   toBase64Url,
@@ -36,9 +38,9 @@ const signed = (key: Uint8Array, bytes: Uint8Array): Uint8Array => concatBytes(h
 const MEMBERS = ['n0', 'n1', 'n2', 'n3'];
 
 /** Returns the configuration of a shared state with the operator `operator`, and by default the members n0 to n3. */
-export function basisOf(epoch = 0, names = MEMBERS): Basis {
+export function basisOf(epoch = 0, names = MEMBERS, protocol = PROTOCOL_VERSION): Basis {
   const members = names.map((name) => ({ nodeId: nodeId(name), publicKey: keyOf(name) }));
-  const table = { ...createEpochTable({ members, operators: [keyOf('operator')] }), epoch: epoch as Epoch };
+  const table = { ...createEpochTable({ members, protocol, operators: [keyOf('operator')] }), epoch: epoch as Epoch };
   return {
     hash,
     swarmId: ZERO_DIGEST,
@@ -54,6 +56,9 @@ export function upgradedBasis(): Basis {
   const members = table.members.map((member) => ({ ...member, protocol: 3 }));
   return { ...basis, epochs: { all: [new Committee({ ...table, members }, hash)] } };
 }
+
+/** Returns the default configuration with another protocol. */
+export const basisIn = (protocol: number): Basis => basisOf(0, MEMBERS, protocol);
 
 /** Returns a delegation with which `name` allows `delegate` to act on its behalf. */
 export const delegation = (name: string, delegate: string, swarmId = ZERO_DIGEST): Delegation => ({
@@ -74,9 +79,11 @@ export class Bench {
   state: SharedState;
   /** The current log time. */
   time = 0;
+  private readonly protocol: number;
 
   constructor(basis = basisOf()) {
     this.state = new SharedState(basis);
+    this.protocol = protocolOf(basis.committee.table);
   }
 
   /** Executes one envelope in the current batch. */
@@ -114,7 +121,7 @@ export class Bench {
     if (version === undefined) return;
     const pages = new Map(version.pagesBeyond().map(({ digest, bytes }) => [digest, bytes]));
     const loaded = versionLoader(hash, (digest) => pages.get(digest))(version.digest);
-    this.state = SharedState.read(basisOf(), new Reader(this.bytes()), loaded, this.state.revision);
+    this.state = SharedState.read(basisIn(this.protocol), new Reader(this.bytes()), loaded, this.state.revision);
     if (epoch > 0) this.state.beginEpoch(basisOf(epoch, members));
   }
 

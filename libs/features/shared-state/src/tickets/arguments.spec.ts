@@ -41,7 +41,7 @@ describe('the arguments of the action that a ticket approves', () => {
     ['8,000 levels of nesting', nested(8000)],
     ['more than 16 KiB', JSON.stringify('x'.repeat(16 * 1024 - 1))],
   ])('are rejected if they contain %s', (_, text) => {
-    expect(validateRequest({ ...ASK, arguments: text })?.message ?? '').toMatch(/^arguments: must be/);
+    expect(validateRequest({ ...ASK, arguments: text })?.params?.['field']).toBe('arguments');
   });
 
   it('count as canonical JSON if and only if parsing and re-encoding them gives the same text', () => {

@@ -69,6 +69,6 @@ describe('ticket storage', () => {
     expect(bench.policy({ approvers, requesters: parties }).error).toBeUndefined();
     const setLarge = () => bench.policy({ approvers, requesters: parties, executors: parties });
     expect(setLarge).not.toThrow();
-    expect(setLarge()).toMatchObject({ error: 'INVALID_FIELD', message: expect.stringContaining('65536') as unknown });
+    expect(setLarge()).toMatchObject({ error: 'INVALID_FIELD', reason: 'policy_too_large', params: { max: 65_536 } });
   });
 });

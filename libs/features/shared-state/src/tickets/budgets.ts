@@ -43,8 +43,7 @@ export class Budgets {
     if (known === undefined && this.items.size >= TICKET_BOUNDS.budgets) return full('budgets', TICKET_BOUNDS.budgets);
     const before = at(known ?? { name, limit, window_ms: 0, window_start: time, spent: 0, reserved: 0 }, time);
     const taken = before.spent + before.reserved;
-    if (limit < taken)
-      return fail('OVER_BUDGET', `${taken} of ${name} are spent or reserved: the limit cannot be less`);
+    if (limit < taken) return fail('OVER_BUDGET', 'limit_below_usage', { used: taken, budget: name });
     // When the length of the window changes, a new window starts now. If the old start time were kept, a shorter window
     // could already have ended, and `spent` would be reset.
     const isNewWindow = windowMs !== undefined && windowMs !== before.window_ms;
@@ -53,12 +52,12 @@ export class Budgets {
     return { budget };
   }
 
-  /** Returns an error message if the budget has too little left to reserve the ticket's `cost_max`. */
-  lackOf({ budget: name, cost_max: cost }: Reservation, time: number): string | undefined {
+  /** Returns a failure if the budget has too little left to reserve the ticket's `cost_max`. */
+  lackOf({ budget: name, cost_max: cost }: Reservation, time: number): Failure | undefined {
     if (name === null) return undefined;
     const { limit, spent, reserved } = this.get(name, time);
     const left = limit - spent - reserved;
-    return cost > left ? `the budget ${name} has ${left} left, not ${cost}` : undefined;
+    return cost > left ? fail('OVER_BUDGET', 'budget_too_low', { budget: name, left, cost }) : undefined;
   }
 
   reserve({ budget: name, cost_max: cost }: Reservation, time: number): void {

@@ -38,7 +38,8 @@ describe('an emergency halt of tickets', () => {
     const { revision } = halt(ALL);
     expect(bench.start(started)).toMatchObject({
       error: 'HALTED',
-      message: `everything is halted since revision ${revision}: why`,
+      reason: 'all_halted',
+      params: { revision, note: 'why' },
       ticket: { state: 'started' },
     });
     expect([bench.finish(started, 'done'), bench.revoke(granted)].map(outcomeOf)).toEqual(['done', 'revoked']);

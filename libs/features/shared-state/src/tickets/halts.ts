@@ -1,5 +1,5 @@
 import { Reader, Writer } from '@concordat/protocol';
-import { clientIdText } from '../checks';
+import { clientIdText, inside, invalidField } from '../checks';
 import { storageKeyOf } from '../layout';
 import { fail, full, type Failure } from '../results';
 import { TICKET_BOUNDS } from './bounds';
@@ -11,9 +11,8 @@ const nameOf = ({ scope, name = '' }: HaltName): string => `${scope}/${name}`;
 
 function validateHaltName({ scope, name }: HaltName): Failure | undefined {
   if ((scope === 'all') !== (name === undefined))
-    return fail('INVALID_FIELD', 'name: comes with the scopes kind and agent, and only with them');
-  const wrong = scope === 'agent' ? clientIdText(name) : undefined;
-  return wrong === undefined ? undefined : fail('INVALID_FIELD', `name${wrong}`);
+    return fail('INVALID_FIELD', 'name_and_scope_differ', { field: 'name' });
+  return scope === 'agent' ? invalidField(inside('.name', clientIdText(name))) : undefined;
 }
 
 /**
@@ -40,8 +39,10 @@ export class Halts {
     ];
     const halt = names.map((name) => this.items.get(nameOf(name))).find((each) => each !== undefined);
     if (halt === undefined) return undefined;
-    const what = halt.scope === 'all' ? 'everything' : `the ${halt.scope} ${halt.name}`;
-    return fail('HALTED', `${what} is halted since revision ${halt.revision}${halt.reason && `: ${halt.reason}`}`);
+    const { scope, name, revision, reason: note } = halt;
+    return scope === 'all'
+      ? fail('HALTED', 'all_halted', { revision, note })
+      : fail('HALTED', 'scope_halted', { scope, name, revision, note });
   }
 
   get(name: HaltName): Halt | undefined {

@@ -120,8 +120,8 @@ describe('a ticket whose large action arguments are uploaded in parts', () => {
   });
 
   it('cannot be requested in the older protocol version 2', () => {
-    expect(validateRequest(split().ask, 2)?.message).toBe('parts: is not known');
-    expect(validateRequest(split().uploads[0], 2)?.message).toMatch(/^op: must be one of .*list_halts$/);
+    expect(validateRequest(split().ask, 2)).toMatchObject({ reason: 'unknown_field', params: { field: 'parts' } });
+    expect(validateRequest(split().uploads[0], 2)).toMatchObject({ reason: 'not_choice', params: { field: 'op' } });
     const ticket = bench.ask().ticket!;
     expect(['arguments_bytes' in ticket, read(ticket.id)]).toEqual([false, ticket.arguments]);
   });

@@ -1,7 +1,7 @@
 import { concatBytes, utf8Text, type Hash } from '@concordat/protocol';
 import type { Account } from '../clients/accounts';
 import { accountOf, type Payer, type Quotas } from '../clients/quotas';
-import { fail, full, type Failure } from '../results';
+import { fail, type Failure } from '../results';
 import type { Store } from '../store';
 import { argumentsDigest } from './arguments';
 import { ARGUMENT_SHARES, TICKET_BOUNDS } from './bounds';
@@ -64,14 +64,14 @@ export class LargeArguments {
     const missing = [...uploaded].flatMap(([part, data]) => (data === undefined ? [hashes.indexOf(part)] : []));
     if (missing.length > 0)
       return {
-        ...fail('PARTS_MISSING', 'parts of the arguments are missing: upload them, and repeat the request'),
+        ...fail('PARTS_MISSING', 'parts_missing'),
         missing,
       };
     const parts = hashes.flatMap((part) => uploaded.get(part) ?? []);
     const size = sum(parts.map(({ length }) => length));
     const { argumentBytes: least, largeArgumentBytes: most } = TICKET_BOUNDS;
     if (size <= least || size > most)
-      return fail('INVALID_FIELD', `arguments: have ${size} bytes, but must have ${least + 1} to ${most} if uploaded`);
+      return fail('INVALID_FIELD', 'wrong_upload_size', { field: 'arguments', bytes: size, min: least + 1, max: most });
     // A part that occurs several times was uploaded once, so the arguments can need more room than their parts.
     const distinct = [...new Set(parts)];
     const noRoom =
@@ -100,24 +100,20 @@ export class LargeArguments {
     this.store.steps += Math.ceil(bytes.length / BYTES_PER_STEP.verify);
     const text = textOf(bytes);
     if (text === undefined || argumentsDigest(this.hash, { kind, resource, arguments: text, salt: '' }) !== digest)
-      return fail('ARGUMENTS_DIFFER', 'the digest does not match the kind, the resource and the uploaded arguments');
+      return fail('ARGUMENTS_DIFFER', 'upload_differs');
     if (areCanonical(text)) return undefined;
-    return fail('INVALID_FIELD', 'arguments: must be canonical JSON (RFC 8785) with numbers below 2^53');
+    return fail('INVALID_FIELD', 'arguments_not_canonical', { field: 'arguments' });
   }
 
   private lackOfRoom(requester: string, growth: number): Failure | undefined {
     if (growth <= 0) return undefined;
     const limits = [
-      ['requester_arguments', "this requester's", ARGUMENT_SHARES.openOfOne, this.bytesByRequester.get(requester) ?? 0],
-      ['open_arguments', 'all', ARGUMENT_SHARES.open, this.bytes],
+      ['requester_arguments', ARGUMENT_SHARES.openOfOne, this.bytesByRequester.get(requester) ?? 0],
+      ['open_arguments', ARGUMENT_SHARES.open, this.bytes],
     ] as const;
-    for (const [limit, whose, share, used] of limits) {
+    for (const [limit, share, used] of limits) {
       const max = Math.floor(this.store.limits.bytes * share);
-      if (used + growth > max)
-        return {
-          ...full(limit, max),
-          message: `the large arguments of ${whose} open tickets and uploads would exceed ${max} bytes: wait until tickets end, or ask an operator to raise the limit 'bytes'`,
-        };
+      if (used + growth > max) return { ...fail('STATE_FULL', `${limit}_full`, { max }), limit, max };
     }
     return this.store.lackOfRoom(growth);
   }

@@ -240,14 +240,14 @@ describe('a resource that tickets can lock exclusively', () => {
   it('must be named in the request for an exclusive ticket, or the request is rejected', () => {
     expect(bench.ask({ kind: 'deploy', resource: '' })).toMatchObject({
       error: 'INVALID_FIELD',
-      message: expect.stringMatching(/^resource/) as string,
+      reason: 'resource_required',
     });
   });
 
   it('refuses an exclusive ticket while other tickets use it, with an error that names the oldest of them', () => {
     const ids = [granted('pay'), granted('pay'), granted('pay')];
     for (const at of [1, 0, 2]) bench.start(ids[at] ?? 0);
-    expect(bench.start(granted('deploy')).message).toBe(`ticket ${ids[0]} has the resource`);
+    expect(bench.start(granted('deploy')).params).toEqual({ ticket: ids[0] });
   });
 });
 

@@ -2,6 +2,7 @@ import { fromBase64Url } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import { accountOf, type Quotas } from '../clients/quotas';
 import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from '../expiry';
+import { fixedSentence } from '../failures/fixed-sentences';
 import type { Caller } from '../namespaces';
 import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
@@ -37,19 +38,16 @@ const RESERVING: readonly TicketState[] = ['granted', 'started', 'unsure'];
 const NOT_STARTED = { executor: null, store: null, fence: null, started_at: null, use_by: null, settle_by: null };
 const NOT_ENDED = { cost: null, result: null, ended_by: null, reason: '' };
 
-const refuse = (ticket: Ticket, error: Failure['error'], message: string): Failure => ({
-  ...fail(error, message),
-  ticket,
-});
-const wrongState = (ticket: Ticket): Failure => refuse(ticket, 'WRONG_STATE', `ticket ${ticket.id} is ${ticket.state}`);
-const named = ({ id }: Caller): string => (id === '' ? 'a caller without a key' : id);
+const refuse = (ticket: Ticket, failure: Failure): Failure => ({ ...failure, ticket });
+const wrongState = (ticket: Ticket): Failure =>
+  refuse(ticket, fail('WRONG_STATE', 'ticket_in_other_state', { ticket: ticket.id, state: ticket.state }));
 
 /**
  * Returns a failure if the deadline `until` has passed in log time. Checking the ticket's state is not enough: after a
  * stall, a queued request may be ordered before the expiry votes that mark the ticket as `lapsed`.
  */
 const tooLate = (ticket: Ticket, until: number, time: number): Failure | undefined =>
-  time < until ? undefined : refuse(ticket, 'WRONG_STATE', `the time of ticket ${ticket.id} has passed`);
+  time < until ? undefined : refuse(ticket, fail('WRONG_STATE', 'ticket_too_late', { ticket: ticket.id }));
 
 /**
  * The state machine of a ticket (Spec §15.4). `time` is the log time. Every operation is idempotent: repeating an
@@ -64,9 +62,9 @@ export class Lifecycle {
     const digest =
       text === undefined ? request.digest : argumentsDigest(hash, { kind, resource, arguments: text, salt: '' });
     if (digest === undefined || (text !== undefined && request.digest !== undefined))
-      return fail('INVALID_FIELD', 'arguments: must be given, or digest in their place');
+      return fail('INVALID_FIELD', 'arguments_or_digest', { field: 'arguments' });
     if (text !== undefined && request.parts !== undefined)
-      return fail('INVALID_FIELD', 'arguments: must be omitted if they were uploaded');
+      return fail('INVALID_FIELD', 'arguments_uploaded', { field: 'arguments' });
     const policy = this.policyFor(caller, kind);
     if (isFailure(policy)) return policy;
     const known = registry.find(kind, key);
@@ -76,7 +74,7 @@ export class Lifecycle {
     const isSame = known.digest === digest && known.resource === resource && known.cost_max === costMax;
     return isSame
       ? { ticket: known, repeated: true }
-      : refuse(known, 'KEY_REUSED', `the key has ticket ${known.id}, for other arguments or another cost`);
+      : refuse(known, fail('KEY_REUSED', 'ticket_key_used', { ticket: known.id }));
   }
 
   upload(caller: Caller, { kind, key, data }: UploadArguments, time: number): Failure | undefined {
@@ -96,22 +94,18 @@ export class Lifecycle {
   vote(caller: Caller, ticket: Ticket, { digest, cost_max: costMax, approve, reason = '' }: Vote, time: number): Step {
     const { policies, halts } = this.parts;
     const { id: voter } = caller;
-    if (voter === ticket.requester) return refuse(ticket, 'NOT_PERMITTED', 'a requester has no vote on its own ticket');
+    if (voter === ticket.requester) return refuse(ticket, fail('NOT_PERMITTED', 'own_ticket'));
     const policy = policies.recordedIn(ticket);
     const approver = policy.approvers.find(({ id }) => id === voter);
     if (approver === undefined || policies.of(ticket.kind)?.approvers.some(({ id }) => id === voter) !== true)
-      return refuse(ticket, 'NOT_PERMITTED', `${named(caller)} is no approver of the policy ${ticket.policy}`);
+      return refuse(ticket, fail('NOT_PERMITTED', 'not_approver', { caller: caller.id, policy: ticket.policy }));
     if (digest !== ticket.digest || costMax !== ticket.cost_max)
-      return refuse(
-        ticket,
-        'ARGUMENTS_DIFFER',
-        `ticket ${ticket.id} is for other arguments or another cost than the vote`,
-      );
+      return refuse(ticket, fail('ARGUMENTS_DIFFER', 'vote_differs', { ticket: ticket.id }));
     const cast = ticket.votes.find((vote) => vote.voter === voter);
     if (cast !== undefined)
-      return cast.approve === approve ? { ticket } : refuse(ticket, 'HAS_VOTED', `${voter} has voted otherwise`);
+      return cast.approve === approve ? { ticket } : refuse(ticket, fail('HAS_VOTED', 'opposite_vote', { voter }));
     if (ticket.state !== 'asked') return wrongState(ticket);
-    if (halts.has({ scope: 'agent', name: voter })) return refuse(ticket, 'HALTED', `the agent ${voter} is halted`);
+    if (halts.has({ scope: 'agent', name: voter })) return refuse(ticket, fail('HALTED', 'voter_halted', { voter }));
     const late = tooLate(ticket, ticket.expires_at, time);
     if (late !== undefined) return late;
     const votes = [...ticket.votes, { voter, name: approver.name ?? '', approve, reason: keptReason(policy, reason) }];
@@ -120,7 +114,7 @@ export class Lifecycle {
 
   revoke(caller: Caller, ticket: Ticket, reason: string, time: number): Step {
     if (!caller.isOperator && caller.id !== ticket.requester)
-      return refuse(ticket, 'NOT_PERMITTED', 'only its requester or an operator revokes a ticket');
+      return refuse(ticket, fail('NOT_PERMITTED', 'may_not_revoke'));
     if (ticket.state === 'revoked') return { ticket };
     if (ticket.state !== 'asked' && ticket.state !== 'granted') return wrongState(ticket);
     return this.move(ticket, { state: 'revoked', ended_by: caller.id, reason }, time);
@@ -132,13 +126,16 @@ export class Lifecycle {
     // The executor must also be in the current policy, so that a removed executor cannot start tickets that were
     // granted earlier.
     if (!policy.executors.includes(caller.id) || policies.of(ticket.kind)?.executors.includes(caller.id) !== true)
-      return refuse(ticket, 'NOT_PERMITTED', `${named(caller)} is no executor of the policy ${ticket.policy}`);
+      return refuse(ticket, fail('NOT_PERMITTED', 'not_executor', { caller: caller.id, policy: ticket.policy }));
     // Compare the kind and the resource as well as the digest. Otherwise a requester could request a ticket of a kind
     // that is easy to approve, and supply the digest of an action whose kind has a stricter policy.
     if (kind !== ticket.kind || resource !== ticket.resource || digest !== ticket.digest)
-      return refuse(ticket, 'ARGUMENTS_DIFFER', `ticket ${ticket.id} is for another kind, resource or arguments`);
+      return refuse(ticket, fail('ARGUMENTS_DIFFER', 'action_differs', { ticket: ticket.id }));
     if (cost > ticket.cost_max)
-      return refuse(ticket, 'ARGUMENTS_DIFFER', `ticket ${ticket.id} may cost ${ticket.cost_max}, not ${cost}`);
+      return refuse(
+        ticket,
+        fail('ARGUMENTS_DIFFER', 'cost_exceeds_ticket', { ticket: ticket.id, max: ticket.cost_max, cost }),
+      );
     const isRepeated = ticket.state === 'started' && ticket.executor === caller.id && ticket.store === store;
     if (ticket.state !== 'granted' && !isRepeated) return wrongState(ticket);
     const refusal =
@@ -147,7 +144,7 @@ export class Lifecycle {
     if (refusal !== undefined) return { ...refusal, ticket };
     if (isRepeated) return { ticket };
     const other = registry.blockerOf(ticket);
-    if (other !== undefined) return refuse(ticket, 'RESOURCE_BUSY', `ticket ${other} has the resource`);
+    if (other !== undefined) return refuse(ticket, fail('RESOURCE_BUSY', 'resource_in_use', { ticket: other }));
     const times = { started_at: time, use_by: time + policy.receipt_ms, settle_by: time + policy.settle_ms };
     return this.move(
       ticket,
@@ -161,21 +158,19 @@ export class Lifecycle {
     const isExecutor = caller.id === ticket.executor;
     // A ticket that a successor inherited can be `unsure` without an executor (Spec §7.13).
     if (ticket.executor === null && ticket.state !== 'unsure') return wrongState(ticket);
-    if (!isExecutor && !caller.isOperator)
-      return refuse(ticket, 'NOT_PERMITTED', 'only its executor or an operator says what came of a ticket');
+    if (!isExecutor && !caller.isOperator) return refuse(ticket, fail('NOT_PERMITTED', 'may_not_finish'));
     if (ticket.state === state && (state === 'unsure' || ticket.cost === cost)) return { ticket };
     // Only the executor may finish a started ticket. An operator must wait until the ticket is `unsure`, because until
     // then a resource may still accept the ticket's receipt.
     if (ticket.state !== 'unsure' && !(ticket.state === 'started' && isExecutor)) return wrongState(ticket);
     if (state === 'unsure') return this.move(ticket, { state, reason }, time);
     const costMax = state === 'no_effect' ? 0 : ticket.cost_max;
-    if (cost > costMax) return refuse(ticket, 'INVALID_FIELD', `cost: must be ${costMax} at the most`);
+    if (cost > costMax) return refuse(ticket, fail('INVALID_FIELD', 'cost_too_high', { field: 'cost', max: costMax }));
     const early = !isExecutor && time < (ticket.use_by ?? 0);
     if (early)
       return refuse(
         ticket,
-        'WRONG_STATE',
-        `the receipt of ticket ${ticket.id} lives for ${(ticket.use_by ?? 0) - time} ms more`,
+        fail('WRONG_STATE', 'receipt_still_valid', { ticket: ticket.id, left_ms: (ticket.use_by ?? 0) - time }),
       );
     return this.move(ticket, { state, cost, result, reason, ended_by: caller.id }, time);
   }
@@ -198,9 +193,9 @@ export class Lifecycle {
   /** Returns the policy of a kind, if the caller may request tickets under it. */
   private policyFor(caller: Caller, kind: string): Policy | Failure {
     const policy = this.parts.policies.of(kind);
-    if (policy === undefined) return fail('NO_POLICY', `no policy is for the kind ${kind}`);
+    if (policy === undefined) return fail('NO_POLICY', 'kind_without_policy', { kind });
     if (policy.requesters !== 'anybody' && !policy.requesters.includes(caller.id))
-      return fail('NOT_PERMITTED', `${named(caller)} is no requester of the policy ${policy.name}`);
+      return fail('NOT_PERMITTED', 'not_requester', { caller: caller.id, policy: policy.name });
     return policy;
   }
 
@@ -215,7 +210,7 @@ export class Lifecycle {
     // An exclusive ticket must name a resource. Otherwise it would conflict with every other ticket that names no
     // resource, of any kind.
     if (policy.exclusive && resource === '')
-      return fail('INVALID_FIELD', `resource: is required by the exclusive policy ${policy.name}`);
+      return fail('INVALID_FIELD', 'resource_required', { field: 'resource', policy: policy.name });
     const id = store.revision + 1;
     const ticket: Ticket = {
       ...{ id, revision: id, state: 'asked', kind, key, resource, requester: caller.id, digest, purpose },
@@ -236,9 +231,9 @@ export class Lifecycle {
       ...NOT_ENDED,
     };
     if (tally(policy, [], ticket.waiting_for) === 'refused')
-      return fail('NOT_PERMITTED', `without its requester the approvers of the policy ${policy.name} are too few`);
+      return fail('NOT_PERMITTED', 'too_few_approvers', { policy: policy.name });
     const lack = budgets.lackOf(ticket, time);
-    const refusal = halts.refusal(kind, [caller.id]) ?? (lack === undefined ? undefined : fail('OVER_BUDGET', lack));
+    const refusal = halts.refusal(kind, [caller.id]) ?? lack;
     if (refusal !== undefined) return refusal;
     // Drop old tickets before checking the limits. Otherwise a full state would reject every request and never free any
     // space.
@@ -260,7 +255,7 @@ export class Lifecycle {
     if (state !== 'granted')
       return this.move(ticket, { state, reason: state === 'refused' ? 'too few approve' : '' }, time);
     const lack = budgets.lackOf(ticket, time);
-    if (lack !== undefined) return this.move(ticket, { state: 'refused', reason: lack }, time);
+    if (lack !== undefined) return this.move(ticket, { state: 'refused', reason: fixedSentence(lack) }, time);
     budgets.reserve(ticket, time);
     return this.move(ticket, { state }, time);
   }

@@ -30,8 +30,8 @@ describe('an approval policy', () => {
     ['kinds[0]', { kinds: ['a/b'] }],
     ['executors[0]', { executors: [''] }],
   ])('is rejected if the field %s is invalid (case %#)', (field, terms) => {
-    const { error, message = '' } = bench.policy(terms);
-    expect([error, message.split(':')[0]]).toEqual(['INVALID_FIELD', field]);
+    const { error, params } = bench.policy(terms);
+    expect([error, params?.['field']]).toEqual(['INVALID_FIELD', field]);
   });
 
   it('uses defaults for omitted fields', () => {

@@ -1,4 +1,4 @@
-import { validateCap } from '@concordat/ballots';
+import { tooFewGroups } from '@concordat/ballots';
 import { canonicalJson, invariant, utf8Bytes } from '@concordat/protocol';
 import { answerBytes } from '../work-limit';
 import { decodeJson, encodeJson, inSpace } from '../layout';
@@ -38,24 +38,26 @@ function withDefaults(terms: PolicyTerms, version: number): Policy {
 }
 
 /**
- * Checks the constraints that involve several fields of a policy. Returns an error message, or undefined if the policy
+ * Checks the constraints that involve several fields of a policy. Returns undefined if the policy
  * is valid.
  */
-function validatePolicy(policy: Policy): string | undefined {
+function validatePolicy(policy: Policy): Failure | undefined {
   const { approvers, caps, rule } = policy;
   const bytes = encodeJson(policy).length;
   if (bytes > TICKET_BOUNDS.policyBytes)
-    return `request: the policy has ${bytes} bytes as JSON, at most ${TICKET_BOUNDS.policyBytes} are allowed`;
+    return fail('INVALID_FIELD', 'policy_too_large', { field: 'request', bytes, max: TICKET_BOUNDS.policyBytes });
   // A receipt must expire before the ticket can be settled. Otherwise a resource could accept the receipt of a ticket
   // that an operator has already settled.
-  if (policy.receipt_ms > policy.settle_ms) return 'receipt_ms: must be settle_ms at the most';
-  if (rule !== 0 && approvers.length === 0) return 'approvers: must not be empty, unless rule is 0';
+  if (policy.receipt_ms > policy.settle_ms)
+    return fail('INVALID_FIELD', 'receipt_outlives_ticket', { field: 'receipt_ms' });
+  if (rule !== 0 && approvers.length === 0) return fail('INVALID_FIELD', 'no_approvers', { field: 'approvers' });
   for (const cap of caps) {
-    const problem = validateCap(cap, approvers);
-    if (problem !== undefined) return problem;
+    const groups = tooFewGroups(cap, approvers);
+    if (groups !== undefined)
+      return fail('INVALID_FIELD', 'cap_too_low', { field: 'caps', groups, tag: cap.tag, percent: cap.percent });
   }
   const all = approvers.map(({ id }) => id);
-  return suffice(policy, all) ? undefined : 'rule: must not be more than all approvers weigh';
+  return suffice(policy, all) ? undefined : fail('INVALID_FIELD', 'rule_too_high', { field: 'rule' });
 }
 
 /**
@@ -125,12 +127,12 @@ export class Policies {
   private refusal(policy: Policy): Failure | undefined {
     const { name, kinds, budget, version } = policy;
     const problem = validatePolicy(policy);
-    if (problem !== undefined) return fail('INVALID_FIELD', problem);
+    if (problem !== undefined) return problem;
     if (budget !== null && !this.budgets.has(budget))
-      return fail('INVALID_FIELD', `budget: there is no ${budget}: set it first`);
+      return fail('INVALID_FIELD', 'no_such_budget', { field: 'budget', budget });
     for (const kind of kinds) {
       const other = this.of(kind)?.name ?? name;
-      if (other !== name) return fail('CONFLICT', `the kind ${kind} has the policy ${other}`);
+      if (other !== name) return fail('CONFLICT', 'kind_has_policy', { kind, policy: other });
     }
     return version === 1 && this.newest.size >= TICKET_BOUNDS.policies
       ? full('policies', TICKET_BOUNDS.policies)

@@ -40,8 +40,8 @@ export class StoredArguments {
     const stored = this.store.tree.get(partKey(id, part));
     if (stored !== undefined) return { text: utf8Text(stored), more: this.has(id, part + 1) };
     return ticket.arguments_bytes === undefined || this.has(id, 0)
-      ? fail('INVALID_FIELD', `part: the arguments of ticket ${id} have no part ${part}`)
-      : fail('ARGUMENTS_DROPPED', `ticket ${id} has ended, and its arguments were deleted to make room for newer ones`);
+      ? fail('INVALID_FIELD', 'no_such_part', { field: 'part', ticket: id, part })
+      : fail('ARGUMENTS_DROPPED', 'arguments_dropped', { ticket: id });
   }
 
   /** Keeps the arguments of a ticket that has just ended, and deletes the oldest ones beyond the limit. */

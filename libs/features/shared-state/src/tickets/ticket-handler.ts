@@ -100,9 +100,7 @@ export class TicketHandler implements TicketView {
         return registry.list(request);
       case 'get_policy': {
         const policy = policies.get(request.name, request.version);
-        return policy === undefined
-          ? fail('NO_POLICY', `there is no such version of a policy ${request.name}`)
-          : { policy };
+        return policy === undefined ? fail('NO_POLICY', 'no_such_policy', { policy: request.name }) : { policy };
       }
       case 'list_policies':
         return policies.list(request.after);
@@ -118,8 +116,7 @@ export class TicketHandler implements TicketView {
   private runOn(caller: Caller, request: Extract<Request, { ticket: number }>, time: number): object {
     const { lifecycle } = this;
     const ticket = this.registry.get(request.ticket);
-    if (ticket === undefined)
-      return fail('UNKNOWN_TICKET', `there is no ticket ${request.ticket}, or it has ended long ago`);
+    if (ticket === undefined) return fail('UNKNOWN_TICKET', 'no_such_ticket', { ticket: request.ticket });
     switch (request.op) {
       case 'get_ticket':
         return { ticket };

@@ -1,4 +1,10 @@
-import { operationEntry, operationNames, PLAIN_MESSAGES, type StateOperationName } from '@concordat/shared-state';
+import {
+  FAILURE_MESSAGES,
+  operationEntry,
+  operationNames,
+  PLAIN_MESSAGES,
+  type StateOperationName,
+} from '@concordat/shared-state';
 import type { Route } from '../routes';
 import { ALL_OPERATIONS, type NamedOperation, type OperationName } from '../table';
 import { callTables, errorTable, fieldsOf } from './markdown';
@@ -45,10 +51,21 @@ const pythonMessages = Object.entries(PLAIN_MESSAGES).flatMap(([code, entries]) 
   '    ],',
 ]);
 
+function pythonReason([reason, text]: [string, string]): string[] {
+  const line = `        "${reason}": ${JSON.stringify(text)},`;
+  return line.length <= 120 ? [line] : [`        "${reason}": (`, pythonText(text), '        ),'];
+}
+
+const pythonCatalogue = Object.entries(FAILURE_MESSAGES).flatMap(([code, reasons]) => [
+  `    "${code}": {`,
+  ...Object.entries<string>(reasons).flatMap(pythonReason),
+  '    },',
+]);
+
 const specified = called.filter(({ name, topic }) => topic === 'Proposals' || ALSO_SPECIFIED.includes(name));
 
 /**
- * The generated content, by file path. It comes from the table of operations and from PLAIN_MESSAGES, the displayed
+ * The generated content, by file path. It comes from the table of operations and from the displayed
  * texts of the shared state's errors. Each value is either the whole file, or the file's marked sections by name.
  */
 export const GENERATED: Readonly<Record<string, string | Readonly<Record<string, string>>>> = {
@@ -61,6 +78,9 @@ export const GENERATED: Readonly<Record<string, string | Readonly<Record<string,
   },
   'clients/python/concordat_client/state/plain_messages.py': {
     messages: ['PLAIN_MESSAGES = {', ...pythonMessages, '}'].join('\n'),
+  },
+  'clients/python/concordat_client/state/failure_catalogue.py': {
+    catalogue: ['FAILURE_MESSAGES = {', ...pythonCatalogue, '}'].join('\n'),
   },
   'docs/api.md': { calls: callTables(), errors: errorTable() },
   'docs/specification/interfaces.md': { calls: specified.map(fieldsOf).join('\n\n') },

@@ -61,14 +61,14 @@ export class Verdicts {
   /** Returns the verdict for an error that a ticket's state explains, and throws any other error. */
   async ofError(thrown: unknown, options: CallOptions): Promise<Verdict> {
     if (!(thrown instanceof StateError) || thrown.ticket === undefined) throw thrown;
-    const { code, ticket, message } = thrown;
+    const { code, ticket } = thrown;
     if (code === 'STILL_WAITING')
       return verdictFor(
         ticket,
         'wait',
         'is waiting for votes from its approvers. Nothing has run. Repeat exactly this call to keep waiting.',
       );
-    if (code === 'RESOURCE_BUSY') return this.busy(ticket, message, options);
+    if (code === 'RESOURCE_BUSY') return this.busy(ticket, thrown, options);
     if (ticket.state === 'asked' || ticket.state === 'granted') throw thrown;
     return this.refusal(ticket);
   }
@@ -92,10 +92,11 @@ export class Verdicts {
     return this.command(['ticket', 'settle', String(id), outcome, '--force'], 'client');
   }
 
-  /** `message` is the text of the RESOURCE_BUSY error, which contains the id of the ticket that uses the resource. */
-  private async busy(ticket: Ticket, message: string, options: CallOptions): Promise<Verdict> {
+  private async busy(ticket: Ticket, { message, params }: StateError, options: CallOptions): Promise<Verdict> {
     const { tickets } = this;
-    const holder = await tickets.get(Number(/\d+/.exec(message)?.[0]), options).catch(() => undefined);
+    // Before protocol 4, only the message names the ticket that uses the resource.
+    const holderId = Number(params?.['ticket'] ?? /\d+/.exec(message)?.[0]);
+    const holder = await tickets.get(holderId, options).catch(() => undefined);
     const mayBeStuck = holder?.state === 'unsure' || (holder?.state === 'started' && holder.executor === tickets.id);
     const text = `is granted, but ${message}. Nothing has run. Repeat exactly this call later.`;
     return verdictFor(ticket, 'wait', mayBeStuck ? `${text} ${this.settleInstructions(holder)}` : text);

@@ -66,10 +66,14 @@ export function policyCommand(kind: string, id: string, command?: CommandOf): st
 /** Adds what operators must do to a `NO_POLICY` or `NOT_PERMITTED` error. Returns any other error unchanged. */
 export function withPolicyAdvice(thrown: unknown, kind: string, id: string, command?: CommandOf): unknown {
   if (!hasCode(thrown, 'NO_POLICY') && !hasCode(thrown, 'NOT_PERMITTED')) return thrown;
-  const { code, message, ticket } = thrown as StateError;
+  const { code, message, ticket, reason, params } = thrown as StateError;
   const advice =
     code === 'NO_POLICY'
       ? `The swarm's operators must run \`${policyCommand(kind, id, command)}\`, with the client id of an approver in place of APPROVER_ID`
       : `The policy must list ${id} as a requester and an executor, and other clients as approvers: the swarm's operators change it with \`concordat ticket policy set\``;
-  return new StateError(code, `${message.replace(/\.$/, '')}. ${advice}`, { ...(ticket && { ticket }) });
+  return new StateError(code, `${message.replace(/\.$/, '')}. ${advice}`, {
+    reason,
+    params,
+    ...(ticket && { ticket }),
+  });
 }

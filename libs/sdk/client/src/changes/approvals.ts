@@ -6,7 +6,7 @@ import {
   type ChangeProgress,
   type Failure,
   isFailure,
-  plainMessage,
+  failureMessage,
   signApproval,
   type StateChange,
   type StateOperation,
@@ -67,7 +67,7 @@ export async function submitApproval(
   )) as Outcome<'approve_change'>;
   if (outcome.status === 'pending') return outcome;
   const { result } = outcome;
-  if (isFailure(result)) throw new StateError(result.error, plainMessage(result), result);
+  if (isFailure(result)) throw new StateError(result.error, failureMessage(result), result);
   return { ...outcome, status: 'applied' };
 }
 
@@ -86,6 +86,6 @@ export async function approveRequest(
   const outcome = await submitApproval(channel, signApproval(identityOf(trust), draft, trust.signer), limits);
   if (outcome.status === 'applied') return { revision: outcome.revision, ...outcome.result };
   // An operator expects a halt to take effect at once, so explain why this one did not.
-  const reason = operation.op === 'halt' ? `nothing is halted yet, because ${refusal.message}; ` : '';
+  const reason = operation.op === 'halt' ? `nothing is halted yet, because ${failureMessage(refusal)}; ` : '';
   throw new StateError('APPROVALS_PENDING', reason + pendingMessage(outcome), { progress: outcome });
 }

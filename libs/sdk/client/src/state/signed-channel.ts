@@ -30,6 +30,7 @@ import {
   type Result,
   type StateOperation,
   type WatchQuestion,
+  withoutUnsignedMessage,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { approveRequest } from '../changes/approvals';
@@ -348,12 +349,13 @@ export class SignedChannel implements Channel {
           if (thrown instanceof NotSentError) openTries--;
           throw thrown;
         });
-        const checked = this.checkAttested({ envelope: envelope.id }, response.results, response, limits, {
+        const results = Array.isArray(response.results) ? response.results.map(withoutUnsignedMessage) : [];
+        const checked = this.checkAttested({ envelope: envelope.id }, results, response, limits, {
           envelope,
           signedAt,
         });
         await unlessAborted(checked, options.signal);
-        return { results: response.results };
+        return { results };
       });
     try {
       return await submitter.deliver(first, terms, sendWithFailover);

@@ -4,7 +4,7 @@ import {
   type Failure,
   validateRequest,
   COST_RULE,
-  plainMessage,
+  failureMessage,
   type StateOperation,
   type Ticket,
 } from '@concordat/shared-state';
@@ -32,6 +32,8 @@ export type StateErrorCode =
   | 'STORE_FAILED';
 
 type Details = Pick<Failure, 'entry' | 'limit' | 'max' | 'missing' | 'ticket'> & {
+  readonly reason?: string | undefined;
+  readonly params?: Failure['params'];
   readonly compacted?: number;
   readonly progress?: ChangeProgress;
   readonly cause?: unknown;
@@ -44,6 +46,10 @@ type Details = Pick<Failure, 'entry' | 'limit' | 'max' | 'missing' | 'ticket'> &
  */
 export class StateError extends SwarmError {
   override readonly name = 'StateError';
+  /** If members of protocol 4 or newer rejected the request: the code of the exact cause, such as `not_writer`. */
+  readonly reason: string | undefined;
+  /** The values that the message of `reason` names. Programs should read these, because the wording can change. */
+  readonly params: Failure['params'];
   /** After `CONFLICT` on a key: the key's current entry, or null if the key does not exist. */
   readonly entry: Entry | null | undefined;
   /** After a call about a ticket: the ticket's current state. */
@@ -67,9 +73,11 @@ export class StateError extends SwarmError {
   constructor(
     readonly code: StateErrorCode,
     message: string,
-    { entry, ticket, limit, max, missing, compacted, progress, cause, result }: Details = {},
+    { reason, params, entry, ticket, limit, max, missing, compacted, progress, cause, result }: Details = {},
   ) {
     super(message, cause === undefined ? undefined : { cause });
+    this.reason = reason;
+    this.params = params;
     this.ticket = ticket;
     this.missing = missing;
     this.progress = progress;
@@ -109,7 +117,7 @@ export function checkedRequest(request: object): StateOperation {
   const error = validateRequest(json);
   if (error === undefined) return json as StateOperation;
   rejectFractionalCost(json as Readonly<Record<string, unknown>>);
-  throw new StateError(error.error, plainMessage(error));
+  throw stateErrorOf(error);
 }
 
 /** Throws a StateError unless the value is undefined or a valid revision. */
@@ -120,4 +128,4 @@ export function checkRevision(field: string, revision: number | undefined): void
 
 /** Converts a verified failure to the error that the caller receives. */
 export const stateErrorOf = (failure: Failure): StateError =>
-  new StateError(failure.error, plainMessage(failure), failure);
+  new StateError(failure.error, failureMessage(failure), failure);

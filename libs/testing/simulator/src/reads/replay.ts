@@ -2,7 +2,7 @@ import type { CommittedBlock } from '@concordat/consensus';
 import {
   fromBase64Url,
   namedOperators,
-  refuse,
+  violation,
   type Committee,
   type EpochTable,
   type TableAccess,
@@ -43,7 +43,7 @@ export function* replay(
   let wasRefused = false;
   const tableAccess: TableAccess = {
     newest: () => table,
-    check: () => (wasRefused ? refuse('the members refused this change') : undefined),
+    check: () => (wasRefused ? violation('table_invalid') : undefined),
     apply: (change) => (table = withSigners(table, change)),
   };
   const state = new SharedState({ ...basis, committee, tableAccess });

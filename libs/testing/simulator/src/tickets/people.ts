@@ -60,7 +60,7 @@ export function* setTerms({ calls, random, roles }: Stage): Acting {
     // One response shows that the envelope was executed. Under a threshold, the budget's last approval can arrive after
     // the policies, which then fail.
     const results = posted.flatMap(({ result }) => result ?? []);
-    const lacksBudget = results.some((result) => isFailure(result) && result.message.startsWith('budget:'));
+    const lacksBudget = results.some((result) => isFailure(result) && result.reason === 'no_such_budget');
     if (results.length > 0 && !lacksBudget) return;
   }
 }

@@ -1,0 +1,237 @@
+import { FIELD_MESSAGES, TABLE_MESSAGES, type Placeholders } from '@concordat/protocol';
+
+/**
+ * The message of every failure, by error code and reason (Spec §14.3). `fillTemplate` replaces the names in braces with
+ * the failure's parameters. `npm run generate` copies the catalogue to the Python client.
+ *
+ * Members sign the code, the reason and the parameters, so those change only with the protocol. A message may be
+ * reworded, within these rules:
+ *
+ * - If protocol 3 has the reason and `fixed-sentences.ts` lacks it, move the old text there. A test checks this.
+ * - The first number in a RESOURCE_BUSY message is the ticket's id, because released programs parse it.
+ * - An INVALID_FIELD message starts with `{field}: `, and does not gain the word `certificate` or `deadline`.
+ */
+export const FAILURE_MESSAGES = {
+  ALREADY_APPLIED: {
+    change_applied: 'change {id} has already been applied',
+  },
+  ANSWER_TOO_LARGE: {
+    transaction_reads_too_much:
+      'the transaction reads more than the limit of {max} bytes: read fewer keys in one transaction',
+  },
+  ARGUMENTS_DIFFER: {
+    upload_differs: 'the digest does not match the kind, the resource and the uploaded arguments',
+    vote_differs: "the vote's digest or cost_max does not match ticket {ticket}: read the ticket again before you vote",
+    action_differs:
+      'the kind, resource or arguments do not match ticket {ticket}: request a new ticket for this action',
+    cost_exceeds_ticket:
+      'the cost {cost} exceeds the maximum cost of ticket {ticket}, which is {max}: request a new ticket for the higher cost',
+  },
+  ARGUMENTS_DROPPED: {
+    arguments_dropped: 'ticket {ticket} has ended, and its arguments were deleted to make room for newer ones',
+  },
+  CHANGE_REFUSED: {
+    ...TABLE_MESSAGES,
+    no_member_table: 'this state machine runs without a member table that it can change',
+    no_such_halt: 'there is no such halt to resume',
+    halt_is_newer: 'the halt began after the approval was prepared: read its reason, and approve again',
+  },
+  CONFLICT: {
+    key_absent: "the key '{key}' does not exist, but the request expects it to exist with a specific revision",
+    revision_differs:
+      "the key '{key}' exists with revision {revision}, but the request expects another revision or no such key: read the key again",
+    permits_differ:
+      "the current holders of the lock '{name}' set 'permits' to {held}, but this request sets it to {requested}: use the same number as the holders",
+    kind_has_policy:
+      "the ticket kind '{kind}' already belongs to the policy '{policy}': remove the kind from that policy first",
+    key_revoked: 'the key was revoked as {client}: admit a new key',
+    key_admitted: 'the key is already admitted as {client}',
+    name_taken: '{client} has another key: revoke that client first, or choose another name',
+    client_changed: 'the record of {client} has changed: read it again',
+  },
+  ENVELOPE_FULL: {
+    too_many_approvals: 'the batch has too many approvals and withdrawals by this key: retry the request',
+    work_limit_reached:
+      'the request was not executed, because earlier requests in the same {scope} used up the work limit: retry the request',
+  },
+  HALTED: {
+    all_halted: 'everything is halted until an operator resumes it (the halt began at revision {revision}){note}',
+    scope_halted:
+      "tickets are halted for the {scope} '{name}' until an operator resumes them (the halt began at revision {revision}){note}",
+    voter_halted: "the agent '{voter}' is halted, so it may not vote until an operator resumes it",
+  },
+  HAS_VOTED: {
+    opposite_vote:
+      "the approver '{voter}' has already cast the opposite vote on this ticket, and a vote cannot be changed",
+  },
+  INVALID_FIELD: {
+    ...FIELD_MESSAGES,
+    not_boolean: '{field}: must be true or false',
+    not_text: '{field}: must be text of at most {max} bytes',
+    control_characters: '{field}: must be text without control characters',
+    empty_text: '{field}: must not be empty',
+    not_client_id: '{field}: must be a client id',
+    not_base64url: '{field}: must be base64url text',
+    not_digest: '{field}: must be 64 hexadecimal digits',
+    not_word: '{field}: must be one of {words}',
+    not_list: '{field}: must be a list of at most {max} items',
+    not_pair: '{field}: must be a pair',
+    not_one_comparison: '{field}: must compare exactly one of these fields: {choices}',
+    key_written_twice: '{field}: must not write the same key twice',
+    not_call_id: '{field}: must be 16 to 64 letters, digits, hyphens or underscores',
+    not_name: '{field}: must be 1 to 64 letters, digits or _ . : -',
+    repeated_item: '{field}: must not contain the same {property} twice',
+    not_requesters: "{field}: must be a list of client ids, or 'anybody'",
+    not_part: '{field}: must be 1 to {max} bytes in base64url without padding',
+    not_command: '{field}: must be an object of at most {depth} levels and {max} bytes',
+    reserved_prefix: "{field}: must not start with ~, which is reserved for each client's own keys",
+    not_rule:
+      '{field}: must be a number (the total weight of the approvals that a ticket needs), or one of these words: {words}',
+    unknown_field: '{field}: is not known',
+    required_field: '{field}: is required',
+    request_not_canonical: '{field}: must be canonical JSON (RFC 8785) in UTF-8',
+    above_maximum: '{field}: must be at most {max}',
+    unordered_not_allowed: '{field}: requires a signing key and a ttl of at most {max} ms',
+    not_unordered_read: '{field}: must be a read that needs no ordering',
+    name_and_scope_differ:
+      "{field}: is required if the scope is 'kind' or 'agent', and must be omitted if the scope is 'all'",
+    wrong_upload_size: '{field}: have {bytes} bytes, but must have {min} to {max} if uploaded',
+    arguments_not_canonical: '{field}: must be canonical JSON (RFC 8785) with numbers below 2^53',
+    arguments_or_digest: "{field}: pass either 'arguments' or 'digest', but not both",
+    arguments_uploaded: '{field}: must be omitted if they were uploaded',
+    cost_too_high: '{field}: must be at most {max}',
+    resource_required:
+      "{field}: is required, because the policy '{policy}' is exclusive (it runs one ticket at a time for each resource)",
+    policy_too_large: '{field}: the policy has {bytes} bytes as JSON, at most {max} are allowed',
+    receipt_outlives_ticket: '{field}: must not be greater than settle_ms',
+    no_approvers: '{field}: must not be empty, unless rule is 0',
+    cap_too_low:
+      "{field}: voters with the same '{tag}' tag may have at most {percent} percent of the weight, so the groups cannot add up to 100 percent (number of groups: {groups}): raise the cap, or add a voter with a different '{tag}' tag",
+    rule_too_high: '{field}: must not exceed the total weight of the approvers',
+    no_such_budget: "{field}: the budget '{budget}' does not exist: create it first",
+    no_such_part: '{field}: the arguments of ticket {ticket} have no part {part}',
+    key_in_member_table: "{field}: must not be an operator's or a member's key",
+    invalid_admission_proof: "{field}: must be the client's signature over this swarm, party and name",
+    not_party: '{field}: {party} is not a member',
+    pool_has_no_clients: '{field}: the pool has no admitted clients',
+    shares_exceed_limit: '{field}: the shares would add up to {total}, but the limit is {max}',
+    not_node_id: "{field}: must be a member's node id",
+    not_client_name: '{field}: must be 1 to 40 characters from a-z 0-9 -, starting with a letter',
+    not_client: '{field}: must be a client id, or party/name',
+  },
+  KEY_REUSED: {
+    ticket_key_used:
+      'this ticket key already belongs to ticket {ticket}, which has different arguments or a different cost: for a new action, choose a new ticket key (--once on the command line)',
+  },
+  LEASE_ENDED: {
+    no_such_lease: 'lease {lease} has expired, was revoked or never existed: create a new lease',
+    lock_call_cancelled: 'the lock call {call_id} was cancelled',
+  },
+  NOT_ADMITTED: {
+    client_revoked: 'the client {client} was revoked',
+    client_expired: 'the client {client} has expired: ask its party to extend it',
+    client_departed:
+      'the client {client} belongs to a party that has left the swarm: ask another party to admit its key',
+    swarm_closed: 'the swarm is closed, and no party has admitted the key {id}',
+  },
+  NOT_PERMITTED: {
+    delegation_by_gateway:
+      'as: this field is allowed only in a request that a client signs with its own key, but a member signed this request',
+    invalid_delegation: 'as: the delegation signature is not valid for the client that signed the request',
+    change_needs_operators: "only operators may approve a change of the kind '{kind}'",
+    not_change_signer: 'the key does not belong to an operator or a voting member of this swarm',
+    invalid_change_signature: 'the signature is not valid for this change and this swarm',
+    not_lease_owner: 'lease {lease} belongs to another client: use the signing key that created the lease',
+    not_operator: "this request must be signed with an operator's key",
+    reserved_name:
+      "the name '{name}' is not allowed, because names that start with ~ are reserved: a client may use only names that start with ~<its client id>/, and must sign the request",
+    not_writer:
+      "{caller} may not write '{name}', which is in the namespace '{namespace}': use the signing key of one of the namespace's writers",
+    not_gateway: 'only members may report that a lease or a ticket has expired',
+    own_ticket: 'a requester may not vote on its own ticket: use the signing key of another approver',
+    not_approver:
+      "{caller} is not one of the approvers of the policy '{policy}': use the signing key of a listed approver, or ask an operator to change the policy",
+    may_not_revoke: "only the ticket's requester or an operator may revoke the ticket",
+    not_executor:
+      "{caller} is not one of the executors of the policy '{policy}': use the signing key of a listed executor, or ask an operator to change the policy",
+    may_not_finish: "only the ticket's executor or an operator may report the ticket's outcome",
+    not_requester:
+      "{caller} is not one of the requesters of the policy '{policy}': use the signing key of a listed requester, or ask an operator to change the policy",
+    too_few_approvers:
+      "the requester may not approve its own ticket, and the policy '{policy}' has too few other approvers to grant it: request the ticket with another signing key, or ask an operator to add approvers",
+    not_admitting_party: 'only the member {party} admits clients of {party}',
+    not_managing_party: 'only the member {party} or the operators manage {client}',
+    reader_cannot_write: 'the client {client} has the role reader, so it cannot write',
+    not_party_key: "only a party's member key manages its clients",
+  },
+  NO_POLICY: {
+    kind_without_policy:
+      "no policy covers tickets of the kind '{kind}': check the spelling, or ask an operator to add a policy",
+    no_such_policy: "the policy '{policy}', or the requested version of it, does not exist",
+  },
+  OVER_BUDGET: {
+    limit_below_usage:
+      "the limit of the budget '{budget}' must be at least {used}, because that amount is already spent or reserved",
+    budget_too_low:
+      "the ticket may cost up to {cost}, but only {left} is left in the budget '{budget}': ask an operator to raise the budget's limit",
+  },
+  PARTS_MISSING: {
+    parts_missing: 'parts of the arguments are missing: upload them, and repeat the request',
+  },
+  RESOURCE_BUSY: {
+    resource_in_use: 'the resource is in use until ticket {ticket} ends',
+  },
+  STALE_APPROVAL: {
+    approval_expired: 'the approval has expired: prepare and sign it again',
+    withdrawal_used: 'the withdrawal has already been used: prepare and sign it again',
+    item_changed:
+      'another change of the same item was applied after the approval was prepared: prepare and sign it again',
+    threshold_lowered: 'the threshold was lowered after the approval was prepared: prepare and sign it again',
+    approval_cancelled: 'the approval was withdrawn, or its change failed: prepare and sign it again',
+  },
+  STATE_FULL: {
+    limit_reached:
+      "the request would exceed the limit '{limit}', which is {max}: stay within the limit, or ask an operator to raise it",
+    fixed_limit_reached: "the request would exceed the limit '{limit}', which is {max} and cannot be raised",
+    requester_arguments_full:
+      "the large arguments of this requester's open tickets and uploads would exceed {max} bytes: wait until tickets end, or ask an operator to raise the limit 'bytes'",
+    open_arguments_full:
+      "the large arguments of all open tickets and uploads would exceed {max} bytes: wait until tickets end, or ask an operator to raise the limit 'bytes'",
+    pool_share_reached:
+      'the callers that no party admitted may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat state quota`',
+    keyless_share_reached:
+      'the callers without a key at {holder} may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat state quota`',
+    party_share_reached:
+      'the party {holder} may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat state quota`',
+    client_quota_reached:
+      "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's quota",
+  },
+  THRESHOLD_REQUIRED: {
+    lone_operator: 'this request needs operator rights: {threshold} operators must approve it as a change',
+    halt_cooldown:
+      'a halt by this operator was resumed, so the operator may not halt alone for another {minutes} min: {threshold} operators must approve it as a change',
+    too_many_lone_halts:
+      'one operator may halt at most {max} kinds and agents alone: {threshold} operators must approve it as a change',
+  },
+  UNKNOWN_CLIENT: {
+    no_such_client: 'no party has admitted the client {id}',
+  },
+  UNKNOWN_TICKET: {
+    no_such_ticket: 'ticket {ticket} does not exist, or it has ended and is no longer stored',
+  },
+  WRONG_STATE: {
+    ticket_in_other_state: "ticket {ticket} is in the state '{state}', which does not allow this request",
+    ticket_too_late: 'the time limit of ticket {ticket} has passed',
+    receipt_still_valid:
+      'the receipt of ticket {ticket} is valid for another {left_ms} ms, so the action may still run: settle the ticket after that time',
+    client_not_revoked: '{client} is not revoked: revoke it first',
+  },
+} as const;
+
+type Catalogue = typeof FAILURE_MESSAGES;
+
+/** The reasons for an error code. */
+export type ReasonOf<Code extends keyof Catalogue> = keyof Catalogue[Code] & string;
+
+/** The names of a reason's parameters. */
+export type ParamNames<Code extends keyof Catalogue, R extends ReasonOf<Code>> = Placeholders<Catalogue[Code][R]>;
