@@ -1,3 +1,4 @@
+import { ADMITTED_CLIENTS } from './admitted-clients.mjs';
 import { AGENT_HOSTS } from './agent-hosts.mjs';
 import { FRAMEWORKS } from './frameworks.mjs';
 import { AGGREGATES } from './aggregates.mjs';
@@ -125,6 +126,7 @@ export const MUTANTS = [
   ...LOCK_REQUESTS,
   ...EPOCH_CONFIRMATION,
   ...UNORDERED_READS,
+  ...ADMITTED_CLIENTS,
   ...KEEP_ALIVES,
   ...OVERLOAD,
   ...STATE_FRAMES,

@@ -132,7 +132,7 @@ export class Deduplication {
   }
 
   /**
-   * Removes the clients whose entries have expired at `logTime`. Called only at checkpoints. Gateways are never
+   * Removes the clients whose entries have expired at `logTime`. Gateways are never
    * removed: there are few of them, and they never restart their nonces. The clients in `retained` also stay.
    */
   forget(logTime: Millis, retained?: ReadonlySet<string>): void {

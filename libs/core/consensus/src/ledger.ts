@@ -365,7 +365,8 @@ export class Ledger {
     );
   }
 
-  private permits(envelope: Envelope): boolean {
+  /** Returns false if the signer's proposals would have the outcome `invalid` now (Spec §17.2). */
+  permits(envelope: Envelope): boolean {
     return this.modules.accessControl?.permits?.(envelope, this.time) ?? true;
   }
 

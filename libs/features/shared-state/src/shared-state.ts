@@ -320,7 +320,7 @@ export class SharedState implements StateView {
     const caller = this.callerOf(envelope, request, time);
     if (isFailure(caller)) return caller;
     if (!isMemberOperation(request))
-      return caller.isOperator && this.callers.signers.threshold > 1
+      return caller.isOperator && this.callers.signers.threshold > 1 && !this.clients.isContinuation(request)
         ? this.loneOperators.execute(caller, request, time, (limited) => this.run(limited, request, time))
         : this.run(caller, request, time);
     const { signer } = envelope;

@@ -81,6 +81,11 @@ export class Admission {
     const own = categories.find((category) => (MEMBER_CATEGORIES as readonly Category[]).includes(category));
     if (envelope.signer.kind === 'client' && own !== undefined)
       return reject('inauthentic_request', `only members may submit requests of category ${own}`);
+    if (categories.every((category) => category !== 'state' && category !== 'system') && !ledger.permits(envelope))
+      return reject(
+        'inauthentic_request',
+        'the signing key is not admitted with a role that may write, or its admission has ended: see `concordat client show`',
+      );
     if (isAboutState(envelope) && !hasSharedState(committee.table))
       return reject(
         'malformed',
@@ -124,9 +129,8 @@ export class Admission {
 
   /**
    * Rejects a new client while the client table, or its quota of that table, is full (Spec §9.5).
-   * The check applies only to envelopes that no member has admitted yet.
-   * Once a member has admitted an envelope, the envelope must be ordered. Otherwise that member would
-   * time out and start a view change alone.
+   * The check applies only to envelopes that no member has admitted yet. Once a member has admitted an envelope, the
+   * envelope must be ordered. Otherwise that member would time out and start a view change alone.
    */
   private refuseNewClient(envelope: Authentic): Rejection | undefined {
     const { id, signerKey } = envelope;

@@ -161,7 +161,7 @@ export class OperatedLedger {
   }
 
   /** Executes an encoded request in a batch of its own. */
-  execute(name: string, category: 'state' | 'system', value: Uint8Array): Execution {
+  execute(name: string, category: 'state' | 'system' | 'general', value: Uint8Array): Execution {
     const { ledger } = this;
     const signer = { kind: 'client', publicKey: keyOf(name).publicKey } as const;
     const envelope = envelopeOf(name, {

@@ -1,5 +1,6 @@
 import { bytesOf } from '../callers';
 import type { Caller } from '../namespaces';
+import type { StateOperation } from '../requests';
 import { fail, isFailure, type Failure } from '../results';
 import { Admissions, unknownClient } from './admissions';
 import { ClientAccess } from './client-access';
@@ -79,6 +80,11 @@ export class ClientHandler implements ClientsView {
     return outcome;
   }
 
+  /** Returns true if the request continues one that the operators have approved. */
+  isContinuation(request: StateOperation): boolean {
+    return request.op === 'free_client' && this.get(request.id)?.freeing === true;
+  }
+
   endBatch(): void {
     this.parts.rules.endBatch();
     this.parts.store.accounts.flush();
@@ -132,7 +138,10 @@ export class ClientHandler implements ClientsView {
     if (isFailure(client)) return client;
     if (client.state === 'admitted') return fail('WRONG_STATE', 'client_not_revoked', { client: fullName(client) });
     const freed = new ClientCleanup(this.holders(), id, time).run(after === undefined ? undefined : bytesOf(after));
-    if (freed.next === null && client.state === 'revoked') this.parts.registry.write({ ...client, state: 'freed' });
+    if (client.state === 'freed') return freed;
+    const { registry } = this.parts;
+    if (freed.next === null) registry.write({ ...client, state: 'freed' });
+    else if (caller.isOperator && client.freeing !== true) registry.write({ ...client, freeing: true });
     return freed;
   }
 

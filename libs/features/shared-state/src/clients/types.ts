@@ -46,6 +46,8 @@ export interface AdmittedClient {
   readonly expires_at: number | null;
   /** `revoked` and `freed` are final: the key is never accepted again. */
   readonly state: 'admitted' | 'revoked' | 'freed';
+  /** Present if the operators have begun to free the client. One operator can then continue alone. */
+  readonly freeing?: true;
   /** The revision of the last change to this record. */
   readonly revision: number;
 }

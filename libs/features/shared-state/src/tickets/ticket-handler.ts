@@ -3,6 +3,7 @@ import type { Caller } from '../namespaces';
 import type { Renewal } from '../expiry';
 import { fail } from '../results';
 import type { Parts } from '../parts';
+import { answerBytes } from '../work-limit';
 import { Budgets } from './budgets';
 import { Halts } from './halts';
 import { LargeArguments } from './large-arguments';
@@ -11,7 +12,7 @@ import { Policies } from './policies';
 import type { TicketOperation } from './requests';
 import type { TicketParts } from './named-store';
 import type { StoredArguments } from './stored-arguments';
-import { TicketRegistry } from './ticket-registry';
+import { BYTES_PER_STEP, TicketRegistry } from './ticket-registry';
 
 /** Read-only access to one member's current tickets, policies, budgets and halts. */
 export interface TicketView {
@@ -22,7 +23,7 @@ export interface TicketView {
   readonly large: { readonly stored: Pick<StoredArguments, 'read'> };
 }
 
-/** The work of finding and decoding one ticket, in tree steps. */
+/** The work of finding one ticket, in tree steps. */
 const LOOK_UP_STEPS = 8;
 
 type Request = Exclude<TicketOperation, { op: 'expire_tickets' }>;
@@ -68,6 +69,7 @@ export class TicketHandler implements TicketView {
     parts.store.steps += LOOK_UP_STEPS;
     const ticket = registry.accountOf(id) === client.id ? registry.get(id) : registry.open.get(id);
     if (ticket?.requester !== client.id) return undefined;
+    parts.store.steps += Math.ceil(answerBytes(ticket) / BYTES_PER_STEP);
     if (ticket.state === 'asked' || ticket.state === 'granted') {
       this.lifecycle.revoke(client, ticket, 'its requester was revoked', time);
       return undefined;

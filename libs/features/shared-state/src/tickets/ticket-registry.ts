@@ -36,7 +36,7 @@ const END_COST = 32;
 /** The estimated size of a ticket's storage keys and index entries, excluding its JSON and its ticket key. */
 const INDEX_BYTES = 128;
 /** When tickets are listed, this many bytes read count as one step toward the work limit. */
-const BYTES_PER_STEP = 64;
+export const BYTES_PER_STEP = 64;
 
 /** Returns the estimated number of bytes that a new ticket adds to the state. */
 export const ticketBytes = (ticket: Ticket): number =>
