@@ -36,7 +36,7 @@ export const KEEP_ALIVES = [
   mutant(
     'renewer-not-restored',
     'A restored lease keeps its renewer.',
-    ['shared-state/leases', ', ...renewer }', ' }'],
+    ['shared-state/leases', 'epoch, ...renewer,', 'epoch,'],
     [VOTER, 'needs a quorum of expiry votes to end, also after the state is restored from disk'],
   ),
   mutant(
@@ -223,7 +223,7 @@ export const KEEP_ALIVES = [
   mutant(
     'holder-forgotten',
     "A renewer's record stays in the client table.",
-    ['consensus/ledger', 'forget(this.time, this.modules.retainedClients())', 'forget(this.time)'],
+    ['consensus/record-quotas', 'forget(time, this.modules.retainedClients())', 'forget(time)'],
     ['modules/shared-state/module', 'stays for as long as the client has a lease that it renews with keep-alives'],
   ),
 ];

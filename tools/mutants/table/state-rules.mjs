@@ -27,7 +27,7 @@ export const STATE_RULES = [
     name: 'state-without-limit',
     section: '14',
     rule: "A client's request cannot make the state exceed its limits.",
-    patches: [patch('shared-state/keys', 'return store.lackOfRoom(bytes, keys);', 'return undefined;')],
+    patches: [patch('shared-state/keys', 'store.lackOfRoom(bytes, keys) ?? ', '')],
     killers: [
       test(
         'shared-state/keys',
@@ -60,13 +60,7 @@ export const STATE_RULES = [
     name: 'limits-set-by-anybody',
     section: '14',
     rule: 'Only operators set limits and namespaces.',
-    patches: [
-      patch(
-        'shared-state/operations/permission',
-        'isOperator ? undefined : fail(',
-        'isOperator || true ? undefined : fail(',
-      ),
-    ],
+    patches: [patch('shared-state/operations/permission', 'return caller.isOperator ?', 'return true ?')],
     killers: [test('shared-state/permissions', 'rejects set_limits from a client')],
   },
   {
