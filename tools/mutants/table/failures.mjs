@@ -21,7 +21,7 @@ export const FAILURES = [
     'work-limit-counts-unsigned-form',
     'The work limit counts a failure in the form that the protocol signs.',
     ['shared-state', 'answerBytes(this.signedForm(outcome))', 'answerBytes(outcome)'],
-    'is what the work limit counts in protocol',
+    'is what the work limit counts in protocol 3',
   ),
   mutant(
     'unsigned-message-shown',
