@@ -4,10 +4,10 @@ import {
   portablePrimitives,
   RefusedRequest,
   StateError,
-  SwarmClient,
   type Ticket,
   UnreachableError,
 } from '@concordat/client/browser-client';
+import { createSignedAccess } from '@concordat/client/signed-access';
 import { portableClientSigner } from '@concordat/crypto/portable';
 import { type ask, Refused } from './feed/requests';
 import type { ShownAction } from './model/shown-action';
@@ -15,7 +15,7 @@ import type { ShownAction } from './model/shown-action';
 // The page loads this module only if the user has a signing key, or opens large arguments.
 
 type AskServer = typeof ask;
-type Link = ConstructorParameters<typeof SwarmClient>[0]['link'];
+type Link = Parameters<typeof createSignedAccess>[0];
 
 const VOTE_TIMEOUT_MS = 20_000;
 
@@ -100,7 +100,8 @@ export async function openVoter(askServer: AskServer, seed: Uint8Array): Promise
     // All tabs share the same signing key, so each tab signs with a temporary session key to avoid nonce collisions.
     ...{ createSession: () => portableClientSigner(genesis), isKeyShared: true },
   };
-  const { tickets } = new SwarmClient({ link: linkThrough(askServer), trust });
+  // A whole SwarmClient would add ballots and proposals to the bundle.
+  const { tickets } = createSignedAccess(linkThrough(askServer), trust, new AbortController().signal);
   return {
     id: tickets.id ?? '',
     faultOf: problemWith,
