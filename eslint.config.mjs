@@ -139,7 +139,7 @@ const MEMBER_LAYERS = [
   ['ballots', 'state'],
   ['member'],
   ['api'],
-  ['live'],
+  ['live', 'access'],
   ['start'],
   ['testing'],
 ];

@@ -25,6 +25,7 @@ import { askFor } from './api/page-ask';
 import { WAITING_CALLS_MAX } from './load/call-queue';
 import { ConsensusMember } from './member/consensus-member';
 import { explainUnready } from './member/unready';
+import { ClientAccess } from './start/client-access';
 import { type NodeConfig } from './start/configure';
 import { DATA_FOLDER, DataFolderModule } from './start/data-folder.module';
 import { DecisionPublisher } from './start/decision-publisher';
@@ -87,6 +88,7 @@ import { WebSockets } from './start/web-sockets';
     },
     // The providers with lifecycle hooks. Their order in this list has no effect.
     MemberRunner,
+    ClientAccess,
     WebSockets,
     NewConnections,
     DecisionPublisher,

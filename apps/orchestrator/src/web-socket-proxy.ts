@@ -16,10 +16,8 @@ export class WebSocketProxy implements OnApplicationBootstrap {
     const { settings, accessPolicy } = this.config;
     // Require the proposer role. A member without configured tokens lets every connection propose, so a reader could
     // otherwise propose through this proxy.
-    proxyToMembers(
-      this.http.httpAdapter.getHttpServer(),
-      settings.PAGE_URLS,
-      (request) => void webSocketCaller(accessPolicy, { role: 'proposer' }, request),
+    proxyToMembers(this.http.httpAdapter.getHttpServer(), settings.PAGE_URLS, (request) =>
+      webSocketCaller(accessPolicy, { role: 'proposer' }, request),
     );
   }
 }

@@ -6,9 +6,7 @@ export const CALLS = [
     name: 'readers-propose',
     section: '13.1',
     rule: 'An HTTP call requires the role that the table of operations specifies.',
-    patches: [
-      patch('service/api/permissions', '[routed(http), role]', "[routed(http), role === 'proposer' ? 'reader' : role]"),
-    ],
+    patches: [patch('service/api/permissions', '), each]', "), each.role === 'proposer' ? { role: 'reader' } : each]")],
     killers: [test('node/api/access', 'POST /api/v1/propose requires the role proposer')],
   },
   {

@@ -1,6 +1,7 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { writeJson } from '@concordat/protocol';
 import { type Batch, decidedFrame } from '../events/frames';
+import { DECISION_POLLS_MAX } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { pastDecisions, type PastDecisions } from './past-decisions';
 import { checkCursor } from './reached';
@@ -9,7 +10,6 @@ import { leaving } from './refusals';
 /** The size limit of a response, which must stay below the broker's message limit of 1 MiB. */
 const ANSWER_BYTES_MAX = 768 * 1024;
 const READERS_MAX = 64;
-const WAITERS_MAX = 2_048;
 
 /** Serves decisions to clients that follow the log by long polling (Spec §13.2). */
 export class DecisionsApi {
@@ -70,7 +70,7 @@ export class DecisionsApi {
   }
 
   private async counted(wait: () => Promise<unknown>): Promise<void> {
-    if (this.waiting >= WAITERS_MAX)
+    if (this.waiting >= DECISION_POLLS_MAX)
       throw new ApiError(429, 'POOL_FULL', 'too many requests are waiting for decisions at this member: retry later');
     this.waiting++;
     await wait().finally(() => this.waiting--);

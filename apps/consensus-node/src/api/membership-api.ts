@@ -13,7 +13,7 @@ import {
 } from '@concordat/protocol';
 import { VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type ExecutedEnvelope } from '@concordat/gateway';
-import { type Call, invalidFields } from '@concordat/service';
+import { type Call, checkPermission, invalidFields } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { type ExecutedChange, joinAnswer, notExecuted, refusedChange } from './change-answers';
 import { type LocalOperator } from './local-operator';
@@ -47,6 +47,7 @@ export class MembershipApi {
   async join(waitOptions: WaitOptions, call: Call): Promise<AnswerOf<'add_member'>> {
     if (!isObserver(call.document, call.header(SIGNATURE_HEADER)))
       return this.change('join', joinAnswer)(waitOptions, call);
+    if (call.caller !== undefined) checkPermission(call.caller, { role: 'proposer', gatewaySigns: true });
     const answer = await registerObserver(this.member, call.document, waitOptions.timeout_ms);
     if (answer.status === 'pending') call.http?.reply.status(202);
     return answer;

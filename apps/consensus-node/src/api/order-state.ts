@@ -26,7 +26,7 @@ export async function orderState<Op extends StateOperationName>(
   { timeout_ms: timeoutMs = TIMEOUT_MS.default, ...fields }: OrderedFields,
 ): Promise<AtRevision & Outcomes[Op]> {
   checkProtocol(member);
-  const value = encodeStateRequest(checkedRequest({ op, ...fields }) as StateRequest);
+  const value = encodeStateRequest(checkedRequest({ ...fields, op }) as StateRequest);
   if (value.length > STATE_REQUEST_BYTES_MAX)
     throw new ApiError(
       413,

@@ -21,6 +21,10 @@ const from = (instance: string): Call => ({
   header: () => undefined,
   source: { client: 'one address', instance },
 });
+const admitted = (party: string, index: number): Call => ({
+  ...from(''),
+  source: { party, client: `${party}/${index}`, instance: '' },
+});
 /** Returns a call whose handler takes `costMs` after an `await`, and then returns the time. */
 const listing = (costMs: number) =>
   scheduled(member, {
@@ -48,6 +52,24 @@ describe("calls on a member's main thread", () => {
     }
     expect(nowMs).toBe(2 * SLICE_MS);
     await calls;
+  });
+
+  it("do not wait behind the backlog of another party's many clients", async () => {
+    const list = listing(10);
+    const backlog = Promise.all(Array.from({ length: 50 }, (_, index) => list({}, admitted('big', index))));
+    expect(await list({}, admitted('small', 0))).toBe(20);
+    await backlog;
+  });
+
+  it('leave two thirds of the open calls to other clients, and half of them to other parties', async () => {
+    const { follow_decisions: poll } = scheduled(member, { follow_decisions: (_: object, __: Call) => nextTurn() });
+    const accepted = async (callOf: (index: number) => Call): Promise<number> => {
+      const results = await Promise.allSettled(Array.from({ length: 1_100 }, (_, index) => poll({}, callOf(index))));
+      return results.filter(({ status }) => status === 'fulfilled').length;
+    };
+    expect(await accepted(() => admitted('a', 0))).toBe(683);
+    const parties = ['a', 'b'].map((party) => accepted((index) => admitted(party, index)));
+    expect(await Promise.all(parties)).toEqual([1_024, 512]);
   });
 
   it('do not wait behind the backlog of another caller at the same address', async () => {

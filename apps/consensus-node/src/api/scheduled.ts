@@ -31,12 +31,19 @@ function schedule(member: MemberPort, name: OperationName, handler: Handler): Ha
   // Encoding the response to a read can be most of its cost. The other responses are small, or limited by a window.
   const hasLargeResponse = role === 'reader' && priority === undefined;
   return async (request, call) => {
-    const { thread } = member.load;
+    const { thread, openCalls, decisionPolls } = member.load;
     const job = createJob(name, priorityOf(request), call.source, request.timeout_ms);
-    await thread.enter(job);
-    const response = await handler(request, call);
-    if (hasLargeResponse) await thread.resume(job);
-    return response;
+    const slots = name === 'follow_decisions' ? decisionPolls : openCalls;
+    // A client's waiting calls must not block its renewals, which wait for nothing but a quorum.
+    const free = call.source && job.flow[0] !== 'urgent' ? slots.take(call.source) : undefined;
+    try {
+      await thread.enter(job);
+      const response = await handler(request, call);
+      if (hasLargeResponse) await thread.resume(job);
+      return response;
+    } finally {
+      free?.();
+    }
   };
 }
 

@@ -159,6 +159,8 @@ export const LOCAL = {
    * local swarms.
    */
   LOCAL_OPERATOR_KEY_FILE: path,
+  /** Directory in which `concordat party` leaves admissions and revocations for this member to apply and order. */
+  CLIENT_CHANGES_DIR: path,
   /**
    * File with the key that the member switches to once the member table lists it. The file may be created while the
    * member runs.
@@ -248,6 +250,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   NEXT_KEY_FILE: '',
   SNAPSHOT_FILE: '',
   LOCAL_OPERATOR_KEY_FILE: '',
+  CLIENT_CHANGES_DIR: '',
   GROUP_COMMIT: 'auto',
   LOG_LEVEL: 'info',
   LOG_PRETTY: 'false',

@@ -2,7 +2,7 @@ import { type IncomingMessage, type Server } from 'node:http';
 import { type Duplex } from 'node:stream';
 import { ApiError } from '@concordat/api';
 import { InvariantError, isId } from '@concordat/protocol';
-import { onWebSockets, parsed } from '@concordat/service';
+import { hasAccessChanged, onWebSockets, parsed, watchAccess } from '@concordat/service';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { type NodeApi } from '../api/node-api';
 import { pastDecisions, type PastDecisions } from '../api/past-decisions';
@@ -10,6 +10,7 @@ import { checkCursor } from '../api/reached';
 import { type RelayApi } from '../api/relay-api';
 import { DEFAULT_EVENTS } from '../events/frames';
 import { createJob } from '../load/member-load';
+import { PartySlots } from '../load/party-slots';
 import { type MemberPort } from '../member/member-port';
 import { Conversation, type ConversationPorts, type Rights, subscription } from './conversation';
 import { Pace } from './pace';
@@ -26,7 +27,7 @@ export interface LiveServerOptions {
    * Authenticates a connection request and returns the client's rights. Throws an ApiError if the client may not
    * connect.
    */
-  readonly admit: (request: IncomingMessage) => Rights;
+  readonly admit: (request: IncomingMessage) => Promise<Rights>;
   readonly frameBytesMax: number;
   /** The rate limit of one client. 0 means that only the built-in frame limit applies. */
   readonly requestsPerSecond: number;
@@ -36,7 +37,7 @@ export interface LiveServerOptions {
 }
 
 const CONNECTIONS_MAX = 2_048;
-/** The maximum number of connections per client, identified by its token or, without one, by its address. */
+/** The maximum number of connections per client, identified by its name or, without one, by its address. */
 const CLIENT_CONNECTIONS_MAX = 512;
 const PING_EVERY_MS = 15_000;
 /** How long to wait for a client to complete the closing handshake before its connection is terminated. */
@@ -48,6 +49,7 @@ const CLOSE_TIMEOUT_MS = 5_000;
 const STOP_TIMEOUT_MS = 500;
 const PROTOCOL = 'concordat.v1';
 const GOING_AWAY = 1_001;
+const POLICY_VIOLATION = 1_008;
 
 /** Serves WebSockets at `/ws/{node_id}` (Spec §13.3), on the port of the HTTP API. */
 export class LiveServer {
@@ -58,6 +60,7 @@ export class LiveServer {
   private readonly past: PastDecisions;
   /** The number of connections of each client. */
   private readonly held = new Map<string, number>();
+  private readonly slots = new PartySlots(CONNECTIONS_MAX, 'WebSockets');
 
   constructor(private readonly options: LiveServerOptions) {
     this.sockets = new WebSocketServer({
@@ -72,8 +75,13 @@ export class LiveServer {
 
   /** Starts handling the server's WebSocket upgrade requests. */
   listen(server: Server): void {
-    onWebSockets(server, (request, socket, early) => {
-      const { rights, wanted } = this.validateRequest(request);
+    onWebSockets(server, async (request, socket, early) => {
+      const query = queryOf(request);
+      const rights = await this.options.admit(request);
+      if (socket.destroyed) return;
+      const wanted = this.validateRequest(rights, query);
+      const free = this.slots.take(rights);
+      if (free !== undefined) socket.once('close', free);
       this.sockets.handleUpgrade(request, socket, early, (client) => this.serve(client, socket, rights, wanted));
     });
   }
@@ -85,15 +93,7 @@ export class LiveServer {
     this.sockets.close();
   }
 
-  private validateRequest(request: IncomingMessage): {
-    readonly rights: Rights;
-    readonly wanted: Parameters<Subscriber['subscribe']>;
-  } {
-    const { pathname, searchParams } = new URL(request.url ?? '/', 'http://member');
-    const name = /^\/ws\/([^/]+)$/.exec(pathname)?.[1];
-    if (name === undefined) throw new ApiError(404, 'NOT_FOUND', 'WebSockets are served at /ws/{node_id}');
-    if (!isId(name)) throw new ApiError(400, 'INVALID_FIELD', 'node_id must match [A-Za-z0-9_-]{1,63}');
-    const rights = this.options.admit(request);
+  private validateRequest(rights: Rights, searchParams: URLSearchParams): Parameters<Subscriber['subscribe']> {
     if (this.sockets.clients.size >= CONNECTIONS_MAX)
       throw new ApiError(
         503,
@@ -108,13 +108,20 @@ export class LiveServer {
       ...(after === null ? {} : { after: /^\d{1,16}$/.test(after) ? Number(after) : after }),
     };
     const wanted = parsed(subscription, asked);
-    return { rights, wanted: [wanted.events, wanted.after] };
+    return [wanted.events, wanted.after];
   }
 
   private serve(client: WebSocket, socket: Duplex, rights: Rights, wanted: Parameters<Subscriber['subscribe']>): void {
     const { member, api, relay, calls, logger, onFatal } = this.options;
     const job = createJob('subscribe', 'normal', rights);
-    const channel = new ScheduledChannel(channelOf(client), socket, () => member.load.thread.resume(job));
+    const isAuthorized = (): boolean => {
+      if (!hasAccessChanged(rights)) return true;
+      if (client.readyState === client.OPEN)
+        end(client, POLICY_VIOLATION, "the client's access has ended or changed", STOP_TIMEOUT_MS);
+      return false;
+    };
+    client.once('close', watchAccess(rights, isAuthorized));
+    const channel = new ScheduledChannel(channelOf(client, isAuthorized), socket, () => member.load.thread.resume(job));
     const subscriber = new Subscriber(channel, this.past, member.live, (cursor) => checkCursor(member, cursor));
     const conversation = new Conversation({
       ...{ api, relay, calls, member, subscriber, rights, now: () => member.now(), view: () => member.state().view },
@@ -124,7 +131,9 @@ export class LiveServer {
       },
     });
     const pace = new Pace(client, this.options.requestsPerSecond);
-    client.on('message', (bytes: Buffer) => pace.take(() => conversation.onFrame(bytes)));
+    client.on('message', (bytes: Buffer) =>
+      pace.take(() => (isAuthorized() ? conversation.onFrame(bytes) : undefined)),
+    );
     // On an error such as an oversized frame, ws itself closes the connection with the matching code.
     client.on('error', () => undefined);
     client.on('pong', () => this.unanswered.delete(client));
@@ -159,10 +168,20 @@ export class LiveServer {
   }
 }
 
-const channelOf = (client: WebSocket): Channel => ({
+/** Returns the query of a connection request. Throws an ApiError for an invalid path. */
+function queryOf(request: IncomingMessage): URLSearchParams {
+  const { pathname, searchParams } = new URL(request.url ?? '/', 'http://member');
+  const name = /^\/ws\/([^/]+)$/.exec(pathname)?.[1];
+  if (name === undefined) throw new ApiError(404, 'NOT_FOUND', 'WebSockets are served at /ws/{node_id}');
+  if (!isId(name)) throw new ApiError(400, 'INVALID_FIELD', 'node_id must match [A-Za-z0-9_-]{1,63}');
+  return searchParams;
+}
+
+const channelOf = (client: WebSocket, isAuthorized: () => boolean): Channel => ({
   send: (frame) =>
     new Promise((left) => {
-      client.send(frame, { binary: false }, () => left());
+      if (isAuthorized()) client.send(frame, { binary: false }, () => left());
+      else left();
     }),
   get bufferedBytes() {
     return client.bufferedAmount;

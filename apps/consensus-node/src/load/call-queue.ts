@@ -3,7 +3,13 @@ import { FairQueue } from './fair-queue';
 
 /** The call on whose behalf some work is done. */
 export interface Job {
-  readonly flow: readonly [priority: CallPriority | 'normal', client: string, operation: string, instance: string];
+  readonly flow: readonly [
+    priority: CallPriority | 'normal',
+    party: string,
+    client: string,
+    operation: string,
+    instance: string,
+  ];
   /** The time, from `performance.now()`, after which the call is refused if it still waits in a queue. */
   readonly refuseAtMs: number;
 }

@@ -82,7 +82,7 @@ export class CostWindow {
   }
 
   /** Renewals, and a small call of a caller with nothing in flight, need not wait until other work ends. */
-  private fits({ flow: [priority, , , instance], cost }: Work): boolean {
+  private fits({ flow: [priority, , , , instance], cost }: Work): boolean {
     const { least } = this.limits;
     const isModest = cost <= least / 16 && !this.holdsByInstance.has(instance);
     const reserve = (priority === 'urgent' ? least : 0) + (isModest ? least / 4 : 0);
@@ -105,7 +105,7 @@ export class CostWindow {
     this.queue.startSweeping();
   }
 
-  private hold({ flow: [, , , instance], cost }: Work): Release {
+  private hold({ flow: [, , , , instance], cost }: Work): Release {
     this.inFlight += cost;
     const hold = { instance, cost, startMs: performance.now(), inFlight: this.inFlight };
     this.holds.add(hold);

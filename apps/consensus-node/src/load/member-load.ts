@@ -1,8 +1,9 @@
 import { type CallPriority } from '@concordat/api';
 import { type CallSource } from '@concordat/service';
 import { type LoadResource } from '@concordat/telemetry';
-import { type Job } from './call-queue';
+import { type Job, WAITING_CALLS_MAX } from './call-queue';
 import { CostWindow } from './cost-window';
+import { PartySlots } from './party-slots';
 import { TimeSlices } from './time-slices';
 import { Utilization } from './utilization';
 
@@ -14,17 +15,19 @@ export const QUEUE_WAIT_MS = { normal: 2_000, urgent: 2_000, peer: 400 } as cons
 /** How long a member counts as overloaded after a backlog. It exceeds the duration of a read round. */
 const OVERLOADED_MS = 1_500;
 const COST_IN_FLIGHT = { least: 256, first: 1_024, most: 8_192 };
+/** The maximum number of requests that wait for the next decision. */
+export const DECISION_POLLS_MAX = 2_048;
 const SELF: CallSource = { client: '', instance: '' };
 
 /** Returns the job of a call that arrives now. It waits for at most half of the call's own timeout. */
 export function createJob(
   operation: string,
   priority: CallPriority | 'normal' = 'normal',
-  { client, instance }: CallSource = SELF,
+  { party = '', client, instance }: CallSource = SELF,
   timeoutMs = Infinity,
 ): Job {
   const refuseAtMs = performance.now() + Math.min(QUEUE_WAIT_MS[priority], timeoutMs / 2);
-  return { flow: [priority, client, operation, instance], refuseAtMs };
+  return { flow: [priority, party, client, operation, instance], refuseAtMs };
 }
 
 /** The resources of a member that callers share (ADR 48). */
@@ -36,6 +39,10 @@ export class MemberLoad {
   readonly rounds = new CostWindow(COST_IN_FLIGHT, () => this.onRefused('rounds'));
   /** The calls that are reading stored decisions. Each costs 1. */
   readonly disk = new CostWindow({ least: 4, first: 4, most: 4 }, () => this.onRefused('disk'));
+  /** The calls of admitted clients that have no response yet. Most of them wait for a change. */
+  readonly openCalls = new PartySlots(WAITING_CALLS_MAX, 'open calls');
+  /** Long polls for decisions have a lower limit, so they are shared separately. */
+  readonly decisionPolls = new PartySlots(DECISION_POLLS_MAX, 'requests that wait for decisions');
   readonly utilization = new Utilization();
   private refusedMs = -Infinity;
 

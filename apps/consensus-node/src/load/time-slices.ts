@@ -86,7 +86,7 @@ export class TimeSlices {
   }
 
   private charge({ flow }: Step, elapsedMs: number): void {
-    const [, , operation] = flow;
+    const [, , , operation] = flow;
     const averageMs = this.averageMs.get(operation) ?? Math.min(elapsedMs, SLICE_MS);
     this.averageMs.set(operation, averageMs + SMOOTHING * (elapsedMs - averageMs));
     this.queue.charge(flow, Math.min(elapsedMs, OUTLIER_FACTOR * averageMs));

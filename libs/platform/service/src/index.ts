@@ -1,5 +1,15 @@
-export { type Access, type Caller, checkPermission, EVERYBODY, hasRole, callerOf } from './access/caller-check';
+export {
+  type Access,
+  bearerOf,
+  type Caller,
+  checkPermission,
+  EVERYBODY,
+  hasRole,
+  callerOf,
+} from './access/caller-check';
 export { type AccessPolicy, OPEN_ACCESS, createAccessPolicy } from './access/access-policy';
+export { hasAccessChanged, watchAccess } from './access/access-watch';
+export { reloader } from './access/reloader';
 export { type CallSource } from './access/call-source';
 export { ApiModule } from './api/api.module';
 export { apiController, pageControllers } from './api/controllers';

@@ -108,10 +108,13 @@ export const ADDRESS_SETTINGS = {
   HTTP_TLS_CERT_FILE: z.string().default(''),
   /** PEM file of the private key for `HTTP_TLS_CERT_FILE`. */
   HTTP_TLS_KEY_FILE: z.string().default(''),
-  /** JSON file that lists each caller's name, role and token digest. If unset, any caller may read and propose. */
+  /**
+   * JSON file that lists each caller's name, role and token digest. Changes apply without a restart. If unset, any
+   * caller may read and propose.
+   */
   API_TOKENS_FILE: z.string().default(''),
   /**
-   * HTTP rate limit per client. A client is identified by its token or, without one, by its address. 0 means no limit.
+   * HTTP rate limit per client. A client is identified by its key or token, or else by its address. 0 means no limit.
    */
   CLIENT_REQUESTS_PER_SECOND: integerSetting(0, 1_000_000).default(1_000),
   /** Comma-separated origins of other web pages that may call the API, such as `https://example.org`. */

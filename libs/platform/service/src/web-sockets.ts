@@ -2,8 +2,8 @@ import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import { type Duplex } from 'node:stream';
 import { errorReply } from '@concordat/api';
 
-/** Handles a WebSocket upgrade request. An exception is sent to the caller as an HTTP error. */
-export type TakeWebSocket = (request: IncomingMessage, socket: Duplex, early: Buffer) => void;
+/** Handles a WebSocket upgrade request. A rejection is sent to the caller as an HTTP error. */
+export type TakeWebSocket = (request: IncomingMessage, socket: Duplex, early: Buffer) => Promise<void>;
 
 /** The headers with which a client offers a protocol upgrade. */
 const OFFER: ReadonlySet<string> = new Set(['connection', 'upgrade', 'http2-settings']);
@@ -52,10 +52,6 @@ export function onWebSockets(server: Server, take: TakeWebSocket): void {
       return;
     }
     socket.on('error', () => socket.destroy());
-    try {
-      take(request, socket, early);
-    } catch (thrown) {
-      refuseWebSocket(socket, thrown);
-    }
+    take(request, socket, early).catch((thrown: unknown) => refuseWebSocket(socket, thrown));
   });
 }

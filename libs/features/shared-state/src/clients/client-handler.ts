@@ -57,6 +57,10 @@ export class ClientHandler implements ClientsView {
     return client.includes('/') ? registry.byName(client) : registry.byId(client);
   }
 
+  mayWrite(id: string, time: number): boolean {
+    return this.access.refusal(id, true, time) === undefined;
+  }
+
   status(client: AdmittedClient, time: number): ClientStatus {
     return this.access.status(client, time);
   }

@@ -128,6 +128,8 @@ export interface ClientsView {
   /** Looks up a client by its id or full name. A name refers to the client that took it last. */
   get(client: string): AdmittedClient | undefined;
   status(client: AdmittedClient, time: number): ClientStatus;
+  /** Returns whether execution would accept a write of the key with this id. */
+  mayWrite(id: string, time: number): boolean;
   list(question: { readonly party?: string; readonly after?: string }): ClientOutcomes['list_clients'];
   /** Returns the quota of one client, or else the shares of all parties and the pool. */
   quotas(client?: AdmittedClient): QuotaReport[];

@@ -1,6 +1,8 @@
+import { toBase64Url } from '@concordat/protocol';
+import { admissionBytes } from '../clients/client-record';
 import { BOUNDS } from '../limits';
 import { validateRequest } from '../read-request';
-import { Bench, delegation } from '../testing/bench';
+import { Bench, delegation, idOf, keyOf, signatureOf } from '../testing/bench';
 import { DEADLINE_MS, HONEST, LeaseScene, TTL_MS } from '../testing/lease-scene';
 
 let scene: LeaseScene;
@@ -21,6 +23,25 @@ describe('a lease that is renewed by keep-alives', () => {
     expect(scene.written).toBe(written);
     scene.pass(1);
     expect([scene.isAlive, scene.accepts('n0')]).toEqual([false, false]);
+  });
+
+  it.each(['revoked', 'expired', 'a reader'])('is not renewed once its owner is %s', (status) => {
+    const proof = toBase64Url(signatureOf('alice', admissionBytes(scene.basis.swarmId, 'n0', 'alice')));
+    const admission = {
+      op: 'admit_client',
+      party: 'n0',
+      name: 'alice',
+      key: toBase64Url(keyOf('alice')),
+      proof,
+    } as const;
+    scene.ask('n0', { ...admission, role: 'proposer', expires_at: 10 });
+    expect(scene.accepts('n1')).toBe(true);
+    if (status === 'revoked') scene.ask('n0', { op: 'revoke_client', id: idOf('alice') });
+    else if (status === 'expired') scene.pass(10);
+    else scene.ask('n0', { ...admission, role: 'reader' });
+    expect(HONEST.map((node) => scene.accepts(node))).toEqual([false, false, false]);
+    scene.pass(TTL_MS);
+    expect(scene.isAlive).toBe(false);
   });
 
   it('needs a quorum of expiry votes to end, also after the state is restored from disk', () => {

@@ -8,7 +8,7 @@ import type { VerifiedKeepAlive } from './keep-alive';
 
 /** What a member knows at one moment. `nowMs` is from a monotonic clock. */
 export interface VoterInput {
-  readonly view: Pick<StateView, 'leases' | 'voteGeneration'>;
+  readonly view: Pick<StateView, 'leases' | 'voteGeneration' | 'clients'>;
   readonly committee: Committee;
   readonly nowMs: number;
 }
@@ -60,6 +60,8 @@ export class LeaseVoter {
     const extended = leases.filter((id) => {
       const lease = view.leases.get(id);
       if (lease?.renewer !== signer) return false;
+      // Keep-alives are not executed, and any member can relay them, so each member checks the owner here.
+      if (!view.clients.mayWrite(lease.owner, clockMs)) return false;
       // A vote of an earlier run counts if it was ordered before this run's generation began.
       if (lease.epoch === committee.epoch && lease.expiredBy.includes(this.nodeId)) return false;
       // Otherwise, a Byzantine member could use withheld keep-alives to keep one honest member from voting.

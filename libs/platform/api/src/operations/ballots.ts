@@ -128,6 +128,7 @@ export const BALLOTS = topic('Ballots', ['member'], {
     summary: 'Opens a ballot: a question on which the listed voters vote.',
     since: '0.1.0',
     role: 'proposer',
+    gatewaySigns: true,
     http: 'POST /api/v1/ballots',
     verb: 'ballot.open',
     request: named('BallotQuestion', question),

@@ -164,6 +164,7 @@ export const PAGE = topic('The live page', ['page'], {
     summary: 'Performs one action on a local swarm, such as killing a member or starting an attack.',
     ...read,
     role: 'proposer',
+    gatewaySigns: true,
     http: 'POST /api/v1/local',
     document: order,
     answer: z.unknown(),

@@ -121,6 +121,7 @@ export const STATE = topic('Shared state', ['member'], {
   put_key: {
     ...ordered,
     summary: 'Writes a key. With `if_revision`, the write is a compare-and-set or a create-if-absent.',
+    gatewaySigns: true,
     http: 'POST /api/v1/state/put',
     verb: 'state.put',
     request: fields({
@@ -138,6 +139,7 @@ export const STATE = topic('Shared state', ['member'], {
   delete_key: {
     ...ordered,
     summary: 'Deletes a key.',
+    gatewaySigns: true,
     http: 'POST /api/v1/state/delete',
     verb: 'state.delete',
     request: fields({ key, if_revision: ifRevision, timeout_ms: timeout }),
@@ -149,6 +151,7 @@ export const STATE = topic('Shared state', ['member'], {
   delete_prefix: {
     ...ordered,
     summary: `Deletes up to ${BOUNDS.keysAtOnce} keys that start with a prefix.`,
+    gatewaySigns: true,
     http: 'POST /api/v1/state/delete-prefix',
     verb: 'state.delete-prefix',
     request: fields({ prefix: anyText, timeout_ms: timeout }),
@@ -160,6 +163,7 @@ export const STATE = topic('Shared state', ['member'], {
     ...ordered,
     summary:
       'Runs a transaction atomically, at one revision: the `then` steps if all `if` conditions are true, otherwise the `else` steps.',
+    gatewaySigns: true,
     http: 'POST /api/v1/state/txn',
     verb: 'state.txn',
     request: fields({ ...transaction, timeout_ms: timeout }),
@@ -209,6 +213,7 @@ export const STATE = topic('Shared state', ['member'], {
   grant_lease: {
     ...ordered,
     summary: 'Creates a lease. The lease is owned jointly by all callers that have no signing key.',
+    gatewaySigns: true,
     http: 'POST /api/v1/state/grant',
     verb: 'state.grant',
     request: fields({ ttl_ms: ttl, timeout_ms: timeout }),
@@ -219,6 +224,7 @@ export const STATE = topic('Shared state', ['member'], {
   renew_leases: {
     ...ordered,
     summary: 'Renews leases, which restarts their time to live.',
+    gatewaySigns: true,
     http: 'POST /api/v1/state/renew',
     verb: 'state.renew',
     priority: 'urgent',
@@ -235,6 +241,7 @@ export const STATE = topic('Shared state', ['member'], {
   revoke_lease: {
     ...ordered,
     summary: 'Ends a lease immediately, deletes its keys and releases its locks.',
+    gatewaySigns: true,
     http: 'POST /api/v1/state/revoke',
     verb: 'state.revoke',
     request: fields({ lease, timeout_ms: timeout }),
@@ -246,6 +253,7 @@ export const STATE = topic('Shared state', ['member'], {
     ...ordered,
     summary:
       'Acquires a lock, election or semaphore for an existing or new lease, or joins its queue. The call is idempotent.',
+    gatewaySigns: true,
     http: 'POST /api/v1/state/acquire',
     verb: 'state.acquire',
     request: fields({
@@ -296,6 +304,7 @@ export const STATE = topic('Shared state', ['member'], {
   release_lock: {
     ...ordered,
     summary: "Releases a lock, or removes the lease from the lock's queue.",
+    gatewaySigns: true,
     http: 'POST /api/v1/state/release',
     verb: 'state.release',
     request: fields({

@@ -26,6 +26,8 @@ const PROBLEM_CODES = [
   'certificate_expiring',
   'disk_nearly_full',
   'disk_limit_exceeded',
+  'tokens_file_invalid',
+  'client_change_failed',
 ] as const;
 /** The kinds of problem that a process reports. */
 export type ProblemCode = (typeof PROBLEM_CODES)[number];

@@ -26,6 +26,7 @@ export const TICKETS = topic('Tickets', ['member'], {
     ...ordered,
     summary:
       "Requests a single-use approval for one action, without a client key. The kind's policy must allow any requester. The call is idempotent.",
+    gatewaySigns: true,
     http: 'POST /api/v1/tickets/ask',
     verb: 'tickets.ask',
     request: fields({
@@ -82,6 +83,7 @@ export const TICKETS = topic('Tickets', ['member'], {
     since: '0.3.0',
     summary:
       'Uploads one part of the arguments for a later `ask_ticket`. Needed only if that request would exceed the size of a NATS message.',
+    gatewaySigns: true,
     http: 'POST /api/v1/tickets/upload',
     verb: 'tickets.upload',
     request: fields({
@@ -100,6 +102,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   revoke_ticket: {
     ...ordered,
     summary: 'Revokes a ticket that was requested without a client key and has not started.',
+    gatewaySigns: true,
     http: 'POST /api/v1/tickets/revoke',
     verb: 'tickets.revoke',
     request: fields({ ticket: id, reason: anyText.optional(), timeout_ms: timeout }),

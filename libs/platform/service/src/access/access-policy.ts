@@ -3,13 +3,15 @@ import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { type SettingProblem } from '../settings';
 import { type Access, EVERYBODY, byMethod, checkRole, identify, type PermissionOf } from './caller-check';
 import { readApiTokens } from './api-tokens';
+import { addressOf } from './call-source';
 import { type Certificate, readCertificate } from './certificate';
 import { clientLimit } from './client-limit';
 import { OriginCheck } from './origin-check';
 
 /** The access policy of an HTTP server: authentication, roles, allowed origins and rate limit. */
 export interface AccessPolicy {
-  readonly access: Access;
+  /** A member replaces this during its start, when it can look up admitted clients. */
+  access: Access;
   readonly permissionOf: PermissionOf;
   readonly originCheck: OriginCheck;
   /** The rate limit of one client. 0 means no limit. */
@@ -73,7 +75,7 @@ export function admitCallers(adapter: FastifyAdapter, accessPolicy: AccessPolicy
   const count = accessPolicy.requestsPerSecond === 0 ? undefined : clientLimit(adapter, accessPolicy.requestsPerSecond);
   adapter.getInstance().addHook('onRequest', async (request, reply) => {
     accessPolicy.originCheck.check(request.headers, READING.has(request.method));
-    identify(accessPolicy.access, request);
+    await identify(accessPolicy.access, request, addressOf(request.ip));
     if (!UNCOUNTED.has(request.routeOptions.url)) await count?.(request, reply);
     checkRole(request, reply, accessPolicy.permissionOf);
   });

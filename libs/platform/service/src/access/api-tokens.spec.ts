@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ACCESS_RELOAD_MS } from '@concordat/api';
 import { type SettingProblem } from '../settings';
 import { type Access } from './caller-check';
 import { readApiTokens } from './api-tokens';
@@ -23,8 +24,8 @@ describe('API token authentication', () => {
   it('returns the name and role for a valid bearer token', () => {
     const { access, problems } = read([entry('web', 'reader', 'abc.DEF_1~+/-=='), entry('ops', 'operator')]);
     expect(problems).toEqual([]);
-    expect(access?.who('Bearer abc.DEF_1~+/-==')).toEqual({ name: 'web', role: 'reader' });
-    expect(access?.who('bearer   ops')).toEqual({ name: 'ops', role: 'operator' });
+    expect(access?.who('Bearer abc.DEF_1~+/-==')).toMatchObject({ name: 'web', role: 'reader' });
+    expect(access?.who('bearer   ops')).toMatchObject({ name: 'ops', role: 'operator' });
   });
 
   it.each([
@@ -45,8 +46,7 @@ describe('API token authentication', () => {
   it.each([
     ['{"web":', /^is not JSON: expected a value at line 1, column 8 \(/],
     [{}, /^must be a list/],
-    [[], /^must not be empty/],
-    [Array.from({ length: 257 }, (_, i) => entry(`n${i}`)), /^must have at most 256/],
+    [[{ ...entry('ops'), client: 'secret' }], /^\[0\]\.client must be a client id/],
     [['secret'], /^\[0\] must be an object/],
     [[entry('ops', 'root')], /^\[0\]\.role must be one of reader, proposer, operator/],
     [[entry('a b')], /^\[0\]\.name must match/],
@@ -59,6 +59,41 @@ describe('API token authentication', () => {
     expect(access).toBeUndefined();
     expect(problems).toEqual([{ key: 'API_TOKENS_FILE', message: expect.stringMatching(message) as string }]);
     expect(JSON.stringify(problems)).not.toContain('secret');
+  });
+
+  describe('after a change of the file', () => {
+    beforeEach(() => jest.useFakeTimers());
+    afterEach(() => jest.useRealTimers());
+
+    function change(content: unknown): void {
+      if (content === undefined) rmSync(file);
+      else writeFileSync(file, typeof content === 'string' ? content : JSON.stringify(content));
+      jest.advanceTimersByTime(ACCESS_RELOAD_MS);
+    }
+
+    it('accepts 10,000 new tokens without a restart', () => {
+      const { access } = read([]);
+      jest.advanceTimersByTime(60_000);
+      expect(access?.who('Bearer n9999')).toBeUndefined();
+      change(Array.from({ length: 10_000 }, (_, index) => entry(`n${index}`)));
+      expect(access?.who('Bearer n9999')).toMatchObject({ name: 'n9999' });
+    });
+
+    it('ends the access of tokens that were removed or have another role, and of no others', async () => {
+      const { access } = read([entry('a'), entry('b', 'proposer'), entry('c')]);
+      const callers = [await access?.who('Bearer a'), await access?.who('Bearer b'), await access?.who('Bearer c')];
+      change([entry('b'), entry('c')]);
+      expect(callers.map((caller) => caller?.isCurrent?.())).toEqual([false, false, true]);
+    });
+
+    it.each(['', '[{"name":', [{}], undefined])('keeps the last valid tokens and reports the content %j', (content) => {
+      const { access } = read([entry('a')]);
+      change(content);
+      expect([access?.who('Bearer a'), access?.who(undefined)]).toMatchObject([{ name: 'a' }, undefined]);
+      expect(access?.problems?.()).toMatchObject([{ code: 'tokens_file_invalid' }]);
+      change([entry('a')]);
+      expect(access?.problems?.()).toEqual([]);
+    });
   });
 
   it('reports a missing token file', () => {

@@ -1,61 +1,93 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ROLES } from '@concordat/api';
 import { fileJson, JsonFileError } from '@concordat/crypto';
 import { isId } from '@concordat/protocol';
 import { z } from 'zod';
+import { type Problem } from '../problems/problems';
 import { type SettingProblem } from '../settings';
-import { type Access, type Caller } from './caller-check';
-
-/** The number of tokens is limited because each call is compared with every token. */
-const TOKENS_MAX = 256;
-/** Longer tokens are rejected without being hashed. */
-const TOKEN_LENGTH_MAX = 512;
-const BEARER = /^Bearer +([A-Za-z0-9._~+/-]+=*)$/i;
+import { type Access, bearerOf, type Caller } from './caller-check';
+import { reloader } from './reloader';
 
 const entry = z.strictObject(
   {
     name: z.string('must be a string').refine(isId, 'must match [A-Za-z0-9_-]{1,63}'),
     role: z.enum(ROLES, `must be one of ${ROLES.join(', ')}`),
     token_sha256: z.string('must be a string').regex(/^[0-9a-f]{64}$/, 'must be 64 lower-case hexadecimal digits'),
+    client: z
+      .string('must be a string')
+      .regex(/^[\w-]{43}$/, 'must be a client id')
+      .optional(),
   },
   'must be an object',
 );
-const file = z
-  .array(entry, 'must be a list')
-  .min(1, 'must not be empty')
-  .max(TOKENS_MAX, `must have at most ${TOKENS_MAX} entries`)
-  .superRefine((entries, context) => {
-    for (const field of ['name', 'token_sha256'] as const) {
-      const seen = new Set<string>();
-      for (const [index, { [field]: value }] of entries.entries()) {
-        if (seen.has(value)) context.addIssue({ code: 'custom', path: [index, field], message: 'is a duplicate' });
-        seen.add(value);
-      }
+const file = z.array(entry, 'must be a list').superRefine((entries, context) => {
+  for (const field of ['name', 'token_sha256'] as const) {
+    const seen = new Set<string>();
+    for (const [index, { [field]: value }] of entries.entries()) {
+      if (seen.has(value)) context.addIssue({ code: 'custom', path: [index, field], message: 'is a duplicate' });
+      seen.add(value);
     }
-  });
+  }
+});
 
-const sha256 = (text: string): Buffer => createHash('sha256').update(text).digest();
+type Entry = z.output<typeof entry>;
+type Reading = { readonly entries: readonly Entry[] } | { readonly faults: readonly string[] };
 
-/** Authenticates callers by bearer token. Only the digests of the tokens are stored. */
-export class ApiTokens implements Access {
-  private readonly known: readonly { readonly digest: Buffer; readonly caller: Caller }[];
+/** Authenticates callers by bearer token, and follows changes of the file. Only the digests of the tokens are stored. */
+class ApiTokens implements Access {
+  /** What is wrong with the file. The last valid content then stays in effect. */
+  faults: readonly string[] = [];
+  /** The time of a lookup can depend only on a digest, which reveals nothing about a token. */
+  private byDigest = new Map<string, Entry>();
+  private bytes: Buffer | undefined;
+  private readonly refresh: () => void;
 
-  constructor(entries: z.output<typeof file>) {
-    this.known = entries.map(({ name, role, token_sha256: hex }) => ({
-      digest: Buffer.from(hex, 'hex'),
-      caller: { name, role },
-    }));
+  constructor(private readonly path: string) {
+    this.refresh = reloader(path, () => this.load());
+    this.refresh();
   }
 
   who(authorization: string | undefined): Caller | undefined {
-    const [, token = ''] = BEARER.exec(authorization?.slice(0, TOKEN_LENGTH_MAX + 16) ?? '') ?? [];
-    if (token === '' || token.length > TOKEN_LENGTH_MAX) return undefined;
-    const digest = sha256(token);
-    let found: Caller | undefined;
-    // Compare with every token, even after a match, so that timing reveals nothing.
-    for (const { digest: known, caller } of this.known) if (timingSafeEqual(known, digest)) found = caller;
-    return found;
+    const token = bearerOf(authorization);
+    if (token === undefined) return undefined;
+    const digest = createHash('sha256').update(token).digest('hex');
+    const found = this.entryOf(digest);
+    if (found === undefined) return undefined;
+    const { name, role, client } = found;
+    const isCurrent = (): boolean => {
+      const now = this.entryOf(digest);
+      return now?.role === role && now.client === client;
+    };
+    return { name, role, isCurrent, ...(client !== undefined && { tokenOf: client }) };
+  }
+
+  problems(): readonly Problem[] {
+    this.refresh();
+    return this.faults.slice(0, 1).map((fault) => ({
+      code: 'tokens_file_invalid',
+      message: `API_TOKENS_FILE ${fault}. The previous tokens stay valid until you correct the file`,
+    }));
+  }
+
+  private entryOf(digest: string): Entry | undefined {
+    this.refresh();
+    return this.byDigest.get(digest);
+  }
+
+  private load(): boolean {
+    const before = this.bytes;
+    this.bytes = undefined;
+    try {
+      this.bytes = readFileSync(this.path);
+      if (before?.equals(this.bytes) === true) return true;
+      const read = entriesIn(fileJson(this.bytes));
+      this.faults = 'faults' in read ? read.faults : [];
+      if ('entries' in read) this.byDigest = new Map(read.entries.map((each) => [each.token_sha256, each]));
+    } catch (error) {
+      this.faults = [error instanceof JsonFileError ? error.message : `cannot be read: ${String(error)}`];
+    }
+    return this.bytes !== undefined;
   }
 }
 
@@ -64,19 +96,12 @@ export class ApiTokens implements Access {
  * Invalid content never causes an exception.
  */
 export function readApiTokens(path: string, problems: SettingProblem[]): Access | undefined {
-  const read = entriesIn(path);
-  if (!('faults' in read)) return new ApiTokens(read.entries);
-  for (const error of read.faults) problems.push({ key: 'API_TOKENS_FILE', message: `${error} (${path})` });
-  return undefined;
+  const tokens = new ApiTokens(path);
+  for (const fault of tokens.faults) problems.push({ key: 'API_TOKENS_FILE', message: `${fault} (${path})` });
+  return tokens.faults.length === 0 ? tokens : undefined;
 }
 
-function entriesIn(path: string): { readonly entries: z.output<typeof file> } | { readonly faults: readonly string[] } {
-  let json: unknown;
-  try {
-    json = fileJson(readFileSync(path));
-  } catch (error) {
-    return { faults: [error instanceof JsonFileError ? error.message : `cannot be read: ${String(error)}`] };
-  }
+function entriesIn(json: unknown): Reading {
   const read = file.safeParse(json);
   if (read.success) return { entries: read.data };
   const faults = read.error.issues.map(({ path: at, message, code }) => {

@@ -4,7 +4,9 @@ import { callerOf } from './caller-check';
 
 /** Identifies a caller, so that callers can get equal shares of a busy process. */
 export interface CallSource {
-  /** The name of the caller's token or, without a token, its address. All callers over NATS are one client. */
+  /** The party of an admitted client. All other callers together count as one more party. */
+  readonly party?: string | undefined;
+  /** The caller's name or, without one, its address. All callers over NATS are one client. */
   readonly client: string;
   /** Distinguishes the programs of one client. The caller can choose it, so it only divides that client's share. */
   readonly instance: string;
@@ -21,15 +23,18 @@ export interface SourcedRequest {
 const INSTANCE_LENGTH_MAX = 128;
 const HEADER = CALLER_HEADER.toLowerCase();
 
-/** Returns the client of an HTTP request. A token's name cannot contain a space, so it never equals another name. */
+/** Names an anonymous caller, so that it never equals an authenticated one. A closed socket has no address. */
+export const addressOf = (ip: string | undefined): string => `from ${ip === undefined ? '' : normalizeIP(ip)}`;
+
+/** Returns the client of an HTTP request. */
 export function clientOf(request: { readonly ip: string | undefined }): string {
   const name = callerOf(request)?.name ?? '';
-  // A socket that is already closed has no address.
-  return name === '' ? `from ${request.ip === undefined ? '' : normalizeIP(request.ip)}` : name;
+  return name === '' ? addressOf(request.ip) : name;
 }
 
 /** Without the caller header, each connection counts as one instance. */
 export const httpSource = (request: SourcedRequest): CallSource => ({
+  party: callerOf(request)?.admitted?.party,
   client: clientOf(request),
   instance: request.headers[HEADER]?.slice(0, INSTANCE_LENGTH_MAX) ?? String(request.socket?.remotePort),
 });

@@ -1,4 +1,6 @@
 import { ApiError, type Operation, type Role, ROLES } from '@concordat/api';
+import { isAccessProof } from '@concordat/protocol';
+import { type Problem } from '../problems/problems';
 
 /** An authenticated caller. */
 export interface Caller {
@@ -9,12 +11,21 @@ export interface Caller {
   readonly admitted?: { readonly id: string; readonly party: string };
   /** True if the caller has proven a key that does not belong to this member's party. */
   readonly isForeign?: boolean;
+  /** The id of the admitted client to which the caller's token belongs. */
+  readonly tokenOf?: string;
+  /** Returns false once the caller has lost its access or has another role. Absent if that cannot happen. */
+  readonly isCurrent?: () => boolean;
 }
 
 /** Authenticates callers. */
 export interface Access {
-  /** Returns the caller that an `Authorization` header identifies, or undefined if the caller is unknown. */
-  who(authorization: string | undefined): Caller | undefined;
+  /**
+   * Returns the caller that an `Authorization` header identifies, or undefined if the caller is unknown. Rejects with an
+   * ApiError if there is a more specific reason. `address` identifies the sender until it is authenticated.
+   */
+  who(authorization: string | undefined, address?: string): Caller | undefined | Promise<Caller | undefined>;
+  /** Returns the faults in the files that define the callers. */
+  problems?(): readonly Problem[];
 }
 
 /**
@@ -68,16 +79,39 @@ interface HeaderSink {
   header(name: string, value: string): unknown;
 }
 
+const BEARER = /^Bearer +([A-Za-z0-9._~+/-]+=*)$/i;
+const HEADER_LENGTH_MAX = 1_024;
+
+/** Returns the token or proof in an `Authorization` header. */
+export const bearerOf = (authorization = ''): string | undefined =>
+  authorization.length > HEADER_LENGTH_MAX ? undefined : BEARER.exec(authorization)?.[1];
+
+/** Returns the error for a caller whose `Authorization` header identifies nobody. */
+function unauthenticated(authorization: string | undefined): ApiError {
+  if (authorization === undefined)
+    return new ApiError(401, 'UNAUTHENTICATED', 'a token is required: send the header Authorization: Bearer TOKEN');
+  const message = isAccessProof(bearerOf(authorization) ?? '')
+    ? 'the proof of the key is malformed, or was sent to a guard, which accepts only tokens'
+    : 'the token is unknown';
+  return new ApiError(401, 'UNAUTHENTICATED', message);
+}
+
 const callers = new WeakMap<object, Caller>();
+const refusals = new WeakMap<object, ApiError>();
 
 /** Returns the authenticated caller of a request. Returns undefined for an unknown caller on a public route. */
 export const callerOf = (request: object): Caller | undefined => callers.get(request);
 
 /** Authenticates the caller of a request, and stores the result for `callerOf`. */
-export function identify(access: Access, request: Call): Caller | undefined {
-  const caller = access.who(request.headers.authorization);
-  if (caller !== undefined) callers.set(request, caller);
-  return caller;
+export async function identify(access: Access, request: Call, address: string): Promise<void> {
+  try {
+    const caller = await access.who(request.headers.authorization, address);
+    if (caller !== undefined) callers.set(request, caller);
+  } catch (thrown) {
+    if (!(thrown instanceof ApiError)) throw thrown;
+    // A refused caller still counts toward the rate limit of its address, and may use public routes.
+    refusals.set(request, thrown);
+  }
 }
 
 /** Throws an ApiError if the caller may not use the route: 401 for an unknown caller, 403 for an insufficient role. */
@@ -88,11 +122,10 @@ export function checkRole(request: Call, reply: HeaderSink, permissionOf: Permis
   const caller = callers.get(request);
   if (caller === undefined) {
     const hasToken = request.headers.authorization !== undefined;
-    reply.header('WWW-Authenticate', `Bearer realm="concordat"${hasToken ? ', error="invalid_token"' : ''}`);
-    const message = hasToken
-      ? 'the token is unknown'
-      : 'a token is required: send the header Authorization: Bearer TOKEN';
-    throw new ApiError(401, 'UNAUTHENTICATED', message);
+    const refusal = refusals.get(request) ?? unauthenticated(request.headers.authorization);
+    if (refusal.status === 401)
+      reply.header('WWW-Authenticate', `Bearer realm="concordat"${hasToken ? ', error="invalid_token"' : ''}`);
+    throw refusal;
   }
   checkPermission(caller, permission);
 }

@@ -24,7 +24,7 @@ interface HeaderSink {
 /** Counts a request. Rejects with an ApiError if the client has exceeded its rate limit. */
 export type CountRequest = (request: Parameters<Counter>[0], reply: HeaderSink) => Promise<void>;
 
-/** Creates a rate limiter that identifies a client by the name of its token or, without a token, by its address. */
+/** Creates a rate limiter that identifies a client by its name or, if it is anonymous, by its address. */
 export function clientLimit(adapter: FastifyAdapter, requestsPerSecond: number): CountRequest {
   const fastify = instanceOf(adapter);
   void fastify.register(rateLimit, {

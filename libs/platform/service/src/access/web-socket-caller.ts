@@ -1,7 +1,7 @@
 import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { ApiError } from '@concordat/api';
 import { tokenOfProtocol } from '@concordat/protocol';
-import { type CallSource } from './call-source';
+import { addressOf, type CallSource } from './call-source';
 import { type Caller, checkPermission, type Permission } from './caller-check';
 import { type AccessPolicy } from './access-policy';
 
@@ -16,14 +16,15 @@ function authorizationOf(headers: IncomingHttpHeaders): string | undefined {
  * Authenticates a WebSocket upgrade request, which bypasses the hooks that check ordinary requests. Throws an ApiError
  * if the caller is not allowed to connect.
  */
-export function webSocketCaller(
+export async function webSocketCaller(
   { access, originCheck }: Pick<AccessPolicy, 'access' | 'originCheck'>,
   permission: Permission,
   { headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>,
-): Caller & CallSource {
+): Promise<Caller & CallSource> {
   // Treat the request as a write, because browsers let any page open a WebSocket to any host and read its messages.
   originCheck.check(headers, false);
-  const caller = access.who(authorizationOf(headers));
+  const address = addressOf(socket.remoteAddress);
+  const caller = await access.who(authorizationOf(headers), address);
   if (caller === undefined)
     throw new ApiError(
       401,
@@ -31,11 +32,10 @@ export function webSocketCaller(
       'a token is required: send the Authorization header, or the subprotocol concordat.bearer.TOKEN',
     );
   checkPermission(caller, permission);
-  // The client name for a caller without a token contains a space. Token names cannot, so the two kinds of name never
-  // collide.
   return {
     ...caller,
-    client: caller.name === '' ? `from ${socket.remoteAddress ?? ''}` : caller.name,
+    party: caller.admitted?.party,
+    client: caller.name === '' ? address : caller.name,
     instance: String(socket.remotePort),
   };
 }

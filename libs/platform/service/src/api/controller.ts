@@ -2,6 +2,7 @@ import { selectOperation, type NamedOperation } from '@concordat/api';
 import { NATS_SERVICE, type ServiceContext } from '@concordat/nats';
 import { Get, HttpCode, Post, Req, Res, type Type } from '@nestjs/common';
 import { Ctx, MessagePattern, Payload } from '@nestjs/microservices';
+import { whileAuthorized } from '../access/access-watch';
 import { httpSource, natsSource } from '../access/call-source';
 import { callerOf } from '../access/caller-check';
 import { type Call, type HttpReply, type HttpRequest } from './handlers';
@@ -40,13 +41,10 @@ function routeMethod(http: string, operation: NamedOperation): Method {
     value(request: HttpRequest, reply: HttpReply) {
       const { request: input, document } = read(request);
       const header: Call['header'] = (name) => request.headers[name.toLowerCase()];
-      return this.handlers[operation.name]?.(input, {
-        document,
-        header,
-        source: httpSource(request),
-        caller: callerOf(request),
-        http: { request, reply },
-      });
+      const caller = callerOf(request);
+      const call: Call = { document, header, source: httpSource(request), caller, http: { request, reply } };
+      const handle = (): unknown => this.handlers[operation.name]?.(input, call);
+      return caller?.isCurrent === undefined ? handle() : whileAuthorized(caller, operation.role === 'reader', handle);
     },
   };
 }

@@ -36,6 +36,7 @@ describe('the WebSocket proxy from a guard (monitoring service) to members', () 
     const guard = createServer();
     proxyToMembers(guard, members, ({ headers }) => {
       if (headers.authorization === 'Bearer no') throw new ApiError(401, 'UNAUTHENTICATED', 'who are you');
+      return Promise.resolve({ name: '', role: 'proposer' });
     });
     const watcher = connect(Number(new URL(await listen(guard)).port), '127.0.0.1');
     watcher.write(`${asked.join('\r\n')}\r\n\r\nearly words;`);

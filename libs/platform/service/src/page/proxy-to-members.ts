@@ -8,7 +8,9 @@ import {
 import { request as requestHttps } from 'node:https';
 import { type Duplex } from 'node:stream';
 import { ApiError } from '@concordat/api';
-import { onWebSockets, refuseWebSocket } from '../web-sockets';
+import { watchAccess } from '../access/access-watch';
+import { type Caller } from '../access/caller-check';
+import { onWebSockets } from '../web-sockets';
 
 /**
  * The maximum number of WebSockets that a guard proxies concurrently, so that proxying does not crowd out its main
@@ -78,8 +80,8 @@ function proxyToMember(url: string, request: IncomingMessage, watcher: Duplex, e
   });
 }
 
-/** Checks whether a watcher may connect. Throws an ApiError if not. */
-export type AdmitWatcher = (request: IncomingMessage) => void;
+/** Authenticates a watcher. Rejects with an ApiError if it may not connect. */
+export type AdmitWatcher = (request: IncomingMessage) => Promise<Caller>;
 
 /**
  * Proxies WebSocket requests to the first member that responds, because a guard has no consensus events of its own to
@@ -92,14 +94,17 @@ export function proxyToMembers(server: Server, members: readonly string[], admit
     for (const url of members) if (watcher.destroyed || (await proxyToMember(url, request, watcher, early))) return;
     throw new ApiError(503, 'UNAVAILABLE', 'no member responds');
   };
-  onWebSockets(server, (request, watcher, early) => {
+  onWebSockets(server, async (request, watcher, early) => {
     if (!WATCHED.test(request.url ?? ''))
       throw new ApiError(404, 'NOT_FOUND', 'WebSockets are served at /ws/{node_id}');
-    admit(request);
+    const caller = await admit(request);
+    if (watcher.destroyed) return;
     if (proxied >= PROXIED_MAX)
       throw new ApiError(503, 'TOO_MANY_CLIENTS', 'this guard has reached its limit of proxied WebSockets');
     proxied++;
     watcher.once('close', () => proxied--);
-    proxyToAny(request, watcher, early).catch((thrown: unknown) => refuseWebSocket(watcher, thrown));
+    const unwatch = watchAccess(caller, () => watcher.destroy());
+    watcher.once('close', unwatch);
+    await proxyToAny(request, watcher, early);
   });
 }

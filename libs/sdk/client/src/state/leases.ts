@@ -1,5 +1,7 @@
 import { BOUNDS, type Outcomes } from '@concordat/shared-state';
 import { disposal } from '../swarm/disposal';
+import { reasonsOf } from '../swarm/errors';
+import { isLockedOut } from '../swarm/links/access-refusals';
 import { ageMs, type Moment, now, RESUME_CHECK_MS } from '../swarm/moment';
 import { TIMEOUT_MS, unlessAborted } from '../swarm/waiting';
 import { type Channel, order, callLimitsOf } from './channel';
@@ -44,6 +46,8 @@ export class Leases {
   private readonly kept = new Map<number, TrackedLease>();
   private readonly revoking = new Set<Promise<unknown>>();
   private timer: ReturnType<typeof setTimeout> | undefined;
+  /** The reason, in parentheses, for which the members refuse this client's renewals. Empty if they do not. */
+  private refusal = '';
   private wakeMs = Infinity;
 
   constructor(
@@ -120,7 +124,8 @@ export class Leases {
   }
 
   private isHeld(lease: TrackedLease): boolean {
-    if (remainingMs(lease) <= 0) this.end(lease, `is lost: no renewal was confirmed within ${lease.ttlMs} ms`);
+    if (remainingMs(lease) <= 0)
+      this.end(lease, `is lost: no renewal was confirmed within ${lease.ttlMs} ms${this.refusal}`);
     return this.kept.has(lease.id);
   }
 
@@ -186,8 +191,13 @@ export class Leases {
       ? this.channel.keepAlive?.(request.leases, callLimitsOf({ timeoutMs }), Math.min(...leases.map(remainingMs)))
       : undefined;
     // Ignore a failed renewal. If no later one succeeds, each lease's signal aborts when the lease expires.
-    const answer = await (keepAlive ?? order(this.channel, request, { timeoutMs })).catch(() => undefined);
+    const answer = await (keepAlive ?? order(this.channel, request, { timeoutMs })).catch((thrown: unknown) => {
+      const refusal = [thrown, (thrown as Error | undefined)?.cause].find(isLockedOut);
+      if (refusal !== undefined) this.refusal = ` (${reasonsOf([refusal])})`;
+      return undefined;
+    });
     if (answer === undefined) return;
+    this.refusal = '';
     const ended = new Set(answer.ended);
     for (const lease of leases) {
       if (ended.has(lease.id)) this.end(lease, 'has ended');

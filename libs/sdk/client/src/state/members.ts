@@ -2,7 +2,8 @@ import type { Committee } from '@concordat/protocol';
 import { FAILURES } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { backOffMs } from '../swarm/back-off';
-import { isTemporary, UnprovenError } from '../swarm/errors';
+import { isTemporary, UnprovenError, withEarlierCause } from '../swarm/errors';
+import { isLockedOut } from '../swarm/links/access-refusals';
 import type { LinkOptions, SwarmLink } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
@@ -71,6 +72,7 @@ export class Members {
       let tryMs = firstTryMs(failover.timeoutMs);
       let pausedMs = 0;
       let fullDisks = 0;
+      let earlier: unknown;
       for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(PAUSE_MS.first, 2 * pauseMs), PAUSE_MS.most)) {
         const switchMember = this.link.leaver?.();
         const allowedMs = Math.min(failover.tryMs ?? Math.min(tryMs, TRY_MS), leftMs(failover));
@@ -79,12 +81,14 @@ export class Members {
         } catch (thrown) {
           signal.throwIfAborted();
           if (failover.mayRepeat?.(thrown) === false) throw thrown;
+          if (isLockedOut(thrown)) throw thrown;
           verdicts.push(verdictOf(thrown));
           // A full disk says nothing about the other members' disks. A link over HTTP has already tried them.
           const hasUntried = isDiskFull(thrown) && this.link.isHttp !== true && ++fullDisks <= (this.link.size ?? 1);
           if (!hasUntried && this.isAgreed(verdicts, pausedMs)) throw thrown;
           switchMember?.();
-          if (leftMs(failover) <= pauseMs) throw thrown;
+          if (leftMs(failover) <= pauseMs) throw withEarlierCause(thrown, earlier);
+          earlier = thrown;
           await pause(backOffMs(thrown, pauseMs, leftMs(failover)), signal);
         }
         pausedMs += pauseMs;

@@ -1,7 +1,7 @@
 import type { Envelope } from '@concordat/protocol';
 import { leftMs, type CallLimits } from '../state/members';
 import { type EpochSurvey, isDenial } from './epoch-survey';
-import { UnprovenError, UnreachableError } from './errors';
+import { reasonsOf, UnprovenError, UnreachableError } from './errors';
 import { ageMs, type Moment, now } from './moment';
 import type { Proofs } from './proofs';
 import { TRY_MS } from './submitter';
@@ -131,7 +131,7 @@ export class EpochConfirmer {
     if (isConfirmed) return;
     const { epoch } = this.parts.proofs.epochs.newest;
     throw new UnreachableError(
-      `no quorum has confirmed that epoch ${epoch} is the current one: check that a quorum is up, and give the client more addresses`,
+      `no quorum has confirmed that epoch ${epoch} is the current one: check that a quorum is up, and give the client more addresses${this.reason}`,
       { cause: this.failed?.cause },
     );
   }
@@ -155,6 +155,10 @@ export class EpochConfirmer {
     for (const waiter of [...this.waiters]) waiter();
   }
 
+  private get reason(): string {
+    return this.failed === undefined ? '' : ` (${reasonsOf([this.failed.cause])})`;
+  }
+
   private get hasContact(): boolean {
     return this.parts.survey.hasAnswer || this.confirmedAt !== undefined;
   }
@@ -173,7 +177,9 @@ export class EpochConfirmer {
     const pinError = proofs.pinError;
     if (pinError === undefined) return;
     if (survey.hasAnswer) throw new UnprovenError(pinError.message);
-    throw new UnreachableError(`no member responds, so ${pinError.message}`, { cause: this.failed?.cause });
+    throw new UnreachableError(`no member responds, so ${pinError.message}${this.reason}`, {
+      cause: this.failed?.cause,
+    });
   }
 
   /** Starts the attempts that are due. Returns whether the last confirmation is still valid. */

@@ -2,7 +2,7 @@ import { type Digest, type Envelope, proposalId, swarmId, toBase64Url, toHex } f
 import { confirmationBytes, isConfirmed } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
-import { UnprovenError } from './errors';
+import { UnprovenError, UnreachableError } from './errors';
 import { call, type LinkOptions, type MemberAddress, type SwarmLink } from './links/link';
 import type { Proofs } from './proofs';
 import { TRY_MS } from './submitter';
@@ -12,7 +12,7 @@ import type { Trust } from './trust';
 const HEDGE_MS = 250;
 const NONCE_BYTES = 32;
 
-/** Returns whether a member rejected the caller's token. */
+/** Returns whether a member rejected the caller's token or key. */
 export const isDenial = (thrown: unknown): thrown is RefusedRequest =>
   thrown instanceof RefusedRequest && (thrown.status === 401 || thrown.status === 403);
 
@@ -75,7 +75,10 @@ export class EpochSurvey {
       await firstSuccess(addresses.map((address) => () => this.askToConfirm(address, nonce)));
     } catch (failure) {
       const failures = (await learning).map((each): unknown => each.status === 'rejected' && each.reason);
-      throw failures.find(isDenial) ?? failure;
+      if (this.link.provesKey !== true) throw failures.find(isDenial) ?? failure;
+      // One member's refusal proves nothing. The link compares the refusals of all members.
+      if (failures.some(isDenial)) await this.learnFrom(this.link);
+      throw isDenial(failure) ? new UnreachableError('no member that accepts this client reaches a quorum') : failure;
     }
   }
 

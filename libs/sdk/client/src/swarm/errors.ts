@@ -17,6 +17,9 @@ export class UnreachableError extends SwarmError {
 /** No member received the request, because the name lookup or the connection failed. It is safe to retry. */
 export class NotSentError extends UnreachableError {}
 
+/** The TLS certificate at every address was rejected. Retrying does not help. */
+export class UntrustedError extends NotSentError {}
+
 /**
  * The broker reports that no member is subscribed. A member could forge this report, so it does not prove that the
  * request was not received.
@@ -52,6 +55,18 @@ export class UnknownOutcomeError extends UnreachableError {
     });
     this.failures = flat;
   }
+}
+
+/**
+ * Returns the error for a call that has timed out. Its last attempt had little time, so an earlier attempt often shows
+ * the cause. The class of the error stays that of the last attempt, which decides whether the outcome is known.
+ */
+export function withEarlierCause(last: unknown, earlier: unknown): unknown {
+  if (earlier === undefined || !(last instanceof UnreachableError) || last.message === errorMessage(earlier))
+    return last;
+  if (last instanceof UnknownOutcomeError) return new UnknownOutcomeError([earlier, last]);
+  const SameError = last.constructor as typeof UnreachableError;
+  return new SameError(`${reasonOf(earlier)}; then ${last.message}`, { cause: last.cause });
 }
 
 /** A member reports that the proposal is not decided: it is still pending, has expired, or was rejected. */

@@ -3,8 +3,9 @@ import { ANSWER_MS } from '@concordat/api/routes';
 import { RefusedRequest } from '../ask-members';
 import { parseSerializedValue } from '../json/value-texts';
 import { isTemporary, UnreachableError } from './errors';
+import { isLockedOut } from './links/access-refusals';
 import { call, type SwarmLink } from './links/link';
-import { framesOf, type LiveFrame } from './live-frames';
+import { framesOf, type LiveFrame, RefusedSocketError } from './live-frames';
 import { onAbort, pause, PAUSE_MS } from './waiting';
 
 type Batch = AnswerOf<'follow_decisions'>['batches'][number];
@@ -114,6 +115,20 @@ export async function* followBatches(
   }
 }
 
+/**
+ * Moves the link to a member that lets the client follow decisions, and returns false if none responds. Rejects with
+ * the reason if the members refuse the client, which a failed WebSocket handshake does not reveal.
+ */
+async function findAcceptingMember(link: SwarmLink, signal: AbortSignal): Promise<boolean> {
+  try {
+    await call(link, 'follow_decisions', { after: Number.MAX_SAFE_INTEGER }, { signal, timeoutMs: ANSWER_MS });
+    return true;
+  } catch (thrown) {
+    if (isLockedOut(thrown)) throw thrown;
+    return false;
+  }
+}
+
 /** Yields live events, and reconnects to the next member after a failure. Rejects with the signal's reason. */
 export async function* followEvents(
   link: SwarmLink,
@@ -124,11 +139,13 @@ export async function* followEvents(
   if (link.open === undefined)
     throw new TypeError('events() requires HTTP addresses of members; over NATS, subscribe to bft.<swarm>.event.>');
   let cursor: number | undefined;
+  let refusals = 0;
   for (let pauseMs = PAUSE_MS.first; ;) {
     try {
       const after = cursor === undefined ? {} : { after: String(cursor) };
       for await (const frame of framesOf(link.open(name, { events: events.join(), ...after }), signal)) {
         pauseMs = PAUSE_MS.first;
+        refusals = 0;
         const decisions = wellFormed(() => (frame as Partial<WatchedBatch>).decisions?.map(parseDecision));
         // The member cannot resume at this cursor. Pass its error frame to the caller, and continue from the next
         // decision.
@@ -142,8 +159,10 @@ export async function* followEvents(
       }
     } catch (thrown) {
       signal.throwIfAborted();
-      if (!isTemporary(thrown)) throw thrown;
       link.next?.();
+      if (thrown instanceof RefusedSocketError && link.provesKey === true) {
+        if ((await findAcceptingMember(link, signal)) && ++refusals > (link.size ?? 1)) throw thrown;
+      } else if (!isTemporary(thrown)) throw thrown;
       await pause(pauseMs, signal);
       pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most);
     }

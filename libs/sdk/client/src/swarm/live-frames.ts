@@ -22,10 +22,11 @@ export type OpenSocket = (url: string, protocols: string[]) => SocketLike;
 /** The most frames that are buffered. A consumer that falls further behind gets an error. */
 const UNREAD_MAX = 10_000;
 
-/**
- * Matches an HTTP 4xx status, caused by a wrong token, name or event type. Retrying at another member would not help.
- */
+/** Matches an HTTP 4xx status, caused by wrong credentials, or by a wrong name or event type. */
 const REFUSED = /\b4\d\d$/;
+
+/** A member has responded to the WebSocket handshake with a 4xx status. */
+export class RefusedSocketError extends SwarmError {}
 
 /** Yields the frames of one connection, and throws when the connection ends. */
 export async function* framesOf(
@@ -69,7 +70,7 @@ export async function* framesOf(
     const { message = 'the connection failed' } = event as { readonly message?: string };
     end(
       REFUSED.test(message)
-        ? new SwarmError(`the member refuses the connection: ${message}`)
+        ? new RefusedSocketError(`the member refuses the connection: ${message}`)
         : new UnreachableError(message),
     );
   };

@@ -1,7 +1,15 @@
 import { RefusedRequest } from '../ask-members';
 import { backOffMs } from './back-off';
-import { isTemporary, NotDecidedError, NotSentError, SwarmError, UnknownOutcomeError, UnprovenError } from './errors';
-import { RefusedAccess } from './links/access-refusals';
+import {
+  isTemporary,
+  NotDecidedError,
+  NotSentError,
+  SwarmError,
+  UnknownOutcomeError,
+  UnprovenError,
+  withEarlierCause,
+} from './errors';
+import { isLockedOut, RefusedAccess } from './links/access-refusals';
 import type { AskingOptions, SwarmLink } from './links/link';
 import { pause, PAUSE_MS } from './waiting';
 import { isDiskFull, isInDoubt, isRefusal } from './write-outcome';
@@ -65,6 +73,7 @@ export class SignedWrite {
         signal?.throwIfAborted();
         if (!(thrown instanceof SwarmError || thrown instanceof RefusedRequest)) throw thrown;
         this.note(thrown, member);
+        if (isLockedOut(thrown)) throw thrown;
         const isVerdict = verdictOf(thrown) !== undefined;
         if ((isVerdict && this.isSettled(thrown)) || performance.now() + pauseMs >= endMs) throw thrown;
         switchMember?.();
@@ -96,7 +105,7 @@ export class SignedWrite {
 
   /** Returns the error for the caller: the failure itself if it is conclusive, and otherwise an UnknownOutcomeError. */
   outcome(thrown: unknown): unknown {
-    if (!this.wasReceived) return thrown;
+    if (!this.wasReceived) return withEarlierCause(thrown, this.failures.at(-2));
     const isProven = this.isInadmissible || (this.isConfirmed(thrown) && !this.mayBeAccepted);
     return isRefusal(thrown) && isProven ? thrown : new UnknownOutcomeError([...this.failures, thrown]);
   }

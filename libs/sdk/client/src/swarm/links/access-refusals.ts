@@ -1,4 +1,5 @@
 import { RefusedRequest } from '../../ask-members';
+import { isTemporary, UntrustedError } from '../errors';
 
 /** The refusals that do not depend on which party runs the member, most specific first. */
 const SWARM_WIDE: readonly string[] = ['ACCESS_ENDED', 'INVALID_PROOF', 'FORBIDDEN'];
@@ -18,6 +19,10 @@ export class RefusedAccess extends RefusedRequest {
     super(status, code, message, reason, details);
   }
 }
+
+/** Returns whether the link has found that the client cannot use any member until somebody corrects its access. */
+export const isLockedOut = (thrown: unknown): boolean =>
+  thrown instanceof UntrustedError || (thrown instanceof RefusedAccess && !isTemporary(thrown));
 
 /** Collects the access refusals of one call. A single one proves nothing, because the member may lag or lie. */
 export class AccessRefusals {
@@ -47,7 +52,8 @@ export class AccessRefusals {
     // Before protocol 4, and until an admission is ordered, other members do not know a client whose token is valid.
     const counted = this.withCode(this.tokenServers.length > 0 ? SWARM_WIDE : [...SWARM_WIDE, 'UNAUTHENTICATED']);
     if (ofToken.length === 0 && counted.length <= this.f && this.byServer.size < this.size) return undefined;
-    const confirmed = SWARM_WIDE.map((code) => this.withCode([code])).find((same) => same.length > this.f) ?? [];
+    const confirmed =
+      [...SWARM_WIDE, 'ACCESS_PENDING'].map((code) => this.withCode([code])).find((same) => same.length > this.f) ?? [];
     const [best] = [...confirmed, ...ofToken, ...CODES.flatMap((code) => this.withCode([code]))];
     return best && new RefusedAccess(best, [...this.byServer.keys()]);
   }

@@ -2,8 +2,9 @@ import { httpCall, routeOf } from '@concordat/api/routes';
 import { bareToken, bearerProtocol, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
 import { isOverload } from '../back-off';
-import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError } from '../errors';
+import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError, UntrustedError } from '../errors';
 import { AccessRefusals, isAccessRefusal } from './access-refusals';
+import { certificateFault } from './fetch-failure';
 import { answerIn, type Exchange, exchange } from './http-exchange';
 import {
   addressesOf,
@@ -127,6 +128,10 @@ export class HttpLink implements SwarmLink {
     return this.askInTurn({ ...options, ...kind, verb: endpoint, call, endMs, failures: [], refusals });
   }
 
+  get provesKey(): boolean {
+    return this.proving !== undefined;
+  }
+
   get size(): number {
     return Math.max(1, new Set(this.servers).size - this.refusing.size);
   }
@@ -171,7 +176,7 @@ export class HttpLink implements SwarmLink {
   }
 
   private isKeyRefusal(failure: unknown): boolean {
-    return this.proving !== undefined && isAccessRefusal(failure);
+    return this.provesKey && isAccessRefusal(failure);
   }
 
   private async askInTurn(asked: Asked): Promise<unknown> {
@@ -225,6 +230,8 @@ export class HttpLink implements SwarmLink {
     if (refusal !== undefined) return refusal;
     const { cause } = (last ?? failures.at(-1)) as Error;
     const message = `no member responds at ${this.servers.join(', ')} (${reasonsOf(failures)})`;
+    const untrusted = failures.filter((failure) => certificateFault((failure as Error).cause) !== undefined);
+    if (untrusted.length >= this.servers.length && received.length === 0) return new UntrustedError(message, { cause });
     return new (received.length === 0 ? NotSentError : UnreachableError)(message, { cause });
   }
 
@@ -275,7 +282,7 @@ export class HttpLink implements SwarmLink {
   private async send(server: string, sent: Sent): Promise<unknown> {
     const response = await this.exchange(server, sent);
     this.answeredMs.set(server, performance.now());
-    if (response.status === 401 && this.proving !== undefined) this.refusing.add(server);
+    if (response.status === 401 && this.provesKey) this.refusing.add(server);
     else this.refusing.delete(server);
     return answerIn(sent.verb, response);
   }

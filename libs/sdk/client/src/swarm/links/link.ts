@@ -53,6 +53,8 @@ export interface SwarmLink {
   readonly isHttp?: true;
   /** The number of distinct members that the link can address. Default: 1. */
   readonly size?: number;
+  /** True if the link proves a key to some members. It then tries the other members when one refuses the client. */
+  readonly provesKey?: boolean;
   /** The id of the key that the link proves to members. Absent if the link has a token, or proves no key. */
   readonly provenClient?: string | undefined;
   /**

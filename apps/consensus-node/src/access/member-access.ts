@@ -1,0 +1,119 @@
+import { ApiError } from '@concordat/api';
+import { type AccessProof, decodeAccessProof, hasAdmittedClients } from '@concordat/protocol';
+import { type Access, bearerOf, type Caller, EVERYBODY, hasAccessChanged, type Problem } from '@concordat/service';
+import { type MemberPort } from '../member/member-port';
+import { CatchUp } from './catch-up';
+import { type ClientChanges } from './client-changes';
+import { type KnownKey, KnownKeys } from './known-keys';
+import { ProofVerifier } from './proof-verifier';
+
+/** How long a call waits for an admission that other members may have executed already, and how many calls may wait. */
+export const LAG = { waitMs: 200, waitersMax: 256 } as const;
+
+const ENDED = {
+  revoked: 'was revoked: ask its party to admit a new key',
+  expired: 'has expired: ask its party to extend it',
+  departed: 'belongs to a party that has left the swarm: ask another party to admit its key',
+} as const;
+
+const pending = (reason: string): ApiError => new ApiError(503, 'ACCESS_PENDING', `${reason}: retry later`);
+
+function refusalOf({ status, caller: { name } }: KnownKey): ApiError | undefined {
+  if (status === 'active') return undefined;
+  if (status === 'pending')
+    return pending(`the role of ${name} is not ordered yet, which needs a quorum and protocol 4`);
+  return new ApiError(403, 'ACCESS_ENDED', `the client ${name} ${ENDED[status]}`, { status });
+}
+
+/** Looks up a caller, and returns it with the means to detect a later change. Throws the refusal, if there is one. */
+function tracked(lookUp: () => Caller | ApiError, token?: Caller): Caller {
+  const caller = lookUp();
+  if (caller instanceof ApiError) throw caller;
+  const isCurrent = (): boolean => {
+    const now = lookUp();
+    return (
+      !(now instanceof ApiError) && now.role === caller.role && now.name === caller.name && !hasAccessChanged(token)
+    );
+  };
+  return { ...caller, isCurrent };
+}
+
+/** Authenticates a member's callers by the proof of a key, or else by token (Spec §17.6). */
+export class MemberAccess implements Access {
+  readonly catchUp: CatchUp;
+  private readonly keys: KnownKeys;
+  private readonly verifier: ProofVerifier;
+  private waiting = 0;
+
+  constructor(
+    private readonly member: MemberPort,
+    private readonly tokens: Access,
+    private readonly changes: ClientChanges,
+  ) {
+    this.catchUp = new CatchUp(member);
+    this.keys = new KnownKeys(member, changes);
+    this.verifier = new ProofVerifier(member);
+  }
+
+  async who(authorization: string | undefined, address = ''): Promise<Caller | undefined> {
+    const bearer = bearerOf(authorization) ?? '';
+    const proof = decodeAccessProof(bearer);
+    // A member without tokens serves anonymous callers, so it also serves unknown keys.
+    if (proof !== undefined && (this.tokens !== EVERYBODY || this.keys.get(proof.client) !== undefined))
+      return this.byProof(bearer, proof, address);
+    const token = await this.tokens.who(authorization);
+    const id = token?.tokenOf;
+    return token === undefined || id === undefined ? token : tracked(() => this.byToken(token, id), token);
+  }
+
+  problems(): readonly Problem[] {
+    return [...(this.tokens.problems?.() ?? []), ...this.changes.problems()];
+  }
+
+  /** A client's token ends with the client, and permits no more than its role. It outlasts only its party's membership. */
+  private byToken(token: Caller, id: string): Caller | ApiError {
+    const known = this.keys.get(id);
+    if (known === undefined) return token;
+    const refusal = known.status === 'departed' ? undefined : refusalOf(known);
+    return refusal ?? (known.caller.role === 'proposer' ? token : known.caller);
+  }
+
+  private async byProof(bearer: string, proof: AccessProof, address: string): Promise<Caller> {
+    const { client: id } = proof;
+    this.verifier.checkClaim(proof);
+    const known = this.reliable(id) ?? (await this.afterLag(id));
+    if (known === undefined) throw this.unknown(id);
+    // Only the holder of the key may learn its name and status.
+    await this.verifier.checkSignature(bearer, proof, known.key, address);
+    return tracked(() => {
+      const now = this.keys.get(id);
+      return now === undefined ? this.unknown(id) : (refusalOf(now) ?? now.caller);
+    });
+  }
+
+  /** Returns undefined if the key is unknown, or if the log that this member lacks may change its status. */
+  private reliable(id: string): KnownKey | undefined {
+    const known = this.keys.get(id);
+    return known?.isLocal === true || known?.status === 'revoked' || this.catchUp.isComplete() ? known : undefined;
+  }
+
+  private async afterLag(id: string): Promise<KnownKey | undefined> {
+    const { committee, shared } = this.member;
+    if (!hasAdmittedClients(committee.table) || this.waiting >= LAG.waitersMax) return undefined;
+    this.waiting++;
+    await shared.until(() => this.reliable(id) !== undefined, LAG.waitMs).finally(() => this.waiting--);
+    return this.reliable(id);
+  }
+
+  private unknown(id: string): ApiError {
+    const { member } = this;
+    const { reachesQuorum, behind } = member.swarm();
+    if (!reachesQuorum) return pending(`${member.nodeId} cannot check the key, because it reaches no quorum`);
+    if (!this.catchUp.isComplete() || (behind > 0 && hasAdmittedClients(member.committee.table)))
+      return pending(`${member.nodeId} cannot check the key until it has caught up`);
+    const advice = hasAdmittedClients(member.committee.table)
+      ? 'see `concordat party grant`'
+      : 'that requires protocol 4, see `concordat upgrade`';
+    return new ApiError(401, 'UNAUTHENTICATED', `no party has admitted the key ${id}: ${advice}`);
+  }
+}

@@ -1,0 +1,139 @@
+import { signatureSuite, verifierPrimitives } from '@concordat/crypto';
+import { createEpochTable, decodeAccessProof, type Genesis, nodeId, ZERO_DIGEST } from '@concordat/protocol';
+import { callLimitsOf } from '../../state/channel';
+import { Members } from '../../state/members';
+import { isTemporary, NotSentError, UnreachableError } from '../errors';
+import { trustOf } from '../trust-of';
+import { createHttpLink } from './create-http-link';
+import { call, type SwarmLink } from './link';
+import type { FetchText } from './local-fetch';
+
+const members = ['n0', 'n1', 'n2', 'n3'].map((name) => ({
+  nodeId: nodeId(name),
+  url: `http://${name}`,
+  ca: `ca ${name}`,
+}));
+const table = createEpochTable({
+  members: members.map((each) => ({ nodeId: each.nodeId, publicKey: signatureSuite('ed25519').generate().publicKey })),
+});
+const genesis: Genesis = { swarm: 'test', random: ZERO_DIGEST, table };
+const trust = trustOf(genesis, verifierPrimitives('ed25519'), {});
+const TOKEN = { servers: 'http://n0/', token: 'secret' };
+
+const RESPONSES: Readonly<Record<string, readonly [status: number, code: string]>> = {
+  ok: [200, ''],
+  unknown: [401, 'UNAUTHENTICATED'],
+  clock: [401, 'INVALID_PROOF'],
+  revoked: [403, 'ACCESS_ENDED'],
+  foreign: [403, 'OTHER_PARTY'],
+  pending: [503, 'ACCESS_PENDING'],
+  alone: [503, 'NO_QUORUM'],
+  conflict: [409, 'CONFLICT'],
+};
+
+let sent: { readonly host: string; readonly ca: string | undefined; readonly bearer: string }[];
+beforeEach(() => (sent = []));
+afterEach(() => jest.restoreAllMocks());
+
+/** `behaviours` has one word for each member: a key of RESPONSES, `down` or `untrusted`. */
+function linkTo(behaviours: string, options: Parameters<typeof createHttpLink>[0] = {}): SwarmLink {
+  const fetchWith =
+    (ca: string | undefined): FetchText =>
+    (url, { headers }) => {
+      const { host } = new URL(url);
+      sent.push({ host, ca, bearer: headers['authorization']?.slice('Bearer '.length) ?? '' });
+      const behaviour = behaviours.split(' ')[Number(host.slice(1))] ?? '';
+      const [status, code] = RESPONSES[behaviour] ?? [];
+      if (status !== undefined)
+        return Promise.resolve(Response.json({ error: { code, message: behaviour } }, { status }));
+      const cause = { code: behaviour === 'down' ? 'ECONNREFUSED' : 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' };
+      return Promise.reject(new TypeError('fetch failed', { cause }));
+    };
+  return createHttpLink({ members, ...options }, trust, (ca) => ({ fetch: fetchWith(ca), openSocket: jest.fn() }));
+}
+
+const put = (link: SwarmLink): Promise<unknown> => call(link, 'put_key', { key: 'k', value: 'v' });
+const failureOf = (link: SwarmLink): Promise<unknown> => put(link).catch((thrown: unknown) => thrown);
+
+describe('a link that proves a key', () => {
+  it('sends the token only to its server, and each other member its own proof under its own authority', async () => {
+    await put(linkTo('down unknown revoked ok', { ...TOKEN, ca: 'own' }));
+    expect(sent.map(({ host, ca, bearer }) => [host, ca, decodeAccessProof(bearer)?.nodeId ?? bearer])).toEqual([
+      ['n0', 'own', 'secret'],
+      ['n1', 'ca n1', 'n1'],
+      ['n2', 'ca n2', 'n2'],
+      ['n3', 'ca n3', 'n3'],
+    ]);
+  });
+
+  it('renews its proof after a minute, and when the clock is set back', async () => {
+    const link = linkTo('ok');
+    for (const now of [100_000, 159_999, 160_000, 0]) {
+      jest.spyOn(Date, 'now').mockReturnValue(now);
+      await put(link);
+    }
+    expect(sent.map(({ bearer }) => decodeAccessProof(bearer)?.expiresAt)).toEqual([
+      400_000, 400_000, 460_000, 300_000,
+    ]);
+  });
+
+  it('reaches the only member that knows the client, while other calls switch members', async () => {
+    const link = linkTo('unknown unknown unknown ok');
+    await call(link, 'list_epochs', {}, { onSend: () => [link.next?.(), link.next?.()] });
+    expect(sent.map(({ host }) => host).sort()).toEqual(['n0', 'n1', 'n2', 'n3']);
+  });
+
+  it.each([
+    ['revoked revoked down down', 'ACCESS_ENDED'],
+    ['revoked foreign foreign foreign', 'ACCESS_ENDED'],
+    ['revoked clock clock down', 'INVALID_PROOF'],
+    ['pending unknown unknown unknown', 'ACCESS_PENDING'],
+    ['revoked pending pending pending', 'ACCESS_PENDING'],
+    ['unknown unknown unknown down', 'UNAUTHENTICATED'],
+    ['unknown unknown conflict ok', 'CONFLICT'],
+    ['alone foreign foreign foreign', 'NO_QUORUM'],
+  ])('reports the responses "%s" as %s', async (behaviours, code) => {
+    expect(await failureOf(linkTo(behaviours))).toMatchObject({ code });
+  });
+
+  it('retries if one member refuses it, or if only members that do not know its token do', async () => {
+    for (const link of [
+      linkTo('down down down revoked'),
+      linkTo('down foreign foreign foreign'),
+      linkTo('down unknown unknown unknown', TOKEN),
+    ])
+      expect(isTemporary(await failureOf(link))).toBe(true);
+  });
+
+  it.each([
+    ['untrusted untrusted untrusted untrusted', /certificate authority: check `ca`/, 4],
+    ['revoked revoked revoked ok', /revoked/, 3],
+  ])('fails without a retry after the responses "%s"', async (behaviours, cause, requests) => {
+    const link = linkTo(behaviours);
+    const failover = new Members(link, new AbortController().signal);
+    await expect(failover.withFailover(callLimitsOf({}), () => put(link))).rejects.toThrow(cause);
+    expect(sent).toHaveLength(requests);
+  });
+
+  it('names an earlier cause if the last attempt only ran out of time', async () => {
+    const clock = jest.spyOn(performance, 'now').mockReturnValue(0);
+    const attempt = jest
+      .fn()
+      .mockRejectedValueOnce(new NotSentError('wrong authority'))
+      .mockImplementation(() => {
+        clock.mockReturnValue(1_000);
+        return Promise.reject(new UnreachableError('no response within 1 ms'));
+      });
+    const failover = new Members(linkTo(''), new AbortController().signal);
+    const failing = failover.withFailover(callLimitsOf({ timeoutMs: 1_000 }), attempt);
+    await expect(failing).rejects.toThrow(/^wrong authority/);
+    await expect(failing).rejects.not.toBeInstanceOf(NotSentError);
+  });
+
+  it.each([
+    { nodeId: 'n0', url: 'http://other' },
+    { nodeId: 'other', url: 'N0/' },
+  ])('rejects a second entry %j for a member', (again) => {
+    expect(() => linkTo('', { members: [...members, again] })).toThrow(/is listed twice/);
+  });
+});
