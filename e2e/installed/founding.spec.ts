@@ -88,15 +88,14 @@ describe('a swarm that four organisations set up by following the guide', () => 
 
   it("lets one organisation grant and revoke an agent's access", async () => {
     const [grant = '', use = '', revoke = ''] = guide('Give an agent access');
-    await beta.logs(/started member/, () => beta.run(grant));
-    await healthy(founders);
+    await beta.run(grant);
     await beta.run(use);
     const connection = await beta.connect(beta.file('planner/nats.nk'));
-    await beta.logs(/started member/, () => beta.run(revoke));
-    await healthy(founders);
-    expect(connection.isClosed()).toBe(true);
+    await beta.run(revoke);
+    await until('the connection is closed', () => connection.isClosed());
+    expect(beta.log).not.toContain('restarting');
     await expect(beta.connect(beta.file('planner/nats.nk'))).rejects.toThrow('Authorization Violation');
-    await expect(beta.run(use)).rejects.toThrow(/token/);
+    await expect(beta.run(use)).rejects.toThrow(/revoked/);
   });
 
   it('lets one organisation renew its TLS certificates', async () => {

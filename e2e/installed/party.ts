@@ -104,10 +104,10 @@ export class Party {
     await until(`${this.name} logs ${String(pattern)}`, () => pattern.test(this.log.slice(from)));
   }
 
-  /** Edits the configuration of the party's NATS server, and waits until the server has restarted. */
+  /** Edits the configuration of the party's NATS server, and waits until the server has loaded it. */
   editBroker(find: string, replacement: string): Promise<void> {
     const file = 'broker/nats-server.conf';
-    return this.logs(/Server is ready/, () =>
+    return this.logs(/Server is ready|Reloaded server configuration/, () =>
       writeFileSync(this.file(file), this.read(file).replace(find, replacement)),
     );
   }

@@ -6,13 +6,17 @@ import { patch, test } from './build.mjs';
  * @param {[file: string, find: string, replace: string]} change
  * @param {string} title
  */
-const mutant = (name, rule, [file, find, replace], title) => ({
-  name: `party-${name}`,
-  section: '13.6',
-  rule,
-  patches: [patch(`provisioning/party/${file}`, find, replace)],
-  killers: [test(`provisioning/party/${file === 'party-change' ? file : 'party.gate'}`, title)],
-});
+function mutant(name, rule, [file, find, replace], title) {
+  const source = file === 'presence' || file.includes('/') ? file : `party/${file}`;
+  const spec = ['presence', 'party-change'].includes(file) ? source : source.replace(/^(\w+)\/.*/, '$1/$1.gate');
+  return {
+    name: `party-${name}`,
+    section: '13.6',
+    rule,
+    patches: [patch(`provisioning/${source}`, find, replace)],
+    killers: [test(`provisioning/${spec}`, title)],
+  };
+}
 
 /** Mutants of the code with which several parties found and change a swarm. */
 export const PARTIES = [
@@ -36,9 +40,57 @@ export const PARTIES = [
   ),
   mutant(
     'founded-twice',
-    'The genesis of a member that has run never changes.',
-    ['found-party', "existsSync(folder.path('member', 'key.json.voting-state'))", 'false'],
-    "can be redone before this party's member has first started, but not afterwards",
+    'A party leaves a swarm that has decided only with --abandon.',
+    ['switch-swarm', 'hasDecided && !mayAbandon', 'false'],
+    "can be redone with other files until this party's member has decided a request",
+  ),
+  mutant(
+    'votes-forgotten',
+    'A member that returns to a genesis gets its earlier votes back.',
+    ['switch-swarm', 'existsSync(join(archiveOf(next), name))', 'false'],
+    "restores the member's votes when an earlier genesis is built again",
+  ),
+  mutant(
+    'genesis-without-votes',
+    'A member cannot start while its votes are being moved.',
+    ['switch-swarm', "rmSync(folder.path('genesis.json'), { force: true });", ''],
+    'leaves no genesis while the votes are only partly moved',
+  ),
+  mutant(
+    'founded-while-running',
+    'The genesis does not change while a service runs.',
+    ['switch-swarm', 'running.includes(true)', 'false'],
+    'refuses another genesis while a service runs',
+  ),
+  mutant(
+    'address-with-two-authorities',
+    "Another party's authority is never trusted for a party's own address.",
+    ['party-context', 'origins.indexOf(origins[index]) === index', 'true'],
+    "leaves a party that claims its own member's local address out of its context",
+  ),
+  mutant(
+    'no-lock',
+    "One command at a time changes a party's directory.",
+    ['presence', 'other === undefined && (await isUp(own.path))', 'true'],
+    'runs concurrent commands one at a time',
+  ),
+  mutant(
+    'token-despite-limits',
+    'A client with a role, quota or expiry gets no token and no nkey.',
+    ['clients/grant-client', ' && terms === undefined', ''],
+    'gives a client with limits neither a token nor an nkey',
+  ),
+  mutant(
+    'token-after-limits',
+    'A client that gets a limit loses its token and nkey.',
+    ['clients/change-client', 'folder !== undefined && isLimited', 'false'],
+    'takes the token and nkey from a client that gets a limit',
+  ),
+  mutant(
+    'request-for-another-name',
+    'A party admits a key only under the name that the client has signed.',
+    ['clients/admission', 'if (isSigned)', 'if (true)'],
+    'admits a key from a request only under the signed name',
   ),
   mutant(
     'any-host',

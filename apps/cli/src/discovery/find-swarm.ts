@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
-import { connect } from 'node:net';
+import { isListening } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
 import { CliError, EXIT, usageError } from '@concordat/tooling';
 import { listensAt, namedSwarm, ownerOf, swarmOfDirectory, unknownSwarm, unnamedSwarm } from './choose-swarm';
@@ -7,7 +7,6 @@ import { identityIn, type KnownSwarm, realPath, swarmIn } from './known-swarms';
 import { swarmIdAt } from './member-probe';
 import { DEFAULTS, isService, type Part } from './parts';
 
-const PROBE_TIMEOUT_MS = 1_000;
 /**
  * The number of bytes at the start of a signed file to search for a swarm id. Certificates, proofs and ballot records
  * contain the id in their first fields.
@@ -45,16 +44,6 @@ export interface SwarmQuery {
   readonly needsFiles?: boolean;
   /** The file that the command verifies against a genesis. */
   readonly file?: string | undefined;
-}
-
-/** Returns true if a TCP connection to the URL's host and port succeeds. */
-export function isListening(url: string): Promise<boolean> {
-  const { hostname: host, port } = new URL(url);
-  const socket = connect({ host, port: Number(port), timeout: PROBE_TIMEOUT_MS });
-  return new Promise<boolean>((resolve) => {
-    socket.once('connect', () => resolve(true));
-    for (const event of ['error', 'timeout']) socket.once(event, () => resolve(false));
-  }).finally(() => socket.destroy());
 }
 
 /**

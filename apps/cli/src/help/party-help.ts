@@ -27,17 +27,42 @@ export const PARTY_HELP: Readonly<Record<string, CommandHelp>> = {
           summary: 'Show fingerprints, trusted parties and clients',
           examples: { 'Show the party in this directory.': 'concordat party show' },
         },
+        renew: {
+          summary: 'Renew TLS certificates, or change the address',
+          examples: { 'Renew the certificates that expire soon.': 'concordat party renew' },
+        },
+      },
+      'Manage its clients': {
         grant: {
-          summary: 'Give a client access',
-          examples: { 'Create the credentials of an agent.': 'concordat party grant planner --out planner' },
+          summary: 'Admit a client',
+          examples: {
+            'Create the credentials of an agent.': 'concordat party grant planner --out planner',
+            'Admit an agent that sees only its own data.':
+              'concordat party grant payer --role restricted --expires 30d',
+          },
+        },
+        request: {
+          summary: 'Ask for admission without revealing your key',
+          examples: {
+            'Sign a request for the party alpha.':
+              'concordat party request alpha/payer --genesis genesis.json --key key.json',
+          },
+        },
+        update: {
+          summary: "Change a client's role, quota or expiry",
+          examples: { 'Limit the leases of an agent.': 'concordat party update payer --quota leases=100' },
+        },
+        refresh: {
+          summary: "Update the addresses in a client's directory",
+          examples: { 'Let an agent use a new party.': 'concordat party refresh planner --out planner' },
         },
         revoke: {
           summary: "End a client's access",
           examples: { "Reject an agent's credentials.": 'concordat party revoke planner' },
         },
-        renew: {
-          summary: 'Renew TLS certificates, or change the address',
-          examples: { 'Renew the certificates that expire soon.': 'concordat party renew' },
+        free: {
+          summary: 'Delete what a revoked client holds',
+          examples: { "Delete an agent's keys and leases.": 'concordat party free planner' },
         },
       },
       'Change the parties': {

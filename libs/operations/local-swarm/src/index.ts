@@ -1,10 +1,11 @@
 // Runs and supervises a swarm on one machine: its broker, members and guards.
 export { brokerBinary } from './broker/broker-binary';
 export { addressesOf, startBroker, useBroker, withoutSecrets, type Broker } from './broker/broker';
-export { controlPath, isUp } from './control/control-socket';
+export { controlPath, isUp, listenIn } from './control/control-socket';
 export { ControlClient, ControlServer, type Detours } from './control/control';
 export { requestStop } from './control/stop-request';
 export { readAddresses, removeAddresses, writeAddresses, type Addresses } from './folder/address-file';
+export { CLIENT_CHANGES, CLIENT_RECORDS } from './folder/client-files';
 export {
   appointmentText,
   appointWith,
@@ -24,6 +25,7 @@ export { untilMembersAreGone } from './members/left-over';
 export { LocalOperators } from './members/local-operators';
 export { missingText, missingValue } from './members/missing';
 export { MEMBER_FLAGS, spawnFrom, type MemberSpec } from './processes/member-process';
+export { isListening } from './processes/is-listening';
 export { freePorts, portsOrOthers } from './processes/ports';
 export { runReaper, startReaper, type Reaper } from './processes/reaper';
 export { ServiceGroup, SERVICES, type ServiceName, type ServiceSpec } from './processes/service-group';

@@ -1,6 +1,7 @@
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { CliError, EXIT } from '@concordat/tooling';
 import { addressesOf, type Broker } from './broker/broker';
+import { CLIENT_CHANGES } from './folder/client-files';
 import { operatorSetting, memberPathsIn, type MemberPaths, type SwarmState } from './folder/state-folder';
 import { waitUntilHealthy, type MemberAddress, type WaitOptions } from './members/health-wait';
 import { lastLines, logSize, repairsIn } from './processes/log-tail';
@@ -158,6 +159,7 @@ export class LocalSwarm {
       GENESIS_FILE: state.genesisFile,
       KEY_FILE: paths.keyFile,
       NEXT_KEY_FILE: paths.nextKeyFile,
+      CLIENT_CHANGES_DIR: join(dirname(paths.keyFile), CLIENT_CHANGES),
       JOIN: String(memberPathsIn(dirname(state.genesisFile), state.genesis, paths.nodeId).joined),
       ...operatorSetting(state),
       NATS_URL: broker.url,

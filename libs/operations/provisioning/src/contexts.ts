@@ -11,6 +11,8 @@ interface Names {
   readonly servers: readonly string[];
 }
 
+export const memberUrlOf = (name: string): string => `https://${name}:8002`;
+
 /**
  * Writes a context for the operator and for each client. Each address is the name in the process's TLS certificate,
  * with the default port.
@@ -21,7 +23,7 @@ export function writeContexts(files: Files, out: string, genesis: Genesis, { mem
     const text = contextText(own(CONTEXT_FILE), {
       swarmId: swarmId(nativeHash, genesis),
       genesis: own('genesis.json'),
-      servers: [...members].sort().map((name) => `https://${name}:8002`),
+      servers: [...members].sort().map(memberUrlOf),
       orchestrator: 'https://orchestrator:8100',
       memoryLogger: 'https://memory-logger:8103',
       ca: own('ca.pem'),

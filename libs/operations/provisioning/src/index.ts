@@ -6,8 +6,17 @@ export { identitySecrets, restoreIdentities } from './kubernetes/identity-secret
 export { SecretStore } from './kubernetes/secret-store';
 export { storeSecrets } from './kubernetes/store-secrets';
 export { nkeyIn } from './nkeys';
+export { withLock } from './presence';
 export { provision, type ProvisionOptions } from './provision';
-export { grantAccess, revokeAccess } from './party/clients';
+export { idOf, requestAdmission } from './clients/admission';
+export { freeClient, revokeClient, updateClient, updatedTerms, type ClientUpdate } from './clients/change-client';
+export { openAccessWarning, poolWarning } from './clients/client-warnings';
+export { grantClient, refreshClient } from './clients/grant-client';
+export { accessOf, isPartyDir, isProvisionedDir, withSponsor } from './clients/open-sponsor';
+export type { ClientResult, Sponsor } from './clients/sponsor';
+export { adminName } from './party/admin-client';
+export { memberAddressOf } from './party/party-context';
+export { announceServices, changeParty, withParty } from './party/running-party';
 export { foundParty, type FoundingTerms } from './party/found-party';
 export { initParty, renewParty } from './party/init-party';
 export { checkQuorum, partyChange, tableAfter, type PartyChange } from './party/party-change';

@@ -36,6 +36,6 @@ export { checkSnapshotStart, keepSnapshot, type SnapshotStart } from './snapshot
 export { cellText, oneLine, renderFields, shortened } from './table';
 export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from './user-cache';
-export { makeFile, replaceFile } from './whole-file';
+export { makeFile, replaceFile, type FileOwner } from './whole-file';
 export { withArguments } from './ticket-arguments';
 export { needsNewRequest, requestTicket } from './ticket-request';

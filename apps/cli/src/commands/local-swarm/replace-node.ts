@@ -23,7 +23,7 @@ export function registerReplaceNode(program: Command, session: Session): void {
           session.output.result(
             replaced,
             () =>
-              `${nodeId} votes again, with a new key, from epoch ${replaced.epoch} on. Its old files are in ${replaced.old_files}.`,
+              `${nodeId} votes again, with a new key, from epoch ${replaced.epoch} on, and keeps its clients. Its old files are in ${replaced.old_files}.`,
           );
           return EXIT.done;
         } finally {

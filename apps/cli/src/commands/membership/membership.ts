@@ -10,6 +10,7 @@ import {
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
+import { warnOfDepartingClients } from '../../changes/departing-clients';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { newestProof, proofIn } from '../audit/evidence';
@@ -83,7 +84,10 @@ export function registerMembership(program: Command, session: Session): void {
   command('leave', 'Remove a member from the member table.')
     .option(...F_OPTION)
     .action(
-      action(({ nodeId, f }) => Promise.resolve({ kind: 'leave', node_id: nodeId, ...(f === undefined ? {} : { f }) })),
+      action(async ({ nodeId, f }, { api }) => {
+        await warnOfDepartingClients(api, nodeId, session.output);
+        return { kind: 'leave', node_id: nodeId, ...(f === undefined ? {} : { f }) };
+      }),
     );
   command('rotate', "Replace a member's key with a new one.")
     .option(...PROOF_OPTION)

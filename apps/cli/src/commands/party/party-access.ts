@@ -1,10 +1,9 @@
 import {
+  changeParty,
   distrustParty,
-  grantAccess,
   PartyFolder,
   readPublicFile,
   renewParty,
-  revokeAccess,
   trustParties,
 } from '@concordat/provisioning';
 import { type ExitCode } from '@concordat/tooling';
@@ -12,7 +11,7 @@ import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
 import { dirOption, type DirOptions } from './dir-option';
-import { printParty } from './party-summary';
+import { printParty, showParty } from './party-summary';
 
 interface RenewOptions extends DirOptions {
   readonly host?: string;
@@ -25,14 +24,20 @@ export function registerAccess(party: Command, session: Session): void {
   const command = (name: string, description: string): Command =>
     party.command(name).description(description).addOption(dirOption());
   const edit = <Argument>(change: (folder: PartyFolder, argument: Argument) => void) =>
-    session.action((argument: Argument, { dir }: DirOptions) => {
-      const folder = PartyFolder.open(dir);
-      change(folder, argument);
-      return printParty(folder, output);
+    session.action(async (argument: Argument, { dir }: DirOptions) => {
+      const changed = await changeParty(dir, (folder) => {
+        change(folder, argument);
+        return folder;
+      });
+      return printParty(
+        changed,
+        output,
+        "Your context is up to date. Update a client's with `concordat party refresh`.",
+      );
     });
 
   command('show', "Show the swarm's fingerprint, the parties that this party trusts, and its clients.").action(
-    session.action(({ dir }: DirOptions) => printParty(PartyFolder.open(dir), output)),
+    session.action(({ dir }: DirOptions) => showParty(PartyFolder.open(dir), output)),
   );
   command(
     'trust',
@@ -43,22 +48,6 @@ export function registerAccess(party: Command, session: Session): void {
   command('distrust', "Disconnect another party's NATS server, and reject its certificates from now on.")
     .argument('<name>', 'name of the party')
     .action(edit(distrustParty));
-  command(
-    'grant',
-    "Create a token, an nkey and a context with which a client uses this party's member and NATS server.",
-  )
-    .argument('<name>', 'name of the client')
-    .requiredOption('--out <dir>', "new directory for the client's files")
-    .action(
-      session.action((name: string, { dir, out }: DirOptions & { readonly out: string }) => {
-        const folder = PartyFolder.open(dir);
-        const context = grantAccess(folder, name, out);
-        return printParty(folder, output, `Give the directory ${out} to the client. Its context is ${context}.`);
-      }),
-    );
-  command('revoke', "Reject a client's token and nkey from now on.")
-    .argument('<name>', 'name of the client')
-    .action(edit(revokeAccess));
   command('renew', "Renew the TLS certificates that expire within 90 days, and rewrite this party's configuration.")
     .option('--host <name>', 'new host name or address of this party')
     .option('--route-port <port>', "new port for the other parties' NATS servers", integer(1, 65_535))
@@ -66,8 +55,10 @@ export function registerAccess(party: Command, session: Session): void {
 }
 
 async function renew(options: RenewOptions, { output }: Session): Promise<ExitCode> {
-  const folder = PartyFolder.open(options.dir);
-  const isChanged = await renewParty(folder, options);
+  const { folder, isChanged } = await changeParty(options.dir, async (locked) => ({
+    folder: locked,
+    isChanged: await renewParty(locked, options),
+  }));
   const { written } = folder.files;
   return printParty(
     folder,

@@ -5,6 +5,7 @@ import { epochsIn, type ExitCode, fetchChain } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
+import { warnOfDepartingClients } from '../../changes/departing-clients';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { dirOption, type DirOptions } from './dir-option';
@@ -66,5 +67,6 @@ async function approve(options: ChangeOptions, session: Session): Promise<ExitCo
     const message = `${removed} can read and send messages until you run \`concordat party distrust ${removed}\``;
     session.output.event({ event: 'warning', message }, `warning: ${message}.`);
   }
+  if (removed !== undefined) await warnOfDepartingClients(api, removed, session.output);
   return printApplied(await approveChange(change, options, session), options, session);
 }

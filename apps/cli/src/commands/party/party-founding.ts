@@ -1,7 +1,14 @@
 import { resolve } from 'node:path';
 import { DEFAULT_GUARDS_PORT, type GuardName, GUARDS } from '@concordat/local-swarm';
 import { type EpochTable, operatorThresholdOf, OPERATORS_MAX } from '@concordat/protocol';
-import { type FoundingTerms, foundParty, initParty, PartyFolder, readPublicFile } from '@concordat/provisioning';
+import {
+  type FoundingTerms,
+  foundParty,
+  initParty,
+  type PartyFolder,
+  readPublicFile,
+  withParty,
+} from '@concordat/provisioning';
 import { CONTEXT_FILE, type ExitCode, readGenesisFile, shellWord } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
@@ -51,8 +58,13 @@ export function registerFounding(party: Command, session: Session): void {
       'number of parties that must approve a change (default: a majority)',
       integer(1, OPERATORS_MAX),
     )
+    .option('--abandon', 'leave the swarm in which this party has already decided requests, and set its data aside')
     .addOption(dirOption())
-    .action(session.action((files: string[], options: DirOptions & FoundingTerms) => found(files, options, session)));
+    .action(
+      session.action((files: string[], options: DirOptions & FoundingTerms) =>
+        withParty(options.dir, (folder) => found(folder, files, options, session)),
+      ),
+    );
 }
 
 async function init(name: string, options: InitOptions, { output }: Session): Promise<ExitCode> {
@@ -84,9 +96,13 @@ function warningOf(table: EpochTable): string | undefined {
   return undefined;
 }
 
-function found(files: readonly string[], options: DirOptions & FoundingTerms, { output }: Session): ExitCode {
-  const folder = PartyFolder.open(options.dir);
-  const { table } = foundParty(folder, files.map(readPublicFile), options);
+async function found(
+  folder: PartyFolder,
+  files: readonly string[],
+  options: FoundingTerms,
+  { output }: Session,
+): Promise<ExitCode> {
+  const { table } = await foundParty(folder, files.map(readPublicFile), options);
   const warning = warningOf(table);
   if (warning !== undefined) output.event({ event: 'warning', message: warning }, `warning: ${warning}.`);
   return printParty(

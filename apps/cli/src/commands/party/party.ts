@@ -2,6 +2,7 @@ import { type Command } from 'commander';
 import { type Session } from '../../session';
 import { registerAccess } from './party-access';
 import { registerChanges } from './party-changes';
+import { registerClients } from './party-clients';
 import { registerFounding } from './party-founding';
 
 /** Registers `concordat party` and its subcommands. */
@@ -13,5 +14,6 @@ export function registerParty(program: Command, session: Session): void {
     );
   registerFounding(party, session);
   registerAccess(party, session);
+  registerClients(party, session);
   registerChanges(party, session);
 }

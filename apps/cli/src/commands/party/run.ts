@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { accessSync, constants } from 'node:fs';
 import {
   brokerBinary,
   MEMBER_FLAGS,
@@ -8,7 +9,7 @@ import {
   type ServiceSpec,
   startReaper,
 } from '@concordat/local-swarm';
-import { PartyFolder, partyServices } from '@concordat/provisioning';
+import { announceServices, PartyFolder, partyServices } from '@concordat/provisioning';
 import { cliMain, type ExitCode, guardMain, memberMain, processLifetime, usageError } from '@concordat/tooling';
 import { Argument, type Command, Option } from 'commander';
 import { type Session } from '../../session';
@@ -26,14 +27,39 @@ export function registerRun(program: Command, session: Session): void {
   program
     .command('run')
     .description(
-      "Run a party's NATS server, member and guards until Ctrl-C or SIGTERM. A service restarts when a `concordat party` command changes its files. With one service, the command exits when that service does.",
+      "Run a party's NATS server, member and guards until Ctrl-C or SIGTERM. A change of clients restarts nothing; a change of trusted parties or settings restarts the affected service. With one service, the command exits when that service does.",
     )
     .addArgument(new Argument('[service...]', 'services to run; by default, all that the party has').choices(SERVICES))
     .addOption(dirOption())
     .addOption(
       new Option('--from-env', 'run one member or guard with the settings in the environment').conflicts('dir'),
     )
-    .action(session.action((names: ServiceName[], options: RunOptions) => run(servicesOf(names, options), session)));
+    .action(session.action((names: ServiceName[], options: RunOptions) => runAnnounced(names, options, session)));
+}
+
+function isWritable(dir: string): boolean {
+  try {
+    accessSync(dir, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function runAnnounced(names: readonly ServiceName[], options: RunOptions, session: Session): Promise<ExitCode> {
+  const { dir, fromEnv } = options;
+  const services = servicesOf(names, options);
+  if (fromEnv === true || !isWritable(dir)) return run(services, session);
+  const { owner } = PartyFolder.open(dir).files;
+  if (owner !== undefined)
+    session.output.warning(
+      `${dir} belongs to user ${owner.uid}, who cannot use the data that the services write as root: run this command as that user.`,
+    );
+  const end = await announceServices(
+    dir,
+    services.map(({ name }) => name),
+  );
+  return run(services, session).finally(end);
 }
 
 function servicesOf(names: readonly ServiceName[], { dir, fromEnv }: RunOptions): ServiceSpec[] {

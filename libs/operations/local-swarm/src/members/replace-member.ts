@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CliError, EXIT, makeKey, readMemberKey, usageError } from '@concordat/tooling';
+import { CLIENT_CHANGES, CLIENT_RECORDS } from '../folder/client-files';
 import { LocalOperators } from './local-operators';
 import { untilItVotes, type ChangedSwarm } from './member-change';
 import { statusesOf } from './member-status';
@@ -63,9 +64,10 @@ function freeFolder(own: string): string {
   }
 }
 
-/** Moves a member's files into the directory `to`, except for its log files and earlier `old-<n>` directories. */
+/** Moves a member's files into the directory `to`, except for its logs, its clients and earlier `old-<n>` directories. */
 function setAside(own: string, to: string): void {
   mkdirSync(to, { recursive: true, mode: 0o700 });
   for (const name of readdirSync(own))
-    if (!name.startsWith(OLD) && !name.startsWith('member.log')) renameSync(join(own, name), join(to, name));
+    if (![OLD, 'member.log', CLIENT_CHANGES, CLIENT_RECORDS].some((kept) => name.startsWith(kept)))
+      renameSync(join(own, name), join(to, name));
 }

@@ -177,6 +177,11 @@ export class MemberProcess {
     this.timer = undefined;
   }
 
+  /** Tells the process to read its configuration again. */
+  reload(): void {
+    this.child?.kill('SIGHUP');
+  }
+
   /** Kills the process immediately. */
   kill(): void {
     this.child?.kill('SIGKILL');

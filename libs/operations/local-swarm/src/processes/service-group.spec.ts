@@ -7,6 +7,7 @@ import { ServiceGroup, type ServiceName } from './service-group';
 
 const folder = temporaryFolder();
 let stop: AbortController;
+const isReady = jest.fn<Promise<boolean>, []>();
 let children: FakeChild[];
 afterEach(() => {
   stop.abort();
@@ -21,6 +22,7 @@ function run(...names: readonly ServiceName[]): Promise<number> {
     name,
     directory: '.',
     watched: [join(folder.path, name)],
+    reload: { from: 'users:', isReady },
     settings: () => ({}),
   }));
   return new ServiceGroup(specs, {
@@ -47,6 +49,19 @@ describe('the supervisor of a group of service processes', () => {
     expect(children.map(({ signals }) => signals)).toEqual([['SIGTERM'], [], []]);
     stop.abort();
     expect(await ended).toBe(0);
+  });
+
+  it('signals a service instead of restarting it if only the reloadable part has changed, once it is ready', async () => {
+    writeFileSync(join(folder.path, 'broker'), 'routes users: a');
+    isReady.mockResolvedValue(false);
+    void run('broker');
+    const kill = jest.spyOn(children[0]!, 'kill').mockReturnValueOnce(true);
+    writeFileSync(join(folder.path, 'broker'), 'routes users: a b');
+    await until('a check of the service', () => isReady.mock.calls.length > 0);
+    expect(kill).not.toHaveBeenCalled();
+    isReady.mockResolvedValue(true);
+    await until('a signal', () => kill.mock.calls.length > 0);
+    expect([kill.mock.calls, children.length]).toEqual([[['SIGHUP']], 1]);
   });
 
   it.each([

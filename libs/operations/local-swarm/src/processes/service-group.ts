@@ -17,6 +17,13 @@ export interface ServiceSpec {
   readonly directory: string;
   /** The service is restarted when one of these files changes. */
   readonly watched: readonly string[];
+  /** Present if the service can load a part of its files on SIGHUP, without a restart. */
+  readonly reload?: {
+    /** The text with which that part of a file starts. */
+    readonly from: string;
+    /** Resolves with true once the process handles the signal. Before that, the signal would end it. */
+    readonly isReady: () => Promise<boolean>;
+  };
   /** Returns the variables to add to the environment. Called at each start. */
   readonly settings: () => NodeJS.ProcessEnv;
 }
@@ -26,6 +33,13 @@ export interface ServiceHost {
   readonly spawn: (service: ServiceSpec) => MemberChild;
   readonly reaper: Pick<Reaper, 'watch' | 'forget'>;
   readonly output: Pick<Reporter, 'event'>;
+}
+
+interface RunningService {
+  readonly spec: ServiceSpec;
+  readonly child: MemberProcess;
+  /** The contents of the watched files when the service last loaded them. */
+  files: readonly string[];
 }
 
 const WATCH_INTERVAL_MS = 500;
@@ -63,21 +77,29 @@ export class ServiceGroup {
     }));
     onForceStop(() => running.forEach(({ child }) => child.kill()));
     while (!signal.aborted && this.exitCode === undefined) {
-      for (const service of running) {
-        const { name, watched } = service.spec;
-        const files = watched.map(contentOf);
-        const file = watched.find((_, index) => files[index] !== service.files[index]);
-        if (file === undefined) continue;
-        service.files = files;
-        this.host.output.event({ event: 'restarting', service: name, file }, `restarting ${name}: ${file} has changed`);
-        await service.child.restart({});
-      }
+      for (const service of running) await this.applyChanges(service);
       await pause(WATCH_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }
     // The member needs the broker while it drains.
     await Promise.all(running.filter(({ spec }) => spec.name !== 'broker').map(({ child }) => child.stop()));
     await running.find(({ spec }) => spec.name === 'broker')?.child.stop();
     return this.exitCode ?? EXIT.done;
+  }
+
+  private async applyChanges(service: RunningService): Promise<void> {
+    const { name, watched, reload } = service.spec;
+    const files = watched.map(contentOf);
+    const changed = watched.find((_, index) => files[index] !== service.files[index]);
+    if (changed === undefined) return;
+    const fixedPart = (text = ''): string | undefined => (reload === undefined ? text : text.split(reload.from)[0]);
+    const needsRestart = watched.find((_, index) => fixedPart(files[index]) !== fixedPart(service.files[index]));
+    if (needsRestart === undefined && !(await reload?.isReady().catch(() => false))) return;
+    service.files = files;
+    const event = needsRestart === undefined ? 'reloading' : 'restarting';
+    const file = needsRestart ?? changed;
+    this.host.output.event({ event, service: name, file }, `${event} ${name}: ${file} has changed`);
+    if (needsRestart === undefined) service.child.reload();
+    else await service.child.restart({});
   }
 
   private start(spec: ServiceSpec): MemberProcess {

@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { GUARD_ROLES } from '@concordat/guards';
 import { settingsOf, type SwarmForm } from '@concordat/local-swarm';
 import {
@@ -8,12 +8,14 @@ import {
   type MemberOptions,
   needsBlsKeys,
   nodeId,
+  PREDECESSOR_SNAPSHOT,
   type TableGuard,
 } from '@concordat/protocol';
-import { createGenesis, genesisText, keepSnapshot, sha256, usageError } from '@concordat/tooling';
+import { createGenesis, keepSnapshot, sha256, usageError } from '@concordat/tooling';
 import { type PartyFolder, serviceName } from './party-folder';
 import { checkAdmission, trustParties } from './peers';
 import { expiryOf, type Party, partyDigest, type PublicFile, SCHEME } from './public-file';
+import { switchSwarm } from './switch-swarm';
 
 /** The options on which all founders must agree. */
 export interface FoundingTerms extends SwarmForm {
@@ -58,13 +60,14 @@ function genesisOf(founders: readonly Party[], terms: FoundingTerms): Genesis {
 
 /**
  * Builds the genesis from the public files of all founders, and writes this party's configuration. It can be repeated
- * with other files or terms until the member has started. Throws a CliError on failure.
+ * with other files or terms until the member has decided a request, and with `abandon` also afterwards. Rejects with
+ * a CliError on failure.
  */
-export function foundParty(folder: PartyFolder, files: readonly PublicFile[], terms: FoundingTerms): Genesis {
-  if (existsSync(folder.path('member', 'key.json.voting-state')))
-    throw usageError(
-      `the member of ${folder.name} has already run, so its genesis cannot change. For another swarm, run \`concordat party init\` in a new directory.`,
-    );
+export async function foundParty(
+  folder: PartyFolder,
+  files: readonly PublicFile[],
+  terms: FoundingTerms & { readonly abandon?: boolean },
+): Promise<Genesis> {
   const parties = files.map(({ party }) => party);
   checkAdmission(parties);
   if (!parties.map(partyDigest).includes(partyDigest(folder.own())))
@@ -73,8 +76,11 @@ export function foundParty(folder: PartyFolder, files: readonly PublicFile[], te
   if (joining !== undefined)
     throw usageError(`${joining.name} was created to join an existing swarm: use \`concordat party trust\` instead.`);
   const genesis = genesisOf(parties, terms);
+  const hasRun = await switchSwarm(folder, genesis, terms.abandon === true);
   keepSnapshot(folder.path(), terms);
-  folder.files.keep(folder.path('genesis.json'), genesisText(genesis));
+  folder.files.adopt(folder.path(PREDECESSOR_SNAPSHOT));
+  // A repeated command must not restore the trust in a founder that was removed since.
+  if (hasRun) return genesis;
   for (const { name } of folder.peers()) rmSync(folder.peerFile(name));
   trustParties(folder, files);
   return genesis;

@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { BlockList, isIP } from 'node:net';
 import { blsKeyOf, nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { GUARD_ROLES } from '@concordat/guards';
 import {
@@ -12,10 +13,12 @@ import {
   swarmId,
   toBase64Url,
 } from '@concordat/protocol';
-import { genesisText, makeKey, OPERATOR_KEY, readMemberKey, replaceFile, usageError } from '@concordat/tooling';
+import { genesisText, OPERATOR_KEY, usageError } from '@concordat/tooling';
 import type { Subject } from '../authority';
+import { jsonText } from '../files';
+import { withLock } from '../presence';
 import { configureParty } from './configure-party';
-import { jsonText, LOOPBACK, PartyFolder, type PartySettings, partySettings, SETTINGS_FILE } from './party-folder';
+import { addressOf, LOOPBACK, PartyFolder, type PartySettings, partySettings, SETTINGS_FILE } from './party-folder';
 import { host as hostSchema, ownedBy, parsed, type Party, partyDigest, SCHEME, signParty } from './public-file';
 
 /** The options of `concordat party init`. */
@@ -45,12 +48,16 @@ async function certify(folder: PartyFolder, host: string): Promise<string> {
 }
 
 function publish(folder: PartyFolder, party: Party): void {
-  replaceFile(folder.publicFile, jsonText(signParty(party, readFileSync(authorityKeyFile(folder), 'utf8'))), 0o644);
-  folder.files.note(folder.publicFile);
+  folder.files.write(
+    folder.publicFile,
+    jsonText(signParty(party, readFileSync(authorityKeyFile(folder), 'utf8'))),
+    0o644,
+  );
 }
 
-function keyIn(file: string): StoredKey {
-  const key = existsSync(file) ? readMemberKey(file) : makeKey(file, SCHEME);
+function keyIn(folder: PartyFolder, ...names: readonly string[]): StoredKey {
+  const file = folder.path(...names);
+  const key = folder.files.key(file, SCHEME);
   if (key.scheme === SCHEME) return key;
   throw usageError(`${file} contains a key for ${key.scheme}, but a party needs ${SCHEME}: move the file away.`);
 }
@@ -63,8 +70,25 @@ function joinProof(genesis: Genesis, name: string, { publicKey, privateKey }: St
   return { swarm_id: id, proof: proven.proof_of_possession };
 }
 
+/** Returns true unless the host is an unspecified, multicast or broadcast address, or a malformed one such as `0`. */
+function isReachable(host: string): boolean {
+  const url = `https://${addressOf(host, 1)}`;
+  if (isIP(host) === 0) return URL.canParse(url) && new URL(url).hostname === host;
+  const unusable = new BlockList();
+  unusable.addSubnet('0.0.0.0', 8);
+  unusable.addSubnet('224.0.0.0', 4);
+  unusable.addAddress('255.255.255.255');
+  unusable.addAddress('::', 'ipv6');
+  unusable.addSubnet('ff00::', 8, 'ipv6');
+  return !unusable.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4');
+}
+
 function checkAddress(folder: PartyFolder, { host, route_port }: Pick<Party, 'host' | 'route_port'>): void {
   parsed(hostSchema, host, `--host ${host}`);
+  if (!isReachable(host))
+    throw usageError(
+      `other machines cannot connect to ${host}: pass this machine's name or address with --host. The address on which the services listen is a separate option, --listen.`,
+    );
   const ports = [route_port, folder.settings.nats_port, ...folder.services.map((each) => folder.httpPortOf(each))];
   const twice = ports.find((port, index) => ports.indexOf(port) !== index);
   if (twice !== undefined) throw usageError(`two services would listen on port ${twice}: choose different ports.`);
@@ -75,21 +99,30 @@ export async function initParty(dir: string, options: NewParty): Promise<PartyFo
   const { host, route_port, genesis, ...settings } = options;
   const folder = new PartyFolder(dir, parsed(partySettings, { ...settings, clients: {} }, 'the command line'));
   checkAddress(folder, options);
+  await withLock(folder.files, dir, () => createParty(folder, { host, route_port, genesis }));
+  return folder;
+}
+
+async function createParty(
+  folder: PartyFolder,
+  { host, route_port, genesis }: Pick<NewParty, 'host' | 'route_port' | 'genesis'>,
+): Promise<void> {
+  const { settings } = folder;
   if (existsSync(folder.path(SETTINGS_FILE)))
     throw usageError(`${folder.path(SETTINGS_FILE)} already exists: choose another --dir for a new party.`);
   if (genesis !== undefined && genesis.table.signatureScheme !== SCHEME)
     throw usageError(`the swarm signs with ${genesis.table.signatureScheme}, but a party needs ${SCHEME}.`);
   const owner = { name: folder.name, ca: await certify(folder, host) };
-  const member = keyIn(folder.path('member', 'key.json'));
+  const member = keyIn(folder, 'member', 'key.json');
   const bls = blsKeyOf(member.privateKey);
   const roles = GUARD_ROLES.filter((role) => settings.guards.includes(role));
   publish(folder, {
-    ...{ ...owner, host, route_port },
+    ...{ ...owner, host, route_port, http_port: settings.http_port },
     member: ownedBy(owner, 'member', member),
     bls_key: toBase64Url(bls.publicKey),
     bls_possession: toBase64Url(bls.possession),
-    operator: ownedBy(owner, 'operator', keyIn(folder.path(OPERATOR_KEY))),
-    guards: Object.fromEntries(roles.map((role) => [role, ownedBy(owner, role, keyIn(folder.path(role, 'key.json')))])),
+    operator: ownedBy(owner, 'operator', keyIn(folder, OPERATOR_KEY)),
+    guards: Object.fromEntries(roles.map((role) => [role, ownedBy(owner, role, keyIn(folder, role, 'key.json'))])),
     ...(genesis === undefined ? {} : { join: joinProof(genesis, folder.name, member) }),
   });
   if (genesis !== undefined) {
@@ -97,8 +130,7 @@ export async function initParty(dir: string, options: NewParty): Promise<PartyFo
     configureParty(folder);
   }
   // The settings are written last, so that an interrupted run can be repeated.
-  folder.save(folder.settings);
-  return folder;
+  folder.save(settings);
 }
 
 /**
@@ -111,6 +143,8 @@ export async function renewParty(
 ): Promise<boolean> {
   const before = folder.own();
   const party = { ...before, host: moved.host ?? before.host, route_port: moved.routePort ?? before.route_port };
+  // A file of release 0.3.0 gets the port only if it can be signed, so that the authority can stay offline.
+  if (before.http_port !== undefined || hasAuthorityKey(folder, before)) party.http_port = folder.settings.http_port;
   checkAddress(folder, party);
   const { isCertified } = await import('../authority');
   const isDue = subjectsOf(folder, party.host).some(([path, subject]) => !isCertified(path, subject, before.ca));

@@ -13,7 +13,7 @@ let four: EpochTable;
 beforeAll(async () => {
   const founders = await Promise.all(['a', 'b', 'c', 'd'].map((name) => newParty(root.path, name)));
   folder = founders[0]!;
-  const genesis = foundParty(folder, founders.map(fileOf), { swarm: 'prod', certificates: 'bls-aggregate' });
+  const genesis = await foundParty(folder, founders.map(fileOf), { swarm: 'prod', certificates: 'bls-aggregate' });
   four = genesis.table;
   const later = await Promise.all(['e', 'f', 'g'].map((name) => newParty(root.path, name, genesis)));
   trustParties(folder, [...later, await newParty(root.path, 'other', { ...genesis, swarm: 'other' })].map(fileOf));

@@ -3,9 +3,10 @@ import { isIPv6 } from 'node:net';
 import { join, resolve } from 'node:path';
 import { GUARDS, type GuardName } from '@concordat/local-swarm';
 import { type Genesis } from '@concordat/protocol';
-import { readGenesisFile, readJson, usageError } from '@concordat/tooling';
+import { readGenesisFile, readJson, readText, usageError } from '@concordat/tooling';
 import { z } from 'zod';
-import { Files } from '../files';
+import { ClientStore } from '../clients/client-store';
+import { Files, jsonText } from '../files';
 import { ipAddress, parsed, type Party, partyName, port, readPublicFile } from './public-file';
 
 /** A party's private settings. The other parties need none of them. */
@@ -30,7 +31,6 @@ export const ADMIN = 'admin';
 export const LOOPBACK = '127.0.0.1';
 const PUBLIC_SUFFIX = '.party.json';
 
-export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 export const addressOf = (host: string, at: number): string => `${isIPv6(host) ? `[${host}]` : host}:${at}`;
 
 /** Returns the name of a party's member or guard in the member table and in NATS subjects. */
@@ -39,12 +39,16 @@ export const serviceName = (party: string, service: NodeService): string =>
 
 /** The directory of one party. Paths inside its files are relative, so it can move to another machine. */
 export class PartyFolder {
-  readonly files = new Files();
+  readonly files: Files;
+  readonly clients: ClientStore;
 
   constructor(
     readonly dir: string,
     public settings: PartySettings,
-  ) {}
+  ) {
+    this.files = Files.ownedLike(this.path(SETTINGS_FILE), dir);
+    this.clients = new ClientStore(this.files, this.path('member'));
+  }
 
   /** Throws a CliError if `concordat party init` has not completed in the directory. */
   static open(dir: string): PartyFolder {
@@ -86,8 +90,18 @@ export class PartyFolder {
     return service === 'member' ? this.settings.http_port : this.settings.guards_port + GUARDS.indexOf(service);
   }
 
+  memberUrl(host = this.localHost): string {
+    return `https://${addressOf(host, this.settings.http_port)}`;
+  }
+
+  /** Returns the token of the party's own context, unless it is kept on another machine. */
+  adminToken(): string | undefined {
+    const file = this.path(ADMIN, 'token');
+    return existsSync(file) ? readText(file, 'token').trim() : undefined;
+  }
+
   save(settings: PartySettings): void {
-    this.files.write(this.path(SETTINGS_FILE), jsonText(settings));
+    this.files.keep(this.path(SETTINGS_FILE), jsonText(settings));
     this.settings = settings;
   }
 

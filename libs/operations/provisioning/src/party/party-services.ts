@@ -1,25 +1,39 @@
 import { existsSync } from 'node:fs';
 import { parseEnv } from 'node:util';
-import { type ServiceName, type ServiceSpec } from '@concordat/local-swarm';
+import { CLIENT_CHANGES, isListening, type ServiceName, type ServiceSpec } from '@concordat/local-swarm';
 import { readText, usageError } from '@concordat/tooling';
-import { type PartyFolder } from './party-folder';
+import { USERS_SECTION } from './party-broker';
+import { LOOPBACK, type PartyFolder } from './party-folder';
 
-/** A reload would not do for the NATS server: it would keep the open routes of a party that is no longer trusted. */
+/** The NATS server reloads only its users. A reload would keep the open routes of a party that is no longer trusted. */
 const BROKER_FILES = ['nats-server.conf', 'parties-ca.pem', 'tls.pem'];
-/** A member or guard loads a renewed TLS certificate by itself. */
-const NODE_FILES = ['settings.env', 'nats.nk', '../tokens.json', '../ca.pem'];
+/** A member or guard loads its tokens and a renewed TLS certificate by itself. */
+const NODE_FILES = ['settings.env', 'nats.nk', '../ca.pem'];
 
 const settingsIn = (file: string): NodeJS.ProcessEnv => ({ ...parseEnv(readText(file, 'settings file')) });
 
+/** Returns the settings that the administrator has added for a service. */
+export function localSettings(folder: PartyFolder, name: ServiceName): NodeJS.ProcessEnv {
+  const file = folder.path(name, 'local.env');
+  return existsSync(file) ? settingsIn(file) : {};
+}
+
 function specOf(folder: PartyFolder, name: ServiceName): ServiceSpec {
-  const local = folder.path(name, 'local.env');
+  // The port can change while the server runs, and the configuration has the one that the server uses.
+  const isReady = async (): Promise<boolean> => {
+    const address = /^listen: "(.+)"/m.exec(readText(folder.path(name, 'nats-server.conf'), 'NATS configuration'))?.[1];
+    return address === undefined || isListening(`tls://${address.replace(/^(0\.0\.0\.0|\[::\]):/, `${LOOPBACK}:`)}`);
+  };
   return {
     name,
     directory: folder.path(name),
     watched: (name === 'broker' ? BROKER_FILES : NODE_FILES).map((file) => folder.path(name, file)),
+    ...(name === 'broker' && process.platform !== 'win32' ? { reload: { from: USERS_SECTION, isReady } } : {}),
     settings: () => ({
+      // The settings of release 0.3.0 lack this directory.
+      ...(name === 'member' ? { CLIENT_CHANGES_DIR: CLIENT_CHANGES } : {}),
       ...(name === 'broker' ? {} : settingsIn(folder.path(name, 'settings.env'))),
-      ...(existsSync(local) ? settingsIn(local) : {}),
+      ...localSettings(folder, name),
     }),
   };
 }

@@ -1,14 +1,15 @@
 import { existsSync, rmSync } from 'node:fs';
 import { GUARDS } from '@concordat/local-swarm';
 import { usageError } from '@concordat/tooling';
+import { jsonText } from '../files';
 import { configureParty } from './configure-party';
-import { addressOf, jsonText, type PartyFolder, serviceName } from './party-folder';
+import { addressOf, type PartyFolder, serviceName } from './party-folder';
 import { authorityKeyOf, expiryOf, keysOf, type Party, type PublicFile } from './public-file';
 
 /** Returns the values that no other party may use, each in the words of an error message. */
 const claimsOf = (party: Party): string[] => [
   ...[party.name, ...GUARDS.map((role) => serviceName(party.name, role))].map((name) => `the name ${name}`),
-  `the address ${addressOf(party.host, party.route_port)}`,
+  ...[party.route_port, party.http_port ?? []].flat().map((port) => `the address ${addressOf(party.host, port)}`),
   `the CA key ${authorityKeyOf(party)}`,
   ...[party.bls_key, ...keysOf(party).map(([, key]) => key.public_key)].map((key) => `the key ${key}`),
 ];

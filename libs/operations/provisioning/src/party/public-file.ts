@@ -38,6 +38,8 @@ const description = z.strictObject({
   name: partyName,
   host,
   route_port: port,
+  /** The port of the member's API. Files of release 0.3.0 lack it. */
+  http_port: port.optional(),
   ca: z.string(),
   member: ownedKey,
   bls_key: bytes(48),

@@ -2,7 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readJson, readText, sha256, usageError } from '@concordat/tooling';
 import { z } from 'zod';
-import { jsonText, type PartyFolder } from './party-folder';
+import { type Files, jsonText } from '../files';
+import { type PartyFolder } from './party-folder';
 import { parsed } from './public-file';
 
 /** A member refuses to start with more tokens. */
@@ -19,17 +20,36 @@ function tokensOf(folder: PartyFolder): z.output<typeof tokenList> {
 export const hasToken = (folder: PartyFolder, name: string): boolean =>
   tokensOf(folder).some((token) => token.name === name);
 
-/** Makes the party's services accept the token in `file`, and generates that file if it does not exist. */
-export function grantToken(folder: PartyFolder, name: string, role: 'operator' | 'proposer', file: string): void {
-  const tokens = tokensOf(folder);
-  const found = tokens.findIndex((token) => token.name === name);
-  const index = found < 0 ? tokens.length : found;
-  if (index >= TOKENS_MAX)
+/** Throws a CliError if the party cannot have another token. */
+export function checkTokenRoom(folder: PartyFolder): void {
+  if (tokensOf(folder).length >= TOKENS_MAX)
     throw usageError(
-      `${folder.name} has the maximum of ${TOKENS_MAX} tokens: remove one with \`concordat party revoke\`.`,
+      `${folder.name} has the maximum of ${TOKENS_MAX} tokens: remove one with \`concordat party revoke\`, or pass --role to admit a client without a token.`,
     );
-  folder.files.make(file, () => `${randomBytes(32).toString('hex')}\n`);
-  tokens[index] = { name, role, token_sha256: sha256(readText(file, 'token').trim()) };
+}
+
+/** Returns the token in a file, and generates the file if it does not exist. */
+export function tokenIn(files: Files, file: string): string {
+  files.make(file, () => `${randomBytes(32).toString('hex')}\n`);
+  return readText(file, 'token').trim();
+}
+
+/** Makes the party's services accept a token. A token with a `client` id ends when that client's access does. */
+export function grantToken(
+  folder: PartyFolder,
+  entry: { readonly name: string; readonly role: 'operator' | 'proposer'; readonly client?: string | undefined },
+  token: string,
+): void {
+  const tokens = tokensOf(folder);
+  const found = tokens.findIndex(({ name }) => name === entry.name);
+  if (found < 0) checkTokenRoom(folder);
+  tokens[found < 0 ? tokens.length : found] = { ...entry, token_sha256: sha256(token) };
+  folder.files.keep(folder.path('tokens.json'), jsonText(tokens));
+}
+
+/** Sets the `client` id of an existing token. */
+export function bindToken(folder: PartyFolder, name: string, client: string | undefined): void {
+  const tokens = tokensOf(folder).map((token) => (token.name === name ? { ...token, client } : token));
   folder.files.keep(folder.path('tokens.json'), jsonText(tokens));
 }
 

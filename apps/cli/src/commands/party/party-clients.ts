@@ -1,0 +1,166 @@
+import { join } from 'node:path';
+import { isId } from '@concordat/protocol';
+import {
+  freeClient,
+  grantClient,
+  openAccessWarning,
+  poolWarning,
+  refreshClient,
+  requestAdmission,
+  revokeClient,
+  updateClient,
+  updatedTerms,
+} from '@concordat/provisioning';
+import { CONTEXT_FILE, EXIT, type ExitCode, readGenesisFile, readMemberKey, usageError } from '@concordat/tooling';
+import { type Command, Option } from 'commander';
+import { type Output } from '../../output/output';
+import { type Session } from '../../session';
+import { type NamedClient, type Report, runForClient, splitName } from './client-command';
+import { type SponsorOptions, sponsorOptions, type TermOptions, termOptions, updateIn } from './client-options';
+import { warnOfMissingPorts } from './party-summary';
+
+interface ClientOptions extends SponsorOptions, TermOptions {
+  readonly out?: string;
+  readonly key?: string;
+  readonly request?: string;
+}
+
+type RequestOptions = Readonly<Record<'genesis' | 'key', string>>;
+type Action = (client: NamedClient, options: ClientOptions, output: Output) => Promise<Report>;
+
+/** Registers the `concordat party` commands with which a member manages its own clients. */
+export function registerClients(party: Command, session: Session): void {
+  const command = (name: string, action: Action, description: string): Command =>
+    sponsorOptions(party.command(name).description(description))
+      .argument('<name>', "name of the client, or MEMBER/NAME in one organisation's swarm (default: the first member)")
+      .action(
+        session.action((text: string, options: ClientOptions) =>
+          runForClient(text, options, session, (client) => action(client, options, session.output)),
+        ),
+      );
+
+  termOptions(
+    command(
+      'grant',
+      grant,
+      "Admit a client's key, and write a context with which the client uses any member. Without --role, --quota and --expires, a party's client is a proposer, and also gets a token and an nkey for this party's services.",
+    ),
+  )
+    .option('--out <dir>', "new directory for the client's files (default: its name)")
+    .option('--key <file>', 'existing private key to admit and copy (default: a new key)')
+    .addOption(
+      new Option('--request <file>', 'output of `concordat party request`, in place of a key').conflicts('key'),
+    );
+  party
+    .command('request')
+    .description('As a client, print a signed request for `concordat party grant --request`. It contains no secret.')
+    .argument('<name>', 'your name in the swarm, as PARTY/NAME')
+    .requiredOption('--genesis <file>', 'genesis of the swarm')
+    .requiredOption('--key <file>', 'your private key, from `concordat key`')
+    .action(session.action((text: string, options: RequestOptions) => request(text, options, session.output)));
+  termOptions(
+    command(
+      'update',
+      update,
+      "Change a client's role, quota or expiry, and keep the rest. A client that gets a limit loses its token and nkey. Needs a quorum.",
+    ),
+  );
+  command(
+    'refresh',
+    refresh,
+    "Write the current genesis, addresses and certificate authorities into a client's directory, and keep its credentials. A client that has only a token also gets an admitted key.",
+  )
+    .option('--out <dir>', "the client's directory, or a new one to copy over it (default: its name)")
+    .option('--key <file>', 'for a client that has only a token: its signing key, to admit in place of a new key');
+  command('revoke', revoke, "Reject a client's key, token and nkey from now on, and end its connections.");
+  command(
+    'free',
+    free,
+    'Delete the keys, leases and tickets of a revoked client, except tickets that may have run. If a new client has taken the name, pass the old client id. Needs a quorum.',
+  );
+}
+
+async function warnIfOpen(
+  { sponsor, dir }: NamedClient,
+  { role = 'proposer' }: TermOptions,
+  output: Output,
+): Promise<void> {
+  const warning = role === 'proposer' ? undefined : await openAccessWarning(sponsor, dir);
+  if (warning !== undefined) output.warning(warning);
+}
+
+async function grant(client: NamedClient, options: ClientOptions, output: Output): Promise<Report> {
+  const { sponsor, name, fullName } = client;
+  const { out = name } = options;
+  const limits = updateIn(options);
+  const terms = limits && updatedTerms({ role: 'proposer', quota: {}, expires_at: null }, limits);
+  const result = await grantClient(sponsor, { ...options, name, out, terms });
+  const isDeferred = result.deferred !== undefined;
+  const warning = isDeferred ? undefined : await poolWarning(sponsor);
+  if (warning !== undefined) output.warning(warning);
+  if (sponsor.folder !== undefined) warnOfMissingPorts(sponsor.folder, output);
+  await warnIfOpen(client, options, output);
+  const context = join(out, CONTEXT_FILE);
+  const lines = [
+    `Admitted ${fullName} with the role ${terms?.role ?? 'proposer'}${isDeferred ? ', so far only locally' : ''}.`,
+    ...(isDeferred && terms?.role === 'restricted'
+      ? ['Its calls wait until the swarm has ordered the admission.']
+      : []),
+    `Give the directory ${out} to the client. Its context is ${context}.`,
+    ...(options.request === undefined ? [] : ['The client puts its private key into that directory, as key.json.']),
+  ];
+  return { ...result, context, lines };
+}
+
+function request(text: string, { genesis, key }: RequestOptions, output: Output): ExitCode {
+  const { party, name } = splitName(text);
+  if (party === undefined || !isId(party)) throw usageError(`${text} does not name a party: write PARTY/NAME.`);
+  const signed = requestAdmission(readGenesisFile(genesis), party, name, readMemberKey(key));
+  output.result(signed, () => JSON.stringify(signed, undefined, 2));
+  return EXIT.done;
+}
+
+async function update(client: NamedClient, options: ClientOptions, output: Output): Promise<Report> {
+  const limits = updateIn(options);
+  if (limits === undefined) throw usageError('nothing to change: pass --role, --quota or --expires.');
+  const { id, hasLostToken } = await updateClient(client.sponsor, client.name, limits);
+  await warnIfOpen(client, options, output);
+  if (hasLostToken)
+    output.warning(
+      `the token and nkey of ${client.fullName} were revoked, because they would bypass its limits: remove them from its context with \`concordat party refresh\`.`,
+    );
+  return { id, lines: [`Updated ${client.fullName}.`] };
+}
+
+async function refresh(
+  { sponsor, name }: NamedClient,
+  { out = name, key }: ClientOptions,
+  output: Output,
+): Promise<Report> {
+  const result = await refreshClient(sponsor, { name, out, key });
+  if (sponsor.folder !== undefined) warnOfMissingPorts(sponsor.folder, output);
+  const context = join(out, CONTEXT_FILE);
+  const members = sponsor.members.map(({ nodeId }) => nodeId).join(', ');
+  const lines = [`${context} lists ${members}. If the client runs elsewhere, copy the files in ${out} over its own.`];
+  return { ...result, context, lines };
+}
+
+async function revoke({ sponsor, name, fullName }: NamedClient): Promise<Report> {
+  const result = await revokeClient(sponsor, name);
+  const lines = [
+    `Revoked ${fullName}${result.deferred === undefined ? '' : ', so far only locally'}.`,
+    ...(result.id === undefined ? [] : [`Its data stays until you run \`concordat party free ${fullName}\`.`]),
+  ];
+  return { ...result, lines };
+}
+
+async function free({ sponsor, name, fullName }: NamedClient): Promise<Report> {
+  const freed = await freeClient(sponsor, name);
+  const lines = [
+    `Freed ${fullName}: ${freed.keys} keys, ${freed.leases} leases and ${freed.tickets} tickets.`,
+    ...(freed.kept_keys + freed.kept_tickets === 0
+      ? []
+      : [`Kept ${freed.kept_keys} keys, and ${freed.kept_tickets} tickets that may have run.`]),
+  ];
+  return { ...freed, lines };
+}

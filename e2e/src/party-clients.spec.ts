@@ -1,0 +1,211 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { until } from '@concordat/until';
+import { EmptyFolder } from '../installed/empty-folder';
+import { Party } from '../installed/party';
+import { CLI } from './testing/command-line';
+import { freePort, freePortRange } from './testing/free-port';
+import { GENEROUS_TIMEOUTS } from './testing/timeouts';
+
+const INIT = 'concordat party init name --host host --no-guards';
+const FOUND = 'concordat party found --swarm prod *.party.json';
+
+jest.setTimeout(300_000);
+const shell = new EmptyFolder();
+const parties: Party[] = [];
+const stopAll = (): Promise<unknown> => Promise.all(parties.splice(0).map((party) => party.stop()));
+
+beforeAll(() => {
+  Object.assign(shell.env, GENEROUS_TIMEOUTS);
+  mkdirSync(shell.file('bin'));
+  writeFileSync(shell.file('bin/concordat'), `#!/bin/sh\nexec node '${CLI}' "$@"\n`, { mode: 0o755 });
+});
+afterAll(() => EmptyFolder.removeAll());
+
+async function create(name: string, init = INIT): Promise<Party> {
+  const party = await Party.create(shell, name);
+  parties.push(party);
+  if (init !== '') await party.init(init);
+  return party;
+}
+
+/** Writes a key with a client's token, and returns `ok` or the error code. */
+async function put(party: Party, client: string): Promise<string> {
+  const { error } = await party.call('state/put', { key: 'k', value: 'v' }, party.read(`${client}/token`));
+  return (error as { code: string } | undefined)?.code ?? 'ok';
+}
+
+const ready = (party: Party): Promise<unknown> =>
+  until(`a write at ${party.name}`, async () => (await put(party, 'admin')) === 'ok');
+const settled = (party: Party): Promise<unknown> =>
+  until('no change waits', async () => (await party.run('concordat party show --json')).includes('"changes":[]'));
+const use = (client: string): string => `concordat state put plan ready --context ${client}/context.json`;
+
+describe('the clients of four parties', () => {
+  let alpha: Party, beta: Party, gamma: Party, delta: Party;
+  beforeAll(async () => {
+    [alpha, beta, gamma, delta] = await Promise.all([
+      create('alpha'),
+      create('beta'),
+      create('gamma'),
+      create('delta'),
+    ]);
+    for (const party of parties) for (const other of parties) if (other !== party) party.receive(other);
+    await Promise.all([beta, gamma, delta].map((party) => party.run(FOUND)));
+  });
+  afterAll(stopAll);
+
+  it('include those of a party that started with a wrong option, and then founded again', async () => {
+    await alpha.run(`${FOUND} --operator-threshold 2`, 'concordat party grant early');
+    alpha.start('concordat run');
+    await until('the member responds', () => alpha.call('health'));
+    await expect(alpha.run(FOUND)).rejects.toThrow('stop them');
+    await alpha.stop();
+    expect((await alpha.attempt(FOUND)).err).toContain('party refresh');
+    await alpha.run('concordat party refresh early');
+    expect(alpha.read('early/genesis.json')).toBe(beta.read('genesis.json'));
+  });
+
+  it('are admitted and revoked locally without a quorum, and in the swarm once it has one', async () => {
+    // The systemd units run each service separately.
+    for (const service of ['broker', 'member']) alpha.start(`concordat run ${service}`);
+    await until('the member responds', () => alpha.call('health'));
+    for (const line of ['grant kept', 'grant gone', 'revoke gone']) {
+      const { exitCode, err } = await alpha.attempt(`concordat party ${line} --timeout-ms 500`);
+      expect([exitCode, err]).toEqual([0, expect.stringContaining('only locally')]);
+    }
+    expect(await put(alpha, 'gone')).toBe('UNAUTHENTICATED');
+    for (const party of [beta, gamma]) party.start('concordat run');
+    await settled(alpha);
+    await alpha.run(use('early'), use('kept'));
+    await expect(alpha.run(use('gone'))).rejects.toThrow('revoked');
+  });
+
+  it('notice no grant or revocation of another client, while only three parties run', async () => {
+    const bystander = await alpha.connect(alpha.file('kept/nats.nk'));
+    const done = new AbortController();
+    const results = new Set<string>();
+    const writers = [alpha, beta].map(async (party) => {
+      while (!done.signal.aborted) results.add(await put(party, 'admin').catch(String));
+    });
+    try {
+      expect(await alpha.attempt('concordat party grant newcomer')).toMatchObject({ exitCode: 0, err: '' });
+      expect(await put(alpha, 'newcomer')).toBe('ok');
+      const connection = await alpha.connect(alpha.file('newcomer/nats.nk'));
+      await alpha.run('concordat party revoke newcomer');
+      await expect(alpha.connect(alpha.file('newcomer/nats.nk'))).rejects.toThrow('Authorization Violation');
+      await until('the connection is closed', () => connection.isClosed());
+      await bystander.flush();
+    } finally {
+      done.abort();
+      await Promise.all([...writers, bystander.close()]);
+    }
+    expect([...results]).toEqual(['ok']);
+    expect(alpha.log).not.toContain('restarting');
+  });
+
+  it("are admitted, changed, revoked and freed while their own party's services are down", async () => {
+    expect(await delta.attempt('concordat party grant payer --quota keys=0')).toMatchObject({ exitCode: 0, err: '' });
+    await expect(delta.run(use('payer'))).rejects.toThrow('delta/payer');
+    await delta.run('concordat party update payer --quota keys=default', use('payer'), 'concordat party revoke payer');
+    await expect(delta.run(use('payer'))).rejects.toThrow('revoked');
+    expect(await delta.run('concordat party free payer')).toContain('1 keys');
+    delta.start('concordat run');
+    await settled(delta);
+  });
+});
+
+describe('the clients of one party', () => {
+  let solo: Party;
+  const each = (command: string, names: readonly string[]): Promise<unknown> =>
+    Promise.all(names.map((name) => solo.run(`concordat party ${command} ${name}`)));
+  beforeAll(async () => {
+    solo = await create('solo');
+    await solo.run(FOUND);
+  });
+  afterAll(stopAll);
+
+  it('are all admitted and revoked by commands that run at the same time, while the services start', async () => {
+    const revoked = ['a1', 'a2', 'a3'];
+    const granted = ['payer', 'other', 'old'];
+    await each('grant', revoked);
+    solo.start('concordat run');
+    await Promise.all([each('revoke', revoked), each('grant', granted)]);
+    await ready(solo);
+    for (const name of revoked) {
+      expect(await put(solo, name)).toBe('UNAUTHENTICATED');
+      await expect(solo.connect(solo.file(`${name}/nats.nk`))).rejects.toThrow('Authorization Violation');
+    }
+    for (const name of granted) {
+      expect(await put(solo, name)).toBe('ok');
+      await (await solo.connect(solo.file(`${name}/nats.nk`))).close();
+    }
+  });
+
+  it('are not reported as admitted while the member cannot load its tokens', async () => {
+    const tokens = solo.read('tokens.json');
+    writeFileSync(solo.file('tokens.json'), tokens.replace('[', '[{ "name": "incomplete" },'));
+    const { exitCode, err } = await solo.attempt('concordat party grant unlucky --json');
+    writeFileSync(solo.file('tokens.json'), tokens);
+    expect([exitCode, err]).toEqual([1, expect.stringContaining('NOT_APPLIED')]);
+  });
+
+  it('can request tickets after another client has filled its quota, and the share of unknown keys', async () => {
+    await solo.run(
+      'concordat state limits --bytes 1048576',
+      'concordat key stranger.json',
+      'concordat ticket policy set pay --rule 0 --requester payer/key.json --executor payer/key.json',
+    );
+    for (const key of ['other/key.json', 'stranger.json']) {
+      const write = `concordat state put ${key}/$n ${'x'.repeat(60_000)} --key ${key} --context other/context.json`;
+      await expect(solo.run(`for n in 1 2 3 4 5 6; do ${write} --json; done`)).rejects.toThrow('STATE_FULL');
+    }
+    await solo.run('concordat ticket request --kind pay --once invoice --arguments {} --context payer/context.json');
+  });
+
+  it('can keep their private key, and work in a closed swarm before and after the member rotates its key', async () => {
+    await solo.run(
+      'concordat state close',
+      'concordat key member/next-key.json',
+      'concordat key own.json',
+      'concordat party request solo/careful --genesis genesis.json --key own.json > request.json',
+      'concordat party grant careful --role proposer --request request.json',
+      'mv own.json careful/key.json',
+      use('careful'),
+      use('.'),
+      'concordat rotate --node-id solo --key member/next-key.json',
+    );
+    await until('the next epoch', async () => (await solo.call('cluster/status'))['epoch'] === 1);
+    expect(await solo.attempt('concordat party revoke careful')).toMatchObject({ exitCode: 0, err: '' });
+  });
+
+  it("are listed and revoked from a successor's new directory", async () => {
+    await solo.run('concordat snapshot save last.snapshot');
+    await solo.stop();
+    await expect(solo.run(`${FOUND} --engine hotstuff`)).rejects.toThrow('--abandon');
+    await solo.run('mkdir .old', 'mv * .old');
+    await solo.init(INIT);
+    await solo.run(`${FOUND} --swarm next --from-snapshot .old/last.snapshot --stopped-at $(date -u +%FT%TZ)`);
+    solo.start('concordat run');
+    await settled(solo);
+    expect(await solo.run('concordat party show')).toMatch(/clients.*admin.*old/);
+    await expect(solo.run('concordat party grant old')).rejects.toThrow('has another key');
+    await each('revoke', ['old', 'admin']);
+    await solo.run('concordat party grant old', use('old'), use('.'));
+  });
+});
+
+describe('the clients of a swarm that `concordat up` runs', () => {
+  afterAll(stopAll);
+
+  it('are managed with the same commands, which warn that open members do not confine a role', async () => {
+    const local = await create('local', '');
+    const ports = `--port ${await freePortRange(4)} --nats-port ${await freePort()}`;
+    local.start(`concordat up --no-guards ${ports}`);
+    await until('the swarm runs', () => local.run('concordat state put k v --swarm local'));
+    expect((await local.attempt('concordat party grant spy --role restricted')).err).toMatch(/not confine.*node-3/);
+    await local.run('concordat party grant node-1/planner', use('planner'));
+    await expect(local.run('concordat party revoke planner')).rejects.toThrow('is not a client of node-0');
+    await local.run('concordat party revoke node-1/planner');
+    await expect(local.run(use('planner'))).rejects.toThrow('revoked');
+  });
+});

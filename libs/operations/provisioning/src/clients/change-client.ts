@@ -1,0 +1,118 @@
+import { nativeHash } from '@concordat/crypto';
+import { swarmId } from '@concordat/protocol';
+import {
+  type AdmitClient,
+  type AdmittedClient,
+  type ClientRole,
+  type Freed,
+  type Quota,
+} from '@concordat/shared-state';
+import { type CliError, messageOf, usageError } from '@concordat/tooling';
+import { isAdmin } from '../party/admin-client';
+import { hasCredentials, revokeCredentials } from '../party/credentials';
+import { checkName, idOf } from './admission';
+import { canWait, order, orderQueued } from './order-change';
+import { type ClientResult, type Sponsor } from './sponsor';
+
+/** The options of `concordat party update`. An absent field keeps its value, and null removes a limit. */
+export interface ClientUpdate {
+  readonly role?: ClientRole | undefined;
+  readonly quota?: Readonly<Partial<Record<keyof Quota, number | null>>> | undefined;
+  readonly expiresAt?: number | null | undefined;
+}
+
+const CLIENT_ID = /^[\w-]{43}$/;
+
+const unknownClient = ({ party }: Sponsor, name: string): CliError =>
+  usageError(`${name} is not a client of ${party}: \`concordat client list\` lists the admitted clients.`);
+
+/** Returns the terms after an update. */
+export function updatedTerms(
+  before: Pick<AdmittedClient, 'role' | 'quota' | 'expires_at'>,
+  { role = before.role, quota, expiresAt = before.expires_at }: ClientUpdate,
+): Pick<AdmitClient, 'role' | 'quota' | 'expires_at'> {
+  const limits = Object.entries({ ...before.quota, ...quota }).filter(([, max]) => max !== null);
+  return {
+    role,
+    ...(limits.length === 0 ? {} : { quota: Object.fromEntries(limits) }),
+    ...(expiresAt === null ? {} : { expires_at: expiresAt }),
+  };
+}
+
+/** Orders the waiting changes of a name, and returns the client that has the name afterwards. */
+async function currentClient(sponsor: Sponsor, name: string): Promise<AdmittedClient | null> {
+  const record = sponsor.store?.record(checkName(name));
+  if (record !== undefined) await orderQueued(sponsor, idOf(record.admission));
+  return sponsor.swarm.call((clients, limits) => clients.get(`${sponsor.party}/${name}`, limits));
+}
+
+/** Makes the party's own services reject a client. Returns the client's id if they know it. */
+async function revokeLocally({ store, folder, swarm }: Sponsor, name: string): Promise<string | undefined> {
+  if (store === undefined) return undefined;
+  const record = store.record(name);
+  if (record !== undefined) store.enqueue({ op: 'revoke_client', id: idOf(record.admission) });
+  if (folder !== undefined) revokeCredentials(folder, name);
+  if (record !== undefined) store.save(name, { ...record, revoked: true });
+  // A successor swarm inherits clients of which this directory has no record.
+  const known = (await swarm.ownView()).find((client) => client.name === name && client.state === 'admitted');
+  if (known !== undefined && known.key !== record?.admission.key) store.enqueue({ op: 'revoke_client', id: known.id });
+  return known?.id ?? (record && idOf(record.admission));
+}
+
+/** Ends a client's access, first at the party's own services and then in the swarm. It can be repeated. */
+export async function revokeClient(sponsor: Sponsor, name: string): Promise<ClientResult> {
+  const { store, folder, genesis } = sponsor;
+  if (isAdmin(folder, checkName(name)))
+    throw usageError(
+      `${name} is the party's own client: to replace its key, delete admin/key.json and run \`concordat party renew\`.`,
+    );
+  const hadCredentials = hasCredentials(folder, name);
+  const id = await revokeLocally(sponsor, name);
+  if (id === undefined && hadCredentials) return { id };
+  let client: AdmittedClient | null;
+  try {
+    client = await currentClient(sponsor, name);
+    if (client?.state === 'admitted') await order(sponsor, { op: 'revoke_client', id: client.id });
+  } catch (thrown) {
+    if (!canWait(sponsor, thrown)) throw thrown;
+    if (id !== undefined) return { id, deferred: messageOf(thrown) };
+    throw folder !== undefined && genesis.predecessor === undefined ? unknownClient(sponsor, name) : thrown;
+  }
+  if (id === undefined && client === null) throw unknownClient(sponsor, name);
+  if (id !== undefined) store?.discard(id, 'admit_client');
+  // The swarm has refused the admission, so it would refuse the revocation too.
+  if (id !== undefined && client === null) store?.discard(id, 'revoke_client');
+  return { id: client?.id ?? id };
+}
+
+/** Changes a client's role, quota or expiry, which needs a quorum. A client that gets a limit loses its token and nkey. */
+export async function updateClient(
+  sponsor: Sponsor,
+  name: string,
+  update: ClientUpdate,
+): Promise<ClientResult & { readonly hasLostToken: boolean }> {
+  const { party, store, folder, genesis } = sponsor;
+  const client = await currentClient(sponsor, name);
+  if (client === null && hasCredentials(folder, name))
+    throw usageError(`${name} has a token, but no admitted key: run \`concordat party refresh ${name}\` first.`);
+  if (client === null) throw unknownClient(sponsor, name);
+  const { id, key, revision } = client;
+  const terms = updatedTerms(client, update);
+  const admission: AdmitClient = { op: 'admit_client', party, name, key, ...terms, if_revision: revision };
+  await order(sponsor, admission);
+  // The party's own member may be behind the others.
+  store?.discard(id, 'admit_client');
+  store?.enqueue(admission);
+  store?.save(name, { ...store.record(name), swarm_id: swarmId(nativeHash, genesis), admission });
+  const isLimited = terms.role !== 'proposer' || (terms.quota ?? terms.expires_at) !== undefined;
+  const hasLostToken = isLimited && hasCredentials(folder, name);
+  if (folder !== undefined && isLimited) revokeCredentials(folder, name);
+  return { id, hasLostToken };
+}
+
+/** Removes what a revoked client holds, which needs a quorum. An id selects a client whose name was taken again. */
+export async function freeClient(sponsor: Sponsor, nameOrId: string): Promise<Freed & { readonly id: string }> {
+  const id = CLIENT_ID.test(nameOrId) ? nameOrId : (await currentClient(sponsor, nameOrId))?.id;
+  if (id === undefined) throw unknownClient(sponsor, nameOrId);
+  return { id, ...(await sponsor.swarm.call((clients, limits) => clients.free(id, limits))) };
+}

@@ -1,0 +1,38 @@
+import { isUp, readAddresses } from '@concordat/local-swarm';
+import { connectBus } from '@concordat/nats';
+import { type Holdings, POOL } from '@concordat/shared-state';
+import { HttpApi } from '@concordat/tooling';
+import { type Sponsor } from './sponsor';
+
+const PROBE = { timeoutMs: 2_000 };
+
+const succeeds = (attempt: Promise<unknown>): Promise<boolean> =>
+  attempt.then(
+    () => true,
+    () => false,
+  );
+
+/** Returns a warning if a client could avoid its role by calling a member or the local broker without credentials. */
+export async function openAccessWarning({ members }: Sponsor, dir: string): Promise<string | undefined> {
+  const accepted = await Promise.all(
+    members.map(({ url, ca }) => succeeds(new HttpApi(url, undefined, { ca }).call('get_cluster_status', {}, PROBE))),
+  );
+  const open = members.filter((_, index) => accepted[index]).map(({ nodeId }) => nodeId);
+  const url = (await isUp(dir)) ? readAddresses(dir)?.nats_url : undefined;
+  if (url && (await succeeds(connectBus({ url, name: 'concordat party' }).then((bus) => bus.close()))))
+    open.push('the broker');
+  if (open.length === 0) return undefined;
+  return `the role does not confine this client, because it can call ${open.join(', ')} without credentials: set API_TOKENS_FILE for each member, and use a broker that requires credentials.`;
+}
+
+/** Returns a warning if the keys that nobody admitted hold more than their share, which the first admission lowers. */
+export async function poolWarning({ swarm }: Sponsor): Promise<string | undefined> {
+  const report = await swarm.call((clients, limits) => clients.quotas({}, limits)).catch(() => undefined);
+  const pool = report?.quotas.find(({ holder }) => holder === POOL);
+  const exceeded = Object.entries(pool?.used ?? {}).flatMap(([name, used]) => {
+    const max = pool?.max[name as keyof Holdings] ?? Infinity;
+    return used > max ? `${used} of ${max} ${name}` : [];
+  });
+  if (exceeded.length === 0) return undefined;
+  return `keys that nobody admitted now hold more than their share (${exceeded.join(', ')}), and cannot add more: admit them with \`concordat party grant --key\`, or change the shares with \`concordat state quota\`.`;
+}

@@ -1,0 +1,207 @@
+import { chownSync, existsSync, statSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { StateError, UnreachableError } from '@concordat/client';
+import { type AdmittedClient } from '@concordat/shared-state';
+import { makeKey, readContextFile, type SwarmContext } from '@concordat/tooling';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { grantCredentials, hasCredentials } from '../party/credentials';
+import { foundParty } from '../party/found-party';
+import { renewParty } from '../party/init-party';
+import { membersAt } from '../party/party-context';
+import { type PartyFolder } from '../party/party-folder';
+import { announceServices, confirmBroker, confirmMember, withParty } from '../party/running-party';
+import { fileOf, newParty } from '../testing/parties';
+import { idOf, requestAdmission } from './admission';
+import { revokeClient, updateClient } from './change-client';
+import { ClientDirectory } from './client-directory';
+import { poolWarning } from './client-warnings';
+import { type Grant, grantClient, refreshClient } from './grant-client';
+import { type ClientResult, type Sponsor } from './sponsor';
+
+const clients = { admit: jest.fn(), revoke: jest.fn(), free: jest.fn(), get: jest.fn(), quotas: jest.fn() };
+let root: ReturnType<typeof temporaryFolder>;
+let folder: PartyFolder;
+let view: AdmittedClient[];
+
+beforeEach(async () => {
+  root = temporaryFolder();
+  folder = await newParty(root.path, 'alpha');
+  await foundParty(folder, [fileOf(folder)], { swarm: 'prod' });
+  view = [];
+  for (const call of Object.values(clients)) call.mockReset().mockRejectedValue(new UnreachableError('no quorum'));
+});
+afterEach(() => root.remove());
+
+const sponsor = (): Sponsor => ({
+  ...{ party: 'alpha', genesis: folder.genesis(), folder, store: folder.clients },
+  members: membersAt(folder, 'alpha.example'),
+  swarm: { call: (use) => use(clients, { timeoutMs: 1 }), ownView: () => Promise.resolve(view) },
+});
+const at = (...names: readonly string[]): string => join(root.path, ...names);
+const contextOf = (name: string): SwarmContext => readContextFile(at(name, 'context.json'));
+const grant = (name: string, more: Partial<Grant> = {}): Promise<ClientResult> =>
+  grantClient(sponsor(), { name, out: at(name), ...more });
+/** Returns the queued requests, without the admission of the party's own key. */
+const queued = (): unknown[] =>
+  folder.clients
+    .changes()
+    .slice(1)
+    .map(({ request }) => request);
+const filesThatName = (name: string): string[] =>
+  ['tokens.json', 'party.json', 'broker/nats-server.conf'].filter((file) =>
+    readFileSync(folder.path(file), 'utf8').includes(name),
+  );
+
+function executed(name: string): AdmittedClient {
+  const { admission } = folder.clients.record(name)!;
+  return { quota: {}, expires_at: null, ...admission, id: idOf(admission), state: 'admitted', revision: 7 };
+}
+
+describe('a party that manages its clients', () => {
+  it('applies a grant and a revocation locally without a quorum, and queues both in order', async () => {
+    const { id, deferred } = await grant('payer');
+    expect([deferred, filesThatName('payer').length]).toEqual(['no quorum', 3]);
+    expect(await revokeClient(sponsor(), 'payer')).toEqual({ id, deferred });
+    expect(filesThatName('payer')).toEqual([]);
+    expect(queued()).toMatchObject([
+      { op: 'admit_client', name: 'payer' },
+      { op: 'revoke_client', id },
+    ]);
+    await expect(grant('again', { key: at('payer', 'key.json') })).rejects.toThrow('already admitted');
+  });
+
+  it('gives a client with limits neither a token nor an nkey', async () => {
+    await grant('payer', { terms: { role: 'restricted' } });
+    expect(readdirSync(at('payer'))).toEqual(['ca.pem', 'context.json', 'genesis.json', 'key.json', 'members']);
+    expect([contextOf('payer').servers, filesThatName('payer')]).toEqual([[], []]);
+  });
+
+  it('leaves nothing behind if the swarm refuses an admission', async () => {
+    clients.admit.mockRejectedValue(new StateError('STATE_FULL', 'the share is full'));
+    await expect(grant('payer')).rejects.toThrow('the share is full');
+    expect([queued(), filesThatName('payer'), existsSync(at('payer'))]).toEqual([[], [], false]);
+    clients.admit.mockResolvedValue({});
+    expect(await grant('payer')).not.toHaveProperty('deferred');
+  });
+
+  it('admits only clients with a token before protocol 4', async () => {
+    clients.admit.mockRejectedValue(new StateError('CHANGE_REFUSED', 'requires protocol 4'));
+    await expect(grant('payer', { terms: { role: 'reader' } })).rejects.toThrow('protocol 4');
+    expect((await grant('payer')).deferred).toContain('protocol 4');
+  });
+
+  it('fails without a quorum if its member runs from a copy of the directory', async () => {
+    const remote = { ...sponsor(), store: undefined, folder: undefined };
+    await expect(grantClient(remote, { name: 'payer', out: at('payer') })).rejects.toThrow('did not confirm');
+    await expect(revokeClient(remote, 'payer')).rejects.toThrow('no quorum');
+  });
+
+  it('takes the token and nkey from a client that gets a limit, and keeps its other terms', async () => {
+    await grant('payer');
+    clients.admit.mockResolvedValue({});
+    clients.get.mockResolvedValue({ ...executed('payer'), quota: { keys: 1, bytes: 2 }, expires_at: 5 });
+    await updateClient(sponsor(), 'payer', { quota: { keys: null, leases: 3 } });
+    expect(filesThatName('payer')).toEqual([]);
+    const terms = { role: 'proposer', quota: { bytes: 2, leases: 3 }, expires_at: 5, if_revision: 7 };
+    expect(queued()).toEqual([expect.objectContaining(terms)]);
+  });
+
+  it('admits a key from a request only under the signed name', async () => {
+    const request = at('request.json');
+    const key = makeKey(at('key.json'), 'ed25519');
+    writeFileSync(request, JSON.stringify(requestAdmission(folder.genesis(), 'alpha', 'payer', key)));
+    await expect(grant('other', { request })).rejects.toThrow('is not signed for alpha/other');
+    await grant('payer', { request });
+    expect(existsSync(at('payer', 'key.json'))).toBe(false);
+  });
+
+  it("replaces the record of a departed party's client when it admits the same key", async () => {
+    makeKey(at('key.json'), 'ed25519');
+    clients.get.mockResolvedValue({ party: 'delta', revision: 9 });
+    await grant('payer', { key: at('key.json') });
+    expect(queued()).toMatchObject([{ party: 'alpha', if_revision: 9 }]);
+  });
+
+  it('revokes an inherited client without a quorum, although only its member knows that client', async () => {
+    await expect(revokeClient(sponsor(), 'old')).rejects.toThrow('is not a client');
+    view = [{ ...executed('admin'), name: 'old', id: 'inherited' }];
+    await revokeClient(sponsor(), 'old');
+    expect(queued()).toEqual([{ op: 'revoke_client', id: 'inherited' }]);
+  });
+
+  it('revokes a token that its settings do not list', async () => {
+    grantCredentials(folder, 'payer', undefined, new ClientDirectory(at('payer')));
+    folder.save({ ...folder.settings, clients: {} });
+    await revokeClient(sponsor(), 'payer');
+    expect(filesThatName('payer')).toEqual([]);
+  });
+
+  it('gives a client that has only a token an access key, and keeps its signing identity', async () => {
+    grantCredentials(folder, 'payer', undefined, new ClientDirectory(at('payer')));
+    const { id } = await refreshClient(sponsor(), { name: 'payer', out: at('payer') });
+    expect(contextOf('payer')).toHaveProperty('accessKey');
+    expect(contextOf('payer')).not.toHaveProperty('key');
+    expect(filesThatName(id!)).toEqual(['tokens.json']);
+  });
+
+  it('admits a client again with the same terms after it has founded another swarm', async () => {
+    await grant('payer', { terms: { role: 'restricted' } });
+    await grant('other');
+    const before = contextOf('payer').swarmId;
+    await foundParty(folder, [fileOf(folder)], { swarm: 'other' });
+    await expect(refreshClient(sponsor(), { name: 'payer', out: at('other') })).rejects.toThrow('is not the key');
+    await refreshClient(sponsor(), { name: 'payer', out: at('payer') });
+    expect(queued()).toMatchObject([{ name: 'payer', role: 'restricted' }]);
+    expect(contextOf('payer').swarmId).not.toBe(before);
+  });
+
+  it('issues at most 256 access tokens, with unique names', async () => {
+    const tokens = Array.from({ length: 255 }, (_, index) => ({ name: index === 0 ? 'admin' : `token-${index}` }));
+    writeFileSync(folder.path('tokens.json'), JSON.stringify(tokens));
+    await expect(grant('token-1')).rejects.toThrow('already has access');
+    await grant('first');
+    await expect(grant('second')).rejects.toThrow('maximum of 256');
+    await grant('tokenless', { terms: { role: 'proposer' } });
+    await revokeClient(sponsor(), 'first');
+    await expect(grant('first')).rejects.toThrow('already exists');
+    await grant('second');
+    expect(hasCredentials(folder, 'second')).toBe(true);
+  });
+
+  it("gives new files to the directory's owner, also if it runs as root", async () => {
+    const owner = process.getuid!() || 65_534;
+    const paths = (): string[] =>
+      readdirSync(folder.dir, { recursive: true, encoding: 'utf8' }).map((name) => folder.path(name));
+    rmSync(folder.path('admin'), { recursive: true });
+    for (const path of [folder.dir, ...paths()]) chownSync(path, owner, process.getgid!());
+    await withParty(folder.dir, async (locked) => {
+      folder = locked;
+      await renewParty(folder, { host: 'moved.example' });
+      await foundParty(folder, [fileOf(folder)], { swarm: 'other' });
+      await grant('payer');
+      expect(paths().filter((path) => statSync(path).uid !== owner)).toEqual([]);
+    });
+  });
+
+  it('warns only while the keys that nobody admitted exceed their share', async () => {
+    const report = (keys: number): object => ({
+      quotas: [{ holder: '~pool', used: { keys, bytes: 9 }, max: { keys: 5 } }],
+    });
+    clients.quotas.mockResolvedValueOnce(report(6)).mockResolvedValueOnce(report(5));
+    expect(await poolWarning(sponsor())).toContain('(6 of 5 keys)');
+    expect(await poolWarning(sponsor())).toBeUndefined();
+  });
+
+  it('reports a NATS server that is starting but never loads the change', async () => {
+    const end = await announceServices(folder.dir, ['broker']);
+    await expect(confirmBroker(folder, 0).finally(end)).rejects.toMatchObject({ code: 'NOT_APPLIED' });
+    await confirmBroker(folder, 0);
+  });
+
+  it('reports that its member reads the tokens from another file', async () => {
+    writeFileSync(folder.path('member/local.env'), 'API_TOKENS_FILE=other.json\n');
+    await expect(confirmMember(folder)).rejects.toThrow('remove API_TOKENS_FILE');
+    rmSync(folder.path('member/local.env'));
+    await confirmMember(folder);
+  });
+});
