@@ -117,7 +117,8 @@ describe('a client that proves its key', () => {
     swarm.member(3).freeze();
     const { keyFile } = await admitted('quick').finally(() => swarm.member(3).thaw());
     const client = createStateClient(swarm.genesis, { members: members.toReversed(), accessKeyFile: keyFile });
-    expect(await client?.state.put('quick', 'v').finally(() => client.close())).toBeGreaterThan(0);
+    expect(await client?.state.put('quick', 'v')).toBeGreaterThan(0);
+    await client?.close();
   });
 
   it('learns whether its key, its clock or its certificate authorities are the cause of a failure', async () => {

@@ -15,6 +15,7 @@ import { CONTEXTS } from './contexts.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
+import { KEY_ACCESS } from './key-access.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
 import { OVERLOAD } from './overload.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
@@ -106,6 +107,7 @@ export const MUTANTS = [
   ...TICKET_EXECUTORS,
   ...CALLS,
   ...WRITE_OUTCOMES,
+  ...KEY_ACCESS,
   ...BROKER,
   ...PARTIES,
   ...MAINTENANCE,

@@ -83,6 +83,20 @@ describe('the proof of a key', () => {
     await Promise.all(flood);
   });
 
+  it("leaves half of a member's WebSockets to other parties", async () => {
+    const proofs = ['n2/a', 'n2/b', 'n2/c', 'n2/d'].map((client) => {
+      scene.admit(client);
+      return scene.proof(client);
+    });
+    const open = (index: number) => scene.socket(proofs[index % proofs.length] ?? '');
+    const first = await open(0);
+    for (let index = 1; index < 1_024; index++) await open(index);
+    await expect(open(0).then(() => 'open')).rejects.toThrow(/429/);
+    (await scene.socket(scene.proof(AGENT))).end();
+    first.end();
+    await until('the party can connect again', () => open(0));
+  });
+
   it('gives each client at one address its own rate limit', async () => {
     await scene.stop();
     scene = await new AccessScene().start(1);

@@ -3,7 +3,7 @@ import { isTemporary, UntrustedError } from '../errors';
 
 /** The refusals that do not depend on which party runs the member, most specific first. */
 const SWARM_WIDE: readonly string[] = ['ACCESS_ENDED', 'INVALID_PROOF', 'FORBIDDEN'];
-const CODES: readonly string[] = [...SWARM_WIDE, 'ACCESS_PENDING', 'UNAUTHENTICATED', 'OTHER_PARTY'];
+const CODES: readonly string[] = [...SWARM_WIDE, 'ACCESS_PENDING', 'UNAUTHENTICATED', 'FOREIGN_HOST', 'OTHER_PARTY'];
 
 /** Returns whether a member has refused the caller, without looking at the request. */
 export const isAccessRefusal = (thrown: unknown): thrown is RefusedRequest =>

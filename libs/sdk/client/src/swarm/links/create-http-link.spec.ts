@@ -26,6 +26,7 @@ const RESPONSES: Readonly<Record<string, readonly [status: number, code: string]
   clock: [401, 'INVALID_PROOF'],
   revoked: [403, 'ACCESS_ENDED'],
   foreign: [403, 'OTHER_PARTY'],
+  misnamed: [403, 'FOREIGN_HOST'],
   pending: [503, 'ACCESS_PENDING'],
   alone: [503, 'NO_QUORUM'],
   conflict: [409, 'CONFLICT'],
@@ -78,7 +79,7 @@ describe('a link that proves a key', () => {
   });
 
   it('reaches the only member that knows the client, while other calls switch members', async () => {
-    const link = linkTo('unknown unknown unknown ok');
+    const link = linkTo('unknown misnamed unknown ok');
     await call(link, 'list_epochs', {}, { onSend: () => [link.next?.(), link.next?.()] });
     expect(sent.map(({ host }) => host).sort()).toEqual(['n0', 'n1', 'n2', 'n3']);
   });

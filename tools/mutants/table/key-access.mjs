@@ -1,0 +1,150 @@
+import { patch, test } from './build.mjs';
+
+const ACCESS = 'node/access/member-access';
+const VERIFIER = 'node/access/proof-verifier';
+const KEYS = 'node/access/known-keys';
+const CHANGES = 'node/access/client-changes';
+const TOKENS = 'service/access/api-tokens';
+const SOCKETS = 'node/live/live-server';
+const LINK = 'client/swarm/links/create-http-link';
+const OWN_PROOF = 'sends the token only to its server, and each other member its own proof under its own authority';
+const NO_LATER_DATA = 'reveals nothing that is written just after a revocation';
+
+/** @type {[name: string, rule: string, change: [string, string, string], killer: [string, string]][]} */
+const ROWS = [
+  [
+    'proof-for-any-member',
+    'A member accepts only a proof that names it.',
+    [VERIFIER, 'nodeId !== member.nodeId', 'false'],
+    [ACCESS, 'is refused if it was made for another member'],
+  ],
+  [
+    'proof-unverified',
+    "A proof needs the signature of the client's key.",
+    [ACCESS, 'await this.verifier.checkSignature(bearer, proof, known.key, address);', ''],
+    [ACCESS, 'is refused if another key signed it, or if it is for another swarm'],
+  ],
+  [
+    'proof-never-expires',
+    'A member refuses an expired proof.',
+    [VERIFIER, 'leftMs > 0 && ', ''],
+    [ACCESS, 'is valid only in the 15 minutes before its expiry, also after it was verified'],
+  ],
+  [
+    'proofs-share-one-queue',
+    'Invalid proofs delay only the address that sends them.',
+    [VERIFIER, 'client: address', "client: ''"],
+    [ACCESS, 'does not wait behind the invalid proofs from another address'],
+  ],
+  [
+    'keys-accepted-before-catch-up',
+    'A member that may have missed a revocation accepts no admitted key.',
+    ['node/access/catch-up', 'return executed >= this.target', 'return swarm.reachesQuorum'],
+    [ACCESS, 'accepts no admitted key after its start until it has caught up with a quorum'],
+  ],
+  [
+    'connection-keeps-old-role',
+    "A new role ends a client's connections and waiting calls.",
+    [ACCESS, 'now.role === caller.role', 'true'],
+    [ACCESS, 'ends idle WebSockets and long polls (new role)'],
+  ],
+  [
+    'poll-outlasts-revocation',
+    'A member checks the caller again before it responds to a read.',
+    ['service/access/access-watch', 'isRead && ', 'false && '],
+    [ACCESS, NO_LATER_DATA],
+  ],
+  [
+    'socket-sends-after-revocation',
+    'A member checks the caller before it sends a frame.',
+    [SOCKETS, 'if (isAuthorized()) client.send', 'if (true) client.send'],
+    [ACCESS, NO_LATER_DATA],
+  ],
+  [
+    'socket-obeys-after-revocation',
+    'A member checks the caller before it handles a frame.',
+    [SOCKETS, 'isAuthorized() ? ', 'true ? '],
+    [ACCESS, 'executes no frame that arrives after a revocation'],
+  ],
+  [
+    'token-outlasts-client',
+    "A client's token ends with the client.",
+    [ACCESS, 'return refusal ?? ', 'return '],
+    [ACCESS, "applies to the client's token"],
+  ],
+  [
+    'revoked-client-keeps-lease',
+    'A member acknowledges a keep-alive only if the owner of the lease may write.',
+    ['shared-state/keep-alive/lease-voter', '!view.clients.mayWrite(lease.owner, clockMs)', 'false'],
+    ['shared-state/keep-alive/lease-voter', 'is not renewed once its owner is revoked'],
+  ],
+  [
+    'gateway-signs-for-other-parties',
+    "A gateway does not sign for another party's clients.",
+    [KEYS, 'party !== member.nodeId', 'false'],
+    [ACCESS, "signs only for its own party's unrestricted clients"],
+  ],
+  [
+    'restricted-before-ordered',
+    'A restricted client waits until execution knows its role.',
+    [KEYS, "isPending ? 'pending' : status", 'status'],
+    [CHANGES, 'make a restricted client wait until execution knows its role'],
+  ],
+  [
+    'revocation-waits-for-quorum',
+    "A member applies its party's revocation before it is ordered.",
+    [KEYS, "{ ...before, state: 'revoked' }", 'before'],
+    [CHANGES, 'apply without a quorum, and are ordered by their numbers when there is one'],
+  ],
+  [
+    'revocation-overtakes-admission',
+    'The changes of one client are ordered in sequence.',
+    ['node/access/order-changes', 'delayed.has(change.id)', 'false'],
+    [CHANGES, "let a revocation overtake another client's admission while the disk is full"],
+  ],
+  [
+    'removed-token-stays-connected',
+    'A removed token loses its open connections.',
+    [TOKENS, 'now?.role === role && now.client === client', 'true'],
+    [TOKENS, 'ends the access of tokens that were removed or have another role, and of no others'],
+  ],
+  [
+    'party-share-grows-with-clients',
+    'Parties get equal shares of a busy member.',
+    ['node/load/member-load', '[priority, party, ', "[priority, '', "],
+    ['node/api/scheduled', "do not wait behind the backlog of another party's many clients"],
+  ],
+  [
+    'party-takes-all-sockets',
+    "One party's clients hold at most half of a member's WebSockets.",
+    ['node/load/party-slots', '(this.held.get(party) ?? 0) >= this.free', 'false'],
+    [ACCESS, "leaves half of a member's WebSockets to other parties"],
+  ],
+  [
+    'token-sent-to-all-members',
+    'A client sends its token only to its own servers.',
+    ['client/swarm/links/http-link', 'this.tokenServers.includes(server)', 'this.token !== undefined'],
+    [LINK, OWN_PROOF],
+  ],
+  [
+    'one-authority-for-all-members',
+    "A client trusts a member's address only with that party's certificate authority.",
+    [LINK, 'servers.includes(url) ?', 'true ?'],
+    [LINK, OWN_PROOF],
+  ],
+  [
+    'one-member-locks-client-out',
+    "One member's refusal of a key is not final.",
+    ['client/swarm/links/access-refusals', 'counted.length <= this.f', 'counted.length === 0'],
+    [LINK, 'retries if one member refuses it, or if only members that do not know its token do'],
+  ],
+];
+
+/** Mutants of the rules by which a client proves its key, and by which its access ends. */
+export const KEY_ACCESS = ROWS.map(([name, rule, change, killer]) => ({
+  name,
+  section: '17.6',
+  rule,
+  patches: [patch(...change)],
+  killers: [test(...killer)],
+}));
