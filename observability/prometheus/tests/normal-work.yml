@@ -385,6 +385,10 @@ tests:
           values: '0x240',
         }
       - {
+          series: 'state_share_used_ratio{swarm="s", service="consensus-node", node="n0", party="n0", limit="leases"}',
+          values: '0.1+0.002x240',
+        }
+      - {
           series: 'state_used_ratio{swarm="s", service="consensus-node", node="n0", limit="bytes"}',
           values: '0.1+0.002x240',
         }

@@ -47,3 +47,34 @@ tests:
       - expr: count by (alertname, limit) (ALERTS{alertstate="firing"})
         eval_time: 4m
         exp_samples: []
+
+  - name: one party passes 80 % of its share and recovers, while one member misreports the pool
+    interval: 15s
+    input_series:
+      - {
+          series: 'state_share_used_ratio{swarm="s", service="consensus-node", node="n0", party="acme", limit="leases"}',
+          values: '0.8x8 0.9x16 0.4x16',
+        }
+      - {
+          series: 'state_share_used_ratio{swarm="s", service="consensus-node", node="n0", party="~pool", limit="leases"}',
+          values: '1x40',
+        }
+      - {
+          series: 'state_share_used_ratio{swarm="s", service="consensus-node", node="n1", party="~pool", limit="leases"}',
+          values: '0.1x40',
+        }
+      - {
+          series: 'state_share_used_ratio{swarm="s", service="consensus-node", node="n2", party="~pool", limit="leases"}',
+          values: '0.1x40',
+        }
+    promql_expr_test:
+      - expr: count by (alertname, party) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname, party) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="ShareNearlyFull", party="acme"}', value: 1 }
+      - expr: count by (alertname, party) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []

@@ -30,6 +30,20 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     ],
   }),
   lines({
+    title: 'Shares of the parties',
+    description:
+      'The fullest limit of each share. ~pool is the share of the keys that no party admitted. A share without limits stays at 0. See the alert ShareNearlyFull.',
+    unit: PercentUnit,
+    queries: [{ expr: `max by (party) (state_share_used_ratio{${members}})`, legend: '{{party}}' }],
+    colors: lowIsGood(0.8, 1),
+  }),
+  lines({
+    title: 'Admitted clients',
+    description: 'The clients of each party. A revoked client counts until it is freed.',
+    unit: Count,
+    queries: [{ expr: `max by (party) (state_admitted_clients{${members}})`, legend: '{{party}}' }],
+  }),
+  lines({
     title: 'Size of the state',
     description:
       'It is normal for the history to be at its limit, because it drops its oldest changes. If watchers get COMPACTED errors, raise the history limit.',

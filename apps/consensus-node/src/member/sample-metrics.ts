@@ -2,6 +2,7 @@ import { type ReplicaConfig } from '@concordat/consensus';
 import type { BallotsView } from '@concordat/modules';
 import { BALLOT_STAGES } from '@concordat/protocol';
 import { LOAD_RESOURCES, MEMBER_STATES, type NodeMetrics } from '@concordat/telemetry';
+import { sharesOfMembers } from '@concordat/shared-state';
 import { type TrafficCounts } from '../telemetry/counts';
 import { type PhaseClock } from '../telemetry/phase-clock';
 import { type MemberPort } from './member-port';
@@ -47,6 +48,7 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     const stages = member.ballots.log?.all.map((ballot) => ballot.stageAt(state.logTime)) ?? [];
     for (const stage of BALLOT_STAGES) metrics.ballots.set(stage, stages.filter((each) => each === stage).length);
     metrics.state.sample(member.shared.view);
+    metrics.shares.sample(sharesOfMembers(member.shared.view.clients, member.committee.table));
     metrics.tickets.sample(member.shared.view.tickets, member.now());
     sampleSwarm(metrics, member);
     counts.traffic.publish(metrics);

@@ -6,6 +6,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
 import { ConsensusMember } from '../member/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
+import { shareProblems } from '../member/share-problems';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
 
@@ -35,6 +36,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     this.genesisWatch = new GenesisWatch(member, bus);
     problems.add(() => this.genesisWatch.problems());
     problems.add(() => member.disk.problems());
+    problems.add(() => shareProblems(member));
   }
 
   onApplicationBootstrap(): void {

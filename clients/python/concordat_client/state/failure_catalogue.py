@@ -80,6 +80,10 @@ FAILURE_MESSAGES = {
             "the current holders of the lock '{name}' set 'permits' to {held}, but this request sets it "
             "to {requested}: use the same number as the holders"
         ),
+        "policy_version_differs": (
+            "the policy '{name}' has version {version}, but the request expects version {expected}: "
+            "read the policy again, and repeat the change"
+        ),
         "kind_has_policy": (
             "the ticket kind '{kind}' already belongs to the policy '{policy}': remove the kind from that policy first"
         ),

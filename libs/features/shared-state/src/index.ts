@@ -141,3 +141,5 @@ export {
   type Share,
   SHARE_NAMES,
 } from './clients/types';
+export { shareUse, sharesOfMembers } from './clients/share-use';
+export { policyWithDefaults } from './tickets/policy-defaults';

@@ -16,6 +16,7 @@ import { createCertificateMetrics } from './certificate-metrics';
 import { createDiskMetrics } from './disk-metrics';
 import { ClosedHistogram } from './histograms';
 import { createMeters, type MeterOptions } from './meters';
+import { createShareMetrics } from './share-metrics';
 import { createStateMetrics } from './state-metrics';
 import { createTicketMetrics } from './ticket-metrics';
 
@@ -265,6 +266,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       "Seconds that generating this epoch's ballot key took; 0 until the key exists.",
     ),
     state: createStateMetrics(meters),
+    shares: createShareMetrics(meters),
     tickets: createTicketMetrics(meters),
     bus: createBusMetrics(meters),
     certificates: createCertificateMetrics(meters),

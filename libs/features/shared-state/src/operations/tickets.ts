@@ -151,6 +151,7 @@ export const TICKET_OPERATIONS = {
         halt_after: count,
       },
     ],
+    added: { 4: { if_version: count } },
     permission: 'operator',
     affects: 'other',
     repeat: 'never',

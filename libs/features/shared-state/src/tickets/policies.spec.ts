@@ -15,6 +15,19 @@ describe('an approval policy', () => {
     expect(errors).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED']);
   });
 
+  it('is not replaced by a request that expects another version, unless the terms are equal', () => {
+    const set = (rule: number, version: number) =>
+      bench.run('operator', { op: 'set_policy', ...TERMS, rule, if_version: version }).error;
+    expect([set(1, 0), set(1, 1), set(1, 1), set(3, 1), set(3, 3)]).toEqual([
+      'CONFLICT',
+      undefined,
+      undefined,
+      'CONFLICT',
+      'CONFLICT',
+    ]);
+    expect(bench.state.tickets.policies.get(TERMS.name)).toMatchObject({ rule: 1, version: 2 });
+  });
+
   it.each<[string, Partial<PolicyTerms>]>([
     ['receipt_ms', { receipt_ms: 5001 }],
     ['approvers', { approvers: [], rule: 'unanimous' }],

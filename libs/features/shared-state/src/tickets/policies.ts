@@ -4,38 +4,16 @@ import { answerBytes } from '../work-limit';
 import { decodeJson, encodeJson, inSpace } from '../layout';
 import { BOUNDS } from '../limits';
 import { fail, full, type Failure } from '../results';
-import { POLICY_DEFAULTS, TICKET_BOUNDS } from './bounds';
+import { TICKET_BOUNDS } from './bounds';
 import type { Budgets } from './budgets';
 import type { TicketOutcomes } from './requests';
 import { NamedStore, type TicketParts } from './named-store';
+import { policyWithDefaults } from './policy-defaults';
 import { suffice } from './tally';
 import type { Policy, PolicyTerms, Ticket } from './types';
 
 const versionKey = (name: string, version: number): Uint8Array =>
   inSpace('version').raw(utf8Bytes(name)).u8(0).u64(version).bytes();
-
-function withDefaults(terms: PolicyTerms, version: number): Policy {
-  const {
-    name,
-    kinds,
-    requesters,
-    rule,
-    executors,
-    approvers = [],
-    caps = [],
-    budget = null,
-    exclusive = false,
-  } = terms;
-  const settleMs = terms.settle_ms ?? POLICY_DEFAULTS.settle_ms;
-  return {
-    ...{ name, version, kinds, requesters, approvers, caps, rule, executors, budget, exclusive },
-    life_ms: terms.life_ms ?? POLICY_DEFAULTS.life_ms,
-    settle_ms: settleMs,
-    receipt_ms: terms.receipt_ms ?? Math.min(POLICY_DEFAULTS.receipt_ms, settleMs),
-    keep_ms: terms.keep_ms ?? POLICY_DEFAULTS.keep_ms,
-    halt_after: terms.halt_after ?? 0,
-  };
-}
 
 /**
  * Checks the constraints that involve several fields of a policy. Returns undefined if the policy
@@ -109,12 +87,15 @@ export class Policies {
   }
 
   /** Stores a new version of a policy, unless the terms equal those of the newest version. */
-  set(terms: PolicyTerms): TicketOutcomes['set_policy'] | Failure {
+  set(terms: PolicyTerms & { readonly if_version?: number }): TicketOutcomes['set_policy'] | Failure {
     const { store } = this.parts;
     const before = this.newest.get(terms.name);
-    const policy = withDefaults(terms, (before?.version ?? 0) + 1);
+    const policy = policyWithDefaults(terms, (before?.version ?? 0) + 1);
     if (before !== undefined && canonicalJson({ ...before, version: policy.version }) === canonicalJson(policy))
       return { policy: before };
+    const version = before?.version ?? 0;
+    if (terms.if_version !== undefined && terms.if_version !== version)
+      return fail('CONFLICT', 'policy_version_differs', { name: terms.name, version, expected: terms.if_version });
     const refusal = this.refusal(policy) ?? store.lackOfRoom(before === undefined ? encodeJson(policy).length : 0);
     if (refusal !== undefined) return refusal;
     if (before !== undefined) store.set(versionKey(before.name, before.version), encodeJson(before));

@@ -107,7 +107,7 @@ export type TicketOperation =
    * started.
    */
   | { readonly op: 'expire_tickets'; readonly tickets: readonly Renewal[] }
-  | ({ readonly op: 'set_policy' } & PolicyTerms)
+  | ({ readonly op: 'set_policy'; readonly if_version?: number } & PolicyTerms)
   | { readonly op: 'set_budget'; readonly name: string; readonly limit: number; readonly window_ms?: number }
   | ({ readonly op: 'halt'; readonly reason?: string } & HaltName)
   | ({ readonly op: 'resume' } & HaltName)
