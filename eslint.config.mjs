@@ -191,7 +191,7 @@ const TIME_STAMPS = [
   'apps/memory-logger/src/{memory-logger,log/alarm}.ts',
   'apps/dashboard/src/feed/store.ts',
   'apps/cli/src/{guards/keep-guards,guards/until-option,commands/threats/override,protect/operator-signer}.ts',
-  'apps/cli/src/commands/changes/offline.ts',
+  'apps/cli/src/commands/{changes/offline,state/client}.ts',
   'libs/sdk/client/src/changes/{approvals,swarm-changes}.ts',
   'libs/sdk/tooling/src/{change-requester,retry-after}.ts',
   'libs/sdk/agent-tools/src/proxy/{directory-store,host}.ts',

@@ -1,3 +1,4 @@
+import type { StoredKey } from '@concordat/crypto';
 import { bareToken } from '@concordat/protocol';
 import { normalizeSetting } from '@concordat/service/given';
 import { EXIT, messageOf, usageError, type ExitCode } from '@concordat/tooling';
@@ -18,6 +19,8 @@ export class Session {
   exitCode: ExitCode = EXIT.done;
   /** The swarm that the command acts on. */
   target = new Target();
+  /** The signing keys that were read, by file. A command may connect several times, but a pipe can be read only once. */
+  readonly keys = new Map<string, StoredKey>();
 
   constructor(
     readonly surroundings: Surroundings,

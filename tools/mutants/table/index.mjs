@@ -10,6 +10,7 @@ import { BALLOTS } from './ballots.mjs';
 import { BROKER } from './broker.mjs';
 import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
+import { CLIENT_NAMES } from './client-names.mjs';
 import { CLIENT_TABLE } from './client-table.mjs';
 import { CONTEXTS } from './contexts.mjs';
 import { CONTROL } from './control.mjs';
@@ -136,6 +137,7 @@ export const MUTANTS = [
   ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
   ...APPROVER_VIEWS,
+  ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,
   ...PAGE_TREE,

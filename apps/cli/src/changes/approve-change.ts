@@ -3,6 +3,7 @@ import type { ApprovalOutcome, OperatorChange } from '@concordat/client';
 import { pendingMessage, type StateClient } from '@concordat/client/internal';
 import { DAY_MS } from '@concordat/protocol';
 import { EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import type { ClientOutcomes } from '@concordat/shared-state';
 import { type Command } from 'commander';
 import { type Session } from '../session';
 import { operatorOptions, type OfflineOptions, pendingError, withSwarm } from '../state/connection';
@@ -70,6 +71,16 @@ async function hasStarted(swarm: StateClient, epoch: number, timeoutMs: number):
   return false;
 }
 
+/** Returns where an applied `free_client` stopped, if it did not finish. One operator can then continue alone. */
+export function leftToFree(
+  change: OperatorChange,
+  outcome: ApprovalOutcome,
+): { readonly id: string; readonly after: string } | undefined {
+  if (change.kind !== 'state' || change.request.op !== 'free_client' || outcome.status !== 'applied') return undefined;
+  const { next } = outcome.result as ClientOutcomes['free_client'];
+  return next === null ? undefined : { id: String(change.request['id']), after: next };
+}
+
 /** Waits until an applied change is in effect. Throws a CliError with the exit code `pending` if it lacks approvals. */
 export async function settle(swarm: StateClient, outcome: ApprovalOutcome, options: ApprovalOptions): Promise<Applied> {
   if (outcome.status === 'pending') throw pendingError(pendingMessage(outcome), outcome.id);
@@ -89,7 +100,10 @@ export function approveChange(source: ChangeSource, options: ApprovalOptions, se
   return withApprover(options, session, async (swarm) => {
     const change = typeof source === 'function' ? await source(swarm) : source;
     if (out !== undefined) return endWithDraft(swarm, change, { ...options, out });
-    return settle(swarm, await swarm.changes.approve(change, { timeoutMs, lifeMs }), options);
+    const outcome = await swarm.changes.approve(change, { timeoutMs, lifeMs });
+    const rest = leftToFree(change, outcome);
+    if (rest !== undefined) await swarm.clients.free(rest.id, { after: rest.after, timeoutMs });
+    return settle(swarm, outcome, options);
   });
 }
 

@@ -1,6 +1,8 @@
 import type { NamedKey } from '@concordat/protocol';
-import type { AppliedChange, OperatorChange, PendingChange } from '@concordat/shared-state';
+import type { AppliedChange, OperatorChange, PendingChange, SetShare, StateChange } from '@concordat/shared-state';
 import { cellText, inSignedOrder, renderFields, shortened } from '@concordat/tooling';
+import type { ClientNames } from '@concordat/shared-state/display-names';
+import { clientText } from '../clients/shown-names';
 
 const SUMMARY_LENGTH_MAX = 60;
 /** The latest time that a Date can represent. */
@@ -8,8 +10,30 @@ const DATE_MS_MAX = 8.64e15;
 
 export const timeText = (ms: number): string => new Date(Math.min(ms, DATE_MS_MAX)).toISOString();
 
+const shareText = ({ op: _, party, ...limits }: SetShare): string =>
+  `set the share of ${party}: ${Object.entries(limits)
+    .map(([name, max]) => `${name} ${max ?? 'as by default'}`)
+    .join(', ')}`;
+
+function requestSummary(request: StateChange['request'], names: ClientNames): string {
+  const { op, id, closed, default_shares: defaults, name, key, prefix, ticket, lease, scope } = request;
+  if (op === 'revoke_client') return `revoke the client ${clientText(String(id), names)} permanently`;
+  if (op === 'free_client') return `remove the keys, leases and unstarted tickets of ${clientText(String(id), names)}`;
+  if (op === 'set_share') return shareText(request as SetShare);
+  if (op === 'set_access')
+    return [
+      ...(closed === undefined
+        ? []
+        : [`${closed === true ? 'close' : 'open'} the swarm to keys that no party admitted`]),
+      ...(defaults === undefined ? [] : [`turn the default shares ${defaults === true ? 'on' : 'off'}`]),
+    ].join(', ');
+  if (scope === 'agent') return `${op} ${clientText(String(name), names)}`;
+  const item = name ?? key ?? prefix ?? ticket ?? lease ?? scope;
+  return item === undefined ? op : `${op} ${shortened(cellText(item), SUMMARY_LENGTH_MAX)}`;
+}
+
 /** Describes a change in one line. `operators` supplies the names of removed keys. */
-export function summaryOf(change: OperatorChange, operators: readonly NamedKey[]): string {
+export function summaryOf(change: OperatorChange, operators: readonly NamedKey[], names: ClientNames = {}): string {
   switch (change.kind) {
     case 'together':
       return change.changes.map((step) => summaryOf(step, operators)).join(', ');
@@ -21,11 +45,8 @@ export function summaryOf(change: OperatorChange, operators: readonly NamedKey[]
         ...(change.add ?? []).map(({ name }) => `add operator ${name}`),
         ...(change.threshold === undefined ? [] : [`set the threshold to ${change.threshold}`]),
       ].join(', ');
-    case 'state': {
-      const { op, name, key, prefix, ticket, lease, scope } = change.request;
-      const item = name ?? key ?? prefix ?? ticket ?? lease ?? scope;
-      return item === undefined ? op : `${op} ${shortened(cellText(item), SUMMARY_LENGTH_MAX)}`;
-    }
+    case 'state':
+      return requestSummary(change.request, names);
     case 'override':
       return `override ${shortened(cellText(change.command), SUMMARY_LENGTH_MAX)}`;
     default:
@@ -36,14 +57,23 @@ export function summaryOf(change: OperatorChange, operators: readonly NamedKey[]
 /** Returns every field of a change. Escapes the characters that could hide or reorder text in a terminal. */
 export const fullText = (change: OperatorChange): string => inSignedOrder(JSON.stringify(change, null, 2));
 
+/** The facts from the current state that explain a pending change. */
+export interface ChangeDetails {
+  readonly names: ClientNames;
+  /** One phrase for each effect that the summary omits. */
+  readonly effects: readonly string[];
+}
+
 /** Describes a pending change and its approvals. */
 export const pendingText = (
   { id, change, threshold, approvals, missing }: PendingChange,
   operators: readonly NamedKey[],
+  { names, effects }: ChangeDetails,
 ): string =>
   renderFields([
     ['change', id],
-    ['summary', summaryOf(change, operators)],
+    ['summary', summaryOf(change, operators, names)],
+    ...effects.map((effect) => ['effect', effect] as const),
     ['operators needed', threshold],
     ...approvals.map(
       ({ name, role, expires_at: at }) => ['approved by', `${role} ${name}, expires ${timeText(at)}`] as const,

@@ -69,4 +69,19 @@ export const OPERATOR_HELP: Readonly<Record<string, CommandHelp>> = {
       },
     },
   },
+  client: {
+    ...help('Show and remove admitted clients', 'List the clients of all parties.', 'client list'),
+    subcommands: {
+      [UNGROUPED]: {
+        list: help('List the admitted clients', "List one party's clients.", 'client list --party acme'),
+        show: help("Show a client's role and quota", 'Show how much one client holds.', 'client show acme/billing'),
+        revoke: help(
+          "Revoke any party's client",
+          'Revoke a client whose party has left.',
+          'client revoke acme/billing',
+        ),
+        free: help('Remove what a revoked client holds', 'Make its room available again.', 'client free acme/billing'),
+      },
+    },
+  },
 };

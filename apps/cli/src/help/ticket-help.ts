@@ -13,6 +13,13 @@ const POLICY_HELP: CommandHelp = {
           'Read a policy from a JSON file.': 'concordat ticket policy set policy.json',
         },
       },
+      update: {
+        summary: 'Change single settings of a policy',
+        examples: {
+          'Replace one approver.':
+            'concordat ticket policy update deploy --remove-approver acme/alice --add-approver acme/bob',
+        },
+      },
       list: { summary: 'List the policies', examples: { 'List all policies.': 'concordat ticket policy list' } },
       show: {
         summary: 'Show one policy',

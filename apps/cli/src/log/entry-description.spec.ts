@@ -25,5 +25,5 @@ it.each<[TicketNote, string, string]>([
   ],
 ])('describeEntry renders a ticket event of the audit log as text (case %#)', (note, about, what) => {
   const entry = { index: 0, at: 0, critical: false, event: ticketEvent(note) };
-  expect(withoutRepetitions([entry]).map(describeEntry)).toEqual([{ about, what }]);
+  expect(withoutRepetitions([entry]).map((entry) => describeEntry(entry))).toEqual([{ about, what }]);
 });

@@ -1,5 +1,6 @@
 import { type LogEntry, type TicketNote, ticketNoteIn, lostHeadIn, Repetitions } from '@concordat/audit-log';
 import { type OperatorChange } from '@concordat/shared-state';
+import { type ClientNames } from '@concordat/shared-state/display-names';
 import { z } from 'zod';
 import { summaryOf } from '../changes/change-text';
 
@@ -40,21 +41,21 @@ const by = (members: readonly string[]): string => (members.length === 0 ? '' : 
 /** Shortens a digest or client id to a prefix that is long enough to distinguish it on screen. */
 const short = (id: string): string => (id === '' ? 'a caller without a key' : id.slice(0, 8));
 
-function describeChange(change: object | null): string {
+function describeChange(change: object | null, clients: ClientNames): string {
   if (change === null) return 'too large to record';
   try {
-    return summaryOf(change as OperatorChange, []);
+    return summaryOf(change as OperatorChange, [], clients);
   } catch {
     // The entry is unverified, so the change may have any form.
     return JSON.stringify(change);
   }
 }
 
-function describeTicketNote(note: TicketNote): EntryDescription {
+function describeTicketNote(note: TicketNote, clients: ClientNames): EntryDescription {
   if (note.about === 'change')
     return {
       about: 'change',
-      what: `${short(note.id)}, approved by the ${note.role}s ${note.approvers.join(', ')}: ${describeChange(note.change)}`,
+      what: `${short(note.id)}, approved by the ${note.role}s ${note.approvers.join(', ')}: ${describeChange(note.change, clients)}`,
     };
   if (note.about === 'epoch')
     return {
@@ -72,7 +73,7 @@ function describeTicketNote(note: TicketNote): EntryDescription {
     return { about: 'terms', what: `${note.name} ${note.terms === null ? 'has ended' : JSON.stringify(note.terms)}` };
   const { id, kind, state, digest, cost, fence } = note;
   const did = (what: string, parties: readonly (string | null)[]): string[] => {
-    const named = parties.flatMap((party) => (party === null ? [] : [short(party)]));
+    const named = parties.flatMap((party) => (party === null ? [] : [clients[party] ?? short(party)]));
     return named.length === 0 ? [] : [`${what} by ${named.join(' ')}`];
   };
   const parts = [
@@ -90,7 +91,7 @@ function describeTicketNote(note: TicketNote): EntryDescription {
 }
 
 /** Describes an entry for people. An entry of an unknown kind is shown as JSON. */
-export function describeEntry({ event }: UnverifiedEntry): EntryDescription {
+export function describeEntry({ event }: UnverifiedEntry, clients: ClientNames = {}): EntryDescription {
   const decided = decision.safeParse(event).data;
   if (decided !== undefined) {
     const { sequence, view, epoch } = decided;
@@ -103,7 +104,7 @@ export function describeEntry({ event }: UnverifiedEntry): EntryDescription {
       what: `restored from an export that ends here; the members had witnessed ${lost.size} entries of ${lost.log}`,
     };
   const onTickets = ticketNoteIn(event);
-  if (onTickets !== undefined) return describeTicketNote(onTickets);
+  if (onTickets !== undefined) return describeTicketNote(onTickets, clients);
   const threat = threatNote.safeParse(event).data?.note.value.content;
   if (threat !== undefined) {
     const { certainty, kind, level, members, over, reasons } = threat;

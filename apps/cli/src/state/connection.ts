@@ -26,13 +26,15 @@ import { pinOf, pinOption, type PinOptions } from '../arguments/epoch-pin';
 import { integer } from '../arguments/options';
 import { memberUrlOf, serverOption, type ServerOptions, type Session, tokenOf } from '../session';
 import { clientKeyFile, KEY_SETTING, type KeyOptions, operatorKeyFile, readKeyFor } from './client-key';
+import { withNames } from '../clients/shown-names';
 
 /** Options of all commands that sign requests to the shared state. */
 export interface StateOptions extends ServerOptions, BrokerOptions, KeyOptions, PinOptions {
   readonly timeoutMs: number;
 }
 
-const TIMEOUT_MS = 10_000;
+/** The default of `--timeout-ms`. */
+export const TIMEOUT_MS = 10_000;
 
 const reachOptions = (command: Command): Command =>
   brokerOptions(
@@ -122,6 +124,12 @@ export function toCliError(thrown: unknown): unknown {
     new CliError(exitCode, code, cellText(message).replace(/\.?$/, '.'), { cause: thrown });
   if (thrown instanceof StateError && thrown.progress !== undefined)
     return pendingError(thrown.message, thrown.progress.id);
+  if (thrown instanceof StateError && thrown.reason === 'swarm_closed')
+    return cliError(
+      EXIT.no,
+      thrown.code,
+      `${thrown.message}: select an admitted key or an operator's key, with --key or ${KEY_SETTING}`,
+    );
   if (thrown instanceof StateError) return cliError(EXIT_OF[thrown.code] ?? EXIT.no, thrown.code, thrown.message);
   if (thrown instanceof RefusedRequest) return cliError(exitCodeOfStatus(thrown.status), thrown.code, thrown.reason);
   if (thrown instanceof UnprovenError) return cliError(EXIT.no, 'UNPROVEN', thrown.message);
@@ -148,7 +156,9 @@ export async function withSwarm<T>(
   const scheme = genesis.table.signatureScheme;
   const reach = await reachOf(options, session, async (...args) => (await loadFullClient()).brokerOf(...args));
   const file = signer === 'operator' ? operatorKeyFile(options) : clientKeyFile(options, scheme, session);
-  const { privateKey } = readKeyFor(file, scheme);
+  const key = session.keys.get(file) ?? readKeyFor(file, scheme);
+  session.keys.set(file, key);
+  const { privateKey } = key;
   let swarm: StateClient | undefined;
   try {
     swarm =
@@ -156,7 +166,7 @@ export async function withSwarm<T>(
       (await (await loadFullClient()).connect({ ...reach, genesis: genesisToJson(genesis), privateKey }));
     return await use(swarm);
   } catch (thrown) {
-    throw toCliError(thrown);
+    throw toCliError(swarm === undefined ? thrown : await withNames(thrown, swarm, session.output));
   } finally {
     await swarm?.close();
   }
@@ -171,7 +181,7 @@ export interface OfflineOptions extends StateOptions {
 export function withWrite<T>(
   options: OfflineOptions,
   session: Session,
-  write: (swarm: Pick<StateClient, 'state' | 'tickets'>) => Promise<T>,
+  write: (swarm: Pick<StateClient, 'state' | 'tickets' | 'clients'>) => Promise<T>,
   signer: 'client' | 'operator' = 'client',
 ): Promise<T> {
   const { out } = options;

@@ -1,29 +1,35 @@
 import { type AnswerOf } from '@concordat/api';
 import { LIMIT_NAMES } from '@concordat/shared-state';
 import { cellText, EXIT, renderFields, renderTable, shortened, type ExitCode } from '@concordat/tooling';
+import { type ClientNames } from '@concordat/shared-state/display-names';
 import { apiOf } from '../member-api';
 import { type ServerOptions, type Session } from '../session';
-import { type Claim, claimText, ownerText, VALUE_LENGTH_MAX } from './claim-text';
+import { type Claim, claimText, VALUE_LENGTH_MAX } from './claim-text';
 import { check } from './user-input';
 import { isTtlMarker } from './ttl-leases';
+import { clientText, clientTexts, reportedNamesIn } from '../clients/shown-names';
 
 type Lock = AnswerOf<'explain_lock'>['lock'];
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
+const namesIn = (value: unknown, options: ServerOptions, session: Session): Promise<ClientNames> =>
+  reportedNamesIn(() => apiOf(options, session), value, session.output);
+
 /** Prints the holders and waiters of a lock. */
 export async function explainLock(name: string, options: ServerOptions, session: Session): Promise<ExitCode> {
   check({ op: 'get_lock', name });
   const answer = await apiOf(options, session).call('explain_lock', { name });
-  session.output.result(answer, () => describeLock(answer.lock));
+  const names = await namesIn(answer, options, session);
+  session.output.result(answer, () => describeLock(answer.lock, names));
   return EXIT.done;
 }
 
-function describeLock({ name, permits, held, waiting, holders, waiters }: Lock): string {
+function describeLock({ name, permits, held, waiting, holders, waiters }: Lock, names: ClientNames): string {
   if (held === 0) return `The lock ${cellText(name)} is free.`;
   const row = (position: string, { fence, lease, left_ms: leftMs, value, owner }: Claim): unknown[] => [
     ...[position, fence, lease, seconds(leftMs)],
-    ...[shortened(value, VALUE_LENGTH_MAX), ownerText(owner)],
+    ...[shortened(value, VALUE_LENGTH_MAX), clientText(owner, names)],
   ];
   const rows = [
     ...holders.map((claim) => row('holds', claim)),
@@ -45,9 +51,10 @@ export async function listLocks(prefix: string, options: ServerOptions, session:
     after = page.locks.at(-1)?.name;
     more = page.more && page.locks.length > 0;
   }
+  const names = await namesIn(locks, options, session);
   const row = ({ name, held, permits, waiting, holders: [first] }: Lock): unknown[] => [
     ...[name, `${held} of ${permits}`, waiting],
-    first && claimText(first),
+    first && claimText(first, names),
   ];
   session.output.result({ locks }, () =>
     locks.length === 0 ? 'No lock is held.' : renderTable(['lock', 'held', 'waiting', 'first holder'], locks.map(row)),
@@ -64,9 +71,10 @@ export async function listLeases(options: ServerOptions, session: Session): Prom
     leases.push(...page.leases);
     more = page.more && page.leases.length > 0;
   }
+  const names = await namesIn(leases, options, session);
   const rows = leases.map((each) => [
     ...[each.lease, seconds(each.ttl_ms), seconds(each.left_ms)],
-    ...[each.attached, ownerText(each.owner)],
+    ...[each.attached, clientText(each.owner, names)],
   ]);
   session.output.result({ leases }, () =>
     rows.length === 0
@@ -79,14 +87,18 @@ export async function listLeases(options: ServerOptions, session: Session): Prom
 /** Prints the size and the limits of the shared state. */
 export async function showUsage(options: ServerOptions, session: Session): Promise<ExitCode> {
   const usage = await apiOf(options, session).call('get_state_usage');
-  session.output.result(usage, () => describeUsage(usage));
+  const names = await namesIn(usage.namespaces, options, session);
+  session.output.result(usage, () => describeUsage(usage, names));
   return EXIT.done;
 }
 
-function describeUsage({ revision, usage, limits, namespaces }: AnswerOf<'get_state_usage'>): string {
+function describeUsage(
+  { revision, usage, limits, namespaces }: AnswerOf<'get_state_usage'>,
+  names: ClientNames,
+): string {
   const used: Readonly<Record<string, number>> = usage;
   const rows = LIMIT_NAMES.map((name) => [name, used[name], limits[name]]);
-  const writers = namespaces.map(({ prefix, writers: ids }) => [prefix, ids]);
+  const writers = namespaces.map(({ prefix, writers: ids }) => [prefix, clientTexts(ids, names)]);
   return [
     renderFields([
       ['revision', revision],

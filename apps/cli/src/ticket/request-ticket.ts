@@ -1,6 +1,8 @@
 import { type SwarmTickets, type Ticket, type TicketRequest, type TicketState } from '@concordat/client';
+import { type StateClient } from '@concordat/client/internal';
 import { type Output } from '../output/output';
 import { awaitedText, actionText, namingPolicy } from './text';
+import { namesIn } from '../clients/shown-names';
 
 const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
 
@@ -21,13 +23,17 @@ export async function withAgain(
 
 /** Prints the approvers whose votes a ticket is waiting for. */
 export async function printAwaited(
-  tickets: Pick<SwarmTickets, 'policy'>,
+  swarm: Pick<StateClient, 'tickets' | 'clients'>,
   ticket: Ticket,
-  output: Pick<Output, 'event'>,
+  output: Pick<Output, 'event' | 'json'>,
   timeoutMs: number,
   link: string | undefined,
 ): Promise<void> {
-  const who = awaitedText(ticket, await namingPolicy(tickets, ticket, timeoutMs));
+  const [names, policy] = await Promise.all([
+    namesIn(swarm, ticket.waiting_for, output),
+    namingPolicy(swarm.tickets, ticket, timeoutMs),
+  ]);
+  const who = awaitedText(ticket, names, policy);
   output.event(
     { event: 'waiting', ticket: ticket.id, waiting_for: ticket.waiting_for, link },
     `concordat: ticket ${ticket.id} (${actionText(ticket)}) is waiting for the vote of ${who}${link === undefined ? '' : `: ${link}`}`,

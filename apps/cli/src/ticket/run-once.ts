@@ -20,10 +20,11 @@ import { hadNoEffect, printAwaited } from './request-ticket';
 import { ResourceWait } from './resource-queue';
 import { type Effect, exitCodeIn } from './run-command';
 import { stateText, visible, voteText } from './text';
+import { namesIn } from '../clients/shown-names';
 
 /** The input and the dependencies of one `ticket run`. */
 export interface RunParts {
-  readonly swarm: Pick<SwarmClient, 'state' | 'tickets'>;
+  readonly swarm: Pick<SwarmClient, 'state' | 'tickets' | 'clients'>;
   readonly request: TicketRequest;
   readonly args: readonly string[];
   /** True if `--once` was given, so that the user can refer to the same ticket again. */
@@ -35,7 +36,7 @@ export interface RunParts {
   readonly timeoutMs: number;
   readonly command: CommandOf;
   readonly linkOf: LinkOf;
-  readonly output: Pick<Output, 'event' | 'warning'>;
+  readonly output: Pick<Output, 'event' | 'warning' | 'json'>;
 }
 
 /** How often the store is checked while another process runs the command. Only the store shows that it has died. */
@@ -72,10 +73,10 @@ export class Run {
         ...{ signal, waitMs, timeoutMs, command },
         warn: (message) => output.warning(`${message} with --cost-max.`),
         onTicket: (selected) => void (this.ticket = selected),
-        onWaiting: (asked) => printAwaited(swarm.tickets, asked, output, timeoutMs, linkOf(asked.id)),
+        onWaiting: (asked) => printAwaited(swarm, asked, output, timeoutMs, linkOf(asked.id)),
         onBlocked: (error, over) => this.waitFor(error, over),
       });
-      return this.ownEnd() ?? this.earlierEnd(ticket);
+      return this.ownEnd() ?? (await this.earlierEnd(ticket));
     } catch (thrown) {
       return this.ownEnd() ?? this.endAfter(thrown);
     }
@@ -138,7 +139,7 @@ export class Run {
     return end;
   }
 
-  private endAfter(thrown: unknown): ExitCode {
+  private endAfter(thrown: unknown): Promise<ExitCode> {
     const { swarm, command, waitMs = 0 } = this.parts;
     const ticket = thrown instanceof StateError ? thrown.ticket : undefined;
     if (ticket !== undefined && ticket.id === this.ticket?.id && ticket.revision > this.ticket.revision)
@@ -165,11 +166,12 @@ export class Run {
     return this.earlierEnd(ticket);
   }
 
-  private earlierEnd(ticket: Ticket): ExitCode {
+  private async earlierEnd(ticket: Ticket): Promise<ExitCode> {
     const exitCode = exitCodeIn(ticket);
     const again = this.parts.isNamed && hadNoEffect(ticket) ? '; use --again to request a new ticket' : '';
     if (exitCode === undefined) {
-      const against = ticket.votes.filter(({ approve }) => !approve).map((vote) => `; ${voteText(vote)}`);
+      const names = await namesIn(this.parts.swarm, ticket.votes, this.parts.output);
+      const against = ticket.votes.filter(({ approve }) => !approve).map((vote) => `; ${voteText(vote, names)}`);
       const advice = isOverBudget(ticket) ? '; repeat the command when the budget has room' : again;
       throw new CliError(EXIT.noLeave, ticket.state.toUpperCase(), `${stateText(ticket)}${against.join('')}${advice}.`);
     }

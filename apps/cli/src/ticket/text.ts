@@ -1,8 +1,9 @@
 import { type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
 import { markedText, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import { ticketWarnings } from '@concordat/shared-state/warnings';
-import { cellText, renderFields } from '@concordat/tooling';
-import { durationText } from '../arguments/duration';
+import { cellText } from '@concordat/tooling';
+import { type ClientNames, withLabel } from '@concordat/shared-state/display-names';
+import { clientText } from '../clients/shown-names';
 import { blockLines, fieldLines } from './layout';
 
 /**
@@ -13,7 +14,10 @@ export const visible = (text: string): string => cellText(text);
 
 const stated = (text: string | null): string | undefined => (text === null || text === '' ? undefined : visible(text));
 const timeText = (ms: number | null): string | undefined => (ms === null ? undefined : new Date(ms).toISOString());
-const party = (id: string, name = ''): string => (name === '' ? id : `${visible(name)} (${id})`);
+
+/** Formats an approver, with the label that its policy gives it. */
+export const approverText = (id: string, names: ClientNames, label = ''): string =>
+  visible(withLabel(clientText(id, names), label));
 
 /** Describes a ticket's action, such as `deploy of web`. */
 export const actionText = ({ kind, resource }: Ticket): string => (resource ? `${kind} of ${visible(resource)}` : kind);
@@ -32,11 +36,11 @@ export const stateText = ({ id, state, reason }: Ticket): string =>
   `ticket ${id} ${statePhrase(state)}${reason && `: ${visible(reason)}`}`;
 
 /** Lists the approvers that a ticket is waiting for, with their names from the policy. */
-export const awaitedText = ({ waiting_for: ids }: Ticket, policy?: Policy): string =>
-  ids.map((id) => party(id, policy?.approvers.find((each) => each.id === id)?.name)).join(', ');
+export const awaitedText = ({ waiting_for: ids }: Ticket, names: ClientNames, policy?: Policy): string =>
+  ids.map((id) => approverText(id, names, policy?.approvers.find((each) => each.id === id)?.name)).join(', ');
 
-export const voteText = ({ voter, name, approve, reason }: TicketVote): string =>
-  `${party(voter, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
+export const voteText = ({ voter, name, approve, reason }: TicketVote, names: ClientNames): string =>
+  `${approverText(voter, names, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
 
 /**
  * Fetches the ticket's policy, to show the names of the awaited approvers. Resolves with undefined on failure, and
@@ -60,6 +64,7 @@ export const approverNotes = (ticket: Ticket): string =>
     : '';
 
 interface TicketDisplay {
+  readonly names?: ClientNames;
   readonly policy?: Policy | undefined;
   /** Private arguments that were verified against the ticket's digest. */
   readonly checked?: string | undefined;
@@ -74,7 +79,7 @@ const VALUE_COLUMN = 16;
 /** Formats all fields of a ticket, followed by its multi-line texts. */
 export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
   const { state, budget, votes, requester, purpose } = ticket;
-  const { checked, link, columns = Infinity } = more;
+  const { names = {}, checked, link, columns = Infinity } = more;
   const { json, blocks } = splitTextBlocks(ticket.arguments ?? checked ?? '');
   const shown = ticket.arguments === null && checked !== undefined ? `${json} (private)` : json;
   const purposeBlocks = purpose.includes('\n') ? [{ title: 'purpose', text: markedText(purpose) }] : [];
@@ -91,17 +96,17 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
     ...ticketWarnings(ticket).map((warning) => ['warning', warning] as const),
     ['cost', ticket.cost ?? undefined],
     ['ticket key', visible(ticket.key)],
-    ['requester', requester === '' ? 'a caller without a key' : requester],
+    ['requester', clientText(requester, names)],
     ['policy', `${ticket.policy}, version ${ticket.policy_version}`],
     ['requested at', timeText(ticket.asked_at)],
     ['expires at', state === 'asked' || state === 'granted' ? timeText(ticket.expires_at) : undefined],
-    ...votes.map((vote) => ['vote', voteText(vote)] as const),
-    ['waiting for', awaitedText(ticket, more.policy) || undefined],
-    ['executor', ticket.executor ?? undefined],
+    ...votes.map((vote) => ['vote', voteText(vote, names)] as const),
+    ['waiting for', awaitedText(ticket, names, more.policy) || undefined],
+    ['executor', ticket.executor === null ? undefined : clientText(ticket.executor, names)],
     ['fence', ticket.fence ?? undefined],
     ['started at', timeText(ticket.started_at)],
     ['outcome due by', state === 'started' ? timeText(ticket.settle_by) : undefined],
-    ['ended by', stated(ticket.ended_by)],
+    ['ended by', stated(ticket.ended_by && clientText(ticket.ended_by, names))],
   ];
   return [
     ...fields.flatMap(([name, value]) => (value === undefined ? [] : fieldLines(name, value, VALUE_COLUMN, columns))),
@@ -110,33 +115,3 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
     ...[...purposeBlocks, ...blocks].map(({ title, text }) => blockLines(title, text, columns)),
   ].join('\n');
 }
-
-export const ruleText = ({ rule }: Policy): string =>
-  rule === 0 ? 'no approval required' : typeof rule === 'number' ? `approvals with a total weight of ${rule}` : rule;
-
-export const policyText = (policy: Policy): string =>
-  renderFields([
-    ['policy', `${policy.name}, version ${policy.version}`],
-    ['kinds', policy.kinds],
-    ['requesters', policy.requesters],
-    ...policy.approvers.map(({ id, name, weight = 1, tags }) => {
-      const tagged = tags === undefined ? '' : `, ${visible(JSON.stringify(tags))}`;
-      return ['approver', `${party(id, name)}, weight ${weight}${tagged}`] as const;
-    }),
-    ...policy.caps.map(
-      ({ tag, percent }) =>
-        ['cap', `approvers with the same "${tag}" tag count for at most ${percent} % of the total weight`] as const,
-    ),
-    ['rule', ruleText(policy)],
-    ['executors', policy.executors],
-    ['budget', policy.budget ?? undefined],
-    ['concurrent actions', policy.exclusive ? 'one per resource (exclusive)' : 'not limited'],
-    ['unused ticket expires', `${durationText(policy.life_ms)} after the request`],
-    ['action must begin', `within ${durationText(policy.receipt_ms)} after the executor claims the ticket`],
-    [
-      'outcome must be reported',
-      `within ${durationText(policy.settle_ms)} after the claim, or the ticket is marked "unsure" (outcome unknown)`,
-    ],
-    ['ended tickets are kept for', durationText(policy.keep_ms)],
-    ['halts after', policy.halt_after === 0 ? undefined : `${policy.halt_after} failures in a row`],
-  ]);

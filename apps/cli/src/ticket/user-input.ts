@@ -2,24 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { CertificateError, actionDigest, parseExactly, type TicketRequest, type TicketAction } from '@concordat/client';
 import { checkedArgumentsSize } from '@concordat/client/internal';
-import { nativeHash } from '@concordat/crypto';
-import { clientId } from '@concordat/protocol';
 import { canonicalArguments, COST_RULE, TICKET_BOUNDS } from '@concordat/shared-state';
-import {
-  cellText,
-  makeFile,
-  messageOf,
-  readGenesisFile,
-  readMemberKey,
-  readText,
-  systemCode,
-  usageError,
-} from '@concordat/tooling';
+import { cellText, makeFile, messageOf, readText, systemCode, usageError } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
-import { DEFAULTS } from '../discovery/parts';
 import { integer } from '../arguments/options';
-import { type Session } from '../session';
-import { clientKeyFile, type KeyOptions, readKeyFor } from '../state/client-key';
 import { toCliError, type StateOptions } from '../state/connection';
 import { check, readSaved } from '../state/user-input';
 import { duration } from '../arguments/duration';
@@ -98,9 +84,11 @@ export const argumentOptions = (command: Command, what: string): Command =>
     .addOption(new Option('--arguments <json>', what).conflicts('argumentsFile'))
     .option('--arguments-file <file>', 'read the arguments from a file; - is standard input');
 
+export const withoutUndefined = (fields: object): object =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+
 /** Throws a CliError if members would reject the request as malformed. Ignores undefined fields. */
-export const checkInput = (request: object): void =>
-  check(Object.fromEntries(Object.entries(request).filter(([, value]) => value !== undefined)));
+export const checkInput = (request: object): void => check(withoutUndefined(request));
 
 /**
  * Parses JSON strictly, and rejects text that different parsers could read differently. Throws a CliError whose message
@@ -162,24 +150,4 @@ export function askOf(options: AskOptions, key: string, input: unknown): TicketR
     throw toCliError(thrown);
   }
   return ask;
-}
-
-/**
- * Returns the client id and file of the user's signing key. If no swarm exists yet, uses the key that a `concordat up`
- * swarm would need. Throws a CliError on failure.
- */
-export function ownKey(options: KeyOptions, session: Session): { readonly id: string; readonly file: string } {
-  const hasSwarm = options.genesis !== DEFAULTS.genesis || existsSync(options.genesis);
-  const scheme = hasSwarm ? readGenesisFile(options.genesis).table.signatureScheme : undefined;
-  const file = clientKeyFile(options, scheme ?? 'ed25519', session);
-  const { publicKey } = scheme === undefined ? readMemberKey(file) : readKeyFor(file, scheme);
-  return { id: clientId(nativeHash, publicKey), file };
-}
-
-/** Resolves a client id, `me`, or a key file to a client id. Otherwise throws a CliError that names the flag. */
-export function partyOf(text: string, flag: string, options: KeyOptions, session: Session): string {
-  if (text === 'me') return ownKey(options, session).id;
-  if (/^[\w-]{43}$/.test(text)) return text;
-  if (existsSync(text)) return ownKey({ ...options, key: text }, session).id;
-  throw usageError(`${flag}: '${cellText(text)}' is not a client id, a key file, or 'me'.`);
 }

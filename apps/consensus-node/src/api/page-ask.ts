@@ -5,6 +5,7 @@ import { type PageAsk, parsed } from '@concordat/service';
 import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
+import { ClientViews } from './client-views';
 import { LogHeadsApi } from './log-heads-api';
 import { NodeApi } from './node-api';
 import { StateApi } from './state-api';
@@ -21,6 +22,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
   const [api, heads] = [new NodeApi(member), new LogHeadsApi(member)];
   const [state, views] = [new StateApi(member), new StateViews(member)];
   const [tickets, attested] = [new TicketsApi(member, state), new AttestedApi(member, api)];
+  const clients = new ClientViews(member);
   const own: Partial<Record<ApiEndpoint, (question: object) => unknown>> = {
     'cluster.status': () => clusterStatusAnswer(member),
     'cluster.log-heads': () => heads.list(),
@@ -33,6 +35,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question)),
     'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question)),
     'state.changes': (question) => views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),
+    'state.client-lookup': (question) => clients.get(parsed(OPERATIONS.get_clients.request, question)),
     'state.submit': (question) => attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write'),
     'tickets.get': (question) => tickets.get(parsed(OPERATIONS.get_ticket.request, question)),
     'tickets.list': (question) => tickets.list(parsed(OPERATIONS.list_tickets.request, question)),

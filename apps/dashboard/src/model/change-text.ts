@@ -17,8 +17,21 @@ const TITLES = new Map([
   ['override', 'Override the orchestrator'],
 ]);
 
+const REQUEST_TITLES = new Map([
+  ['revoke_client', 'Revoke a client'],
+  ['free_client', 'Remove what a revoked client holds'],
+  ['set_share', 'Change a share of the shared state'],
+  ['set_access', 'Close or open the swarm, or switch the default shares'],
+]);
+
 /** Returns the heading of a change. It contains no text that the change's author chose. */
-export const changeTitle = ({ kind }: { readonly kind: string }): string => TITLES.get(kind) ?? 'Change';
+export const changeTitle = ({
+  kind,
+  request,
+}: {
+  readonly kind: string;
+  readonly request?: { readonly op: string };
+}): string => REQUEST_TITLES.get(request?.op ?? '') ?? TITLES.get(kind) ?? 'Change';
 
 /** Says how many of the swarm's operators must approve a change. */
 export function thresholdText(threshold: number, operators: number): string {

@@ -25,7 +25,7 @@ describe("the dashboard's formatting of keys, locks and leases", () => {
       '256 MiB',
     ]);
     expect([0, 9_999, 119_999, 120_000, 86_400_000].map(timeText)).toEqual(['0 s', '9.9 s', '119 s', '2 min', '24 h']);
-    expect(['', 'abcdefghijklmnop'].map(ownerText)).toEqual(['no client key', 'abcdefghij']);
+    expect(['', 'abcdefghijklmnop'].map((owner) => ownerText(owner))).toEqual(['no client key', 'abcdefghij']);
   });
 
   it.each([

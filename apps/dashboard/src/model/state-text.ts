@@ -1,3 +1,4 @@
+import type { ClientNames } from '@concordat/shared-state/display-names';
 import type { Lock, StateAnswer } from './answers';
 import { grouped } from './format';
 
@@ -43,8 +44,9 @@ export function timeText(ms: number): string {
 
 const OWNER_CHARACTERS = 10;
 
-/** Formats the owner of a lease. */
-export const ownerText = (owner: string): string => (owner === '' ? 'no client key' : owner.slice(0, OWNER_CHARACTERS));
+/** Formats a client by its name, or else by the start of its id. */
+export const ownerText = (owner: string, names?: ClientNames): string =>
+  owner === '' ? 'no client key' : visible(names?.[owner] ?? owner.slice(0, OWNER_CHARACTERS));
 
 /**
  * Summarizes a lock's permits, and the holders and waiters that are not listed. Returns an empty string if there is

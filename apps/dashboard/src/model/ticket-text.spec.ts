@@ -1,4 +1,4 @@
-import { awaitedText, budgetShare, countedText, haltText, leftText, mayVote, ruleText } from './ticket-text';
+import { awaitedText, budgetShare, countedText, haltText, leftText, mayVote, partyText, ruleText } from './ticket-text';
 
 const [ADA, BOB, EVE] = ['a', 'b', 'e'].map((letter) => letter.repeat(32)) as [string, string, string];
 const awaited = [
@@ -14,7 +14,13 @@ describe("the dashboard's display of approval tickets", () => {
   });
 
   it.each([
-    [awaitedText({ awaited }, ADA), 'Ada\\u{202e} (aaaaaaaaaa, you), bbbbbbbbbb (no longer an approver)'],
+    [awaitedText({ awaited }, ADA), 'aaaaaaaaaa, you (labelled "Ada\\u{202e}"), bbbbbbbbbb (no longer an approver)'],
+    [partyText(ADA, 'Ada', ADA, { [ADA]: 'acme/ada' }), 'Ada (acme/ada, you)'],
+    [partyText(EVE, 'acme/ada', ADA, { [EVE]: 'evil/eve' }), 'evil/eve (labelled "acme/ada")'],
+    [
+      haltText({ ...halt, scope: 'agent', name: BOB }, { [BOB]: 'acme/bob' }),
+      'The agent acme/bob is halted by aaaaaaaaaa, since revision 9',
+    ],
     [ruleText('two_thirds'), 'two thirds of its approvers'],
     [ruleText(2), 'approvals with a total weight of 2'],
     [leftText(301_000, 1_000), '5 min left'],

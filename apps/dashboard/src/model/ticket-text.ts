@@ -1,11 +1,12 @@
+import { type ClientNames, withLabel } from '@concordat/shared-state/display-names';
 import type { AskedTicket, Budget, Halt, Ticket } from './answers';
 import { ownerText, type Share, shareOf, timeText, visible } from './state-text';
 import { grouped } from './format';
 
-/** Formats a client's name from the policy. The start of the client id is added, because names need not be unique. */
-export function partyText(id: string, name: string, ownId: string | undefined): string {
-  const suffix = [name !== '' && ownerText(id), id === ownId && 'you'].filter((part) => part !== false).join(', ');
-  return visible(`${name === '' ? ownerText(id) : name}${suffix === '' ? '' : ` (${suffix})`}`);
+/** Formats a client, with the label that a policy gives it. */
+export function partyText(id: string, label: string, ownId: string | undefined, names?: ClientNames): string {
+  const you = label === '' ? ' (you)' : ', you';
+  return visible(withLabel(`${ownerText(id, names)}${id === ownId ? you : ''}`, label));
 }
 
 /**
@@ -14,10 +15,15 @@ export function partyText(id: string, name: string, ownId: string | undefined): 
 export const mayVote = ({ awaited }: Pick<AskedTicket, 'awaited'>, ownId: string | undefined): boolean =>
   awaited.some(({ id, may_vote: isNamed }) => isNamed && id === ownId);
 
-export const awaitedText = ({ awaited }: Pick<AskedTicket, 'awaited'>, ownId: string | undefined): string =>
+export const awaitedText = (
+  { awaited }: Pick<AskedTicket, 'awaited'>,
+  ownId: string | undefined,
+  names?: ClientNames,
+): string =>
   awaited
     .map(
-      ({ id, name, may_vote: isNamed }) => `${partyText(id, name, ownId)}${isNamed ? '' : ' (no longer an approver)'}`,
+      ({ id, name, may_vote: isNamed }) =>
+        `${partyText(id, name, ownId, names)}${isNamed ? '' : ' (no longer an approver)'}`,
     )
     .join(', ');
 
@@ -38,10 +44,10 @@ export function budgetShare(
   return { ...shareOf(visible(name), spent + reserved, limit, grouped, 'spent'), detail };
 }
 
-export function haltText({ scope, name, by, revision }: Halt): string {
-  const what = scope === 'all' ? 'Everything' : `The ${scope} ${name}`;
+export function haltText({ scope, name, by, revision }: Halt, names?: ClientNames): string {
+  const what = scope === 'all' ? 'Everything' : `The ${scope} ${scope === 'agent' ? (names?.[name] ?? name) : name}`;
   const automatic = scope === 'all' ? 'the succession' : 'its policy';
-  return visible(`${what} is halted by ${by === '' ? automatic : ownerText(by)}, since revision ${revision}`);
+  return visible(`${what} is halted by ${by === '' ? automatic : ownerText(by, names)}, since revision ${revision}`);
 }
 
 /** Describes a ticket after members have counted the user's vote. */

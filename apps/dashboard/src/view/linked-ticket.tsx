@@ -20,7 +20,7 @@ export function LinkedTicket({ id, now }: { readonly id: number; readonly now: n
   }, []);
   const ticket = last?.answer.ticket;
   const asked = ticket !== undefined && 'awaited' in ticket ? ticket : undefined;
-  const item = { ownId: key.voter?.id, now, isOpened: true };
+  const item = { ownId: key.voter?.id, names: last?.answer.names, now, isOpened: true };
   return (
     <>
       <p>

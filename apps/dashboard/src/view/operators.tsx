@@ -1,10 +1,11 @@
+import { clientIdsIn, type ClientNames } from '@concordat/shared-state/display-names';
 import { useState } from 'preact/hooks';
 import { ask } from '../feed/requests';
 import { usePolled } from '../feed/use-polled';
 import type { ChangesAnswer, PendingChange } from '../model/answers';
 import { changeTitle, missingText, thresholdText } from '../model/change-text';
 import { argumentsText } from '../model/shown-action';
-import { visible } from '../model/state-text';
+import { ownerText, visible } from '../model/state-text';
 import { leftText } from '../model/ticket-text';
 import { Fact, Pager, Readable, Whole } from './parts';
 
@@ -20,8 +21,17 @@ function askChanges(position: Position): Promise<ChangesAnswer> {
   return ask('get_page_changes', after === undefined ? {} : { after });
 }
 
-function ChangeItem({ pending, now }: { readonly pending: PendingChange; readonly now: number }) {
+function ChangeItem({
+  pending,
+  names,
+  now,
+}: {
+  readonly pending: PendingChange;
+  readonly names: ClientNames;
+  readonly now: number;
+}) {
   const { id, change, approvals } = pending;
+  const clients = clientIdsIn(change).filter((client) => client in names);
   return (
     <li class="ticket">
       <h3>{changeTitle(change)}</h3>
@@ -34,6 +44,17 @@ function ChangeItem({ pending, now }: { readonly pending: PendingChange; readonl
             <Readable text={argumentsText(change, LINES_MAX)} />
           </pre>
         </Fact>
+        {clients.length > 0 && (
+          <Fact name="Clients">
+            <ul>
+              {clients.map((client) => (
+                <li key={client} class="client">
+                  <code>{client}</code> is {ownerText(client, names)}
+                </li>
+              ))}
+            </ul>
+          </Fact>
+        )}
         <Fact name="Approvals">
           <ul>
             {approvals.map(({ key, name, role, expires_at: expiresAt }) => (
@@ -59,7 +80,7 @@ interface PendingProps {
   readonly now: number;
 }
 
-function Pending({ answer: { changes, more }, place, onPlace, now }: PendingProps) {
+function Pending({ answer: { changes, more, names = {} }, place, onPlace, now }: PendingProps) {
   const last = changes.at(-1);
   return (
     <section class="card" aria-label="Pending changes">
@@ -69,7 +90,7 @@ function Pending({ answer: { changes, more }, place, onPlace, now }: PendingProp
       ) : (
         <ul>
           {changes.map((pending) => (
-            <ChangeItem key={pending.id} {...{ pending, now }} />
+            <ChangeItem key={pending.id} {...{ pending, names, now }} />
           ))}
         </ul>
       )}

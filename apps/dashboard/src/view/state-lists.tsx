@@ -1,3 +1,4 @@
+import type { ClientNames } from '@concordat/shared-state/display-names';
 import type { ComponentChildren } from 'preact';
 import type { Claim, StateAnswer } from '../model/answers';
 import { emptyText, type List, nextPage, type ListPosition, previousPage } from '../model/state-pages';
@@ -79,14 +80,20 @@ export function Keys(props: ListProps) {
   );
 }
 
-function ClaimLine({ claim: { lease, owner, value, fence, left_ms: leftMs } }: { readonly claim: Claim }) {
+function ClaimLine({
+  claim: { lease, owner, value, fence, left_ms: leftMs },
+  names,
+}: {
+  readonly claim: Claim;
+  readonly names: ClientNames | undefined;
+}) {
   return (
     <li class={fence === null ? 'claim' : 'claim holds'}>
       <span class="certainty">{fence === null ? 'waits' : 'holds'}</span>
       <div>
         {value !== '' && <UntrustedText text={value} />}
-        <p class="facts" title={owner}>
-          {fence !== null && `fence ${fence}, `}lease {lease} ({ownerText(owner)}), {timeText(leftMs)} left
+        <p class="facts client" title={owner}>
+          {fence !== null && `fence ${fence}, `}lease {lease} ({ownerText(owner, names)}), {timeText(leftMs)} left
         </p>
       </div>
     </li>
@@ -106,7 +113,7 @@ export function Locks(props: ListProps) {
             </h3>
             <ol>
               {[...lock.holders, ...lock.waiters].map((claim) => (
-                <ClaimLine key={claim.lease} claim={claim} />
+                <ClaimLine key={claim.lease} claim={claim} names={props.answer.names} />
               ))}
             </ol>
             {queueText(lock) !== '' && <p class="facts">{queueText(lock)}</p>}
@@ -137,7 +144,9 @@ export function Leases(props: ListProps) {
           {leases.map(({ lease, owner, ttl_ms: ttlMs, left_ms: leftMs, attached }) => (
             <tr key={lease}>
               <th scope="row">{lease}</th>
-              <td title={owner}>{ownerText(owner)}</td>
+              <td title={owner} class="client">
+                {ownerText(owner, props.answer.names)}
+              </td>
               <td>
                 {timeText(leftMs)} <span class="facts">of {timeText(ttlMs)}</span>
               </td>

@@ -1,3 +1,4 @@
+import type { ClientNames } from '@concordat/shared-state/display-names';
 import type { ComponentChildren } from 'preact';
 import type { AskedTicket, Ticket } from '../model/answers';
 import { visible } from '../model/state-text';
@@ -9,6 +10,7 @@ import { Fact, Readable, Whole } from './parts';
 interface ItemProps<T> {
   readonly ticket: T;
   readonly ownId: string | undefined;
+  readonly names: ClientNames | undefined;
   /** Milliseconds since 1970. */
   readonly now: number;
   /** True if the ticket is shown alone, and not in a list. */
@@ -24,6 +26,7 @@ const Title = ({ id }: { readonly id: number }) => (
 function Facts({
   ticket,
   ownId,
+  names,
   now,
   isOpened = false,
   children,
@@ -38,15 +41,18 @@ function Facts({
         <Whole text={key} />
       </Fact>
       <Fact name="Requested by">
-        <span title={requester}>{partyText(requester, '', ownId)}</span>, {agoText(now - askedAt)}
+        <span class="client" title={requester}>
+          {partyText(requester, '', ownId, names)}
+        </span>
+        , {agoText(now - askedAt)}
       </Fact>
       {votes.length > 0 && (
         <Fact name="Votes">
           <ul>
             {votes.map(({ voter, name, approve, reason }) => (
               <li key={voter}>
-                <span title={voter}>
-                  <Readable text={partyText(voter, name, ownId)} />
+                <span class="client" title={voter}>
+                  <Readable text={partyText(voter, name, ownId, names)} />
                 </span>{' '}
                 <strong class={approve ? 'approves' : 'rejects'}>{approve ? 'approves' : 'rejects'}</strong>
                 <span class="quiet">
@@ -65,7 +71,7 @@ function Facts({
 
 /** A ticket that is waiting for votes. */
 export function AskedItem(props: ItemProps<AskedTicket> & { readonly onVote: (ticket: AskedTicket) => void }) {
-  const { ticket, ownId, now, onVote } = props;
+  const { ticket, ownId, names, now, onVote } = props;
   return (
     <li class="ticket">
       <header>
@@ -80,7 +86,7 @@ export function AskedItem(props: ItemProps<AskedTicket> & { readonly onVote: (ti
       <Facts {...props}>
         <Fact name="Waiting for">
           <span class="whole">
-            <Readable text={awaitedText(ticket, ownId)} />
+            <Readable text={awaitedText(ticket, ownId, names)} />
           </span>
           <span class="facts">
             The policy {visible(ticket.policy)} needs {ruleText(ticket.rule)}.
@@ -93,7 +99,7 @@ export function AskedItem(props: ItemProps<AskedTicket> & { readonly onVote: (ti
 
 /** A ticket that no longer waits for votes. */
 export function DecidedItem(props: ItemProps<Ticket>) {
-  const { ticket, ownId, now } = props;
+  const { ticket, ownId, names, now } = props;
   const { id, executor, store, fence, started_at: startedAt, cost, reason } = ticket;
   return (
     <li class="ticket">
@@ -101,8 +107,10 @@ export function DecidedItem(props: ItemProps<Ticket>) {
       <Facts {...props}>
         {executor !== null && (
           <Fact name="Started by">
-            <span title={executor}>{partyText(executor, '', ownId)}</span>, {agoText(now - (startedAt ?? now))}, with
-            fence {fence} for the store {visible(store ?? '')}
+            <span class="client" title={executor}>
+              {partyText(executor, '', ownId, names)}
+            </span>
+            , {agoText(now - (startedAt ?? now))}, with fence {fence} for the store {visible(store ?? '')}
           </Fact>
         )}
         {cost !== null && <Fact name="Charged">{grouped(cost)}</Fact>}

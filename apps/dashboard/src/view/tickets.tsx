@@ -45,7 +45,7 @@ function Asked(props: CardProps & { readonly isOwnOnly: boolean; readonly onVote
       ) : (
         <ul>
           {tickets.map((ticket) => (
-            <AskedItem key={ticket.id} {...{ ticket, ownId, now, onVote }} />
+            <AskedItem key={ticket.id} names={answer.names} {...{ ticket, ownId, now, onVote }} />
           ))}
         </ul>
       )}
@@ -71,7 +71,7 @@ function Unsure({ answer, place, onPlace, ownId, now }: CardProps) {
           </p>
           <ul>
             {tickets.map((ticket) => (
-              <DecidedItem key={ticket.id} {...{ ticket, ownId, now }} />
+              <DecidedItem key={ticket.id} names={answer.names} {...{ ticket, ownId, now }} />
             ))}
           </ul>
         </>
@@ -99,7 +99,7 @@ function Budgets({ answer: { budgets, budgets_in_all: inAll }, now }: CardProps)
   );
 }
 
-function Halts({ answer: { halts } }: CardProps) {
+function Halts({ answer: { halts, names } }: CardProps) {
   if (halts.length === 0) return null;
   return (
     <section class="card halts" aria-label="Halts">
@@ -107,7 +107,7 @@ function Halts({ answer: { halts } }: CardProps) {
       <ul>
         {halts.map((halt) => (
           <li key={`${halt.scope}/${halt.name}`}>
-            <strong class="whole">{haltText(halt)}</strong>
+            <strong class="whole">{haltText(halt, names)}</strong>
             {halt.reason !== '' && <Whole text={halt.reason} />}
           </li>
         ))}

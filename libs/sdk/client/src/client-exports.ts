@@ -43,6 +43,7 @@ export type {
 export { actionDigest, type SwarmTickets } from './tickets/swarm-tickets';
 export type {
   HaltTarget,
+  SetPolicyOptions,
   AwaitApprovalOptions,
   TicketRequest,
   TicketChange,

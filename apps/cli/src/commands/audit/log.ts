@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseLogName } from '@concordat/audit-log';
+import { parseLogName, ticketNoteIn } from '@concordat/audit-log';
 import { type LogFile, logText, readLogText, verifyEntry } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
@@ -27,9 +27,10 @@ import { type EntryDescription, type UnverifiedEntry, describeEntry } from '../.
 import { fetchLog, LOG_BYTES_MAX } from '../../log/fetch-log';
 import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
 import { httpUrl, integer } from '../../arguments/options';
-import { apiAt } from '../../member-api';
+import { apiAt, apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { askWitnesses, newestEpochs } from '../../log/witnesses';
+import { reportedNamesIn } from '../../clients/shown-names';
 
 interface LogOptions {
   readonly server?: string;
@@ -109,6 +110,8 @@ async function tail({ limit, all, archive, ...options }: TailOptions, session: S
   const api = loggerOf(options, session);
   const newest = all === true ? newestOf : newestDistinct;
   const page = await (archive === true ? newestArchived : newest)(api, limit);
+  const notes = all === true ? [] : page.entries.map(({ event }) => ticketNoteIn(event));
+  const names = await reportedNamesIn(() => apiOf({}, session), notes, session.output);
   const rawEntry = ({ event: { kind, ...event } }: UnverifiedEntry): EntryDescription => ({
     about: kind,
     what: JSON.stringify(event),
@@ -117,7 +120,7 @@ async function tail({ limit, all, archive, ...options }: TailOptions, session: S
     renderTable(
       ['entry', 'at', 'about', 'what'],
       page.entries.map((entry) => {
-        const { about, what } = all === true ? rawEntry(entry) : describeEntry(entry);
+        const { about, what } = all === true ? rawEntry(entry) : describeEntry(entry, names);
         const { index, at, critical } = entry;
         return [index, new Date(at).toISOString(), critical ? `${about} (critical)` : about, shortened(what, 160)];
       }),

@@ -1,4 +1,4 @@
-import type { PendingChange } from '@concordat/client';
+import type { CallOptions, ChangeList, PendingChange } from '@concordat/client';
 import type { StateClient } from '@concordat/client/internal';
 import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, type Command } from 'commander';
@@ -9,6 +9,7 @@ import {
   withApprover,
   type ApprovalOptions,
 } from '../../changes/approve-change';
+import { detailsOf } from '../../changes/change-details';
 import { createChangeFile } from '../../changes/change-file';
 import { appliedText, fullText, pendingText } from '../../changes/change-text';
 import { type Session } from '../../session';
@@ -56,28 +57,47 @@ export function registerChange(program: Command, session: Session): void {
   registerOffline(change, session);
 }
 
-async function list(options: StateOptions, session: Session): Promise<ExitCode> {
-  const found = await withSwarm(options, session, ({ changes }) => changes.list({ timeoutMs: options.timeoutMs }));
-  session.output.result(
-    found,
-    () => found.changes.map((each) => pendingText(each, found.operators)).join('\n\n') || 'no pending changes',
+/** Describes pending changes. JSON output needs no description, and saves the reads. */
+function describe(
+  swarm: StateClient,
+  { changes, operators }: Pick<ChangeList, 'changes' | 'operators'>,
+  limits: CallOptions,
+  { output }: Session,
+): Promise<string[]> {
+  return Promise.all(
+    (output.json ? [] : changes).map(async (each) =>
+      pendingText(each, operators, await detailsOf(swarm, each.change, limits)),
+    ),
   );
-  return EXIT.done;
 }
 
-async function show(id: string, options: StateOptions, session: Session): Promise<ExitCode> {
+function list(options: StateOptions, session: Session): Promise<ExitCode> {
   const limits = { timeoutMs: options.timeoutMs };
-  const [{ pending, applied }, { operators }] = await withSwarm(options, session, ({ changes }) =>
-    Promise.all([changes.get(id, limits), changes.list(limits)]),
-  );
-  if (pending === null && applied === null) throw unknownChange(id);
-  session.output.result({ pending, applied }, () =>
-    [
-      ...(pending === null ? [] : [pendingText(pending, operators), fullText(pending.change)]),
+  return withSwarm(options, session, async (swarm) => {
+    const found = await swarm.changes.list(limits);
+    const texts = await describe(swarm, found, limits, session);
+    session.output.result(found, () => texts.join('\n\n') || 'no pending changes');
+    return EXIT.done;
+  });
+}
+
+function show(id: string, options: StateOptions, session: Session): Promise<ExitCode> {
+  const limits = { timeoutMs: options.timeoutMs };
+  return withSwarm(options, session, async (swarm) => {
+    const [{ pending, applied }, { operators }] = await Promise.all([
+      swarm.changes.get(id, limits),
+      swarm.changes.list(limits),
+    ]);
+    if (pending === null && applied === null) throw unknownChange(id);
+    const texts = [
+      ...(pending === null
+        ? []
+        : [...(await describe(swarm, { changes: [pending], operators }, limits, session)), fullText(pending.change)]),
       ...(applied === null ? [] : [appliedText(applied)]),
-    ].join('\n'),
-  );
-  return EXIT.done;
+    ];
+    session.output.result({ pending, applied }, () => texts.join('\n'));
+    return EXIT.done;
+  });
 }
 
 async function pendingChange({ changes }: StateClient, id: string, timeoutMs: number): Promise<PendingChange> {

@@ -13,7 +13,7 @@ import {
 } from '@concordat/shared-state';
 import { cellText, CliError, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
-import { printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
+import { leftToFree, printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
 import {
   readChangeFile,
   swarmOf,
@@ -149,6 +149,13 @@ function submit(file: string, options: StateOptions, session: Session): Promise<
       timeoutMs,
       session,
     );
+    const rest = leftToFree(request.change, outcome);
+    if (rest !== undefined)
+      throw new CliError(
+        EXIT.pending,
+        'NOT_FINISHED',
+        `the change is applied, but the client is not completely freed: one operator must continue with \`concordat client free --after=${rest.after} -- ${rest.id}\`.`,
+      );
     return printApplied(await settle(swarm, outcome, options), {}, session);
   });
 }

@@ -16,6 +16,7 @@ import { stateOptions, type StateOptions, withSwarm } from '../../state/connecti
 import { check, ttl } from '../../state/user-input';
 import { claimText } from '../../state/claim-text';
 import { duration } from '../../arguments/duration';
+import { namesIn } from '../../clients/shown-names';
 
 interface LockOptions extends StateOptions {
   readonly ttl: number;
@@ -171,9 +172,11 @@ async function printHolders(
     const answer = await swarm.call('explain_lock', { name }, { signal }).catch(() => undefined);
     const { holders = [], waiters = [], held = 0, waiting = 0 } = answer?.lock ?? {};
     const isQueued = waiting > waiters.length || waiters.some((claim) => claim.value === value);
+    const named = holders.slice(0, HOLDERS_NAMED);
+    const names = isQueued ? await namesIn(swarm, named, output) : {};
     if (isQueued && !hasAborted(signal)) {
       const others = held > HOLDERS_NAMED ? ` and ${held - HOLDERS_NAMED} more` : '';
-      const who = `${holders.slice(0, HOLDERS_NAMED).map(claimText).join(', ')}${others}`;
+      const who = `${named.map((claim) => claimText(claim, names)).join(', ')}${others}`;
       const human = `concordat: waiting for ${cellText(name)}, held by ${who}; ${waiting} in the queue`;
       output.event({ event: 'waiting', lock: name, holders, waiting }, human);
       return;

@@ -2,6 +2,7 @@ import { nativeHash } from '@concordat/crypto';
 import { clientId } from '@concordat/protocol';
 import { LIMIT_NAMES, type Limits } from '@concordat/shared-state';
 import { cellText, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { displayName } from '@concordat/shared-state/display-names';
 import { type Command, Option } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { integer } from '../../arguments/options';
@@ -13,9 +14,17 @@ import {
   operatorOptions,
   stateOptions,
   type StateOptions,
+  TIMEOUT_MS,
+  withSwarm,
   withWrite,
 } from '../../state/connection';
 import { check, count } from '../../state/user-input';
+import { CLIENT_FORMS, ClientArguments, unknownClient } from '../../clients/client-arguments';
+import { clientTexts, namesIn } from '../../clients/shown-names';
+
+interface IdOptions extends KeyOptions {
+  readonly name?: boolean;
+}
 
 interface NamespaceOptions extends StateOptions {
   readonly writer?: readonly string[];
@@ -41,8 +50,9 @@ export function registerStateAdmin(state: Command, session: Session): void {
     .description(
       'Print the client id of your signing key. Only this client may write stored keys that start with `~<id>/`.',
     )
+    .option('--name', 'print the name under which a party admitted the key; needs a running swarm')
     .addOption(genesisOption('genesis file of the swarm'))
-    .action(session.action((options: KeyOptions) => printId(options, session)));
+    .action(session.action((options: IdOptions) => printId(options, session)));
   stateOptions(offlineOption(state.command('revoke')))
     .description(
       "Revoke a lease immediately, which deletes its keys and releases its locks. To revoke another client's lease, pass an operator's key with --key.",
@@ -56,12 +66,12 @@ export function registerStateAdmin(state: Command, session: Session): void {
     );
   for (const name of LIMIT_NAMES) limits.addOption(limitOption(name));
   operatorOptions(limits).action(session.action((options: StateOptions) => setLimits(limits, options, session)));
-  operatorOptions(state.command('namespace'))
+  operatorOptions(keyOption(state.command('namespace')))
     .description("Restrict which clients may write keys and acquire locks under a prefix. Requires an operator's key.")
     .argument('<prefix>', 'key prefix')
     .option(
-      '--writer <id>',
-      'client id that may write, as printed by `concordat state id`; repeat for each client',
+      '--writer <client>',
+      `a client that may write: ${CLIENT_FORMS}; repeat for each client`,
       (id, earlier?: readonly string[]) => [...(earlier ?? []), id],
     )
     .option('--closed', 'allow only operators to write')
@@ -69,11 +79,19 @@ export function registerStateAdmin(state: Command, session: Session): void {
     .action(session.action((prefix: string, options: NamespaceOptions) => setNamespace(prefix, options, session)));
 }
 
-function printId(options: KeyOptions, session: Session): ExitCode {
+async function printId(options: IdOptions, session: Session): Promise<ExitCode> {
   const scheme = readGenesisFile(options.genesis).table.signatureScheme;
   const file = clientKeyFile(options, scheme, session);
   const id = clientId(nativeHash, readKeyFor(file, scheme).publicKey);
-  session.output.result({ id, prefix: `~${id}/`, file }, () => id);
+  const client =
+    options.name === true
+      ? await withSwarm({ ...options, timeoutMs: TIMEOUT_MS }, session, ({ clients }) =>
+          clients.get(id, { timeoutMs: TIMEOUT_MS }),
+        )
+      : undefined;
+  if (client === null) throw unknownClient(id);
+  const name = client && displayName(client);
+  session.output.result({ id, prefix: `~${id}/`, file, name }, () => name ?? id);
   return EXIT.done;
 }
 
@@ -104,18 +122,22 @@ async function setNamespace(prefix: string, options: NamespaceOptions, session: 
   const { writer, closed, open, timeoutMs } = options;
   if ([writer, closed, open].filter((option) => option !== undefined).length !== 1)
     throw usageError('pass exactly one of --writer, --closed and --open.');
-  const writers = open === true ? null : (writer ?? []);
+  const clients = new ClientArguments(options, session, 'operator');
+  const writers = open === true ? null : await clients.ids(writer ?? [], '--writer', 'grant');
   check({ op: 'set_namespace', prefix, writers });
-  const { revision } = await withWrite(
+  return withWrite(
     options,
     session,
-    ({ state }) => state.setNamespace(prefix, writers, { timeoutMs }),
+    async (swarm) => {
+      const { revision } = await swarm.state.setNamespace(prefix, writers, { timeoutMs });
+      const names = await namesIn(swarm, writers, session.output);
+      session.output.result({ prefix, writers, revision }, () =>
+        writers === null
+          ? `'${cellText(prefix)}' is no longer a namespace`
+          : `writers of '${cellText(prefix)}', in addition to operators: ${cellText(clientTexts(writers, names))}`,
+      );
+      return EXIT.done;
+    },
     'operator',
   );
-  session.output.result({ prefix, writers, revision }, () =>
-    writers === null
-      ? `'${cellText(prefix)}' is no longer a namespace`
-      : `writers of '${cellText(prefix)}', in addition to operators: ${cellText(writers)}`,
-  );
-  return EXIT.done;
 }

@@ -42,7 +42,7 @@ describe('local input validation of the state and lock commands', () => {
     [['state', 'import', at('half.jsonl')], 'line 2: value'],
     [['state', 'limits'], 'specify a limit'],
     [['state', 'namespace', 'a/'], 'exactly one of --writer, --closed and --open'],
-    [['state', 'namespace', 'a/', '--writer', 'me'], 'writers[0]: must be a client id'],
+    [['state', 'namespace', 'a/', '--writer', 'bob'], "--writer: 'bob' is not a client id"],
     [['state'], 'specify a command'],
   ])('rejects the invalid command line %j with a usage error', async (args, says) => {
     const { exitCode, out, err } = await run(args);

@@ -1,5 +1,6 @@
 import { type Command } from 'commander';
 import { type Session } from '../../session';
+import { registerStateAccess } from './state-access';
 import { registerStateAdmin } from './state-admin';
 import { registerStateReads } from './state-reads';
 import { registerStateTransfer } from './state-transfer';
@@ -17,6 +18,7 @@ export function registerState(program: Command, session: Session): void {
     registerStateTransfer,
     registerStateViews,
     registerStateAdmin,
+    registerStateAccess,
   ])
     register(state, session);
 }

@@ -1,6 +1,7 @@
 import { type Halt, type HaltTarget, type TicketBudget } from '@concordat/client';
 import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
+import { type ClientNames } from '@concordat/shared-state/display-names';
 import { type Command } from 'commander';
 import { type Session } from '../../session';
 import {
@@ -11,9 +12,11 @@ import {
   withSwarm,
   withWrite,
 } from '../../state/connection';
-import { checkInput, cost, partyOf } from '../../ticket/user-input';
+import { checkInput, cost } from '../../ticket/user-input';
 import { visible } from '../../ticket/text';
 import { duration, durationText } from '../../arguments/duration';
+import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
+import { clientText, namesIn } from '../../clients/shown-names';
 
 interface BudgetOptions extends StateOptions {
   readonly window?: number;
@@ -32,7 +35,7 @@ const haltOptions = (command: Command): Command =>
       command
         .option('--all', 'apply to all tickets')
         .option('--kind <kind>', 'apply to the tickets of this kind')
-        .option('--agent <party>', 'apply to one client: a client id, a key file, or "me"'),
+        .option('--agent <client>', `apply to one client: ${CLIENT_FORMS}`),
     ),
   );
 
@@ -106,66 +109,74 @@ async function listBudgets(options: StateOptions, session: Session): Promise<Exi
  * Returns the tickets that a halt or resume applies to: all tickets, one kind, or one agent. The user must choose
  * explicitly, so that an empty shell variable cannot halt or resume all tickets.
  */
-function targetOf(options: HaltOptions, session: Session): HaltTarget {
+async function targetOf(options: HaltOptions, session: Session): Promise<HaltTarget> {
   const { all, kind, agent, reason } = options;
   if ([all, kind, agent].filter((option) => option !== undefined).length !== 1)
     throw usageError('pass exactly one of --all, --kind and --agent.');
   checkInput({ op: 'halt', scope: 'kind', name: kind, reason });
-  if (agent !== undefined) return { agent: partyOf(agent, '--agent', options, session) };
+  if (agent !== undefined)
+    return { agent: await new ClientArguments(options, session, 'operator').id(agent, '--agent', 'refer') };
   return kind === undefined ? 'all' : { kind };
 }
 
-function targetText(target: HaltTarget): string {
+function targetText(target: HaltTarget, names: ClientNames): string {
   if (target === 'all') return 'everything';
-  return 'kind' in target ? `the ticket kind "${target.kind}"` : `the agent ${target.agent}`;
+  return 'kind' in target ? `the ticket kind "${target.kind}"` : `the agent ${clientText(target.agent, names)}`;
 }
 
 async function halt(options: HaltOptions, session: Session): Promise<ExitCode> {
-  const [target, { reason, timeoutMs }] = [targetOf(options, session), options];
-  const set = await withWrite(
+  const { reason, timeoutMs } = options;
+  const target = await targetOf(options, session);
+  return withWrite(
     options,
     session,
-    ({ tickets }) => tickets.halt(target, { reason, timeoutMs }),
+    async (swarm) => {
+      const set = await swarm.tickets.halt(target, { reason, timeoutMs });
+      const names = await namesIn(swarm, target, session.output);
+      session.output.result(set, () => `${targetText(target, names)} is halted since revision ${set.revision}`);
+      return EXIT.done;
+    },
     'operator',
   );
-  session.output.result(set, () => `${targetText(target)} is halted since revision ${set.revision}`);
-  return EXIT.done;
 }
 
-const haltsText = (halts: readonly Halt[]): string =>
+const haltsText = (halts: readonly Halt[], names: ClientNames): string =>
   renderTable(
     ['halted', 'since revision', 'by', 'reason'],
     halts.map(({ scope, name, revision, by, reason }) => [
-      `${scope} ${name}`.trim(),
+      `${scope} ${scope === 'agent' ? clientText(name, names) : name}`.trim(),
       revision,
-      by || (scope === 'all' ? 'the succession' : 'its policy'),
+      (by && clientText(by, names)) || (scope === 'all' ? 'the succession' : 'its policy'),
       visible(reason),
     ]),
   );
 
 async function resume(options: HaltOptions, session: Session): Promise<ExitCode> {
-  const [target, { timeoutMs }] = [targetOf(options, session), options];
-  const done = await withWrite(
+  const { timeoutMs } = options;
+  const target = await targetOf(options, session);
+  return withWrite(
     options,
     session,
-    async ({ tickets }) => ({
-      resumed: await tickets.resume(target, { timeoutMs }),
+    async (swarm) => {
+      const resumed = await swarm.tickets.resume(target, { timeoutMs });
       // List the remaining halts, because `resume --all` ends only the global halt, not those of a kind or an agent.
-      halts: await tickets.halts({ timeoutMs }),
-    }),
+      const halts = await swarm.tickets.halts({ timeoutMs });
+      const names = await namesIn(swarm, [target, halts], session.output);
+      const others = halts.length === 0 ? '' : `; these halts remain:\n${haltsText(halts, names)}`;
+      const halted = targetText(target, names);
+      const message = resumed ? `the halt of ${halted} has ended` : `there is no halt of ${halted}`;
+      session.output.result({ resumed, halts }, () => `${message}${others}`);
+      return EXIT.done;
+    },
     'operator',
   );
-  const others = done.halts.length === 0 ? '' : `; these halts remain:\n${haltsText(done.halts)}`;
-  const message = done.resumed
-    ? `the halt of ${targetText(target)} has ended`
-    : `there is no halt of ${targetText(target)}`;
-  session.output.result(done, () => `${message}${others}`);
-  return EXIT.done;
 }
 
-async function listHalts(options: StateOptions, session: Session): Promise<ExitCode> {
-  const { timeoutMs } = options;
-  const halts = await withSwarm(options, session, ({ tickets }) => tickets.halts({ timeoutMs }));
-  session.output.result({ halts }, () => (halts.length === 0 ? 'nothing is halted' : haltsText(halts)));
-  return EXIT.done;
+function listHalts(options: StateOptions, session: Session): Promise<ExitCode> {
+  return withSwarm(options, session, async (swarm) => {
+    const halts = await swarm.tickets.halts({ timeoutMs: options.timeoutMs });
+    const names = await namesIn(swarm, halts, session.output);
+    session.output.result({ halts }, () => (halts.length === 0 ? 'nothing is halted' : haltsText(halts, names)));
+    return EXIT.done;
+  });
 }

@@ -1,7 +1,7 @@
-import { type Approver, type PolicyTerms } from '@concordat/client';
-import { RULES } from '@concordat/shared-state';
+import { type PolicyTerms } from '@concordat/client';
+import { policyWithDefaults, RULES } from '@concordat/shared-state';
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
 import {
@@ -12,9 +12,14 @@ import {
   withSwarm,
   withWrite,
 } from '../../state/connection';
-import { count, readSaved, sourceName } from '../../state/user-input';
-import { checkInput, jsonOf, lifeTime, partyOf } from '../../ticket/user-input';
-import { policyText, ruleText } from '../../ticket/text';
+import { count } from '../../state/user-input';
+import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input';
+import { approversOf, each, readTerms, ruleOf } from '../../ticket/policy-input';
+import { existingPolicy, type PolicySwarm, printPolicy } from '../../ticket/policy-reads';
+import { policyDifferences, ruleText } from '../../ticket/policy-text';
+import { CLIENT_FORMS, ClientArguments, ownKey } from '../../clients/client-arguments';
+import { namesIn } from '../../clients/shown-names';
+import { registerPolicyUpdate } from './ticket-policy-update';
 
 interface PolicyFlags {
   readonly kind?: readonly string[];
@@ -39,20 +44,10 @@ const FLAGS: readonly (keyof PolicyFlags)[] = [
   ...(['kind', 'requester', 'approver', 'executor', 'rule'] as const),
   ...(['budget', 'exclusive', 'life', 'unsureAfter', 'haltAfter'] as const),
 ];
-const POLICY_BYTES_MAX = 1024 * 1024;
 
-const HELP = `\nA party is a client id, a key file, or "me" for your own key. Repeat a flag for each kind or party.\nThis command replaces the whole policy, so omitted settings return to their defaults.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
+const HELP = `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\nThis command replaces the whole policy, so omitted settings return to their defaults. \`concordat ticket policy update\` keeps them.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
 
-const each = (text: string, earlier: readonly string[] = []): readonly string[] => [...earlier, text];
-
-function ruleOf(text: string): PolicyTerms['rule'] {
-  const rule = /^\d+$/.test(text) ? Number(text) : RULES.find((word) => word === text);
-  if (rule === undefined)
-    throw new InvalidArgumentError(`It must be a number of approvals, or one of ${RULES.join(', ')}.`);
-  return rule;
-}
-
-/** Registers `concordat ticket policy set`, `list` and `show`. */
+/** Registers `concordat ticket policy set`, `update`, `list` and `show`. */
 export function registerTicketPolicies(ticket: Command, session: Session): void {
   const policy = ticket
     .command('policy')
@@ -64,9 +59,9 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
     .description("Create or replace a policy, from a JSON file or from flags. Requires an operator's key.")
     .argument('<file|name>', 'a JSON file, or - for standard input; if any policy flag is used, the name of the policy')
     .option('--kind <kind>', 'a kind of ticket that the policy covers (default: the name of the policy)', each)
-    .option('--requester <party>', 'a party that may request tickets, or "anybody" (default: me)', each)
-    .option('--approver <[name=]party>', 'a party that votes on tickets, with an optional display name', each)
-    .option('--executor <party>', 'a party that may execute granted tickets (default: me)', each)
+    .option('--requester <client>', 'a client that may request tickets, or "anybody" (default: me)', each)
+    .option('--approver <[label=]client>', 'a client that votes on tickets, with an optional label', each)
+    .option('--executor <client>', 'a client that may execute granted tickets (default: me)', each)
     .option(
       '--rule <rule>',
       `required approvals: a number, or one of ${RULES.join(', ')}; 0 means that no approval is required (default: majority)`,
@@ -89,6 +84,7 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
   operatorOptions(keyOption(setting)).action(
     session.action((text: string, options: SetOptions) => set(text, options, session)),
   );
+  registerPolicyUpdate(policy, session);
   stateOptions(policy.command('list'))
     .description('List the newest version of each policy.')
     .action(session.action((options: StateOptions) => list(options, session)));
@@ -100,47 +96,71 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
   stateOptions(showing).action(session.action((name: string, options: ShowOptions) => show(name, options, session)));
 }
 
-/** Builds a policy from the command-line flags. Throws a CliError if the flags are invalid. */
-function termsOf(name: string, options: SetOptions, session: Session): object {
-  const { kind: kinds = [name], requester = ['me'], approver = [], executor = ['me'], rule } = options;
-  if (approver.length === 0 && rule !== 0)
-    throw usageError('specify an --approver, or pass --rule 0 if tickets need no approval.');
-  if (requester.includes('anybody') && requester.length > 1)
-    throw usageError('--requester anybody cannot be combined with other requesters.');
-  const parties = (texts: readonly string[], flag: string): string[] =>
-    texts.map((text) => partyOf(text, flag, options, session));
-  const approvers = approver.map((text): Approver => {
-    const at = text.indexOf('=');
-    const id = partyOf(text.slice(at + 1), '--approver', options, session);
-    return at < 0 ? { id } : { id, name: text.slice(0, at) };
+/** Returns the terms that the flags specify. Rejects with a CliError if the flags are invalid. */
+async function termsOf(name: string, options: PolicyFlags, clients: ClientArguments): Promise<object> {
+  const { kind: kinds, requester, approver, executor, rule, budget, exclusive, life, unsureAfter, haltAfter } = options;
+  if (approver === undefined && rule !== 0)
+    throw usageError(
+      'specify an --approver, or pass --rule 0 if tickets need no approval. To change single settings, use `concordat ticket policy update`.',
+    );
+  const isOpen = requester?.includes('anybody') === true;
+  if (isOpen && requester.length > 1) throw usageError('--requester anybody cannot be combined with other requesters.');
+  return withoutUndefined({
+    requesters: isOpen ? 'anybody' : requester && (await clients.ids(requester, '--requester', 'grant')),
+    approvers: approver && (await approversOf(approver, '--approver', clients)),
+    executors: executor && (await clients.ids(executor, '--executor', 'grant')),
+    ...{ name, kinds, rule, budget, exclusive, life_ms: life, settle_ms: unsureAfter, halt_after: haltAfter },
   });
-  const requesters = requester.includes('anybody') ? 'anybody' : parties(requester, '--requester');
-  const { budget, exclusive, life, unsureAfter, haltAfter } = options;
-  return {
-    ...{ name, kinds, requesters, approvers, executors: parties(executor, '--executor'), rule: rule ?? 'majority' },
-    ...{ budget, exclusive, life_ms: life, settle_ms: unsureAfter, halt_after: haltAfter },
-  };
 }
 
-async function readTerms(file: string): Promise<object> {
-  const terms = jsonOf(await readSaved(file, POLICY_BYTES_MAX), sourceName(file));
-  if (typeof terms !== 'object' || terms === null || Array.isArray(terms))
-    throw usageError(`${sourceName(file)} must contain one policy, as a JSON object.`);
-  return terms;
+/** Returns the terms that omitted flags stand for. The user's key is read only if one of them needs it. */
+function flagDefaults(name: string, options: SetOptions, session: Session): PolicyTerms {
+  const me = options.requester === undefined || options.executor === undefined ? [ownKey(options, session).id] : [];
+  return { name, kinds: [name], requesters: me, approvers: [], executors: me, rule: 'majority' };
+}
+
+/** Warns of each change to an existing policy that results from an omitted setting. */
+async function warnOfResets(
+  swarm: PolicySwarm,
+  terms: PolicyTerms,
+  given: object,
+  { timeoutMs }: StateOptions,
+  { output }: Session,
+): Promise<void> {
+  const before = await existingPolicy(swarm.tickets, terms.name, { timeoutMs });
+  if (before === undefined) return;
+  const after = policyWithDefaults(terms, before.version);
+  // A flag cannot state an approver's weight or tags, so they count as omitted.
+  const approvers = ('approvers' in given ? after : before).approvers.map((approver) => ({
+    ...before.approvers.find(({ id }) => id === approver.id),
+    ...approver,
+  }));
+  const resets = policyDifferences(
+    { ...before, ...given, approvers },
+    after,
+    await namesIn(swarm, [before, after], output),
+  );
+  if (resets.length > 0)
+    output.warning(
+      `omitted settings return to their defaults, so this command also ${resets.join('; ')}. \`concordat ticket policy update\` changes single settings, and \`concordat ticket policy show ${terms.name} --at ${before.version}\` shows the earlier ones.`,
+    );
 }
 
 async function set(text: string, options: SetOptions, session: Session): Promise<ExitCode> {
+  const clients = new ClientArguments(options, session, 'operator');
   const hasFlags = FLAGS.some((flag) => options[flag] !== undefined);
-  const terms = hasFlags ? termsOf(text, options, session) : await readTerms(text);
+  const given = await (hasFlags ? termsOf(text, options, clients) : readTerms(text, clients));
+  const terms = { ...(hasFlags && flagDefaults(text, options, session)), ...given } as PolicyTerms;
   checkInput({ ...terms, version: undefined, op: 'set_policy' });
-  const policy = await withWrite(
+  return withWrite(
     options,
     session,
-    ({ tickets }) => tickets.setPolicy(terms as PolicyTerms, { timeoutMs: options.timeoutMs }),
+    async (swarm) => {
+      await warnOfResets(swarm, terms, given, options, session);
+      return printPolicy(swarm, await swarm.tickets.setPolicy(terms, { timeoutMs: options.timeoutMs }), session);
+    },
     'operator',
   );
-  session.output.result(policy, () => policyText(policy));
-  return EXIT.done;
 }
 
 async function list(options: StateOptions, session: Session): Promise<ExitCode> {
@@ -161,7 +181,7 @@ async function list(options: StateOptions, session: Session): Promise<ExitCode> 
 async function show(name: string, options: ShowOptions, session: Session): Promise<ExitCode> {
   const { at: version, timeoutMs } = options;
   checkInput({ op: 'get_policy', name, version });
-  const policy = await withSwarm(options, session, ({ tickets }) => tickets.policy(name, { version, timeoutMs }));
-  session.output.result(policy, () => policyText(policy));
-  return EXIT.done;
+  return withSwarm(options, session, async (swarm) =>
+    printPolicy(swarm, await swarm.tickets.policy(name, { version, timeoutMs }), session),
+  );
 }

@@ -10,9 +10,12 @@ import { writeOut } from '../../state/user-input';
 import { checkInput, ticketArgument } from '../../ticket/user-input';
 import { approverNotes, argumentsSummary, namingPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
 import { ticketLinks } from '../../ticket/links';
+import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
+import { namesIn } from '../../clients/shown-names';
 
 interface ListOptions extends StateOptions, Pick<TicketFilter, 'state' | 'kind'> {
   readonly mine?: boolean;
+  readonly client?: string;
   readonly limit: number;
 }
 
@@ -33,6 +36,7 @@ export function registerTicketReads(ticket: Command, session: Session): void {
     .command('list')
     .description('List tickets, newest first.')
     .option('--mine', 'list only tickets that are waiting for you to vote, and tickets that you requested or started')
+    .addOption(new Option('--client <client>', `like --mine, for another client: ${CLIENT_FORMS}`).conflicts('mine'))
     .option('--kind <kind>', 'list only tickets of this kind')
     .addOption(
       new Option('--state <state>', 'list only tickets in this state; open means all that have not ended').choices([
@@ -53,7 +57,8 @@ export function registerTicketReads(ticket: Command, session: Session): void {
 function show(id: number, options: StateOptions, session: Session): Promise<ExitCode> {
   const [{ timeoutMs }, { output }] = [options, session];
   const link = ticketLinks(options, session)(id);
-  return withSwarm(options, session, async ({ tickets }) => {
+  return withSwarm(options, session, async (swarm) => {
+    const { tickets } = swarm;
     const ticket = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
     if (ticket.arguments === null && ticket.arguments_bytes !== undefined)
       output.event(
@@ -61,8 +66,9 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
         `concordat: ticket ${id} has ended, and its arguments are no longer stored`,
       );
     const policy = output.json ? undefined : await namingPolicy(tickets, ticket, timeoutMs);
+    const names = await namesIn(swarm, ticket, output);
     output.result({ ...ticket, link }, () =>
-      ticketText(ticket, { policy, link, columns: session.surroundings.columns }),
+      ticketText(ticket, { names, policy, link, columns: session.surroundings.columns }),
     );
     return EXIT.done;
   });
@@ -84,15 +90,20 @@ function noteLine(ticket: Ticket): string {
   return notes && `\nticket ${ticket.id}: ${notes}`;
 }
 
-function list(options: ListOptions, session: Session): Promise<ExitCode> {
+async function list(options: ListOptions, session: Session): Promise<ExitCode> {
   const { state, kind, mine = false, limit, timeoutMs } = options;
   checkInput({ op: 'list_tickets', kind });
+  const client =
+    options.client === undefined
+      ? undefined
+      : await new ClientArguments(options, session).id(options.client, '--client', 'refer');
   const linkOf = ticketLinks(options, session);
   return withSwarm(options, session, async ({ tickets }) => {
     const { id: me = '' } = tickets;
+    const party = mine ? me : client;
     // Fetch one extra ticket to find out whether more exist.
     const pageLimit = Math.min(limit + 1, TICKET_BOUNDS.listed);
-    const filter = { limit: pageLimit, ...(state && { state }), ...(kind && { kind }), ...(mine && { party: me }) };
+    const filter = { limit: pageLimit, ...(state && { state }), ...(kind && { kind }), ...(party && { party }) };
     const found: Ticket[] = [];
     for await (const page of pagesOf(tickets, filter, { timeoutMs })) if (found.push(...page.tickets) > limit) break;
     const [shown, more] = [found.slice(0, limit), found.length > limit];

@@ -13,13 +13,13 @@ import {
   askOf,
   askOptions,
   type AskOptions,
-  ownKey,
   readArguments,
   ticketArgument,
   waitOption,
 } from '../../ticket/user-input';
 import { stateText } from '../../ticket/text';
 import { ticketLinks } from '../../ticket/links';
+import { ownKey } from '../../clients/client-arguments';
 
 interface NamedAskOptions extends AskOptions, ArgumentOptions {
   readonly once: string;
@@ -72,7 +72,8 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
   const actionArguments = await readArguments(options);
   const request = askOf(options, options.once, actionArguments === undefined ? {} : actionArguments);
   const linkOf = ticketLinks(options, session);
-  return withSwarm(options, session, async ({ tickets }) => {
+  return withSwarm(options, session, async (swarm) => {
+    const { tickets } = swarm;
     const ticket = await requestTicket(tickets, await withAgain(tickets, request, options), options);
     const link = linkOf(ticket.id);
     output.result({ ...ticket, link }, () => String(ticket.id));
@@ -80,7 +81,7 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
     if (warning !== undefined) output.warning(`${warning} Declare the cost with --cost-max.`);
     const isOver = hadNoEffect(ticket);
     if (output.json) return isOver ? EXIT.no : EXIT.done;
-    if (ticket.state === 'asked') await printAwaited(tickets, ticket, output, options.timeoutMs, link);
+    if (ticket.state === 'asked') await printAwaited(swarm, ticket, output, options.timeoutMs, link);
     else output.event({}, `concordat: ${stateText(ticket)}${isOver ? '; pass --again to request a new ticket' : ''}`);
     return isOver ? EXIT.no : EXIT.done;
   });

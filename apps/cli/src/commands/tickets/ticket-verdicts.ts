@@ -24,6 +24,7 @@ import {
 import { stateText, ticketText } from '../../ticket/text';
 import { checkShown } from '../../ticket/voting';
 import { ticketLinks } from '../../ticket/links';
+import { namesIn } from '../../clients/shown-names';
 
 interface ReasonOptions extends StateOptions {
   readonly reason?: string;
@@ -106,15 +107,17 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
   const shown = { arguments: actionArguments, salt: saltFile === undefined ? undefined : readSalt(saltFile), digest };
   const link = ticketLinks(options, session)(id);
   const { columns } = session.surroundings;
-  return withSwarm(options, session, async ({ tickets }) => {
+  return withSwarm(options, session, async (swarm) => {
+    const { tickets } = swarm;
     const asked = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
     const checked = checkShown(asked, shown, approve);
     const voted = await tickets.vote(asked, approve, { reason, timeoutMs }).catch(async (thrown: unknown) => {
       throw await withVoteAdvice(thrown, tickets, sameSwarmCommand(options, session), { timeoutMs });
     });
     const ticket = { ...voted, arguments: asked.arguments };
+    const names = await namesIn(swarm, ticket, session.output);
     const message = `Your vote to ${approve ? 'approve' : 'reject'} was recorded. Now ${stateText(ticket)}.`;
-    session.output.result(ticket, () => `${ticketText(ticket, { checked, link, columns })}\n${message}`);
+    session.output.result(ticket, () => `${ticketText(ticket, { names, checked, link, columns })}\n${message}`);
     return EXIT.done;
   });
 }

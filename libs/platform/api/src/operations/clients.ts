@@ -21,6 +21,7 @@ const client = named(
     quota: limits(QUOTA_NAMES).describe('The limits that the party has set.'),
     expires_at: whole.nullable().describe('In milliseconds since 1970.'),
     state: openEnum(['admitted', 'revoked', 'freed']),
+    freeing: z.literal(true).exactOptional().describe('Present if one operator may continue to free the client.'),
     revision: whole,
   }),
 );

@@ -1,6 +1,6 @@
 import { RULES } from '@concordat/shared-state';
 import { z } from 'zod';
-import { text, texts, whole, openEnum, yesNo } from '../answer-fields';
+import { added, text, texts, whole, openEnum, yesNo } from '../answer-fields';
 import { NOT_KNOWN } from '../errors';
 import { topic } from '../operation';
 import { fields, id } from '../request-fields';
@@ -13,6 +13,8 @@ import { entry, key, prefix, revision } from './state-fields';
 import { SWARM } from './swarm';
 import { budget, halt, ticket } from './ticket-fields';
 import { TICKETS } from './tickets';
+
+const names = added('0.4.0', z.record(text, text), 'The names of the admitted clients in this response, by client id.');
 
 const { total_decisions, avg_duration_ms, recent_decisions } = PROPOSALS.get_history.answer.shape;
 const listed = recent_decisions.element
@@ -103,6 +105,7 @@ export const PAGE = topic('The live page', ['page'], {
       keys: STATE.list_keys.answer.extend({ entries: z.array(shownEntry) }),
       locks: STATE.list_locks.answer.describe('The locks, each with its first holders and waiters.'),
       leases: STATE.list_leases.answer,
+      names,
     }),
     errors: ['NOT_SUPPORTED', 'NO_MEMBER'],
   },
@@ -119,6 +122,7 @@ export const PAGE = topic('The live page', ['page'], {
       budgets: z.array(budget).describe('The budgets that are closest to their limits.'),
       budgets_in_all: whole,
       halts: z.array(halt),
+      names,
     }),
     errors: ['NOT_SUPPORTED', 'NO_POLICY', 'NO_MEMBER'],
   },
@@ -128,7 +132,7 @@ export const PAGE = topic('The live page', ['page'], {
     role: 'reader',
     http: 'GET /api/v1/page/ticket',
     request: TICKETS.get_ticket.request.pick({ ticket: true }),
-    answer: z.object({ ticket: z.union([askedTicket, ticket]) }),
+    answer: z.object({ ticket: z.union([askedTicket, ticket]), names }),
     errors: ['UNKNOWN_TICKET', 'NOT_SUPPORTED', 'NO_POLICY', 'NO_MEMBER'],
   },
   get_page_arguments: {
@@ -146,7 +150,7 @@ export const PAGE = topic('The live page', ['page'], {
     role: 'reader',
     http: 'GET /api/v1/page/changes',
     request: CHANGES.list_changes.request,
-    answer: CHANGES.list_changes.answer,
+    answer: CHANGES.list_changes.answer.extend({ names }),
     errors: ['NOT_SUPPORTED', 'NO_MEMBER'],
   },
   submit_page_vote: {

@@ -1,5 +1,7 @@
 import { type AnswerOf, ApiError, OPERATIONS, type RequestOf } from '@concordat/api';
 import { writeJson } from '@concordat/protocol';
+import { CLIENT_BOUNDS } from '@concordat/shared-state';
+import { clientIdsIn, type ClientNames, namesOf } from '@concordat/shared-state/display-names';
 import { z } from 'zod';
 import { FreshAnswer } from './fresh-answer';
 import { type PageSource } from './page-source';
@@ -21,6 +23,7 @@ type PassedOn =
   | 'get_ticket'
   | 'list_halts'
   | 'list_changes'
+  | 'get_clients'
   | 'submit_state';
 
 const LISTED_DECISIONS = 24;
@@ -68,6 +71,19 @@ export class PageAnswers {
     const values = await Promise.all(names.map(async (name) => [name, await this.parts[name].get()] as const));
     const { nodeId, elsewhere } = this.source;
     return { served_by: nodeId, elsewhere, ...Object.fromEntries(values) } as PageAnswer;
+  }
+
+  /**
+   * Adds the names of the first clients that occur in a response. An older protocol, member or broker configuration has no
+   * names, and the page then shows ids.
+   */
+  async withNames<T extends object>(answering: Promise<T>): Promise<T & { readonly names?: ClientNames }> {
+    const answer = await answering;
+    const clients = clientIdsIn(answer).slice(0, CLIENT_BOUNDS.listed);
+    if (clients.length === 0) return answer;
+    return this.ofMembers('get_clients', { clients }, { timeoutMs: ANSWER_TIMEOUT_MS })
+      .then((found) => ({ ...answer, names: namesOf(found.clients) }))
+      .catch(() => answer);
   }
 
   /** Submits a sample proposal. Rejects with an ApiError. */

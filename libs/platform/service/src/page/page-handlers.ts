@@ -37,11 +37,11 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     }),
     get_page_proposal: (request) => answers.ofMembers('get_proposal', request),
     explain_page_proposal: (request) => answers.ofMembers('explain_proposal', request),
-    get_page_state: (request) => pageState(answers, request),
-    get_page_tickets: (request) => pageTickets(answers, request),
-    get_page_ticket: ({ ticket }) => pageTicket(answers, ticket),
+    get_page_state: (request) => answers.withNames(pageState(answers, request)),
+    get_page_tickets: (request) => answers.withNames(pageTickets(answers, request)),
+    get_page_ticket: ({ ticket }) => answers.withNames(pageTicket(answers, ticket)),
     get_page_arguments: (request) => answers.ofMembers('get_arguments', request),
-    get_page_changes: (request) => answers.ofMembers('list_changes', request),
+    get_page_changes: (request) => answers.withNames(answers.ofMembers('list_changes', request)),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {
       const { control } = source;

@@ -28,6 +28,11 @@ const FEATURE = { isIn: hasAdmittedClients, requirement: 'admitted clients and q
 export class SwarmClients {
   constructor(private readonly parts: TicketParts) {}
 
+  /** The parties in the newest epoch that this client has verified, or undefined without a genesis. */
+  get parties(): string[] | undefined {
+    return this.parts.checks?.proofs.epochs.newest.table.members.map(({ nodeId }) => nodeId);
+  }
+
   /** Looks up a client by its id or as `party/name`. A name refers to the client that took it last, even if it is revoked. */
   async get(client: string, options: CallOptions = {}): Promise<AdmittedClient | null> {
     return (await this.getMany([client], options))[0] ?? null;
@@ -78,8 +83,8 @@ export class SwarmClients {
 
   /**
    * Removes what a revoked client holds, except tickets that may have run. Requires the same key as `revoke`. It works
-   * in steps, each with its own timeout. If a step fails, repeat the call. Under an operator threshold each step is a
-   * change, and `after` continues from the `next` in the result of one.
+   * in steps, each with its own timeout. If a step fails, repeat the call. An operator threshold applies only to
+   * the first step, and `after` continues from the `next` in the result of that change.
    */
   async free(id: string, options: CallOptions & { readonly after?: string | undefined } = {}): Promise<Freed> {
     const total = { keys: 0, leases: 0, tickets: 0, kept_keys: 0, kept_tickets: 0 };

@@ -1,4 +1,4 @@
-import { originId, portableHash, swarmId } from '@concordat/protocol';
+import { originId, portableHash, swarmId, protocolOf } from '@concordat/protocol';
 import {
   argumentsDigest,
   type Ask,
@@ -35,6 +35,7 @@ import { type TicketReceipt, verifyReceipt } from './ticket-receipt';
 import type {
   AwaitApprovalOptions,
   HaltTarget,
+  SetPolicyOptions,
   TicketRequest,
   TicketChange,
   TicketAction,
@@ -43,6 +44,7 @@ import type {
   TicketWaitOptions,
   TicketWatchOptions,
 } from './types';
+import { checkProtocol } from '../state/protocol-check';
 
 /** The dependencies of SwarmTickets. `checks` is absent if the client has no genesis. */
 export interface TicketParts {
@@ -397,8 +399,14 @@ export class SwarmTickets {
    * });
    * ```
    */
-  async setPolicy(terms: PolicyTerms, options: CallOptions = {}): Promise<Policy> {
-    return (await order(this.channel, { ...terms, version: undefined, op: 'set_policy' }, options)).policy;
+  async setPolicy(terms: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
+    const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
+    if (condition !== undefined) {
+      const requirement = 'changing a policy without replacing concurrent changes requires protocol 4';
+      await checkProtocol(this.parts, { isIn: (table) => protocolOf(table) >= 4, requirement }, options);
+    }
+    return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))
+      .policy;
   }
 
   /**

@@ -96,3 +96,9 @@ export type TicketChange = { readonly revision: number } & (
 
 /** The scope of a halt: one kind of ticket, one agent by client id, or all tickets. */
 export type HaltTarget = { readonly kind: string } | { readonly agent: string } | 'all';
+
+/** The options of `setPolicy`. */
+export interface SetPolicyOptions extends CallOptions {
+  /** Rejects a change with `CONFLICT` unless the policy has this version. 0 means no policy. Needs protocol 4. */
+  readonly ifVersion?: number | undefined;
+}

@@ -1,0 +1,118 @@
+import { type AdmittedClient } from '@concordat/client';
+import { type StateClient } from '@concordat/client/internal';
+import { clientStatus, type ClientStatus, fullName, QUOTA_NAMES } from '@concordat/shared-state';
+import { EXIT, renderFields, renderTable, type ExitCode } from '@concordat/tooling';
+import { type Command } from 'commander';
+import { timeText } from '../../changes/change-text';
+import { CLIENT_FORMS, ClientArguments, unknownClient } from '../../clients/client-arguments';
+import { useText } from '../../clients/quota-text';
+import { type Session } from '../../session';
+import { operatorOptions, stateOptions, type StateOptions, withSwarm, withWrite } from '../../state/connection';
+
+interface ListOptions extends StateOptions {
+  readonly party?: string;
+}
+
+interface FreeOptions extends StateOptions {
+  readonly after?: string;
+}
+
+/** Registers `concordat client`. A party admits and revokes its own clients with `concordat party`. */
+export function registerClient(program: Command, session: Session): void {
+  const client = program
+    .command('client')
+    .description('Show the clients that the parties have admitted, and remove one as an operator.');
+  stateOptions(
+    client.command('list').option('--party <party>', 'list only the clients of the member with this node id'),
+  )
+    .description('List the admitted clients. A revoked client is listed until it is freed.')
+    .action(session.action((options: ListOptions) => list(options, session)));
+  stateOptions(client.command('show'))
+    .description(`Show a client's name, id, role and quota. Exits with ${EXIT.absent} if no party has admitted it.`)
+    .argument('[client]', CLIENT_FORMS, 'me')
+    .action(session.action((text: string, options: StateOptions) => show(text, options, session)));
+  operatorOptions(client.command('revoke'))
+    .description(
+      "Revoke any party's client permanently. Requires an operator's key. A party revokes its own clients alone, with `concordat party revoke`.",
+    )
+    .argument('<client>', CLIENT_FORMS)
+    .action(session.action((text: string, options: StateOptions) => revoke(text, options, session)));
+  operatorOptions(
+    client
+      .command('free')
+      .option('--after <cursor>', 'continue at the position that `concordat change submit` printed'),
+  )
+    .description("Remove what a revoked client holds, except tickets that may have run. Requires an operator's key.")
+    .argument('<client>', CLIENT_FORMS)
+    .action(session.action((text: string, options: FreeOptions) => free(text, options, session)));
+}
+
+/** Returns the status by this machine's clock. Call it after a read, which tells the client the current members. */
+const statusOf = (swarm: StateClient, client: AdmittedClient): ClientStatus =>
+  clientStatus(client, Date.now(), swarm.clients.parties?.includes(client.party) === true);
+
+const expiryText = ({ expires_at: at }: AdmittedClient): string => (at === null ? 'never' : timeText(at));
+
+function list(options: ListOptions, session: Session): Promise<ExitCode> {
+  const { party, timeoutMs } = options;
+  return withSwarm(options, session, async (swarm) => {
+    const found = await swarm.clients.list({ party }, { timeoutMs });
+    const clients = found.map((client) => ({ ...client, status: statusOf(swarm, client) }));
+    const rows = clients.map((each) => [fullName(each), each.status, each.role, expiryText(each), each.id]);
+    session.output.result({ clients }, () =>
+      rows.length === 0 ? 'no clients' : renderTable(['client', 'status', 'role', 'expires', 'id'], rows),
+    );
+    return EXIT.done;
+  });
+}
+
+async function show(text: string, options: StateOptions, session: Session): Promise<ExitCode> {
+  const { timeoutMs } = options;
+  const id = await new ClientArguments(options, session).id(text, 'client', 'refer');
+  return withSwarm(options, session, async (swarm) => {
+    const client = await swarm.clients.get(id, { timeoutMs });
+    if (client === null) throw unknownClient(id);
+    const [report] = (await swarm.clients.quotas({ client: id }, { timeoutMs })).quotas;
+    const status = statusOf(swarm, client);
+    session.output.result({ ...client, status, max: report?.max, used: report?.used }, () =>
+      renderFields([
+        ['client', fullName(client)],
+        ['status', client.state === 'freed' ? 'revoked and freed' : status],
+        ['role', client.role],
+        ['expires', expiryText(client)],
+        ['id', id],
+        ['public key', client.key],
+        ['own prefix', `~${id}/`],
+        ...QUOTA_NAMES.map((name) => [name, report && useText(report, name)] as const),
+      ]),
+    );
+    return EXIT.done;
+  });
+}
+
+async function revoke(text: string, options: StateOptions, session: Session): Promise<ExitCode> {
+  const { timeoutMs } = options;
+  const id = await new ClientArguments(options, session, 'operator').id(text, 'client', 'refer');
+  const client = await withWrite(options, session, ({ clients }) => clients.revoke(id, { timeoutMs }), 'operator');
+  session.output.result(
+    client,
+    () => `${fullName(client)} is revoked. \`concordat client free\` removes what it holds.`,
+  );
+  return EXIT.done;
+}
+
+async function free(text: string, options: FreeOptions, session: Session): Promise<ExitCode> {
+  const { after, timeoutMs } = options;
+  const id = await new ClientArguments(options, session, 'operator').id(text, 'client', 'refer');
+  const freed = await withWrite(options, session, ({ clients }) => clients.free(id, { after, timeoutMs }), 'operator');
+  session.output.result({ id, ...freed }, () =>
+    renderFields([
+      ['keys removed', freed.keys],
+      ['leases ended', freed.leases],
+      ['tickets removed', freed.tickets],
+      ['keys kept', freed.kept_keys],
+      ['tickets kept', freed.kept_tickets],
+    ]),
+  );
+  return EXIT.done;
+}

@@ -1,0 +1,89 @@
+import { type Approver, type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
+import { canonicalJson } from '@concordat/protocol';
+import { usageError } from '@concordat/tooling';
+
+interface ListEdit<Item = string> {
+  readonly add: readonly Item[];
+  readonly remove: readonly string[];
+}
+
+/** The changes of `ticket policy update`. Clients are ids, and a requester can also be `anybody`. */
+export interface PolicyEdit {
+  readonly kinds: ListEdit;
+  readonly requesters: ListEdit;
+  readonly approvers: ListEdit<Approver>;
+  readonly executors: ListEdit;
+  readonly settings: Partial<Policy>;
+}
+
+/** Each conflict means that another update succeeded, so this many updates can run at the same time. */
+const ATTEMPTS_MAX = 16;
+
+function editedList(item: string, list: readonly string[], { add, remove }: ListEdit): string[] {
+  // The policy may list the former key of a reused name. Success would then hide that this key is still there.
+  const absent = remove.find((each) => !list.includes(each));
+  if (absent !== undefined)
+    throw new StateError(
+      'CONFLICT',
+      `nothing was changed, because the policy has no ${item} ${absent}. Its ${item}s are: ${list.join(', ') || 'none'}`,
+    );
+  const both = remove.find((each) => add.includes(each));
+  if (both !== undefined) throw usageError(`the ${item} ${both} cannot be both added and removed.`);
+  return [...new Set([...list.filter((each) => !remove.includes(each)), ...add])];
+}
+
+function editedRequesters({ requesters }: Policy, edit: ListEdit): Policy['requesters'] {
+  const list = editedList('requester', [requesters].flat(), edit);
+  if (!list.includes('anybody')) return list;
+  if (edit.add.some((each) => each !== 'anybody'))
+    throw usageError(
+      'the requester "anybody" cannot be combined with others: pass --remove-requester anybody to allow only listed clients.',
+    );
+  return 'anybody';
+}
+
+/** An approver that is added again keeps its weight and tags. */
+function editedApprovers({ approvers }: Policy, { add, remove }: ListEdit<Approver>): Approver[] {
+  const idsOf = (list: readonly Approver[]): string[] => list.map(({ id }) => id);
+  return editedList('approver', idsOf(approvers), { add: idsOf(add), remove }).map((id) => ({
+    id,
+    ...approvers.find((each) => each.id === id),
+    ...add.find((each) => each.id === id),
+  }));
+}
+
+const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
+  ...policy,
+  ...edit.settings,
+  kinds: editedList('kind', policy.kinds, edit.kinds),
+  requesters: editedRequesters(policy, edit.requesters),
+  approvers: editedApprovers(policy, edit.approvers),
+  executors: editedList('executor', policy.executors, edit.executors),
+  // Members reject a receipt that is valid for longer than the time to report an outcome.
+  receipt_ms: Math.min(policy.receipt_ms, edit.settings.settle_ms ?? Infinity),
+});
+
+/**
+ * Applies an edit to the newest version of a policy, and resolves with the result. If the policy changes meanwhile, the
+ * edit is applied to the new version. An edit without effect writes nothing, so that it starts no pending change.
+ */
+export async function updatePolicy(
+  tickets: Pick<SwarmTickets, 'policy' | 'setPolicy'>,
+  name: string,
+  edit: PolicyEdit,
+  options: CallOptions,
+): Promise<Policy> {
+  let before = await tickets.policy(name, options);
+  for (let attempt = 1; ; attempt++) {
+    const after = edited(before, edit);
+    if (canonicalJson(after) === canonicalJson(before)) return before;
+    try {
+      return await tickets.setPolicy(after, { ...options, ifVersion: before.version });
+    } catch (thrown) {
+      if (!(thrown instanceof StateError) || thrown.code !== 'CONFLICT' || attempt === ATTEMPTS_MAX) throw thrown;
+      const newest = await tickets.policy(name, options);
+      if (newest.version === before.version) throw thrown;
+      before = newest;
+    }
+  }
+}

@@ -1,0 +1,26 @@
+import { type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
+import { type StateClient } from '@concordat/client/internal';
+import { EXIT, type ExitCode } from '@concordat/tooling';
+import { namesIn } from '../clients/shown-names';
+import { type Session } from '../session';
+import { policyText } from './policy-text';
+
+export type PolicySwarm = Pick<StateClient, 'tickets' | 'clients'>;
+
+/** Returns the newest version of a policy, or undefined if there is none. */
+export const existingPolicy = (
+  tickets: SwarmTickets,
+  name: string,
+  options: CallOptions,
+): Promise<Policy | undefined> =>
+  tickets.policy(name, options).catch((thrown: unknown) => {
+    if (thrown instanceof StateError && thrown.code === 'NO_POLICY') return undefined;
+    throw thrown;
+  });
+
+/** Prints a policy with the names of its clients. */
+export async function printPolicy(swarm: PolicySwarm, policy: Policy, { output }: Session): Promise<ExitCode> {
+  const names = await namesIn(swarm, policy, output);
+  output.result(policy, () => policyText(policy, names));
+  return EXIT.done;
+}

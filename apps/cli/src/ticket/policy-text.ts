@@ -1,0 +1,64 @@
+import { type Approver, type Policy } from '@concordat/client';
+import { canonicalJson } from '@concordat/protocol';
+import { type ClientNames } from '@concordat/shared-state/display-names';
+import { cellText, renderFields } from '@concordat/tooling';
+import { durationText } from '../arguments/duration';
+import { clientTexts } from '../clients/shown-names';
+import { approverText, visible } from './text';
+
+const requesterTexts = ({ requesters }: Policy, names: ClientNames): string[] =>
+  requesters === 'anybody' ? [requesters] : clientTexts(requesters, names);
+
+const weightedText = ({ id, name, weight = 1, tags }: Approver, names: ClientNames): string =>
+  `${approverText(id, names, name)}, weight ${weight}${tags === undefined ? '' : `, ${visible(canonicalJson(tags))}`}`;
+
+export const ruleText = ({ rule }: Policy): string =>
+  rule === 0 ? 'no approval required' : typeof rule === 'number' ? `approvals with a total weight of ${rule}` : rule;
+
+export const policyText = (policy: Policy, names: ClientNames): string =>
+  renderFields([
+    ['policy', `${policy.name}, version ${policy.version}`],
+    ['kinds', policy.kinds],
+    ['requesters', requesterTexts(policy, names)],
+    ...policy.approvers.map((approver) => ['approver', weightedText(approver, names)] as const),
+    ...policy.caps.map(
+      ({ tag, percent }) =>
+        ['cap', `approvers with the same "${tag}" tag count for at most ${percent} % of the total weight`] as const,
+    ),
+    ['rule', ruleText(policy)],
+    ['executors', clientTexts(policy.executors, names)],
+    ['budget', policy.budget ?? undefined],
+    ['concurrent actions', policy.exclusive ? 'one per resource (exclusive)' : 'not limited'],
+    ['unused ticket expires', `${durationText(policy.life_ms)} after the request`],
+    ['action must begin', `within ${durationText(policy.receipt_ms)} after the executor claims the ticket`],
+    [
+      'outcome must be reported',
+      `within ${durationText(policy.settle_ms)} after the claim, or the ticket is marked "unsure" (outcome unknown)`,
+    ],
+    ['ended tickets are kept for', durationText(policy.keep_ms)],
+    ['halts after', policy.halt_after === 0 ? undefined : `${policy.halt_after} failures in a row`],
+  ]);
+
+/** Describes how a policy changes, with one phrase for each client, kind or setting. */
+export function policyDifferences(before: Policy, after: Policy, names: ClientNames): string[] {
+  const ofList = (item: string, textsOf: (policy: Policy) => readonly string[]): string[] => {
+    const onlyIn = (one: Policy, other: Policy): string[] => {
+      const others = new Set(textsOf(other));
+      return textsOf(one).filter((text) => !others.has(text));
+    };
+    return [
+      ...onlyIn(before, after).map((text) => `removes the ${item} ${text}`),
+      ...onlyIn(after, before).map((text) => `adds the ${item} ${text}`),
+    ];
+  };
+  const { name: _name, version: _version, ...terms } = after;
+  return (Object.keys(terms) as (keyof typeof terms)[]).flatMap((field) => {
+    if (field === 'kinds') return ofList('kind', ({ kinds }) => kinds);
+    if (field === 'requesters') return ofList('requester', (policy) => requesterTexts(policy, names));
+    if (field === 'executors') return ofList('executor', ({ executors }) => clientTexts(executors, names));
+    if (field === 'approvers')
+      return ofList('approver', ({ approvers }) => approvers.map((each) => weightedText(each, names)));
+    if (canonicalJson(before[field]) === canonicalJson(after[field])) return [];
+    return `changes ${field} from ${cellText(before[field] ?? 'none')} to ${cellText(after[field] ?? 'none')}`;
+  });
+}
