@@ -5,6 +5,7 @@ import type { StateRequest } from '../requests';
 import { delegation, idOf, upgradedBasis } from '../testing/bench';
 import { ClientBench } from '../testing/client-bench';
 import { ASK } from '../testing/ticket-bench';
+import { TICKET_BOUNDS } from '../tickets/bounds';
 import { splitArguments } from '../tickets/split-arguments';
 import { POOL } from './types';
 
@@ -145,6 +146,19 @@ describe("a client's holdings", () => {
     const version = bench.state.commit()!;
     expect(provenEntry(portableHash, version.digest, key, proveKey(version, key))).toMatchObject({ value });
     expect(bench.run('ann', { op: 'txn', if: [{ key, value }] })).toMatchObject({ succeeded: true });
+  });
+
+  it('do not change when items from before its admission end, or when an abandoned upload expires', () => {
+    const { revision: lease } = bench.run('agent', GROW.leases());
+    bench.run('agent', { op: 'put', key: 'old', value: 'v', lease });
+    const ticket = bench.ticketIn('asked');
+    bench.admit('n0', 'agent');
+    bench.run('agent', large('x'.repeat(20_000)).uploads[0]!);
+    bench.run('agent', { op: 'revoke', lease });
+    bench.revoke(ticket);
+    bench.time += TICKET_BOUNDS.uploadMs;
+    bench.ask({}, 'eve');
+    expect(bench.heldBy('agent')).toEqual({ bytes: 0, keys: 0, leases: 0, tickets: 0, clients: 0 });
   });
 
   it('include the values of its locks', () => {
