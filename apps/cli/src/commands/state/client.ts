@@ -1,4 +1,4 @@
-import { type AdmittedClient } from '@concordat/client';
+import { type AdmittedClient, type QuotaReport, StateError } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { clientStatus, type ClientStatus, fullName, QUOTA_NAMES } from '@concordat/shared-state';
 import { EXIT, renderFields, renderTable, type ExitCode } from '@concordat/tooling';
@@ -66,13 +66,23 @@ function list(options: ListOptions, session: Session): Promise<ExitCode> {
   });
 }
 
+/** Returns undefined if the caller is restricted, and may read only its own quota. */
+async function quotaOf({ clients }: StateClient, client: string, timeoutMs: number): Promise<QuotaReport | undefined> {
+  try {
+    return (await clients.quotas({ client }, { timeoutMs })).quotas[0];
+  } catch (thrown) {
+    if (thrown instanceof StateError && thrown.code === 'NOT_PERMITTED') return undefined;
+    throw thrown;
+  }
+}
+
 async function show(text: string, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
   const id = await new ClientArguments(options, session).id(text, 'client', 'refer');
   return withSwarm(options, session, async (swarm) => {
     const client = await swarm.clients.get(id, { timeoutMs });
     if (client === null) throw unknownClient(id);
-    const [report] = (await swarm.clients.quotas({ client: id }, { timeoutMs })).quotas;
+    const report = await quotaOf(swarm, id, timeoutMs);
     const status = statusOf(swarm, client);
     session.output.result({ ...client, status, max: report?.max, used: report?.used }, () =>
       renderFields([

@@ -10,6 +10,7 @@ export const CLIENT_BOUNDS = {
 
 /** A `restricted` client reads and writes only its own items. A `reader` reads everything, and a `proposer` also writes. */
 export const CLIENT_ROLES = ['restricted', 'reader', 'proposer'] as const;
+/** One of CLIENT_ROLES. */
 export type ClientRole = (typeof CLIENT_ROLES)[number];
 
 /** The resources that a client's quota limits. `tickets` are open tickets, and `records` are in the client table. */
