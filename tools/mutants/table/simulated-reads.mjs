@@ -31,7 +31,7 @@ export const SIMULATED_READS = [
     name: 'read-answers-another-question',
     section: '14.10',
     rule: 'A statement covers the reads of a question, and not only its nonce.',
-    patches: [patch('shared-state/reads/statement', '{ nonce, reads, results }', '{ nonce, results }')],
+    patches: [patch('shared-state/reads/statement', '{ nonce, reads, results,', '{ nonce, results,')],
     killers: [readSeeds('read-result', { tolerated: ['linearizability'] })],
   },
   {

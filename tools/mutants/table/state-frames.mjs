@@ -28,8 +28,8 @@ export const STATE_FRAMES = [
     patches: [
       patch(
         'node/live/state-watches',
-        'view.changes({ of, prefix, after })',
-        'view.changes({ of, prefix, after: Math.max(after, view.usage.compacted) })',
+        'view.changes(question)',
+        'view.changes({ ...question, after: Math.max(after, view.usage.compacted) })',
       ),
     ],
     killers: [test('node/live/state-watches', 'fail with COMPACTED instead of skipping compacted changes')],

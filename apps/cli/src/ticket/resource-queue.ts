@@ -33,6 +33,9 @@ const concerns = (change: TicketChange, { id, resource }: Ticket): boolean =>
   change.ticket.id === id ||
   (change.ticket.resource === resource && isFinal(change.ticket.state));
 
+/** The longest wait between two attempts. A restricted client may be unable to watch the ticket that has the resource. */
+const RETRY_MS = 10_000;
+
 /** Waits between the attempts to start a ticket whose resource is busy. */
 export class ResourceWait {
   /** A revision that was read before the latest attempt. A watch from it cannot miss the release of the resource. */
@@ -54,11 +57,15 @@ export class ResourceWait {
   }
 
   private async nextChange(ticket: Ticket, after: number, signal: AbortSignal): Promise<number | undefined> {
+    const due = new AbortController();
+    const timer = setTimeout(() => due.abort(), RETRY_MS);
     try {
-      for await (const change of this.swarm.tickets.watch({ after, signal }))
+      for await (const change of this.swarm.tickets.watch({ after, signal: AbortSignal.any([signal, due.signal]) }))
         if (concerns(change, ticket)) return change.revision;
     } catch (thrown) {
       if (!(thrown instanceof StateError && thrown.code === 'COMPACTED')) throw thrown;
+    } finally {
+      clearTimeout(timer);
     }
     return undefined;
   }

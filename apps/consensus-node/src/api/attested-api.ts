@@ -4,6 +4,7 @@ import { decodeEnvelope, LayoutError, proposalId, reject, type Envelope } from '
 import {
   isFailure,
   isRead,
+  readerField,
   readStateRequest,
   SCAN_BYTES_MAX,
   type Question,
@@ -19,6 +20,7 @@ import { LockTurns } from './lock-turns';
 import { type NodeApi } from './node-api';
 import { reachRevision, VERDICT_MS } from './reached';
 import { leaving, poolFull, refusalOf } from './refusals';
+import { checkNamedReader, checkWatch, forbidden, type ReaderId } from './scoped-reads';
 import { behind, checkedRequest, checkProtocol, compactedError, notAttested, notExecuted } from './state-refusals';
 
 /**
@@ -39,10 +41,13 @@ export class AttestedApi {
    * Submits a client's envelope and returns the attested results. Submitting the same envelope again has no further
    * effect.
    */
-  async submit(bytes: Uint8Array, may: 'read' | 'write'): Promise<AnswerOf<'submit_state'>> {
+  async submit(bytes: Uint8Array, may: 'read' | 'write', caller: ReaderId): Promise<AnswerOf<'submit_state'>> {
     checkProtocol(this.member);
     const envelope = this.read(bytes, may);
     const { shared } = this.member;
+    // Anybody who has a copy of an envelope could otherwise submit it again, and get its results.
+    if (caller !== undefined && !shared.view.actsOnlyFor(caller, envelope))
+      throw forbidden(`may submit only its own requests: sign them with the key of the client ${caller}`);
     const question = { envelope: envelope.id };
     let early: EarlyResponses | undefined;
     const onAdmitted = (): void => void (early = shared.attesters.askEarly(question));
@@ -61,38 +66,42 @@ export class AttestedApi {
   }
 
   /** Responds as soon as there is a change, or with no changes after `wait_ms`. */
-  async watch(question: InputOf<'watch_state'>): Promise<AnswerOf<'watch_state'>> {
+  async watch(question: InputOf<'watch_state'>, caller: ReaderId): Promise<AnswerOf<'watch_state'>> {
     const { of, prefix, after, wait_ms: waitMs, attest, lease } = question;
     const { member } = this;
     const { load } = member;
     checkProtocol(member);
     checkedRequest({ op: 'list', prefix });
-    if (lease !== undefined) return this.turns.wait(lease, question);
+    // The signatures cover the reader, so the member fills it in only for a response that is not signed.
+    const reader = attest ? question.reader : (question.reader ?? caller);
+    checkNamedReader(member, reader, caller);
+    if (lease !== undefined) return this.turns.wait(lease, question, reader);
+    const watched = { of, prefix, ...readerField(reader) };
     const untilMs = member.monotonicMs() + waitMs;
     if (after > member.shared.view.revision) await reachRevision(member, after, Math.max(waitMs, VERDICT_MS));
-    const past = attest ? await load.after(this.pastChanges({ of, prefix, after })) : undefined;
+    const past = attest ? await load.after(this.pastChanges({ ...watched, after })) : undefined;
     if (past !== undefined) return past;
     // Limit how many bytes of non-matching changes the watch skips before it responds. Other members must scan all
     // skipped changes to sign the response, and they refuse if there are too many. At the limit, the watch responds
     // early with no changes, which advances the watcher's revision. Without such responses, a watcher whose prefix
     // rarely changes would fall behind until its revision is compacted.
     const bytesMax = attest ? Math.min(SCAN_BYTES_MAX, member.shared.view.limits.history_bytes) / 2 : Infinity;
-    let { found, bytes } = this.scan({ of, prefix, after });
+    let { found, bytes } = this.scan({ ...watched, after });
     while (found.changes.length === 0 && bytes <= bytesMax) {
       const { revision } = found;
       const leftMs = untilMs - member.monotonicMs();
       const hasChanged = (): boolean => member.isLeaving || member.shared.view.revision > revision;
       if (leftMs <= 0 || !(await load.after(member.shared.until(hasChanged, leftMs)))) break;
       if (member.isLeaving) throw leaving();
-      const next = this.scan({ of, prefix, after: revision });
+      const next = this.scan({ ...watched, after: revision });
       found = next.found;
       bytes += next.bytes;
     }
     if (!attest) return found;
-    const answer = this.scan({ of, prefix, after, through: found.revision }).found;
+    const answer = this.scan({ ...watched, after, through: found.revision }).found;
     // The time that the watch has waited for changes does not count as time in a queue.
     const job = { ...load.job, refuseAtMs: performance.now() + QUEUE_WAIT_MS.normal };
-    const gather = (): Promise<Attested> => this.gather({ of, prefix, after, through: answer.revision }, answer);
+    const gather = (): Promise<Attested> => this.gather({ ...watched, after, through: answer.revision }, answer);
     return { ...answer, ...(await load.rounds.run(job, SIGNATURES_COST + resultCost(answer), gather)) };
   }
 
@@ -146,6 +155,7 @@ export class AttestedApi {
 
   private scan(question: WatchQuestion): Scan {
     const { view } = this.member.shared;
+    checkWatch(view, question);
     const found = view.scan(question);
     if (found === undefined) throw compactedError(question.after, view);
     return found;

@@ -2,6 +2,7 @@ import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { hasAdmittedClients, protocolOf } from '@concordat/protocol';
 import { type StateView } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
+import { checkedScope, type ReaderId } from './scoped-reads';
 import { checkedRequest } from './state-refusals';
 
 /** Reports the admitted clients and their quotas from this member's local state. All methods throw ApiErrors. */
@@ -19,9 +20,9 @@ export class ClientViews {
     return { revision, clients: question.clients.map((client) => clients.get(client) ?? null) };
   }
 
-  quotas({ client: id }: InputOf<'get_quotas'>): AnswerOf<'get_quotas'> {
+  quotas({ client: id }: InputOf<'get_quotas'>, reader: ReaderId): AnswerOf<'get_quotas'> {
     const { revision, clients } = this.view;
-    checkedRequest({ op: 'get_quotas', client: id });
+    checkedScope(this.view, reader, { op: 'get_quotas', client: id });
     const client = id === undefined ? undefined : clients.get(id);
     if (id !== undefined && client === undefined)
       throw new ApiError(404, 'UNKNOWN_CLIENT', `no party has admitted the client ${id}`, { revision });

@@ -2,7 +2,7 @@ import { type AnswerOf, type InputOf } from '@concordat/api';
 import { invalidFields } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { leaving } from './refusals';
-import { checkedRequest } from './state-refusals';
+import { checkedScope, type ReaderId } from './scoped-reads';
 
 /**
  * Serves `watch_state` requests that name a `lease`, with which a client waits for a lock. A waiting client gets its
@@ -19,21 +19,23 @@ export class LockTurns {
   constructor(private readonly member: Pick<MemberPort, 'shared' | 'isLeaving'>) {}
 
   /** Responds when the lease holds the lock or has ended, or after `wait_ms`. */
-  async wait(lease: number, question: InputOf<'watch_state'>): Promise<AnswerOf<'watch_state'>> {
+  async wait(lease: number, question: InputOf<'watch_state'>, reader: ReaderId): Promise<AnswerOf<'watch_state'>> {
     const { of, prefix: name, after, wait_ms: waitMs, attest } = question;
     if (of !== 'locks' || attest)
       throw invalidFields([
         { field: 'lease', message: 'is allowed only with of=locks, and cannot be combined with attest' },
       ]);
-    checkedRequest({ op: 'get_lock', name });
     const { member } = this;
     const { shared } = member;
+    checkedScope(shared.view, reader, { op: 'get_lock', name });
     // Wait until this member has reached revision `after`. Before that, a missing lease may only mean that this member
     // lags, not that the lease has ended.
     const isCurrent = (): boolean => shared.view.revision >= after;
     const isOver = (): boolean => isCurrent() && (!shared.view.leases.has(lease) || this.holdersOf(name).has(lease));
     await shared.until(() => member.isLeaving || isOver(), waitMs);
     if (member.isLeaving && !isOver()) throw leaving();
+    // The reader may have lost its access while it waited.
+    checkedScope(shared.view, reader, { op: 'get_lock', name });
     return {
       revision: after,
       changes: [],

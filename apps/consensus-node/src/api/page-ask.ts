@@ -8,10 +8,14 @@ import { AttestedApi } from './attested-api';
 import { ClientViews } from './client-views';
 import { LogHeadsApi } from './log-heads-api';
 import { NodeApi } from './node-api';
+import { type ReaderId, readLocally } from './scoped-reads';
 import { StateApi } from './state-api';
 import { StateViews } from './state-views';
 import { clusterStatusAnswer } from './status-answers';
 import { TicketsApi } from './tickets-api';
+
+/** The routes of the live page are closed to restricted clients. */
+const UNFILTERED: ReaderId = undefined;
 
 /**
  * Returns the function through which a member's live page sends requests. The member serves its own operations
@@ -30,19 +34,23 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     consensus: (question) => api.consensus(parsed(OPERATIONS.get_proposal.request, question).proposal_id),
     propose: (question) => api.propose(parsed(OPERATIONS.propose.request, question)),
     why: (question) => api.why(parsed(OPERATIONS.explain_proposal.request, question).proposal_id),
-    'state.usage': () => views.usage(),
-    'state.list': (question) => state.list(parsed(OPERATIONS.list_keys.request, question)),
-    'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question)),
-    'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question)),
+    'state.usage': () => views.usage(UNFILTERED),
+    'state.list': (question) => state.list(parsed(OPERATIONS.list_keys.request, question), UNFILTERED),
+    'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question), UNFILTERED),
+    'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question), UNFILTERED),
     'state.changes': (question) => views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),
     'state.client-lookup': (question) => clients.get(parsed(OPERATIONS.get_clients.request, question)),
-    'state.submit': (question) => attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write'),
-    'tickets.get': (question) => tickets.get(parsed(OPERATIONS.get_ticket.request, question)),
-    'tickets.list': (question) => tickets.list(parsed(OPERATIONS.list_tickets.request, question)),
-    'tickets.arguments': (question) => tickets.arguments(parsed(OPERATIONS.get_arguments.request, question)),
-    'tickets.policy': (question) => tickets.policy(parsed(OPERATIONS.get_policy.request, question)),
-    'tickets.budgets': () => tickets.here(({ budgets }) => ({ budgets: budgets.all(member.now()) })),
-    'tickets.halts': () => tickets.here(({ halts }) => ({ halts: halts.all })),
+    'state.submit': (question) =>
+      attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write', UNFILTERED),
+    'tickets.get': (question) => tickets.get(parsed(OPERATIONS.get_ticket.request, question), UNFILTERED),
+    'tickets.list': (question) =>
+      readLocally(member, UNFILTERED, 'list_tickets', parsed(OPERATIONS.list_tickets.request, question)),
+    'tickets.arguments': (question) =>
+      tickets.arguments(parsed(OPERATIONS.get_arguments.request, question), UNFILTERED),
+    'tickets.policy': (question) =>
+      readLocally(member, UNFILTERED, 'get_policy', parsed(OPERATIONS.get_policy.request, question)),
+    'tickets.budgets': () => readLocally(member, UNFILTERED, 'list_budgets'),
+    'tickets.halts': () => readLocally(member, UNFILTERED, 'list_halts'),
   };
   return async (endpoint, question = {}, options = {}) => {
     const answer = options.node === undefined ? own[endpoint] : undefined;

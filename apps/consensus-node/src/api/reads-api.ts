@@ -9,6 +9,7 @@ import {
   isUnorderedRead,
   type Outcomes,
   READ_BOUNDS,
+  readerField,
   type ReadQuestion,
   type StateOperation,
   type UnorderedRead,
@@ -16,6 +17,7 @@ import {
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { checkCapacity } from './proposed';
+import { checkNamedReader, type ReaderId } from './scoped-reads';
 import { behind, checkedRequest, checkProtocol } from './state-refusals';
 
 function checkedRead(input: object): UnorderedRead {
@@ -24,9 +26,10 @@ function checkedRead(input: object): UnorderedRead {
   throw invalidFields([{ field: 'op', message: `"${read.op}" must be ordered: send it in a signed envelope` }]);
 }
 
-const checkedQuestion = ({ nonce, reads }: InputOf<'read_state'>): ReadQuestion => ({
+const checkedQuestion = ({ nonce, reads, reader }: InputOf<'read_state'>): ReadQuestion => ({
   nonce: digest(nonce),
   reads: reads.map(checkedRead),
+  ...readerField(reader),
 });
 
 /** Serves linearizable reads without ordering them (Spec §14.10). All methods throw ApiErrors. */
@@ -34,7 +37,8 @@ export class ReadsApi {
   constructor(private readonly member: MemberPort) {}
 
   /** Returns the results with the statements that prove them. */
-  async read(input: InputOf<'read_state'>): Promise<AnswerOf<'read_state'>> {
+  async read(input: InputOf<'read_state'>, caller: ReaderId): Promise<AnswerOf<'read_state'>> {
+    checkNamedReader(this.member, input.reader, caller);
     this.checkServing(input.reads.length);
     const response = await this.member.reads.read(checkedQuestion(input));
     if (response !== undefined) return { ...response, results: response.results.map(withUnsignedMessage) };
@@ -45,9 +49,12 @@ export class ReadsApi {
   async readUnsigned<Op extends 'get' | 'list'>(
     op: Op,
     fields: object,
+    reader: ReaderId,
   ): Promise<(AtRevision & Outcomes[Op]) | undefined> {
     this.checkServing(1);
-    const response = await this.member.reads.read(createReadQuestion([checkedRead({ op, ...fields })], randomBytes));
+    const response = await this.member.reads.read(
+      createReadQuestion([checkedRead({ op, ...fields })], randomBytes, reader),
+    );
     const result = response?.results[0];
     if (response === undefined || result === undefined || isFailure(result)) return undefined;
     return { revision: response.revision, ...(result as Outcomes[Op]) };

@@ -9,14 +9,13 @@ import {
   provenEntry,
   proveKey,
   type StateOperationName,
-  type StateRequest,
-  type StateView,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { type OrderedFields, orderState } from './order-state';
 import { reachRevision } from './reached';
 import { ReadsApi } from './reads-api';
-import { behind, checkedRequest, checkProtocol, failed, futureRevision } from './state-refusals';
+import { checkedScope, forbidden, type ReaderId, readerOf, readLocally } from './scoped-reads';
+import { behind, checkProtocol, failed, futureRevision } from './state-refusals';
 
 /** How long a read waits to be ordered, or for this member to reach the requested revision or a stable checkpoint. */
 const READ_MS = 10_000;
@@ -69,16 +68,19 @@ export class StateApi {
     return this.order(op, { ...input, ...conditionOf(input, call) });
   }
 
-  async get(input: InputOf<'get_key'>, { http }: Call): Promise<AnswerOf<'get_key'>> {
-    const answer = await this.entry(input);
+  async get(input: InputOf<'get_key'>, { http, caller }: Call): Promise<AnswerOf<'get_key'>> {
+    const answer = await this.entry(input, readerOf({ caller }));
     if (answer.entry !== null) http?.reply.header('ETag', `"${answer.entry.revision}"`);
     return answer;
   }
 
-  async list({ read, at_least: atLeast, ...fields }: InputOf<'list_keys'>): Promise<AnswerOf<'list_keys'>> {
-    const question = checkedRequest({ op: 'list', ...fields }) as Extract<StateRequest, { op: 'list' }>;
-    if (isLatest(read, atLeast)) return this.latest('list', fields, atLeast);
-    return this.here(atLeast, (view) => view.list(question));
+  async list(
+    { read, at_least: atLeast, ...fields }: InputOf<'list_keys'>,
+    reader: ReaderId,
+  ): Promise<AnswerOf<'list_keys'>> {
+    checkedScope(this.member.shared.view, reader, { op: 'list', ...fields });
+    if (isLatest(read, atLeast)) return this.latest('list', fields, reader, atLeast);
+    return this.here('list', fields, reader, atLeast);
   }
 
   /** Acquires a lock or joins its queue, and then waits up to `wait_ms` for the lock. */
@@ -122,31 +124,53 @@ export class StateApi {
     );
   }
 
-  private async entry({ key, read, at_least: atLeast }: InputOf<'get_key'>): Promise<AnswerOf<'get_key'>> {
-    checkedRequest({ op: 'get', key });
+  private async entry(
+    { key, read, at_least: atLeast }: InputOf<'get_key'>,
+    reader: ReaderId,
+  ): Promise<AnswerOf<'get_key'>> {
+    checkedScope(this.member.shared.view, reader, { op: 'get', key });
+    if (read === 'proven' && reader !== undefined)
+      throw forbidden('gets no Merkle proof, because a proof contains neighbouring keys: use the read mode latest');
     if (read === 'proven') return this.proven(key, atLeast ?? 0);
-    if (isLatest(read, atLeast)) return this.latest('get', { key }, atLeast);
-    return this.here(atLeast, (view) => ({ entry: view.get(key) }));
+    if (isLatest(read, atLeast)) return this.latest('get', { key }, reader, atLeast);
+    return this.here('get', { key }, reader, atLeast);
   }
 
   private async latest<Op extends 'get' | 'list'>(
     op: Op,
     fields: OrderedFields,
+    reader: ReaderId,
     atLeast = 0,
   ): Promise<AtRevision & Outcomes[Op]> {
     const answer =
-      (await this.member.load.after(this.reads.readUnsigned(op, fields))) ??
-      (await this.order(op, { ...fields, timeout_ms: READ_MS }));
+      (await this.member.load.after(this.reads.readUnsigned(op, fields, reader))) ??
+      (await this.ordered(op, fields, reader));
     if (answer.revision < atLeast) throw futureRevision(atLeast, answer.revision);
     return answer;
   }
 
-  private async here<T>(atLeast = 0, read: (view: StateView) => T): Promise<AtRevision & T> {
+  /** The gateway's own read would not be filtered, so for a restricted client it only marks a position in the log. */
+  private async ordered<Op extends 'get' | 'list'>(
+    op: Op,
+    fields: OrderedFields,
+    reader: ReaderId,
+  ): Promise<AtRevision & Outcomes[Op]> {
+    if (reader === undefined) return this.order(op, { ...fields, timeout_ms: READ_MS });
+    await this.order('tick', { timeout_ms: READ_MS });
+    return readLocally(this.member, reader, op, fields);
+  }
+
+  private async here<Op extends 'get' | 'list'>(
+    op: Op,
+    fields: object,
+    reader: ReaderId,
+    atLeast = 0,
+  ): Promise<AtRevision & Outcomes[Op]> {
     const { shared } = this.member;
     checkProtocol(this.member);
     if (!(await reachRevision(this.member, atLeast, READ_MS)))
       throw behind(`this member is at revision ${shared.view.revision} and has not reached ${atLeast}`);
-    return { revision: shared.view.revision, ...read(shared.view) };
+    return readLocally(this.member, reader, op, fields);
   }
 
   private async proven(key: string, atLeast: number): Promise<AnswerOf<'get_key'>> {

@@ -7,6 +7,7 @@ import { KeepAliveApi } from './keep-alive-api';
 import { type NodeApi } from './node-api';
 import { orderingHandlers } from './order-state';
 import { ReadsApi } from './reads-api';
+import { readerOf, readLocally } from './scoped-reads';
 import { StateApi } from './state-api';
 import { StateViews } from './state-views';
 import { TicketsApi } from './tickets-api';
@@ -28,39 +29,39 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
   return {
     ...orderingHandlers(member),
     get_key: (request, call) => state.get(request, call),
-    list_keys: (request) => state.list(request),
+    list_keys: (request, call) => state.list(request, readerOf(call)),
     put_key: (request, call) => state.write('put', request, call),
     delete_key: (request, call) => state.write('delete', request, call),
-    watch_state: (request) => attested.watch(request),
+    watch_state: (request, call) => attested.watch(request, readerOf(call)),
     keep_alive: (request) => keepAlives.renew(request),
     attest_renewals: (request) => keepAlives.attest(request),
     acquire_lock: (request) => state.acquire(request),
     release_lock: (request) => state.release(request),
-    explain_lock: (request) => views.lock(request),
-    list_locks: (request) => views.locks(request),
-    list_leases: (request) => views.leases(request),
-    get_state_usage: () => views.usage(),
-    submit_state: ({ envelope }) => attested.submit(envelope, 'write'),
-    submit_state_reads: ({ envelope }) => attested.submit(envelope, 'read'),
+    explain_lock: (request, call) => views.lock(request, readerOf(call)),
+    list_locks: (request, call) => views.locks(request, readerOf(call)),
+    list_leases: (request, call) => views.leases(request, readerOf(call)),
+    get_state_usage: (_, call) => views.usage(readerOf(call)),
+    submit_state: ({ envelope }, call) => attested.submit(envelope, 'write', readerOf(call)),
+    submit_state_reads: ({ envelope }, call) => attested.submit(envelope, 'read', readerOf(call)),
     attest_state: (request) => attested.attest(request),
-    read_state: (request) => reads.read(request),
+    read_state: (request, call) => reads.read(request, readerOf(call)),
     attest_reads: (request) => reads.attest(request),
 
     ask_ticket: (request) => tickets.ask(request),
-    get_ticket: (request) => tickets.get(request),
-    get_arguments: (request) => tickets.arguments(request),
-    find_ticket: (request) => tickets.find(request),
-    list_tickets: (request) => tickets.list(request),
-    get_receipt: (request) => tickets.receipt(request),
-    get_policy: (request) => tickets.policy(request),
-    list_policies: ({ after }) => tickets.here(({ policies }) => policies.list(after)),
-    list_budgets: () => tickets.here(({ budgets }) => ({ budgets: budgets.all(member.now()) })),
-    list_halts: () => tickets.here(({ halts }) => ({ halts: halts.all })),
+    get_ticket: (request, call) => tickets.get(request, readerOf(call)),
+    get_arguments: (request, call) => tickets.arguments(request, readerOf(call)),
+    find_ticket: (request, call) => readLocally(member, readerOf(call), 'find_ticket', request),
+    list_tickets: (request, call) => readLocally(member, readerOf(call), 'list_tickets', request),
+    get_receipt: (request, call) => tickets.receipt(request, readerOf(call)),
+    get_policy: (request, call) => readLocally(member, readerOf(call), 'get_policy', request),
+    list_policies: (request, call) => tickets.policies(request, readerOf(call)),
+    list_budgets: (_, call) => readLocally(member, readerOf(call), 'list_budgets'),
+    list_halts: (_, call) => readLocally(member, readerOf(call), 'list_halts'),
 
     list_changes: (question) => views.pendingChanges(question),
 
     list_clients: (question) => clients.list(question),
     get_clients: (question) => clients.get(question),
-    get_quotas: (question) => clients.quotas(question),
+    get_quotas: (question, call) => clients.quotas(question, readerOf(call)),
   };
 }

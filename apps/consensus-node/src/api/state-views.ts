@@ -1,7 +1,8 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
 import { answerBytes, BOUNDS, type Claim, type StateView } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
-import { checkedRequest, checkProtocol } from './state-refusals';
+import { checkedScope, type ReaderId } from './scoped-reads';
+import { checkProtocol } from './state-refusals';
 
 type Lock = AnswerOf<'explain_lock'>['lock'];
 
@@ -14,22 +15,24 @@ export class StateViews {
     return { revision, ...operatorChanges.list(this.member.now(), after) };
   }
 
-  usage(): AnswerOf<'get_state_usage'> {
-    const { revision, usage, limits, namespaces } = this.view;
+  usage(reader: ReaderId): AnswerOf<'get_state_usage'> {
+    const { revision, usage, limits, namespaces: all } = this.view;
+    const scope = this.view.scopeOf(reader);
+    const namespaces = all.filter(({ prefix }) => scope.hasName(prefix));
     return { revision, usage, limits, namespaces };
   }
 
-  lock({ name }: InputOf<'explain_lock'>): AnswerOf<'explain_lock'> {
-    checkedRequest({ op: 'get_lock', name });
+  lock({ name }: InputOf<'explain_lock'>, reader: ReaderId): AnswerOf<'explain_lock'> {
+    checkedScope(this.view, reader, { op: 'get_lock', name });
     return { revision: this.view.revision, lock: this.describeLock(name) };
   }
 
-  locks({ prefix, after, limit }: InputOf<'list_locks'>): AnswerOf<'list_locks'> {
-    checkedRequest({ op: 'list', prefix, after });
+  locks({ prefix, after, limit }: InputOf<'list_locks'>, reader: ReaderId): AnswerOf<'list_locks'> {
+    const scope = checkedScope(this.view, reader, { op: 'list', prefix, after });
     const { revision } = this.view;
     const locks: Lock[] = [];
     let bytes = 0;
-    for (const name of this.view.lockNames(prefix, after)) {
+    for (const name of this.view.lockNames(prefix, after, scope)) {
       if (locks.length === limit || bytes > BOUNDS.answerBytes) return { revision, locks, more: true };
       const lock = this.describeLock(name);
       locks.push(lock);
@@ -40,9 +43,9 @@ export class StateViews {
     return { revision, locks, more: false };
   }
 
-  leases({ after, limit }: InputOf<'list_leases'>): AnswerOf<'list_leases'> {
+  leases({ after, limit }: InputOf<'list_leases'>, reader: ReaderId): AnswerOf<'list_leases'> {
     const { revision, leases: all } = this.view;
-    const later = [...all.values()].filter(({ id }) => id > after);
+    const later = [...all.values()].filter(({ id, owner }) => id > after && (reader === undefined || owner === reader));
     const leases = later.slice(0, limit).map((lease) => {
       const { id, owner, ttlMs, attached } = lease;
       return { lease: id, owner, ttl_ms: ttlMs, left_ms: this.member.shared.leftMs(lease), attached };

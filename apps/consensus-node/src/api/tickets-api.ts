@@ -1,19 +1,14 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
 import { ticketReceipt } from '@concordat/client';
 import { invalidFields } from '@concordat/service';
-import {
-  canonicalArguments,
-  isFailure,
-  type Ticket,
-  type TicketFilter,
-  type TicketView,
-} from '@concordat/shared-state';
+import { canonicalArguments, type Ticket } from '@concordat/shared-state';
 import { resultCost, SIGNATURES_COST } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
 import { orderAsk } from './order-ask';
 import { reachRevision } from './reached';
 import { type StateApi } from './state-api';
-import { behind, checkedRequest, checkProtocol, failed, notAttested } from './state-refusals';
+import { type ReaderId, readLocally } from './scoped-reads';
+import { behind, checkProtocol, notAttested } from './state-refusals';
 
 /** How long a member waits to reach a revision that the caller has already seen. */
 const CATCH_UP_MS = 2_000;
@@ -50,26 +45,21 @@ export class TicketsApi {
     return this.state.order('ask', { ...request, arguments: text });
   }
 
-  async arguments({
-    ticket: id,
-    part,
-    at_least: atLeast,
-  }: InputOf<'get_arguments'>): Promise<AnswerOf<'get_arguments'>> {
+  async arguments(
+    { ticket: id, part, at_least: atLeast }: InputOf<'get_arguments'>,
+    reader: ReaderId,
+  ): Promise<AnswerOf<'get_arguments'>> {
     await this.reach(atLeast, id);
-    const answer = this.here(({ large }) => large.stored.read(this.ticket(id), part));
-    if (isFailure(answer)) throw failed(answer);
-    return answer;
+    return readLocally(this.member, reader, 'get_arguments', { ticket: id, part });
   }
 
-  async get({
-    ticket: id,
-    after,
-    wait_ms: waitMs,
-    at_least: atLeast,
-  }: InputOf<'get_ticket'>): Promise<AnswerOf<'get_ticket'>> {
+  async get(
+    { ticket: id, after, wait_ms: waitMs, at_least: atLeast }: InputOf<'get_ticket'>,
+    reader: ReaderId,
+  ): Promise<AnswerOf<'get_ticket'>> {
     const { member } = this;
     await this.reach(atLeast, id);
-    this.ticket(id);
+    this.ticket(id, reader);
     if (after > member.shared.view.revision) await reachRevision(member, after, CATCH_UP_MS);
     // Wait until the ticket changes. A ticket that has ended cannot change again, so the wait ends immediately for such
     // a ticket.
@@ -77,51 +67,32 @@ export class TicketsApi {
       () => member.isLeaving || (member.shared.view.tickets.registry.open.get(id)?.revision ?? Infinity) > after,
       waitMs,
     );
-    return this.here(() => ({ ticket: this.ticket(id) }));
+    return readLocally(member, reader, 'get_ticket', { ticket: id });
   }
 
-  find({ kind, key }: InputOf<'find_ticket'>): AnswerOf<'find_ticket'> {
-    checkedRequest({ op: 'find_ticket', kind, key });
-    return this.here(({ registry }) => ({ ticket: registry.find(kind, key) ?? null }));
-  }
-
-  list(filter: InputOf<'list_tickets'>): AnswerOf<'list_tickets'> {
-    return this.here(({ registry }) =>
-      registry.list(checkedRequest({ op: 'list_tickets', ...filter }) as TicketFilter),
-    );
-  }
-
-  async receipt({ ticket: id, at_least: atLeast }: InputOf<'get_receipt'>): Promise<AnswerOf<'get_receipt'>> {
+  async receipt(
+    { ticket: id, at_least: atLeast }: InputOf<'get_receipt'>,
+    reader: ReaderId,
+  ): Promise<AnswerOf<'get_receipt'>> {
     const { member } = this;
     const { job } = member.load;
     await this.reach(atLeast, id);
     for (let tries = 0; tries < RECEIPT_TRIES; tries++) {
-      const [ticket, { committee }] = [this.ticket(id), member];
+      const [ticket, { committee }] = [this.ticket(id, reader), member];
       const attested = await member.load.rounds.run(job, SIGNATURES_COST + resultCost(ticket), () =>
         member.shared.attesters.gather({ ticket: id, revision: ticket.revision }, ticket),
       );
       if (attested !== undefined) return ticketReceipt(member.swarmId, committee, ticket, attested.attestations);
-      if (this.ticket(id).revision === ticket.revision) break;
+      if (this.ticket(id, reader).revision === ticket.revision) break;
     }
     throw notAttested();
   }
 
-  policy({ name, version }: InputOf<'get_policy'>): AnswerOf<'get_policy'> {
-    checkedRequest({ op: 'get_policy', name });
-    const { revision, policy } = this.here(({ policies }) => ({ policy: policies.get(name, version) }));
-    if (policy !== undefined) return { revision, policy };
-    throw failed({
-      revision,
-      error: 'NO_POLICY',
-      message: `the policy "${name}" does not exist, or does not have the requested version`,
-    });
-  }
-
-  /** Reads tickets from this member's local state, and adds the current revision. */
-  here<T extends object>(read: (view: TicketView) => T): { readonly revision: number } & T {
+  /** Unlike the state operation, this route accepts any text as `after`. */
+  policies({ after }: InputOf<'list_policies'>, reader: ReaderId): AnswerOf<'list_policies'> {
     checkProtocol(this.member);
-    const { revision, tickets } = this.member.shared.view;
-    return { revision, ...read(tickets) };
+    const { view } = this.member.shared;
+    return { revision: view.revision, ...view.tickets.policies.list(after, view.scopeOf(reader)) };
   }
 
   /**
@@ -137,14 +108,7 @@ export class TicketsApi {
     await shared.until(() => shared.view.revision >= id, atLeast > 0 ? CATCH_UP_MS : CATCH_UP_MS / 10);
   }
 
-  private ticket(id: number): Ticket {
-    const { revision, tickets } = this.member.shared.view;
-    const ticket = tickets.registry.get(id);
-    if (ticket !== undefined) return ticket;
-    throw failed({
-      revision,
-      error: 'UNKNOWN_TICKET',
-      message: `ticket ${id} does not exist, or was deleted after it ended`,
-    });
+  private ticket(id: number, reader: ReaderId): Ticket {
+    return readLocally(this.member, reader, 'get_ticket', { ticket: id }).ticket;
   }
 }

@@ -4,6 +4,7 @@ import { type Caller, type CallSource, checkPermission, parsed, withTexts } from
 import { z } from 'zod';
 import { type NodeApi } from '../api/node-api';
 import { type RelayApi } from '../api/relay-api';
+import { forbidden, readerOf } from '../api/scoped-reads';
 import { LIVE_EVENTS } from '../events/frames';
 import { createJob } from '../load/member-load';
 import { type FrameCall } from './state-calls';
@@ -41,8 +42,15 @@ const ask = z.object(
   },
   'must be a JSON object',
 );
-/** The schema of a client's subscription. */
-export const subscription = z.strictObject({ events, after });
+const subscription = z.strictObject({ events, after });
+
+/** Validates a client's subscription. Throws an ApiError. */
+export function checkedSubscription({ role }: Rights, fields: unknown): z.output<typeof subscription> {
+  const wanted = parsed(subscription, fields);
+  if (role === 'restricted' && wanted.events.length > 0)
+    throw forbidden('may not subscribe to events, because they are not filtered: use a watch frame');
+  return wanted;
+}
 
 /** Handles the frames of one WebSocket client (Spec §13.3). An error affects only the frame that caused it. */
 export class Conversation {
@@ -54,6 +62,7 @@ export class Conversation {
       member,
       subscriber,
       source,
+      reader: readerOf({ caller: source }),
       refuse: (thrown, about) => this.refuse(thrown, about),
     });
   }
@@ -96,7 +105,7 @@ export class Conversation {
       case 'heartbeat':
         return { type: 'heartbeat_ack', time: now(), view: view(), cursor: subscriber.cursor };
       case 'subscribe': {
-        const wanted = parsed(subscription, fields);
+        const wanted = checkedSubscription(rights, fields);
         subscriber.subscribe(wanted.events, wanted.after);
         return undefined;
       }

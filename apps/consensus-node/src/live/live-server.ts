@@ -2,7 +2,7 @@ import { type IncomingMessage, type Server } from 'node:http';
 import { type Duplex } from 'node:stream';
 import { ApiError } from '@concordat/api';
 import { InvariantError, isId } from '@concordat/protocol';
-import { hasAccessChanged, onWebSockets, parsed, watchAccess } from '@concordat/service';
+import { hasAccessChanged, onWebSockets, watchAccess } from '@concordat/service';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { type NodeApi } from '../api/node-api';
 import { pastDecisions, type PastDecisions } from '../api/past-decisions';
@@ -12,7 +12,7 @@ import { DEFAULT_EVENTS } from '../events/frames';
 import { createJob } from '../load/member-load';
 import { PartySlots } from '../load/party-slots';
 import { type MemberPort } from '../member/member-port';
-import { Conversation, type ConversationPorts, type Rights, subscription } from './conversation';
+import { checkedSubscription, Conversation, type ConversationPorts, type Rights } from './conversation';
 import { Pace } from './pace';
 import { ScheduledChannel } from './scheduled-channel';
 import { type Channel, Subscriber } from './subscriber';
@@ -103,11 +103,12 @@ export class LiveServer {
     if ((this.held.get(rights.client) ?? 0) >= CLIENT_CONNECTIONS_MAX)
       throw new ApiError(429, 'RATE_LIMITED', `one client may have at most ${CLIENT_CONNECTIONS_MAX} connections`);
     const [events, after] = [searchParams.get('events'), searchParams.get('after')];
+    const defaults = rights.role === 'restricted' ? [] : DEFAULT_EVENTS;
     const asked = {
-      events: events === null ? DEFAULT_EVENTS : events.split(',').filter((event) => event !== ''),
+      events: events === null ? defaults : events.split(',').filter((event) => event !== ''),
       ...(after === null ? {} : { after: /^\d{1,16}$/.test(after) ? Number(after) : after }),
     };
-    const wanted = parsed(subscription, asked);
+    const wanted = checkedSubscription(rights, asked);
     return [wanted.events, wanted.after];
   }
 

@@ -26,7 +26,7 @@ export function serveLive(http: Server, { member, accessPolicy, logger, onFatal 
     calls: stateCalls(scheduled(member, stateHandlers(member, api))),
     admit: (request) => {
       if (member.isLeaving) throw leaving();
-      return webSocketCaller(accessPolicy, { role: 'reader' }, request);
+      return webSocketCaller(accessPolicy, { role: 'reader', restricted: 'filtered' }, request);
     },
     requestsPerSecond: accessPolicy.requestsPerSecond,
   });

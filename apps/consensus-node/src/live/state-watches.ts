@@ -1,8 +1,10 @@
 import { ApiError, fields, integer, OPERATIONS } from '@concordat/api';
 import { type CallSource } from '@concordat/service';
+import { readerField } from '@concordat/shared-state';
 import { type z } from 'zod';
 import { reachRevision, VERDICT_MS } from '../api/reached';
 import { leaving } from '../api/refusals';
+import { checkWatch, type ReaderId } from '../api/scoped-reads';
 import { checkedRequest, checkProtocol, compactedError } from '../api/state-refusals';
 import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
@@ -27,6 +29,7 @@ export const unwatchRequest = fields({ watch_id: integer(1) });
 export interface WatchPorts {
   readonly member: MemberPort;
   readonly source?: CallSource;
+  readonly reader?: ReaderId;
   readonly subscriber: Pick<Subscriber, 'sendFrame' | 'sendInOrder'>;
   /** Sends the client the error that ended a watch. */
   readonly refuse: (thrown: unknown, about: object) => void;
@@ -70,6 +73,7 @@ export class StateWatches {
       throw new ApiError(429, 'RATE_LIMITED', `one connection may have at most ${WATCHES_MAX} watches`);
     const { view } = member.shared;
     const after = wanted ?? view.revision;
+    checkWatch(view, { of, prefix, after, ...readerField(this.ports.reader) });
     if (after < view.usage.compacted) throw compactedError(after, view);
     const about = { watch_id: ++this.lastId, ...asked };
     const isCatchingUp = after < view.revision;
@@ -134,7 +138,9 @@ export class StateWatches {
     const { member, subscriber } = this.ports;
     const { of, prefix, after, isCatchingUp } = watch;
     const { view } = member.shared;
-    const found = view.changes({ of, prefix, after });
+    const question = { of, prefix, after, ...readerField(this.ports.reader) };
+    checkWatch(view, question);
+    const found = view.changes(question);
     if (found === undefined) throw compactedError(after, view);
     watch.after = found.revision;
     watch.isCatchingUp &&= this.isBehind(watch);

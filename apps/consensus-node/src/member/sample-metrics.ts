@@ -49,7 +49,7 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     for (const stage of BALLOT_STAGES) metrics.ballots.set(stage, stages.filter((each) => each === stage).length);
     metrics.state.sample(member.shared.view);
     metrics.shares.sample(sharesOfMembers(member.shared.view.clients, member.committee.table));
-    metrics.tickets.sample(member.shared.view.tickets, member.now());
+    metrics.tickets.sample(member.shared.view.tickets, member.now(), member.shared.view.clients.hasRestricted);
     sampleSwarm(metrics, member);
     counts.traffic.publish(metrics);
   });

@@ -16,7 +16,7 @@ import type { WatchQuestion } from './history';
  * Identifies the data that an attestation covers: the results of an envelope, the changes that a watch returns, or one
  * revision of a ticket.
  */
-export type Question = { readonly envelope: string } | Required<WatchQuestion> | TicketQuestion;
+export type Question = { readonly envelope: string } | (WatchQuestion & { readonly through: number }) | TicketQuestion;
 
 /** Identifies a ticket as it was after the change at `revision`. */
 export interface TicketQuestion {

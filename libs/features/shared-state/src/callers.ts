@@ -17,7 +17,7 @@ import { Signers } from './changes/signers';
 import { base64Url, isObject } from './checks';
 import type { Caller } from './namespaces';
 import type { Delegation } from './requests';
-import { fail, type Failure } from './results';
+import { fail, isFailure, type Failure } from './results';
 
 /** The inputs that the shared state needs to validate requests. They are identical on every member. */
 export interface Basis {
@@ -79,6 +79,14 @@ export class Callers {
     const own = signerKey.slice(2);
     const as = first?.category === 'state' ? delegationIn(first.value) : undefined;
     return (as && this.delegator(own, as)) ?? own;
+  }
+
+  /** Returns true if every request of an envelope acts for this client. The envelope's signature is not verified. */
+  actsOnlyFor(client: string, envelope: Pick<Envelope, 'signer' | 'signerKey' | 'requests'>): boolean {
+    return envelope.requests.every(({ value }) => {
+      const caller = this.of(envelope, delegationIn(value));
+      return !isFailure(caller) && caller.id === client;
+    });
   }
 
   private delegator(delegate: string, as: Delegation): string | undefined {

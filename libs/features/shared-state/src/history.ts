@@ -3,6 +3,7 @@ import { Reader, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
 import { decodeEntry, inSpace, startsWith } from './layout';
 import { BOUNDS } from './limits';
 import { ANSWER_ITEM_BYTES, type Change } from './results';
+import type { Scope } from './scopes/scope';
 import type { Store } from './store';
 
 /** The kinds of changes. A kind's index in this list is its code in the stored format. */
@@ -37,6 +38,8 @@ export interface WatchQuestion {
   readonly after: number;
   /** The last revision to include. */
   readonly through?: number;
+  /** The id of the client for which the changes are filtered (Spec §17.7). */
+  readonly reader?: string;
 }
 
 /**
@@ -118,7 +121,7 @@ export class History {
    * Returns the changes that match a watch request, never splitting a revision. Returns undefined if some of the
    * requested revisions were already discarded.
    */
-  scan({ of, prefix, after, through = Infinity }: WatchQuestion): Scan | undefined {
+  scan({ of, prefix, after, through = Infinity }: WatchQuestion, scope: Scope): Scan | undefined {
     if (after < this.compacted) return undefined;
     const last = Math.max(after, Math.min(through, this.store.revision));
     const wanted = utf8Bytes(prefix);
@@ -140,7 +143,9 @@ export class History {
         const bytes = ANSWER_ITEM_BYTES + name.length + body.length;
         scanned += bytes;
         if (WATCHED_AS[kind] !== of || !startsWith(name, wanted)) continue;
-        changes.push(decodeChange(kind, revision, utf8Text(name), body));
+        const change = decodeChange(kind, revision, utf8Text(name), body);
+        if (!scope.hasChange(change)) continue;
+        changes.push(change);
         resultBytes += bytes;
       }
     }

@@ -45,7 +45,9 @@ export {
   type Result,
   type StepResult,
 } from './results';
-export { SharedState, type StateView, type Usage } from './shared-state';
+export { type Scope } from './scopes/scope';
+export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
+export { type ReadOperation, SharedState, type StateView, type Usage } from './shared-state';
 export { type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
 export { COST_RULE, TICKET_BOUNDS } from './tickets/bounds';
@@ -95,6 +97,7 @@ export {
   createReadQuestion,
   isUnorderedRead,
   READ_BOUNDS,
+  readerField,
   type ReadQuestion,
   type UnorderedRead,
 } from './reads/question';

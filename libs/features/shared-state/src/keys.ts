@@ -1,3 +1,4 @@
+import { compareKey } from '@concordat/page-tree';
 import { utf8Bytes, utf8Text } from '@concordat/protocol';
 import { POOL_ACCOUNT, type Account } from './clients/accounts';
 import { accountOf } from './clients/quotas';
@@ -19,6 +20,8 @@ import type { Caller } from './namespaces';
 import type { Parts } from './parts';
 import type { Delete, List, Put } from './requests';
 import { ANSWER_ITEM_BYTES, fail, full, isFailure, type Entry, type Failure, type Outcomes } from './results';
+import { storageRange } from './scopes/key-ranges';
+import type { Scope } from './scopes/scope';
 
 /** The work that one key lookup counts toward the work limits, in tree steps (see `Store.steps`). */
 const LOOK_UP_STEPS = 8;
@@ -52,17 +55,14 @@ export class Keys {
     return stored === undefined ? null : decodeEntry(key, stored);
   }
 
-  /** Lists the keys with a prefix, sorted by their UTF-8 bytes. */
-  list({
-    prefix,
-    after = '',
-    limit = BOUNDS.keysAtOnce,
-    keys_only: keysOnly = false,
-  }: Omit<List, 'op'>): Outcomes['list'] {
-    const first = storageKeyOf('key', prefix);
+  /** Lists the keys in the scope that have a prefix, sorted by their UTF-8 bytes. */
+  list(
+    { prefix, after = '', limit = BOUNDS.keysAtOnce, keys_only: keysOnly = false }: Omit<List, 'op'>,
+    scope: Scope,
+  ): Outcomes['list'] {
     const entries: Entry[] = [];
     let bytes = 0;
-    for (const [storageKey, stored] of this.parts.store.below(first, later(first, storageKeyOf('key', `${after}\0`)))) {
+    for (const [storageKey, stored] of this.entriesIn(scope, prefix, after)) {
       if (entries.length === limit || bytes > BOUNDS.answerBytes) return { entries, more: true };
       const shown = keysOnly ? stored.subarray(0, ENTRY_HEAD_BYTES) : stored;
       entries.push(decodeEntry(utf8Text(storageKey.subarray(1)), shown));
@@ -90,9 +90,9 @@ export class Keys {
     return 1;
   }
 
-  /** Deletes up to `BOUNDS.keysAtOnce` keys with the prefix, all at one revision. */
-  deletePrefix(caller: Caller, prefix: string): Outcomes['delete_prefix'] | Failure {
-    const { entries, more } = this.list({ prefix, keys_only: true });
+  /** Deletes up to `BOUNDS.keysAtOnce` keys in the scope that have the prefix, all at one revision. */
+  deletePrefix(caller: Caller, prefix: string, scope: Scope): Outcomes['delete_prefix'] | Failure {
+    const { entries, more } = this.list({ prefix, keys_only: true }, scope);
     const writes = entries.map(({ key }) => this.plan({ key }));
     const refusal = this.refusal(caller, writes);
     if (refusal !== undefined) return refusal;
@@ -173,6 +173,19 @@ export class Keys {
     });
     store.setParts(storageKey, [head, value, accountSuffix(write.account)], stored);
     history.record('put', storageKey.subarray(1), head, value);
+  }
+
+  /** Seeks to each range of the scope, so the work does not depend on the number of hidden keys. */
+  private *entriesIn(scope: Scope, prefix: string, after: string): Generator<readonly [Uint8Array, Uint8Array]> {
+    const all = storageKeyOf('key', prefix);
+    const next = storageKeyOf('key', `${after}\0`);
+    for (const range of scope.ranges(prefix)) {
+      const { from, to } = storageRange('key', range);
+      for (const entry of this.parts.store.below(all, later(from, next))) {
+        if (compareKey(entry[0], to) >= 0) break;
+        yield entry;
+      }
+    }
   }
 }
 

@@ -31,6 +31,7 @@ export const SPACES = {
   open: 0x6f,
   policy: 0x70,
   queue: 0x71,
+  readers: 0x72,
   ticket: 0x74,
   version: 0x76,
   halt: 0x78,

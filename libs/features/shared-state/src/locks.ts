@@ -1,3 +1,4 @@
+import { compareKey } from '@concordat/page-tree';
 import { invariant, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
 import { CancelledCalls } from './cancelled-calls';
 import { encodeHolder } from './history';
@@ -8,6 +9,8 @@ import type { Caller } from './namespaces';
 import type { Parts } from './parts';
 import type { Acquire, CancelLock, Lock } from './requests';
 import { fail, full, isFailure, type Claim, type Failure, type LockState, type Outcomes } from './results';
+import { storageRange } from './scopes/key-ranges';
+import type { Scope } from './scopes/scope';
 import {
   claimBytes,
   createClaim,
@@ -151,18 +154,21 @@ export class Locks {
     };
   }
 
-  /** Yields the names of held locks that have the prefix and sort after `after`, in ascending order. */
-  *names(prefix: string, after = ''): Generator<string> {
+  /** Yields the names of held locks in the scope that have the prefix and sort after `after`, in ascending order. */
+  *names(scope: Scope, prefix: string, after = ''): Generator<string> {
     const { store } = this.parts;
     const all = storageKeyOf('queue', prefix);
-    // In the storage keys of a lock's queue, the byte 0 follows the lock name. Seeking to the name followed by the byte
-    // 1 therefore skips the whole queue.
-    for (let from = later(all, storageKeyOf('queue', `${after}\u0001`)); ;) {
-      const [first] = store.below(all, from);
-      if (first === undefined) return;
-      const name = first[0].subarray(1, -9);
-      yield utf8Text(name);
-      from = inSpace('queue').raw(name).u8(1).bytes();
+    for (const range of scope.ranges(prefix)) {
+      const bounds = storageRange('queue', range);
+      // In the storage keys of a lock's queue, the byte 0 follows the lock name. Seeking to the name followed by the
+      // byte 1 therefore skips the whole queue.
+      for (let from = later(bounds.from, storageKeyOf('queue', `${after}\u0001`)); ;) {
+        const [first] = store.below(all, from);
+        if (first === undefined || compareKey(first[0], bounds.to) >= 0) break;
+        const name = first[0].subarray(1, -9);
+        yield utf8Text(name);
+        from = inSpace('queue').raw(name).u8(1).bytes();
+      }
     }
   }
 

@@ -1,7 +1,9 @@
 import { asciiBytes, asciiText, utf8Text } from '@concordat/protocol';
-import { inSpace, storageKeyOf } from './layout';
+import { inSpace, storageKeyOf, type Space } from './layout';
 import { BOUNDS } from './limits';
+import type { SetNamespace } from './requests';
 import { fail, full, type Failure } from './results';
+import { splitByPrefix, type KeyRange, type PrefixRange } from './scopes/key-ranges';
 import type { Store } from './store';
 
 /** The client on whose behalf a request acts. */
@@ -23,27 +25,45 @@ export interface Caller {
 export interface Namespace {
   readonly prefix: string;
   readonly writers: readonly string[];
+  /** The restricted clients that may read besides the writers. Absent if there are none. */
+  readonly readers?: readonly string[];
 }
 
 const CLIENT_ID_LENGTH = 43;
 
+/** The clients that each namespace lists in one role, by prefix. */
+type Lists = Map<string, ReadonlySet<string>>;
+
+function readLists(store: Store, space: Space): Lists {
+  const lists: Lists = new Map();
+  for (const [storageKey, ids] of store.below(inSpace(space).bytes())) {
+    const each = asciiText(ids).match(new RegExp(`.{${CLIENT_ID_LENGTH}}`, 'g'));
+    lists.set(utf8Text(storageKey.subarray(1)), new Set(each));
+  }
+  return lists;
+}
+
 /**
- * Controls write access by key prefix (Spec §14.4). Every caller may write the keys that are outside all namespaces.
+ * Controls write access by key prefix (Spec §14.4), and the read access of restricted clients (Spec §17.7). Every other
+ * caller may write the keys that are outside all namespaces.
  */
 export class Namespaces {
-  private readonly writers = new Map<string, ReadonlySet<string>>();
+  private readonly writers: Lists;
+  private readonly readers: Lists;
+  private ranges: readonly PrefixRange[] | undefined;
 
   constructor(private readonly store: Store) {
-    for (const [storageKey, ids] of store.below(inSpace('namespace').bytes())) {
-      const each = asciiText(ids).match(new RegExp(`.{${CLIENT_ID_LENGTH}}`, 'g'));
-      this.writers.set(utf8Text(storageKey.subarray(1)), new Set(each));
-    }
+    this.writers = readLists(store, 'namespace');
+    this.readers = readLists(store, 'readers');
   }
 
   /** All namespaces, sorted by prefix. */
   get all(): Namespace[] {
     return [...this.writers]
-      .map(([prefix, ids]) => ({ prefix, writers: [...ids] }))
+      .map(([prefix, ids]) => {
+        const readers = this.readers.get(prefix);
+        return { prefix, writers: [...ids], ...(readers && { readers: [...readers] }) };
+      })
       .sort((a, b) => (a.prefix < b.prefix ? -1 : 1));
   }
 
@@ -55,27 +75,55 @@ export class Namespaces {
     if (isOperator) return undefined;
     if (name.startsWith('~'))
       return id !== '' && name.startsWith(`~${id}/`) ? undefined : fail('NOT_PERMITTED', 'reserved_name', { name });
-    let nearest: string | undefined;
-    for (const prefix of this.writers.keys())
-      if (name.startsWith(prefix) && prefix.length >= (nearest?.length ?? 0)) nearest = prefix;
+    const nearest = this.nearest(name);
     if (nearest === undefined || this.writers.get(nearest)?.has(id) === true) return undefined;
     return fail('NOT_PERMITTED', 'not_writer', { name, caller: id, namespace: nearest });
   }
 
-  /** Sets the writers of a namespace. Null removes the namespace. */
-  set(prefix: string, writers: readonly string[] | null): Failure | undefined {
-    const storageKey = storageKeyOf('namespace', prefix);
-    if (writers === null) {
-      this.writers.delete(prefix);
-      this.store.remove(storageKey);
-    } else {
-      if (!this.writers.has(prefix) && this.writers.size >= BOUNDS.namespaces)
-        return full('namespaces', BOUNDS.namespaces);
-      const ids = new Set(writers);
-      this.writers.set(prefix, ids);
-      this.store.set(storageKey, asciiBytes([...ids].join('')));
-    }
+  /** Returns true if the namespace with the longest matching prefix lists the client as a reader or a writer. */
+  isReader(id: string, name: string): boolean {
+    const nearest = this.nearest(name);
+    return nearest !== undefined && this.lists(nearest, id);
+  }
+
+  /** Returns the names for which `isReader` is true, except those that start with `~`. */
+  rangesOf(id: string): KeyRange[] {
+    this.ranges ??= splitByPrefix([...this.writers.keys(), '~']);
+    return this.ranges.filter(({ prefix }) => this.lists(prefix, id));
+  }
+
+  /** Creates, changes or removes a namespace. */
+  set({ prefix, writers, readers }: SetNamespace): Failure | undefined {
+    if (writers !== null && !this.writers.has(prefix) && this.writers.size >= BOUNDS.namespaces)
+      return full('namespaces', BOUNDS.namespaces);
+    this.keep(this.writers, 'namespace', prefix, writers);
+    if (writers === null || readers?.length === 0) this.keep(this.readers, 'readers', prefix, null);
+    else if (readers !== undefined) this.keep(this.readers, 'readers', prefix, readers);
+    this.ranges = undefined;
     this.store.revision++;
     return undefined;
+  }
+
+  private nearest(name: string): string | undefined {
+    let nearest: string | undefined;
+    for (const prefix of this.writers.keys())
+      if (name.startsWith(prefix) && prefix.length >= (nearest?.length ?? 0)) nearest = prefix;
+    return nearest;
+  }
+
+  private lists(prefix: string, id: string): boolean {
+    return this.writers.get(prefix)?.has(id) === true || this.readers.get(prefix)?.has(id) === true;
+  }
+
+  private keep(lists: Lists, space: Space, prefix: string, clients: readonly string[] | null): void {
+    const storageKey = storageKeyOf(space, prefix);
+    if (clients === null) {
+      lists.delete(prefix);
+      this.store.remove(storageKey);
+    } else {
+      const ids = new Set(clients);
+      lists.set(prefix, ids);
+      this.store.set(storageKey, asciiBytes([...ids].join('')));
+    }
   }
 }

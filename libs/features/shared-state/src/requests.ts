@@ -114,6 +114,15 @@ export interface CancelLock extends Pick<Lock, 'name' | 'call_id'> {
   readonly op: 'cancel_lock';
 }
 
+export interface SetNamespace {
+  readonly op: 'set_namespace';
+  readonly prefix: string;
+  /** Client ids. Null removes the namespace. */
+  readonly writers: readonly string[] | null;
+  /** The restricted clients that may read besides the writers. Default: unchanged. Requires protocol 4. */
+  readonly readers?: readonly string[];
+}
+
 /** Any operation on the shared state. */
 export type StateOperation =
   | Get
@@ -131,8 +140,7 @@ export type StateOperation =
   | { readonly op: 'release'; readonly name: string; readonly lease: number }
   | { readonly op: 'get_lock'; readonly name: string }
   | ({ readonly op: 'set_limits' } & Partial<Limits>)
-  /** `writers` lists client ids. Null removes the namespace. */
-  | { readonly op: 'set_namespace'; readonly prefix: string; readonly writers: readonly string[] | null }
+  | SetNamespace
   | Expire
   /** Begins a new vote generation of the member that signed it. Requires protocol 4. */
   | { readonly op: 'begin_votes'; readonly run_id: string }

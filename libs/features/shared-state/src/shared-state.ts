@@ -2,6 +2,7 @@ import type { Version } from '@concordat/page-tree';
 import {
   hasAdmittedClients,
   hasFailureReasons,
+  invariant,
   protocolOf,
   utf8Text,
   type Envelope,
@@ -10,7 +11,7 @@ import {
   type Writer,
 } from '@concordat/protocol';
 import { answerBytes, WorkLimit } from './work-limit';
-import { Callers, WITHOUT_KEY, type Basis } from './callers';
+import { Callers, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
 import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
@@ -30,12 +31,15 @@ import { LIMIT_NAMES, type Limits } from './limits';
 import { Locks } from './locks';
 import { Namespaces, type Caller, type Namespace } from './namespaces';
 import { permissionRefusal } from './operations/permission';
-import { isMemberOperation, isRead, type MemberOperation } from './operations/table';
+import { isMemberOperation, isRead, type MemberOperation, type OperationWith } from './operations/table';
 import { readStateRequest, validateRequest } from './read-request';
 import { unchangedSince, writesOnlyKeys, type Evaluation } from './reads/evaluation';
 import { isUnorderedRead, type ReadQuestion, type UnorderedRead } from './reads/question';
 import { type Expire, type List, type StateOperation, type StateRequest } from './requests';
 import { fail, isFailure, type Entry, type Failure, type LockState, type Outcomes, type Result } from './results';
+import { UNRESTRICTED, type Scope } from './scopes/scope';
+import { scopeRefusal } from './scopes/scope-refusal';
+import { Scopes } from './scopes/scopes';
 import { Store } from './store';
 import { TicketHandler, type TicketView } from './tickets/ticket-handler';
 import { transact } from './transaction';
@@ -50,6 +54,9 @@ export interface Usage {
   readonly compacted: number;
 }
 
+/** A request that never changes the state. */
+export type ReadOperation = OperationWith<{ read: string }>;
+
 /** Read-only access to one member's current copy of the shared state. */
 export interface StateView {
   readonly revision: number;
@@ -63,6 +70,12 @@ export interface StateView {
   readonly clients: ClientsView;
   /** Returns a member's current vote generation (Spec §14.12), if it has begun one. */
   voteGeneration(node: string): VoteGeneration | undefined;
+  /** Returns what the client with this id may read. Without an id, that is everything. */
+  scopeOf(reader: string | undefined): Scope;
+  /** Returns the result that a validated read would have for the client `reader`, at the log time `time`. */
+  resultFor(reader: string | undefined, read: ReadOperation, time: number): Result;
+  /** See `Callers.actsOnlyFor`. */
+  actsOnlyFor(client: string, envelope: Envelope): boolean;
   get(key: string): Entry | null;
   list(question: Omit<List, 'op'>): Outcomes['list'];
   lock(name: string): LockState;
@@ -74,7 +87,7 @@ export interface StateView {
   /** Returns the fences of a lock's holders by lease id. */
   fences(name: string): ReadonlyMap<number, number>;
   /** Returns the names of held locks that have the prefix and sort after `after`, in ascending order. */
-  lockNames(prefix: string, after?: string): Iterable<string>;
+  lockNames(prefix: string, after?: string, scope?: Scope): Iterable<string>;
   /** Returns the changes that match a watch request, or undefined if some of them were already discarded. */
   changes(question: WatchQuestion): Changes | undefined;
   /** Like `changes`, but also returns the number of history bytes scanned. */
@@ -104,6 +117,7 @@ export class SharedState implements StateView {
   private readonly spaces: Namespaces;
   private readonly keys: Keys;
   private readonly locks: Locks;
+  private readonly scopes: Scopes;
   private callers: Callers;
   private batchLimit = new WorkLimit('batch');
   /** Only keys have changed after this revision. It is not part of the agreed state. */
@@ -131,7 +145,8 @@ export class SharedState implements StateView {
     this.tickets = new TicketHandler(parts, basis);
     const holders: HoldingParts = { ...parts, keys: this.keys, tickets: this.tickets, endLease: this.end.bind(this) };
     this.callers = new Callers(basis);
-    const { halts } = this.tickets;
+    const { halts, policies } = this.tickets;
+    this.scopes = new Scopes({ ...parts, policies, clients: this.clients });
     const effects = new ChangeEffects({
       halts,
       table: () => this.basis.tableAccess,
@@ -151,6 +166,7 @@ export class SharedState implements StateView {
     state.keys.lastDeletion = revision;
     state.lastOtherChange = revision;
     state.clients.lastChange = revision;
+    state.scopes.lastRuleChange = revision;
     state.store.read(reader);
     state.history.read(reader);
     return state;
@@ -182,12 +198,25 @@ export class SharedState implements StateView {
     return this.generations.of(node);
   }
 
+  scopeOf(reader: string | undefined): Scope {
+    return this.scopes.of(this.scopes.callerOf(reader));
+  }
+
+  resultFor(reader: string | undefined, read: ReadOperation, time: number): Result {
+    invariant(isRead(read), "a write outside the log would change only this member's state");
+    return { revision: this.revision, ...this.run(this.scopes.callerOf(reader), read, time) };
+  }
+
+  actsOnlyFor(client: string, envelope: Envelope): boolean {
+    return this.callers.actsOnlyFor(client, envelope);
+  }
+
   get(key: string): Entry | null {
     return this.keys.get(key);
   }
 
   list(question: Omit<List, 'op'>): Outcomes['list'] {
-    return this.keys.list(question);
+    return this.keys.list(question, UNRESTRICTED);
   }
 
   lock(name: string): LockState {
@@ -202,8 +231,8 @@ export class SharedState implements StateView {
     return this.locks.fences(name);
   }
 
-  lockNames(prefix: string, after?: string): Iterable<string> {
-    return this.locks.names(prefix, after);
+  lockNames(prefix: string, after?: string, scope = UNRESTRICTED): Iterable<string> {
+    return this.locks.names(scope, prefix, after);
   }
 
   changes(question: WatchQuestion): Changes | undefined {
@@ -211,19 +240,21 @@ export class SharedState implements StateView {
   }
 
   scan(question: WatchQuestion): Scan | undefined {
-    return this.history.scan(question);
+    return this.history.scan(question, this.scopeOf(question.reader));
   }
 
   evaluate(questions: readonly ReadQuestion[]): Evaluation[] {
-    const nextKey = (prefix: string, after: string): number =>
-      this.keys.list({ prefix, after, limit: 1, keys_only: true }).entries[0]?.revision ?? this.revision;
-    const last = { nextKey, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
     const roundLimit = new WorkLimit('batch');
-    return questions.map(({ reads }) => {
+    return questions.map(({ reads, reader }) => {
+      const caller = this.scopes.callerOf(reader);
+      const scope = this.scopes.of(caller);
+      const nextKey = (prefix: string, after: string): number =>
+        this.keys.list({ prefix, after, limit: 1, keys_only: true }, scope).entries[0]?.revision ?? this.revision;
+      const last = { nextKey, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
       const workLimits = [new WorkLimit('envelope'), roundLimit];
-      let since = 0;
+      let since = this.scopes.unchangedSince(reader);
       const results = reads.map((read) => {
-        const result = this.signedForm(this.readWithin(workLimits, read));
+        const result = this.signedForm(this.readWithin(workLimits, caller, read));
         since = Math.max(since, unchangedSince(read, result, last));
         return result;
       });
@@ -296,12 +327,12 @@ export class SharedState implements StateView {
     );
   }
 
-  private readWithin(workLimits: readonly WorkLimit[], read: UnorderedRead): object {
+  private readWithin(workLimits: readonly WorkLimit[], caller: Caller, read: UnorderedRead): object {
     const failure = validateRequest(read, protocolOf(this.basis.committee.table));
     if (failure !== undefined) return failure;
     // The read comes from the network. Executing a write here would change only this member's state.
     if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'not_unordered_read', { field: 'op' });
-    return this.within(workLimits, read, () => this.run(WITHOUT_KEY, read, 0));
+    return this.within(workLimits, read, () => this.run(caller, read, 0));
   }
 
   private within(workLimits: readonly WorkLimit[], request: StateRequest, execute: () => object): object {
@@ -349,16 +380,26 @@ export class SharedState implements StateView {
   }
 
   private run(caller: Caller, request: Exclude<StateOperation, MemberOperation>, time: number): object {
-    return permissionRefusal(caller, request.op) ?? this.dispatch(caller, request, time);
+    const scope = this.scopes.of(caller);
+    const refusal = permissionRefusal(caller, request.op) ?? scopeRefusal(scope, request);
+    if (refusal !== undefined) return refusal;
+    const outcome = this.dispatch(caller, request, time, scope);
+    if (request.op === 'set_namespace' || request.op === 'set_policy') this.scopes.lastRuleChange = this.revision;
+    return outcome;
   }
 
-  private dispatch(caller: Caller, request: Exclude<StateOperation, MemberOperation>, time: number): object {
+  private dispatch(
+    caller: Caller,
+    request: Exclude<StateOperation, MemberOperation>,
+    time: number,
+    scope: Scope,
+  ): object {
     const { store, keys, locks, leaseTable } = this;
     switch (request.op) {
       case 'get':
         return { entry: keys.get(request.key) };
       case 'list':
-        return keys.list(request);
+        return keys.list(request, scope);
       case 'put':
       case 'delete': {
         const changed = keys.writeOne(caller, request);
@@ -366,7 +407,7 @@ export class SharedState implements StateView {
         return request.op === 'put' ? {} : { deleted: changed };
       }
       case 'delete_prefix':
-        return keys.deletePrefix(caller, request.prefix);
+        return keys.deletePrefix(caller, request.prefix, scope);
       case 'txn':
         return transact({ store, keys, locks }, caller, request);
       case 'grant':
@@ -391,7 +432,7 @@ export class SharedState implements StateView {
       case 'set_limits':
         return this.setLimits(request);
       case 'set_namespace':
-        return this.spaces.set(request.prefix, request.writers) ?? {};
+        return this.spaces.set(request) ?? {};
       case 'tick':
         return {};
       case 'approve_change':
@@ -409,7 +450,7 @@ export class SharedState implements StateView {
       case 'set_access':
         return this.clients.run(caller, request, time);
       default:
-        return this.tickets.run(caller, request, time);
+        return this.tickets.run(caller, request, time, scope);
     }
   }
 

@@ -19,6 +19,7 @@ export interface InitialState {
 const INHERITED: readonly Space[] = [
   'key',
   'namespace',
+  'readers',
   'policy',
   'version',
   'budget',

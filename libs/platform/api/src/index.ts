@@ -2,7 +2,15 @@ export { ACCESS_RELOAD_MS, CLIENT_CHANGE_FILE, REFUSED_CHANGE_FILE } from './acc
 export { ApiError, errorReply, type ErrorBody, type ErrorReply } from './api-error';
 export { type ErrorCode, ERRORS } from './errors';
 export { fromText, httpParts } from './http-parts';
-export { type CallPriority, type Operation, type Role, ROLES, type Service, SERVICES } from './operation';
+export {
+  type CallPriority,
+  type Operation,
+  type Role,
+  restrictedAccess,
+  ROLES,
+  type Service,
+  SERVICES,
+} from './operation';
 export { observer } from './operations/members';
 export { docsPage } from './reference/docs-page';
 export { type OpenApiDocument, openApiDocument } from './reference/openapi';

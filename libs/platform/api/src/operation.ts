@@ -40,8 +40,11 @@ export interface Operation {
   readonly deprecated?: { readonly since: Version; readonly use: string };
   /** The minimum role that an HTTP caller needs if tokens are configured. */
   readonly role: Role | 'anybody';
-  /** Opens the operation to clients with the role `restricted`. Its handler must hide what they may not read. */
-  readonly restricted?: true;
+  /**
+   * Admits clients with the role `restricted`, to which every other operation that needs a role is closed. An `open`
+   * operation returns no client's data. The handler of a `filtered` one must apply the caller's scope (Spec §17.7).
+   */
+  readonly restricted?: 'open' | 'filtered';
   /**
    * Marks an operation for which the member's gateway signs a request, at the expense of the member's party. It is
    * closed to restricted clients and to the clients of other parties.
@@ -102,6 +105,12 @@ export interface Operation {
   readonly idempotent?: true;
   /** Marks an operation whose response may wait for a decision or for long-running work. */
   readonly waits?: true;
+}
+
+/** Returns how an operation treats a client with the role `restricted`, which can use only HTTP. */
+export function restrictedAccess({ http, role, restricted }: Operation): 'open' | 'filtered' | 'closed' {
+  if (http === undefined) return 'closed';
+  return restricted ?? (role === 'anybody' ? 'open' : 'closed');
 }
 
 /** The definition of an operation without `topic` and `servedBy`, which the function `topic` adds. */

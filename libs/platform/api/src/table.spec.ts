@@ -134,7 +134,7 @@ describe('an API operation definition', () => {
       PaintBoxAnswer: { properties: { colour: { enum: ['red'] } }, additionalProperties: false },
     });
     expect(callTables([paint])).toContain(
-      '| `paint_box` | `POST /api/v1/boxes/{box}` | `box.paint` | operator | 0.2.0 | Paints. Deprecated since 0.3.0: use `spray_box`. |',
+      '| `paint_box` | `POST /api/v1/boxes/{box}` | `box.paint` | operator | closed | 0.2.0 | Paints. Deprecated since 0.3.0: use `spray_box`. |',
     );
   });
 

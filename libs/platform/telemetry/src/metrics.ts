@@ -107,6 +107,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
   const { counter, gauge, histogram, closed, closedGauge } = meters;
   const detectionKinds = options.detectionKinds ?? (DETECTION_KINDS as readonly string[] as readonly Detection[]);
 
+  const tickets = createTicketMetrics(meters);
   return {
     registry: meters.registry,
     consensusRounds: counter(
@@ -267,11 +268,14 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
     ),
     state: createStateMetrics(meters),
     shares: createShareMetrics(meters),
-    tickets: createTicketMetrics(meters),
+    tickets,
     bus: createBusMetrics(meters),
     certificates: createCertificateMetrics(meters),
     disk: createDiskMetrics(meters),
     sampleBeforeScrape: meters.sampleBeforeScrape,
-    scrape: meters.scrape,
+    scrape: async (isPublic = false): ReturnType<typeof meters.scrape> => {
+      const { contentType, body } = await meters.scrape();
+      return { contentType, body: isPublic ? tickets.withoutNames(body) : body };
+    },
   };
 }

@@ -67,17 +67,28 @@ export function createTicketMetrics({
     oldest.set((nowMs - askedAt) / 1_000);
   };
 
+  /** The names of all budgets in ascending order, or undefined while the names are public. */
+  let privateNames: readonly string[] | undefined;
+
   return {
+    /** Replaces each private budget name in a scrape with its position. All members agree on it, so alerts still work. */
+    withoutNames(body: string): string {
+      const names = privateNames;
+      if (names === undefined) return body;
+      return body.replaceAll(/\bbudget="([^"]*)"/g, (_, name: string) => `budget="#${names.indexOf(name) + 1}"`);
+    },
     /**
      * Updates the ticket metrics. `nowMs` is the wall-clock time in milliseconds since 1970. Log time is not used,
      * because it does not advance in an idle swarm.
      */
-    sample(view: TicketView, nowMs: number): void {
+    sample(view: TicketView, nowMs: number, areNamesPrivate = false): void {
       countOpen(view.registry.open, nowMs);
       countEnded(view.registry.ended);
       const active = view.halts.all;
       for (const scope of HALT_SCOPES) halts.set(scope, active.filter((halt) => halt.scope === scope).length);
-      const fullest = fullestBudgets(view.budgets.all(nowMs), BUDGETS_MAX);
+      const all = view.budgets.all(nowMs);
+      privateNames = areNamesPrivate ? all.map(({ name }) => name) : undefined;
+      const fullest = fullestBudgets(all, BUDGETS_MAX);
       for (const amount of AMOUNTS) {
         budgets[amount].reset();
         for (const budget of fullest) budgets[amount].set({ budget: budget.name }, budget[amount]);

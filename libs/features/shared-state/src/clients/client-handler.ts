@@ -52,6 +52,10 @@ export class ClientHandler implements ClientsView {
     return { closed, default_shares: defaults };
   }
 
+  get hasRestricted(): boolean {
+    return this.parts.registry.hasRestricted;
+  }
+
   get(client: string): AdmittedClient | undefined {
     const { registry } = this.parts;
     return client.includes('/') ? registry.byName(client) : registry.byId(client);

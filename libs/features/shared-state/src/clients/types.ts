@@ -126,6 +126,8 @@ export interface ClientsView {
   readonly rules: AccessRules;
   /** No client or rule has changed after this revision. It is not part of the agreed state. */
   readonly lastChange: number;
+  /** True while a client that is not revoked has the role `restricted`. */
+  readonly hasRestricted: boolean;
   /** Looks up a client by its id or full name. A name refers to the client that took it last. */
   get(client: string): AdmittedClient | undefined;
   status(client: AdmittedClient, time: number): ClientStatus;

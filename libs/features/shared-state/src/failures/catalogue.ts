@@ -149,6 +149,13 @@ export const FAILURE_MESSAGES = {
       "the name '{name}' is not allowed, because names that start with ~ are reserved: a client may use only names that start with ~<its client id>/, and must sign the request",
     not_writer:
       "{caller} may not write '{name}', which is in the namespace '{namespace}': use the signing key of one of the namespace's writers",
+    outside_scope:
+      "a restricted client has no access to '{name}': use a name that starts with ~{client}/, or ask an operator to list the client in a namespace",
+    closed_to_restricted:
+      'a restricted client may not use the operation {operation}: use the key of a client with another role',
+    other_quota: 'a restricted client may read only its own quota: pass its id {client}',
+    ticket_key_hidden:
+      "the ticket key '{key}' belongs to a ticket in which this restricted client takes no part: if this is a different action, choose another ticket key",
     not_gateway: 'only members may report that a lease or a ticket has expired',
     own_ticket: 'a requester may not vote on its own ticket: use the signing key of another approver',
     not_approver:
@@ -169,6 +176,8 @@ export const FAILURE_MESSAGES = {
   NO_POLICY: {
     kind_without_policy:
       "no policy covers tickets of the kind '{kind}': check the spelling, or ask an operator to add a policy",
+    kind_outside_scope:
+      "no policy for tickets of the kind '{kind}' lists the restricted client {client}: check the spelling, or ask an operator to add the client as a requester",
     no_such_policy: "the policy '{policy}', or the requested version of it, does not exist",
   },
   OVER_BUDGET: {

@@ -16,6 +16,12 @@ interface CommonColumns {
   /** The optional fields that later protocols add, by protocol. */
   readonly added?: Readonly<Record<number, Checks>>;
   readonly permission: Permission;
+  /**
+   * Opens the operation to restricted clients (Spec §17.7). An `open` one reveals nothing about others' items, and the
+   * execution of a `filtered` one hides them. With `names`, every key or lock in the request must be in the client's
+   * scope; with `prefix`, a part of the prefix, to which execution is then limited; with `self`, `client` is the caller.
+   */
+  readonly restricted?: 'open' | 'filtered' | 'names' | 'prefix' | 'self';
   /** The API operation through which a member signs the request for a caller without a key. */
   readonly route?: string;
   /** A small request can read or change a whole page of items, so load control charges more for it. */

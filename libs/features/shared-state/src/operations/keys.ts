@@ -52,11 +52,12 @@ const branch: Check = (input) => {
 
 /** The operations on keys. */
 export const KEY_OPERATIONS = {
-  get: { since: 2, shape: [{ key }], permission: 'anybody', read: 'unordered', route: 'get_key' },
+  get: { since: 2, shape: [{ key }], permission: 'anybody', restricted: 'names', read: 'unordered', route: 'get_key' },
   list: {
     since: 2,
     shape: [{ prefix }, { after: key, limit: integer(1, BOUNDS.keysAtOnce), keys_only: flag }],
     permission: 'anybody',
+    restricted: 'prefix',
     read: 'unordered',
     route: 'list_keys',
     bulk: true,
@@ -68,6 +69,7 @@ export const KEY_OPERATIONS = {
       { lease, if_revision: count },
     ],
     permission: 'anybody',
+    restricted: 'names',
     affects: 'key',
     repeat: 'never',
     onFullDisk: 'refuse',
@@ -79,6 +81,7 @@ export const KEY_OPERATIONS = {
     since: 2,
     shape: [{ key }, { if_revision: count }],
     permission: 'anybody',
+    restricted: 'names',
     affects: 'key',
     repeat: 'never',
     onFullDisk: 'accept',
@@ -89,6 +92,7 @@ export const KEY_OPERATIONS = {
     since: 2,
     shape: [{ prefix }],
     permission: 'anybody',
+    restricted: 'prefix',
     affects: 'keys',
     repeat: 'never',
     onFullDisk: 'accept',
@@ -100,6 +104,7 @@ export const KEY_OPERATIONS = {
     since: 2,
     shape: [{}, { if: list(BOUNDS.txnSteps, comparison), then: branch, else: branch }],
     permission: 'anybody',
+    restricted: 'names',
     affects: 'keys',
     repeat: 'never',
     onFullDisk: 'accept_without_puts',

@@ -3,7 +3,7 @@ import { BOUNDS, LIMIT_NAMES } from '../limits';
 import type { OperationTable } from './entry';
 import { callId } from './leases';
 
-const writers = list(BOUNDS.writers, clientIdText);
+const clients = list(BOUNDS.writers, clientIdText);
 const limits = Object.fromEntries(LIMIT_NAMES.map((name) => [name, count]));
 
 /** The operations that configure the state, expire leases, or only advance the log. */
@@ -23,9 +23,10 @@ export const MAINTENANCE_OPERATIONS = {
     shape: [
       {
         prefix: (input) => prefix(input) ?? must(!(input as string).startsWith('~'), 'reserved_prefix'),
-        writers: (input) => (input === null ? undefined : writers(input)),
+        writers: (input) => (input === null ? undefined : clients(input)),
       },
     ],
+    added: { 4: { readers: clients } },
     permission: 'operator',
     affects: 'all',
     repeat: 'never',
@@ -52,5 +53,5 @@ export const MAINTENANCE_OPERATIONS = {
     onFullDisk: 'accept',
     unmetered: true,
   },
-  tick: { since: 2, shape: [{}], permission: 'anybody', read: 'ordered' },
+  tick: { since: 2, shape: [{}], permission: 'anybody', restricted: 'open', read: 'ordered' },
 } as const satisfies Partial<OperationTable>;

@@ -14,7 +14,7 @@ const NONCE_BYTES = 32;
 
 const NAMES: ReadonlySet<string> = new Set(operationNames(({ read }) => read === 'unordered'));
 
-/** A read that members can answer without ordering it. Its result does not depend on the caller. */
+/** A read that members can answer without ordering it. Its result depends only on the state and the reader. */
 export type UnorderedRead = OperationWith<{ read: 'unordered' }>;
 
 export const isUnorderedRead = (operation: StateOperation): operation is UnorderedRead => NAMES.has(operation.op);
@@ -23,7 +23,13 @@ export const isUnorderedRead = (operation: StateOperation): operation is Unorder
 export interface ReadQuestion {
   readonly nonce: Digest;
   readonly reads: readonly UnorderedRead[];
+  /** The id of the client for which the results are filtered (Spec §17.7). */
+  readonly reader?: string;
 }
+
+/** Returns the field `reader` of a question, which canonical JSON requires to be absent rather than undefined. */
+export const readerField = (reader: string | undefined): { readonly reader?: string } =>
+  reader === undefined ? {} : { reader };
 
 /**
  * Creates a question for reads that have already begun. The new random nonce proves that a member answered after this
@@ -32,4 +38,5 @@ export interface ReadQuestion {
 export const createReadQuestion = (
   reads: readonly UnorderedRead[],
   randomBytes: (length: number) => Uint8Array,
-): ReadQuestion => ({ nonce: digestOfBytes(randomBytes(NONCE_BYTES)), reads });
+  reader?: string,
+): ReadQuestion => ({ nonce: digestOfBytes(randomBytes(NONCE_BYTES)), reads, ...readerField(reader) });

@@ -13,7 +13,7 @@ import {
 import { attesterOf, type Attestation } from '../attestation';
 import type { Basis } from '../callers';
 import type { Evaluation } from './evaluation';
-import { READ_BOUNDS, type ReadQuestion } from './question';
+import { READ_BOUNDS, readerField, type ReadQuestion } from './question';
 
 /** The inputs that are needed to verify statements. */
 export type ReadBasis = Pick<Basis, 'hash' | 'swarmId' | 'committee' | 'verify'>;
@@ -39,8 +39,8 @@ const DOMAIN = asciiBytes('concordat/1 unordered read\n');
 const DIGEST = /^[0-9a-f]{64}$/;
 
 /** Returns the digest that binds results to a question. Throws a RangeError if JSON cannot represent a value. */
-export const answerDigest = (hash: Hash, { nonce, reads }: ReadQuestion, results: unknown): Digest =>
-  purposeDigest(hash, 'read-answer', utf8Bytes(canonicalJson({ nonce, reads, results })));
+export const answerDigest = (hash: Hash, { nonce, reads, reader }: ReadQuestion, results: unknown): Digest =>
+  purposeDigest(hash, 'read-answer', utf8Bytes(canonicalJson({ nonce, reads, results, ...readerField(reader) })));
 
 /** Returns the content of a member's statement. `evaluations` has one item for each question. */
 export function statementContent(

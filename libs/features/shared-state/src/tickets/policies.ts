@@ -4,6 +4,7 @@ import { answerBytes } from '../work-limit';
 import { decodeJson, encodeJson, inSpace } from '../layout';
 import { BOUNDS } from '../limits';
 import { fail, full, type Failure } from '../results';
+import { UNRESTRICTED } from '../scopes/scope';
 import { TICKET_BOUNDS } from './bounds';
 import type { Budgets } from './budgets';
 import type { TicketOutcomes } from './requests';
@@ -54,6 +55,11 @@ export class Policies {
     for (const policy of this.newest.all) for (const kind of policy.kinds) this.byKind.set(kind, policy);
   }
 
+  /** The newest version of each policy, sorted by name. */
+  get all(): Policy[] {
+    return this.newest.all;
+  }
+
   /** Returns the policy that currently applies to new tickets of this kind. */
   of(kind: string): Policy | undefined {
     return this.byKind.get(kind);
@@ -74,11 +80,11 @@ export class Policies {
     return policy;
   }
 
-  /** Lists the newest version of each policy, sorted by name. */
-  list(after = ''): TicketOutcomes['list_policies'] {
+  /** Lists the newest version of each policy in the scope, sorted by name. */
+  list(after = '', scope = UNRESTRICTED): TicketOutcomes['list_policies'] {
     const policies: Policy[] = [];
     let bytes = 0;
-    for (const policy of this.newest.all.filter(({ name }) => name > after)) {
+    for (const policy of this.all.filter((each) => each.name > after && scope.hasPolicy(each))) {
       if (bytes > BOUNDS.answerBytes) return { policies, more: true };
       policies.push(policy);
       bytes += answerBytes(policy);

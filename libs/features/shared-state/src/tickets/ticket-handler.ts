@@ -1,7 +1,8 @@
 import type { Basis } from '../callers';
 import type { Caller } from '../namespaces';
 import type { Renewal } from '../expiry';
-import { fail } from '../results';
+import { fail, type Failure } from '../results';
+import type { Scope } from '../scopes/scope';
 import type { Parts } from '../parts';
 import { answerBytes } from '../work-limit';
 import { Budgets } from './budgets';
@@ -9,7 +10,7 @@ import { Halts } from './halts';
 import { LargeArguments } from './large-arguments';
 import { Lifecycle, WITHOUT_EFFECT } from './lifecycle';
 import { Policies } from './policies';
-import type { TicketOperation } from './requests';
+import type { Ask, TicketOperation } from './requests';
 import type { TicketParts } from './named-store';
 import type { StoredArguments } from './stored-arguments';
 import { BYTES_PER_STEP, TicketRegistry } from './ticket-registry';
@@ -81,13 +82,13 @@ export class TicketHandler implements TicketView {
     return 'tickets';
   }
 
-  run(caller: Caller, request: Request, time: number): object {
+  run(caller: Caller, request: Request, time: number, scope: Scope): object {
     const { registry, policies, budgets, halts } = this;
     switch (request.op) {
       case 'ask':
-        return this.lifecycle.ask(caller, request, time);
+        return this.kindRefusal(scope, request.kind) ?? this.ask(caller, request, time, scope);
       case 'upload_arguments':
-        return this.lifecycle.upload(caller, request, time) ?? {};
+        return this.kindRefusal(scope, request.kind) ?? this.lifecycle.upload(caller, request, time) ?? {};
       case 'set_policy':
         return policies.set(request);
       case 'set_budget':
@@ -96,29 +97,52 @@ export class TicketHandler implements TicketView {
         return halts.set(request, request.reason ?? '', caller.id);
       case 'resume':
         return halts.resume(request);
-      case 'find_ticket':
-        return { ticket: registry.find(request.kind, request.key) ?? null };
+      case 'find_ticket': {
+        const found = registry.find(request.kind, request.key);
+        return { ticket: found !== undefined && scope.hasTicket(found) ? found : null };
+      }
       case 'list_tickets':
-        return registry.list(request);
+        return registry.list(request, scope);
       case 'get_policy': {
         const policy = policies.get(request.name, request.version);
-        return policy === undefined ? fail('NO_POLICY', 'no_such_policy', { policy: request.name }) : { policy };
+        return policy === undefined || !scope.hasPolicy(policy)
+          ? fail('NO_POLICY', 'no_such_policy', { policy: request.name })
+          : { policy };
       }
       case 'list_policies':
-        return policies.list(request.after);
+        return policies.list(request.after, scope);
       case 'list_budgets':
-        return { budgets: budgets.all(time) };
+        return { budgets: budgets.all(time).filter(({ name }) => scope.hasBudget(name)) };
       case 'list_halts':
-        return { halts: halts.all };
+        return { halts: halts.all.filter((halt) => scope.hasHalt(halt)) };
       default:
-        return this.runOn(caller, request, time);
+        return this.runOn(caller, request, time, scope);
     }
   }
 
-  private runOn(caller: Caller, request: Extract<Request, { ticket: number }>, time: number): object {
+  /** A restricted client gets the same failure for a hidden policy as for a missing one. */
+  private kindRefusal(scope: Scope, kind: string): Failure | undefined {
+    const { client } = scope;
+    const policy = this.policies.of(kind);
+    if (client === undefined || (policy !== undefined && scope.hasPolicy(policy))) return undefined;
+    return fail('NO_POLICY', 'kind_outside_scope', { kind, client });
+  }
+
+  /** A hidden ticket still keeps its action from running twice. The failure does not depend on its arguments. */
+  private ask(caller: Caller, request: Ask, time: number, scope: Scope): object {
+    const { kind, key } = request;
+    const known = scope.client === undefined ? undefined : this.registry.find(kind, key);
+    if (known === undefined || scope.hasTicket(known)) return this.lifecycle.ask(caller, request, time);
+    if (!WITHOUT_EFFECT.includes(known.state)) return fail('NOT_PERMITTED', 'ticket_key_hidden', { key });
+    // The client cannot learn the id with which any other requester would replace this ticket.
+    return this.lifecycle.ask(caller, { ...request, again: known.id }, time);
+  }
+
+  private runOn(caller: Caller, request: Extract<Request, { ticket: number }>, time: number, scope: Scope): object {
     const { lifecycle } = this;
     const ticket = this.registry.get(request.ticket);
-    if (ticket === undefined) return fail('UNKNOWN_TICKET', 'no_such_ticket', { ticket: request.ticket });
+    if (ticket === undefined || !scope.hasTicket(ticket))
+      return fail('UNKNOWN_TICKET', 'no_such_ticket', { ticket: request.ticket });
     switch (request.op) {
       case 'get_ticket':
         return { ticket };

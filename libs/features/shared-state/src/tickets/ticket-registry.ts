@@ -5,6 +5,7 @@ import type { Timed, ExpiryVotes } from '../expiry';
 import { decodeJson, encodeJson, inSpace, SPACES, storageKeyOf } from '../layout';
 import { BOUNDS } from '../limits';
 import { full, type Failure } from '../results';
+import { UNRESTRICTED } from '../scopes/scope';
 import { TICKET_BOUNDS } from './bounds';
 import type { TicketFilter, TicketOutcomes } from './requests';
 import type { TicketParts } from './named-store';
@@ -114,7 +115,7 @@ export class TicketRegistry {
     return oldest;
   }
 
-  list(filter: TicketFilter): TicketOutcomes['list_tickets'] {
+  list(filter: TicketFilter, scope = UNRESTRICTED): TicketOutcomes['list_tickets'] {
     const { store } = this.parts;
     const { state, before = Number.MAX_SAFE_INTEGER, limit = TICKET_BOUNDS.listed } = filter;
     const space = state === 'open' || (state !== undefined && !isFinal(state)) ? 'open' : 'ticket';
@@ -126,7 +127,7 @@ export class TicketRegistry {
       next = idAt(storageKey);
       const [ticket, cost] = [this.stored(next), Math.ceil(stored.length / BYTES_PER_STEP)];
       [steps, store.steps] = [steps + cost, store.steps + cost];
-      if (!matches(ticket, filter)) continue;
+      if (!matches(ticket, filter) || !scope.hasTicket(ticket)) continue;
       tickets.push(ticket);
       resultBytes += answerBytes(ticket);
     }

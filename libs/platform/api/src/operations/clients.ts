@@ -52,6 +52,7 @@ export const CLIENTS = topic('Clients', ['member'], {
   get_clients: {
     ...read,
     summary: "Looks up clients by id or as `party/name`, in this member's local state.",
+    restricted: 'open',
     http: 'POST /api/v1/clients/lookup',
     verb: 'state.client-lookup',
     request: fields({ clients: z.array(anyText, LOOKED_UP).max(CLIENT_BOUNDS.listed, LOOKED_UP) }),
@@ -62,6 +63,7 @@ export const CLIENTS = topic('Clients', ['member'], {
   get_quotas: {
     ...read,
     summary: "Reports the shares of the parties and the pool, or one client's quota, from this member's local state.",
+    restricted: 'filtered',
     http: 'GET /api/v1/quotas',
     verb: 'state.quotas',
     request: fields({ client: anyText.optional().describe('A client id.') }),
@@ -71,6 +73,6 @@ export const CLIENTS = topic('Clients', ['member'], {
       default_shares: openEnum(['off', 'on', 'after_first_client']),
       quotas: z.array(quotaReport),
     }),
-    errors: ['NOT_SUPPORTED', 'UNKNOWN_CLIENT'],
+    errors: ['NOT_PERMITTED', 'NOT_SUPPORTED', 'UNKNOWN_CLIENT'],
   },
 });

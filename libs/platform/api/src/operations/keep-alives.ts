@@ -32,6 +32,7 @@ export const KEEP_ALIVES = topic('Shared state', ['member'], {
     summary: 'Renews leases with the acknowledgements of a quorum. Nothing is ordered or stored. Needs protocol 4.',
     since: '0.4.0',
     role: 'proposer',
+    restricted: 'open',
     http: 'POST /api/v1/state/renew/{counter}',
     verb: 'state.renew',
     priority: 'urgent',

@@ -29,6 +29,7 @@ export const PROCESS = topic('This process', SERVICES, {
     summary: 'Returns metrics in the Prometheus text format.',
     since: '0.1.0',
     ...open,
+    restricted: 'filtered',
     http: 'GET /metrics',
     answer: 'text/plain',
   },

@@ -12,6 +12,13 @@ export const ORDERED = ['NOT_SUPPORTED', 'ENVELOPE_FULL', 'NOT_EXECUTED', ...NOT
 export const ordered = { since: '0.2.0', role: 'proposer', inFlightMax: WAITING_MAX, waits: true } as const;
 export const read = { since: '0.2.0', role: 'reader' } as const;
 
+export const reader = anyText
+  .regex(/^[\w-]{43}$/, 'must be a client id')
+  .exactOptional()
+  .describe(
+    'Filters the response for this client. A restricted client must name itself to get signatures. Requires protocol 4. Since 0.4.0.',
+  );
+
 export const waitMs = (what: string) => integer(0, WAIT_MS_MAX).default(0).describe(what);
 
 // These schemas are only a first check. The members' own validation (`validateRequest`) is authoritative, and also

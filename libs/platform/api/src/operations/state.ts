@@ -21,6 +21,7 @@ import {
   owner,
   prefix,
   read,
+  reader,
   revision,
   transaction,
   value,
@@ -84,6 +85,7 @@ export const STATE = topic('Shared state', ['member'], {
     ...ordered,
     ...read,
     summary: "Returns a key's entry, or null if the key is absent. The `ETag` header contains the key's revision.",
+    restricted: 'filtered',
     http: 'GET /api/v1/state/key',
     verb: 'state.get',
     request: fields({
@@ -98,12 +100,13 @@ export const STATE = topic('Shared state', ['member'], {
       entry: entry.nullable(),
       proof: unchecked(certified('concordat.key-proof.v1', '14.8')).exactOptional().describe('With `proven`.'),
     }),
-    errors: ['BEHIND', 'FUTURE_REVISION', ...ORDERED],
+    errors: ['NOT_PERMITTED', 'BEHIND', 'FUTURE_REVISION', ...ORDERED],
   },
   list_keys: {
     ...ordered,
     ...read,
     summary: 'Lists the keys that start with a prefix, in byte order.',
+    restricted: 'filtered',
     http: 'GET /api/v1/state/keys',
     verb: 'state.list',
     request: fields({
@@ -116,7 +119,7 @@ export const STATE = topic('Shared state', ['member'], {
     }),
     example: { prefix: 'config/' },
     answer: atRevision({ entries: z.array(entry), more }),
-    errors: ['BEHIND', 'FUTURE_REVISION', ...ORDERED],
+    errors: ['NOT_PERMITTED', 'BEHIND', 'FUTURE_REVISION', ...ORDERED],
   },
   put_key: {
     ...ordered,
@@ -177,6 +180,7 @@ export const STATE = topic('Shared state', ['member'], {
   watch_state: {
     ...read,
     summary: 'Returns, in order, the changes after a revision to the keys, locks or tickets that start with a prefix.',
+    restricted: 'filtered',
     http: 'GET /api/v1/state/watch',
     verb: 'state.watch',
     inFlightMax: WAITING_MAX,
@@ -186,6 +190,7 @@ export const STATE = topic('Shared state', ['member'], {
       after: revision.describe('The `revision` of the previous watch response, or of a list response.'),
       wait_ms: waitMs('How long to wait for a change if there is none, in milliseconds.'),
       attest: flag.describe('If true, f + 1 members sign the response.'),
+      reader,
       lease: lease
         .optional()
         .describe(
@@ -207,7 +212,7 @@ export const STATE = topic('Shared state', ['member'], {
       ),
       queued: added('0.3.0', yesNo, "Only with `lease`: whether the lease is still in the lock's queue."),
     }),
-    errors: ['COMPACTED', 'FUTURE_REVISION', 'NOT_ATTESTED', 'NOT_SUPPORTED', 'POOL_FULL', 'LEAVING'],
+    errors: ['NOT_PERMITTED', 'COMPACTED', 'FUTURE_REVISION', 'NOT_ATTESTED', 'NOT_SUPPORTED', 'POOL_FULL', 'LEAVING'],
     waits: true,
   },
   grant_lease: {
@@ -324,16 +329,18 @@ export const STATE = topic('Shared state', ['member'], {
   explain_lock: {
     ...read,
     summary: "Returns a lock's holders and waiters and the time left on their leases, from this member's local state.",
+    restricted: 'filtered',
     http: 'GET /api/v1/state/lock',
     verb: 'state.lock',
     request: fields({ name: key }),
     example: { name: 'deploy' },
     answer: atRevision({ lock }),
-    errors: ['NOT_SUPPORTED'],
+    errors: ['NOT_PERMITTED', 'NOT_SUPPORTED'],
   },
   list_locks: {
     ...read,
     summary: "Lists the held locks whose names start with a prefix, from this member's local state.",
+    restricted: 'filtered',
     http: 'GET /api/v1/state/locks',
     verb: 'state.locks',
     request: fields({
@@ -343,11 +350,12 @@ export const STATE = topic('Shared state', ['member'], {
     }),
     example: { limit: 20 },
     answer: atRevision({ locks: z.array(lock), more }),
-    errors: ['NOT_SUPPORTED'],
+    errors: ['NOT_PERMITTED', 'NOT_SUPPORTED'],
   },
   list_leases: {
     ...read,
     summary: "Lists the leases, from this member's local state.",
+    restricted: 'filtered',
     http: 'GET /api/v1/state/leases',
     verb: 'state.leases',
     request: fields({
@@ -372,6 +380,7 @@ export const STATE = topic('Shared state', ['member'], {
   get_state_usage: {
     ...read,
     summary: 'Returns the size, limits and namespaces of the shared state.',
+    restricted: 'filtered',
     http: 'GET /api/v1/state',
     verb: 'state.usage',
     answer: atRevision({
@@ -380,7 +389,13 @@ export const STATE = topic('Shared state', ['member'], {
         compacted: whole.describe('The lowest revision that a watch accepts as `after`.'),
       }),
       limits,
-      namespaces: z.array(z.object({ prefix: text, writers: texts })),
+      namespaces: z.array(
+        z.object({
+          prefix: text,
+          writers: texts,
+          readers: added('0.4.0', texts, 'The restricted clients that may read besides the writers, if any.'),
+        }),
+      ),
     }),
     errors: ['NOT_SUPPORTED'],
   },
@@ -388,6 +403,7 @@ export const STATE = topic('Shared state', ['member'], {
     ...signed,
     summary: 'Executes requests that the client has signed, and returns results signed by f + 1 members.',
     role: 'proposer',
+    restricted: 'filtered',
     http: 'POST /api/v1/state/submit',
     verb: 'state.submit',
   },
@@ -395,6 +411,7 @@ export const STATE = topic('Shared state', ['member'], {
     ...signed,
     summary: 'Works like `submit_state`, for an envelope that contains only reads.',
     role: 'reader',
+    restricted: 'filtered',
     http: 'POST /api/v1/state/read',
     verb: 'state.read',
   },
@@ -410,7 +427,7 @@ export const STATE = topic('Shared state', ['member'], {
       question: z.union(
         [
           fields({ envelope: hexDigest }),
-          fields({ of, prefix, after: revision, through: revision }),
+          fields({ of, prefix, after: revision, through: revision, reader }),
           fields({ ticket: integer(1), revision }),
         ],
         'must be {envelope}, {of, prefix, after, through} or {ticket, revision}',

@@ -202,6 +202,7 @@ export const SWARM = topic('The swarm', ['member'], {
     summary: 'Returns the status of the swarm and of each member, as seen by this member.',
     since: '0.1.0',
     role: 'reader',
+    restricted: 'open',
     http: 'GET /api/v1/cluster/status',
     verb: 'cluster.status',
     answer: named('ClusterStatus', clusterStatus),
@@ -235,6 +236,7 @@ export const EPOCHS = topic('The swarm', ['member', 'validator'], {
     summary: 'Returns the epoch chain after a given epoch: each later member table, with its proof.',
     since: '0.1.0',
     role: 'reader',
+    restricted: 'open',
     http: 'GET /api/v1/cluster/epochs',
     verb: 'cluster.epochs',
     // This limit also applies to `confirm_epoch`, which uses the same NATS endpoint. The limit is high because
@@ -252,6 +254,7 @@ export const EPOCH_CONFIRMATION = topic('The swarm', ['member'], {
     summary: "Returns the signatures of a quorum on the current epoch and the caller's nonce. No request is ordered.",
     since: '0.3.0',
     role: 'reader',
+    restricted: 'open',
     http: 'GET /api/v1/cluster/epochs/confirm/{nonce}',
     // This operation shares the NATS endpoint of `list_epochs`, because a new endpoint would require operators to add
     // permissions at the broker.

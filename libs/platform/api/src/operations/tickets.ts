@@ -114,6 +114,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   get_ticket: {
     ...read,
     summary: "Returns a ticket from this member's local state, immediately or after waiting for a change.",
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/ticket',
     verb: 'tickets.get',
     inFlightMax: 4_096,
@@ -133,6 +134,7 @@ export const TICKETS = topic('Tickets', ['member'], {
     since: '0.3.0',
     summary:
       "Returns one part of a ticket's arguments from this member's local state. The joined parts are canonical JSON.",
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/arguments',
     verb: 'tickets.arguments',
     request: fields({
@@ -150,6 +152,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   find_ticket: {
     ...read,
     summary: "Looks up a ticket by its kind and ticket key, in this member's local state.",
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/find',
     verb: 'tickets.find',
     request: fields({ kind, key }),
@@ -160,6 +163,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   list_tickets: {
     ...read,
     summary: "Lists tickets from this member's local state, newest first.",
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets',
     verb: 'tickets.list',
     request: fields({
@@ -189,6 +193,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   get_receipt: {
     ...read,
     summary: 'Returns a receipt: the current ticket, signed by f + 1 members. Anyone can verify a receipt offline.',
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/receipt',
     verb: 'tickets.receipt',
     inFlightMax: 4_096,
@@ -201,6 +206,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   get_policy: {
     ...read,
     summary: 'Returns one version of a policy.',
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/policy',
     verb: 'tickets.policy',
     request: fields({
@@ -214,6 +220,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   list_policies: {
     ...read,
     summary: 'Lists the latest version of each policy.',
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/policies',
     verb: 'tickets.policies',
     request: fields({ after: anyText.optional().describe('The last policy name of the previous page.') }),
@@ -224,6 +231,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   list_budgets: {
     ...read,
     summary: 'Lists the budgets, each with its spent and reserved amounts.',
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/budgets',
     verb: 'tickets.budgets',
     answer: atRevision({ budgets: z.array(budget) }),
@@ -232,6 +240,7 @@ export const TICKETS = topic('Tickets', ['member'], {
   list_halts: {
     ...read,
     summary: 'Lists the active halts, which pause ticket requests and starts.',
+    restricted: 'filtered',
     http: 'GET /api/v1/tickets/halts',
     verb: 'tickets.halts',
     answer: atRevision({ halts: z.array(halt) }),

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { base64url, digest, named, specified, text, whole } from '../answer-fields';
 import { topic } from '../operation';
 import { anyText, fields, hexDigest, integer } from '../request-fields';
-import { atRevision, listOf } from './state-fields';
+import { atRevision, listOf, reader } from './state-fields';
 
 /** Only a first check: the member validates the other fields with `validateRequest`. */
 const read: z.ZodType<{ op: string }, { op: string }> = z.looseObject({ op: anyText }, 'must be an object');
@@ -12,6 +12,7 @@ const question = fields({
   reads: listOf(read, READ_BOUNDS.reads).describe(
     'Requests that read keys, locks, tickets, policies or halts (specification, 14.10).',
   ),
+  reader,
 });
 const example = { nonce: '5f'.repeat(32), reads: [{ op: 'get', key: 'config/model' }] };
 
@@ -32,6 +33,7 @@ export const UNORDERED_READS = topic('Shared state', ['member'], {
     summary: 'Returns linearizable results of reads, signed by a quorum. Nothing is ordered or stored.',
     since: '0.3.0',
     role: 'reader',
+    restricted: 'filtered',
     http: 'POST /api/v1/state/read/{nonce}',
     verb: 'state.read',
     request: question,

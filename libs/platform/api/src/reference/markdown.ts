@@ -1,5 +1,5 @@
 import { ERRORS } from '../errors';
-import { SERVICES } from '../operation';
+import { restrictedAccess, SERVICES } from '../operation';
 import { ALL_OPERATIONS, type NamedOperation } from '../table';
 import { schemaOf } from './openapi';
 
@@ -79,14 +79,16 @@ export function fieldsOf(operation: NamedOperation): string {
 /** Renders one Markdown table of operations for each combination of topic and servers. */
 export function callTables(operations = ALL_OPERATIONS): string {
   const tables = new Map<string, string[][]>();
-  for (const { name, topic, servedBy, http, verb, role, since, summary, deprecated } of operations) {
+  for (const operation of operations) {
+    const { name, topic, servedBy, http, verb, role, since, summary, deprecated } = operation;
     if (servedBy.includes('page')) continue;
     const title = `### ${topic} (${servedBy.length === SERVICES.length ? 'every service' : servedBy.join(', ')})`;
     const note = deprecated ? ` Deprecated since ${deprecated.since}: use ${code(deprecated.use)}.` : '';
-    const row = [code(name), code(http), code(verb), http === undefined ? '' : role, since, `${summary}${note}`];
+    const access = [http === undefined ? '' : role, restrictedAccess(operation)];
+    const row = [code(name), code(http), code(verb), ...access, since, `${summary}${note}`];
     tables.set(title, [...(tables.get(title) ?? []), row]);
   }
-  const head = ['name', 'HTTP', 'NATS endpoint', 'role', 'since', 'description'];
+  const head = ['name', 'HTTP', 'NATS endpoint', 'role', 'restricted', 'since', 'description'];
   return [...tables].map(([title, rows]) => `${title}\n\n${table(head, rows)}`).join('\n\n');
 }
 

@@ -52,7 +52,7 @@ export const byMethod: PermissionOf = (method) => ({
 /** Throws an ApiError with status 403 if the caller may not use an operation. */
 export function checkPermission(caller: Caller, { role, restricted, gatewaySigns }: Permission): void {
   if (role === 'anybody') return;
-  const isOpened = caller.role === 'restricted' && restricted === true && gatewaySigns !== true;
+  const isOpened = caller.role === 'restricted' && restricted !== undefined && gatewaySigns !== true;
   if (!isOpened && !hasRole(caller, role))
     throw new ApiError(
       403,

@@ -1,4 +1,5 @@
 import { docsPage, type OpenApiDocument, openApiDocument, type Service } from '@concordat/api';
+import { hasRole } from '../access/caller-check';
 import { type Metrics } from '../app/metrics.module';
 import { type Handlers, type OfEveryProcess } from './handlers';
 
@@ -22,8 +23,8 @@ export function processHandlers(service: Service, metrics: Metrics, unready: Unr
       if (reasons.length > 0) http?.reply.status(503);
       return { ready: reasons.length === 0, reasons };
     },
-    get_metrics: async (_, { http }) => {
-      const { contentType, body } = await metrics.scrape();
+    get_metrics: async (_, { http, caller }) => {
+      const { contentType, body } = await metrics.scrape(caller === undefined || !hasRole(caller, 'reader'));
       http?.reply.header('content-type', contentType);
       return body;
     },

@@ -4,7 +4,8 @@ import { CONFIG, type ServiceConfig } from './process.module';
 
 /** The part of an app's metrics that `/metrics` serves. */
 export interface Metrics {
-  scrape(): Promise<{ readonly contentType: string; readonly body: string }>;
+  /** With `isPublic`, the response omits the names that only a reader may see. */
+  scrape(isPublic?: boolean): Promise<{ readonly contentType: string; readonly body: string }>;
 }
 
 /** Injection token of the app's metrics, which extend Metrics. */

@@ -1,4 +1,5 @@
 import { type Policy, tally, type Ticket } from '@concordat/shared-state';
+import { hasCode } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { LoopClient } from './loop-client';
 
@@ -9,8 +10,12 @@ export async function currentPolicy(
   options: CallOptions,
 ): Promise<Policy | undefined> {
   const governs = ({ kinds }: Policy): boolean => kinds.includes(kind);
-  const policy = await tickets.policy(name, options);
-  return governs(policy) ? policy : (await tickets.policies(options)).find(governs);
+  const policy = await tickets.policy(name, options).catch((thrown: unknown) => {
+    // A policy is hidden from a restricted client that it no longer lists.
+    if (hasCode(thrown, 'NO_POLICY')) return undefined;
+    throw thrown;
+  });
+  return policy !== undefined && governs(policy) ? policy : (await tickets.policies(options)).find(governs);
 }
 
 /**

@@ -44,6 +44,8 @@ export interface Channel {
    * client has no genesis.
    */
   confirmEpoch?(limits: CallLimits): Promise<void>;
+  /** Resolves with the client that a signed watch must name as its reader, if any. Absent without a genesis. */
+  readerId?(limits: CallLimits): Promise<string | undefined>;
   /** Reads a key with a Merkle proof, and verifies the proof. Absent without a genesis. */
   prove?(key: string, atLeast: number, limits: CallLimits): Promise<KeyAnswer>;
 }

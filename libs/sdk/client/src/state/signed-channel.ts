@@ -4,6 +4,7 @@ import {
   type Digest,
   type Envelope,
   equalBytes,
+  hasAdmittedClients,
   hasKeepAlive,
   hasSharedState,
   type Millis,
@@ -156,7 +157,8 @@ export class SignedChannel implements Channel {
     this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
     this.renewalMaxMs = trust.genesis.table.requestLifetimeMaxMs / RENEWALS_PER_LIFETIME;
     const { members, confirmer } = this;
-    const reader = new QuorumReader({ link, trust, proofs, members, swarmId: this.swarmId, confirmer });
+    const readerId = this.readerId.bind(this);
+    const reader = new QuorumReader({ link, trust, proofs, members, swarmId: this.swarmId, confirmer, readerId });
     this.keepAlives = new KeepAliveSender({ members, confirmer, trust, proofs, swarmId: this.swarmId });
     this.readQueue = new ReadQueue({
       unordered: (unordered, limits) => reader.read(unordered, limits),
@@ -265,6 +267,15 @@ export class SignedChannel implements Channel {
 
   confirmEpoch(limits: CallLimits): Promise<void> {
     return this.confirmer.confirmed(limits);
+  }
+
+  /** The client does not know its own role, so it names itself whenever it could be restricted (Spec §17.7). */
+  async readerId(limits: CallLimits): Promise<string | undefined> {
+    const { link, proofs } = this.parts;
+    if (link.provenClient === undefined) return undefined;
+    // The swarm may have been upgraded since its genesis.
+    if (!hasAdmittedClients(proofs.epochs.newest.table)) await this.confirmer.surveyed(limits);
+    return hasAdmittedClients(proofs.epochs.newest.table) ? link.provenClient : undefined;
   }
 
   async prove(key: string, atLeast: number, limits: CallLimits): Promise<KeyAnswer> {

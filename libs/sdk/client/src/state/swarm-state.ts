@@ -328,13 +328,16 @@ export class SwarmState {
   /**
    * Allows only the client ids in `writers` to write keys with this prefix. Pass null to remove the restriction.
    * Requires an operator key and a genesis.
+   *
+   * A restricted client can read these keys only if it is in `writers` or `readers`. Other clients read everything.
+   * `readers` requires protocol 4. If you omit it, the namespace keeps its readers.
    */
   setNamespace(
     prefix: string,
     writers: readonly string[] | null,
-    options: CallOptions = {},
+    options: CallOptions & { readonly readers?: readonly string[] | undefined } = {},
   ): Promise<{ readonly revision: number }> {
-    return this.order({ op: 'set_namespace', prefix, writers }, options);
+    return this.order({ op: 'set_namespace', prefix, writers, readers: options.readers }, options);
   }
 
   /** Ends all watches, and revokes all leases and locks. `SwarmClient.close` calls this for you. */

@@ -1,4 +1,4 @@
-import type { Change, Changes, WatchQuestion } from '@concordat/shared-state';
+import { type Change, type Changes, readerField, type WatchQuestion } from '@concordat/shared-state';
 import { UnreachableError } from '../swarm/errors';
 import { type AskingOptions, call } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
@@ -83,12 +83,13 @@ class Cursor {
 
 async function askMember(
   channel: Channel,
-  question: WatchQuestion,
+  watched: WatchQuestion,
   waitMs: number,
   options: AskingOptions,
 ): Promise<Changes> {
-  const asked = { ...question, wait_ms: waitMs, attest: channel.id !== undefined };
   const limits = callLimitsOf(options);
+  const question = { ...watched, ...readerField(await channel.readerId?.(limits)) };
+  const asked = { ...question, wait_ms: waitMs, attest: channel.id !== undefined };
   const answer = await call(channel.members.link, 'watch_state', asked, options);
   return unlessAborted(channel.verifyChanges(question, answer as Changes, limits), options.signal);
 }

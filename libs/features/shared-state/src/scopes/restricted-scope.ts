@@ -1,0 +1,95 @@
+import type { Namespaces } from '../namespaces';
+import type { Change } from '../results';
+import type { Store } from '../store';
+import type { Policies } from '../tickets/policies';
+import type { Halt, HaltScope, Policy, Ticket } from '../tickets/types';
+import { rangeOf, within, type KeyRange } from './key-ranges';
+import type { Scope } from './scope';
+
+/** The components that define the scope of a client. */
+export interface ScopeParts {
+  readonly store: Pick<Store, 'steps'>;
+  readonly namespaces: Pick<Namespaces, 'isReader' | 'rangesOf'>;
+  readonly policies: Pick<Policies, 'of' | 'recordedIn' | 'all'>;
+}
+
+/** Clients read these keys to learn the current revision. */
+const PROBE_KEYS: readonly string[] = ['~', '~epoch'];
+/** The work of searching a range in the tree or the lists of a policy, and of decoding an old policy, in tree steps. */
+const STEPS = { range: 8, policy: 4, oldPolicy: 256 } as const;
+
+/** The scope of a client with the role `restricted` (Spec §17.7). */
+export class RestrictedScope implements Scope {
+  private readonly ownPrefix: string;
+  /** Whether the client may approve or execute tickets, by their kind and policy version. */
+  private readonly duties = new Map<string, boolean>();
+  private budgets: ReadonlySet<string | null> | undefined;
+
+  constructor(
+    readonly client: string,
+    private readonly parts: ScopeParts,
+  ) {
+    this.ownPrefix = `~${client}/`;
+  }
+
+  hasName(name: string): boolean {
+    if (name.startsWith('~')) return name.startsWith(this.ownPrefix) || PROBE_KEYS.includes(name);
+    return this.parts.namespaces.isReader(this.client, name);
+  }
+
+  ranges(prefix: string): readonly KeyRange[] {
+    const { store, namespaces } = this.parts;
+    const readable = [...namespaces.rangesOf(this.client), rangeOf(this.ownPrefix)];
+    store.steps += STEPS.range * readable.length;
+    return within(rangeOf(prefix), readable);
+  }
+
+  hasTicket(ticket: Ticket): boolean {
+    const { client } = this;
+    if (ticket.requester === client || ticket.executor === client) return true;
+    if (ticket.votes.some(({ voter }) => voter === client)) return true;
+    const terms = `${ticket.kind} ${ticket.policy} ${ticket.policy_version}`;
+    const mayAct = this.duties.get(terms) ?? this.mayActOn(ticket);
+    this.duties.set(terms, mayAct);
+    return mayAct;
+  }
+
+  hasPolicy(policy: Policy): boolean {
+    return this.actsUnder(policy) || policy.requesters === 'anybody' || policy.requesters.includes(this.client);
+  }
+
+  hasBudget(name: string): boolean {
+    this.budgets ??= new Set(this.parts.policies.all.flatMap((each) => (this.hasPolicy(each) ? [each.budget] : [])));
+    return this.budgets.has(name);
+  }
+
+  hasHalt({ scope, name }: Pick<Halt, 'scope' | 'name'>): boolean {
+    if (scope !== 'kind') return scope === 'all' || name === this.client;
+    const policy = this.parts.policies.of(name);
+    return policy !== undefined && this.hasPolicy(policy);
+  }
+
+  hasChange(change: Change): boolean {
+    if (change.kind === 'ticket') return this.hasTicket(JSON.parse(change.value) as Ticket);
+    if (change.kind !== 'terms') return this.hasName(change.key);
+    const [space, first = '', second = ''] = change.key.split('/');
+    if (space === '~policy') return this.hasPolicy(JSON.parse(change.value) as Policy);
+    if (space === '~budget') return this.hasBudget(first);
+    return space === '~halt' && this.hasHalt({ scope: first as HaltScope, name: second });
+  }
+
+  /** As for a vote or a start, both the ticket's policy version and the current policy must list the client. */
+  private mayActOn(ticket: Ticket): boolean {
+    const { store, policies } = this.parts;
+    const current = policies.of(ticket.kind);
+    if (current === undefined || !this.actsUnder(current)) return false;
+    if (current.name === ticket.policy && current.version === ticket.policy_version) return true;
+    store.steps += STEPS.oldPolicy;
+    return this.actsUnder(policies.recordedIn(ticket));
+  }
+
+  private actsUnder({ approvers, executors }: Policy): boolean {
+    this.parts.store.steps += STEPS.policy;
+    return executors.includes(this.client) || approvers.some(({ id }) => id === this.client);
+  }
+}
