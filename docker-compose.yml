@@ -87,7 +87,7 @@ services:
     entrypoint: [sh, -euc]
     command:
       - |
-        node /concordat/app/main.cjs provision --out /identities --nodes ${MEMBERS:-4} $${OPERATORS:+--operators $$OPERATORS} $${OPERATOR_THRESHOLD:+--operator-threshold $$OPERATOR_THRESHOLD} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
+        node /concordat/app/main.cjs provision --out /identities --plain-http --nodes ${MEMBERS:-4} $${OPERATORS:+--operators $$OPERATORS} $${OPERATOR_THRESHOLD:+--operator-threshold $$OPERATOR_THRESHOLD} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
         chown -R 10001:10001 /identities/*
     volumes:
       - authority:/identities/authority
@@ -191,8 +191,8 @@ services:
     volumes: [memory-logger:/swarm]
     ports: ['${ADDRESS:-127.0.0.1}:8103:8103']
 
-  # Runs CLI commands: `docker compose run --rm concordat req bft.local.api.propose '{"value":1}'`
-  concordat:
+  # Runs a command as a client: `docker compose run --rm concordat state put color blue`
+  concordat: &command
     <<: *service
     image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.4.0}
     pull_policy: never
@@ -203,10 +203,15 @@ services:
     init: true
     user: 10001:10001
     environment:
-      <<: *environment
+      CONCORDAT_CONTEXT: /swarm/context.json
+      # The client's key and ticket store must outlast the container.
+      HOME: /swarm/home
+      CONCORDAT_PAGE_URL: http://${ADDRESS:-127.0.0.1}:8002
       NATS_NKEY_FILE: /swarm/nats.nk
-      CONCORDAT_URL: http://node-0:8002
+      NATS_TLS_CA_FILE: /swarm/ca.pem
     volumes: [client:/swarm]
+  # Runs a command with the operator's key, which the client's container must not have.
+  operator: { <<: *command, volumes: [operator:/swarm] }
 
   prometheus:
     <<: *hardened

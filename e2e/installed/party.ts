@@ -31,9 +31,9 @@ export class Party {
     private readonly ports: Readonly<Record<'route' | 'nats' | 'http' | 'guard', number>>,
   ) {}
 
-  static async create(installed: EmptyFolder, name: string): Promise<Party> {
-    const cwd = installed.file(name);
-    mkdirSync(cwd);
+  static async create(installed: EmptyFolder, name: string, folder = name): Promise<Party> {
+    const cwd = installed.file(folder);
+    mkdirSync(cwd, { recursive: true });
     const env = { ...installed.env, HOME: cwd, CONCORDAT_URL: '', CONCORDAT_CONTEXT: join(cwd, 'context.json') };
     const ports = {
       route: await freePort(),

@@ -2,6 +2,11 @@ import { patch, test } from './build.mjs';
 
 const CHOICE = 'cli/contexts/context-choice';
 const TARGET = 'cli/contexts/context-target';
+const FAILOVER = 'cli/contexts/member-failover';
+const FOLLOW = 'cli/contexts/follow-successor';
+const RECOVERY = 'cli/snapshot/recovery';
+const OPTIONS = 'client/contexts/context-options';
+const RESOLVER = 'client/contexts/resolve-context';
 
 /** Mutants of the rules that keep a command with the swarm of its context. */
 export const CONTEXTS = [
@@ -9,7 +14,7 @@ export const CONTEXTS = [
     name: 'context-token-for-any-address',
     section: '13',
     rule: "A context's token goes only to the addresses that the context lists.",
-    patches: [patch(TARGET, 'if (!urls.every((url) => lists(this.context, url))) return { token };', '')],
+    patches: [patch(TARGET, 'if (!lists(this.context, url)) return { token: given };', '')],
     killers: [test(CHOICE, 'sends no credentials to an address that the profile does not list')],
   },
   {
@@ -23,7 +28,7 @@ export const CONTEXTS = [
     name: 'context-with-another-genesis',
     section: '13',
     rule: 'A context is rejected if its genesis file defines another swarm.',
-    patches: [patch(CHOICE, 'swarmIdIn(genesis) !== context.swarmId', 'false')],
+    patches: [patch(OPTIONS, 'swarmId(nativeHash, genesis) === context.swarmId', 'true')],
     killers: [test(CHOICE, "fails if the profile's genesis file has been replaced with that of another cluster")],
   },
   {
@@ -62,5 +67,88 @@ export const CONTEXTS = [
     rule: 'A running server stays with the swarm that its context named at first.',
     patches: [patch('cli/discovery/context-option', 'choice ??=', 'choice =')],
     killers: [test(CHOICE, 'keeps a running MCP server pointed at its original cluster when the profile changes')],
+  },
+  {
+    name: 'context-token-for-other-party',
+    section: '13',
+    rule: "A command sends the token only to the context's servers.",
+    patches: [patch(TARGET, '!this.context.servers.includes(url)', 'false')],
+    killers: [test(FAILOVER, 'sends the token only to its own member, and each other member its own proof')],
+  },
+  {
+    name: 'command-repeats-doubtful-write',
+    section: '13',
+    rule: 'A command does not send a write to another member after the first may have executed it.',
+    patches: [patch(FAILOVER, "code === 'UNKNOWN_OUTCOME'", 'false')],
+    killers: [test(FAILOVER, 'does not repeat a write that a member may have executed')],
+  },
+  {
+    name: 'context-with-program-address',
+    section: '13',
+    rule: "A program cannot combine a context's credentials with its own address.",
+    patches: [patch(OPTIONS, 'conflict === undefined', 'true')],
+    killers: [test(RESOLVER, "cannot combine a context's credentials with another address or genesis")],
+  },
+  {
+    name: 'context-member-listed-twice',
+    section: '13',
+    rule: 'One address does not count as two members.',
+    patches: [patch('client/contexts/context-format', 'repeated !== undefined', 'false')],
+    killers: [test(RESOLVER, 'rejects two members with one address')],
+  },
+  {
+    name: 'context-changed-without-lock',
+    section: '13',
+    rule: 'Only one command at a time changes a context.',
+    patches: [
+      patch(
+        'cli/contexts/context-changes',
+        'withLock(files, folder, () => asOwner(files, work))',
+        'asOwner(files, work)',
+      ),
+    ],
+    killers: [
+      test(
+        'cli/commands/deployment/context',
+        'waits for another command that changes a profile, and keeps the changes of both',
+      ),
+    ],
+  },
+  {
+    name: 'departed-member-is-witness',
+    section: '13',
+    rule: 'A member that has left is not a witness of the audit log.',
+    patches: [patch('cli/log/witnesses', '=> isCurrent(nodeId)', '=> true')],
+    killers: [test('cli/log/witnesses', 'are its current members, each under one address')],
+  },
+  {
+    name: 'proxy-signs-with-personal-key',
+    section: '13',
+    rule: "The proxy signs with a context's key only if that is an admitted client's.",
+    patches: [patch('cli/mcp-proxy/proxy-home', 'members.length > 0 &&', '')],
+    killers: [test('cli/mcp-proxy/proxy-home', 'keeps its own key with a context that lists no members')],
+  },
+  {
+    name: 'follow-without-last-epoch',
+    section: '7.13',
+    rule: "A context follows a succession only if the old swarm's last epoch is known.",
+    patches: [patch(FOLLOW, 'pins.length === 0', 'false')],
+    killers: [test(RECOVERY, "changes nothing if the old swarm's last epoch is unknown")],
+  },
+  {
+    name: 'follow-foreign-public-file',
+    section: '7.13',
+    rule: "A context takes an authority only from the party whose key is in the successor's genesis.",
+    patches: [patch(FOLLOW, 'toBase64Url(listed.publicKey) !== party.member.public_key', 'false')],
+    killers: [test(RECOVERY, "rejects the public file of a party that only has the name of the successor's member")],
+  },
+  {
+    name: 'successor-drops-client-rules',
+    section: '7.13',
+    rule: 'A state with admitted clients or their rules needs a successor with protocol 4.',
+    patches: [patch('recovery/successor', '!hasClientData(pages)', 'true')],
+    killers: [
+      test(RECOVERY, 'a successor below protocol 4 cannot start from a snapshot that has rules for admitted clients'),
+    ],
   },
 ];

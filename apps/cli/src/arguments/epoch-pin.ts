@@ -1,4 +1,5 @@
 import { type EpochPin } from '@concordat/client';
+import { parsePin } from '@concordat/client/internal';
 import { usageError } from '@concordat/tooling';
 import { InvalidArgumentError, Option } from 'commander';
 import { type Session } from '../session';
@@ -9,11 +10,6 @@ const FORM = 'must be EPOCH or EPOCH:TABLE_HASH, as shown by `concordat epochs`'
 /** The parsed value of `--pin-epoch`. */
 export interface PinOptions {
   readonly pinEpoch?: EpochPin;
-}
-
-function parsePin(text: string): EpochPin | undefined {
-  const [, epoch, tableHash] = /^(\d{1,15})(?::([0-9a-f]{64}))?$/.exec(text) ?? [];
-  return epoch === undefined ? undefined : { epoch: Number(epoch), tableHash };
 }
 
 /** Creates the `--pin-epoch` option, which sets the oldest epoch whose signatures are accepted. */

@@ -58,8 +58,10 @@ const changeProd = (fields: Partial<SwarmContext>): void => store.save('prod', {
 /** Splits a line such as `CONCORDAT_URL={test.servers} status`, and fills in the fields of the contexts. */
 function parse(line: string): [args: string[], env: Env] {
   const filled = (word: string): string =>
-    word.replace(/\{(\w+)\.(\w+)\}/, (_, name: keyof typeof swarms, field: keyof SwarmContext | 'file') =>
-      String({ ...swarms[name].context, file: swarms[name].file }[field]),
+    word.replace(
+      /\{(\w+)\.(\w+)\}/,
+      (_, name: keyof typeof swarms, field: Exclude<keyof SwarmContext, 'members'> | 'file') =>
+        String({ ...swarms[name].context, file: swarms[name].file }[field]),
     );
   const words = line.split(' ').map(filled);
   const variables = words.filter((word) => /^[A-Z_]+=/.test(word)).map((word) => word.split('=') as [string, string]);

@@ -1,14 +1,22 @@
-import { nativeHash } from '@concordat/crypto';
-import { swarmId } from '@concordat/protocol';
+import {
+  type AccessProver,
+  accessProver,
+  checkGenesis,
+  type NamedContext,
+  provableMembers,
+  readContext,
+} from '@concordat/client/internal';
+import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
+import { type Genesis, swarmId } from '@concordat/protocol';
 import { normalizeText } from '@concordat/service/given';
-import { CliError, EXIT, readBytes, readGenesisFile, shellWord, usageError } from '@concordat/tooling';
+import { CliError, EXIT, readBytes, readGenesisFile, resolving, shellWord, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { httpUrl, natsUrl, normalizedOrGiven } from '../arguments/options';
 import { selectorOf } from '../discovery/choose-swarm';
 import { type NamedAddress } from '../discovery/find-swarm';
 import { identityIn, knownSwarms } from '../discovery/known-swarms';
 import { type Session, tokenOf } from '../session';
-import { ContextStore, type NamedContext } from './context-store';
+import { clientKeyFile, KEY_SETTING, readKeyFor } from '../state/client-key';
 import { ContextTarget, lists } from './context-target';
 import { type Selection } from './selection';
 
@@ -41,8 +49,17 @@ export class ContextChoice {
   constructor(
     private readonly selection: Selection,
     private readonly session: Session,
+    /** The value of `--key`. */
+    private readonly ownKey: string | undefined,
   ) {
-    this.context = new ContextStore(session.env).read(selection.name);
+    const context = resolving(() => readContext(selection.name, session.env));
+    const hasKey = (ownKey ?? session.setting(KEY_SETTING)) !== undefined;
+    this.context = { ...context, members: provableMembers(context, hasKey) };
+  }
+
+  /** True if the user has selected the directory of a local swarm. */
+  get isLocal(): boolean {
+    return this.context.localFolder !== undefined;
   }
 
   /** Points the session and the command's options at the context's swarm. Returns false if it does not apply. */
@@ -53,17 +70,13 @@ export class ContextChoice {
     if (!this.hasApplied && !isIdentified) await this.checkLocalSwarms();
     this.hasApplied = true;
     const genesis = query.genesis ?? context.genesis;
-    if (swarmIdIn(genesis) !== context.swarmId)
-      throw new CliError(
-        EXIT.usage,
-        'OTHER_SWARM',
-        `${genesis} now defines another swarm than that of the context ${context.name} (${context.swarmId}): restore the genesis, or create the context again.`,
-      );
+    const checked = resolving(() => checkGenesis(context, genesis));
     command.setOptionValue('genesis', genesis);
     if (takesOperatorKey(command)) command.setOptionValue('operatorKey', context.operatorKey);
     const member = query.member ?? this.variables().find(({ isMember }) => isMember)?.url;
     const again = ['--context', context.name, ...(query.member === undefined ? [] : ['--server', query.member])];
-    session.target = new ContextTarget(context, { isNamed: this.selection.source === '--context', again }, member);
+    const choice = { isNamed: this.selection.source === '--context', again };
+    session.target = new ContextTarget(context, choice, () => this.proverFor(checked), member);
     if (query.needsMember === true) await session.target.chooseMember(tokenOf(session));
     return true;
   }
@@ -74,7 +87,8 @@ export class ContextChoice {
    */
   async localFolder(query: ContextQuery): Promise<string | undefined> {
     if (!this.fits(query)) return undefined;
-    const { name, swarmId: id } = this.context;
+    const { name, swarmId: id, localFolder } = this.context;
+    if (localFolder !== undefined) return localFolder;
     const [swarm, copy] = (await knownSwarms(this.session.env)).filter((each) => each.id === id);
     if (swarm !== undefined && copy === undefined) return swarm.folder;
     throw new CliError(
@@ -130,6 +144,16 @@ export class ContextChoice {
     const running = known.find((swarm) => swarm.state === 'running' && swarm.id !== id);
     if (running !== undefined)
       this.notify('context_used', `using the current context ${name}, not the local swarm ${running.name}`);
+  }
+
+  private proverFor(genesis: Genesis): AccessProver {
+    const { context } = this;
+    const scheme = genesis.table.signatureScheme;
+    const key = context.accessKey ?? context.key ?? this.ownKey;
+    const { privateKey } = readKeyFor(clientKeyFile({ genesis: context.genesis, key }, scheme, this.session), scheme);
+    const id = swarmId(nativeHash, genesis);
+    const signer = createClientSigner({ suite: signatureSuite(scheme), privateKey, hash: nativeHash, swarmId: id });
+    return accessProver(signer, nativeHash, id);
   }
 
   private notify(event: string, message: string): void {

@@ -1,8 +1,8 @@
-import { CliError, commandLine, EXIT, usageError } from '@concordat/tooling';
+import type { ConnectOptions } from '@concordat/client';
+import { type AccessProver, contextAccess, memberUrls, type NamedContext } from '@concordat/client/internal';
+import { CliError, commandLine, EXIT, resolving, usageError } from '@concordat/tooling';
 import { type Service } from '../discovery/parts';
 import { type Choice, type Credentials, Target } from '../discovery/target';
-import { readAuthorities, readToken } from './context-credentials';
-import { type NamedContext } from './context-store';
 import { type RankedMember, RANKING_TIMEOUT_MS, rankMembers } from './member-ranking';
 
 /** The option of `concordat context add` that sets a service's address. */
@@ -14,19 +14,22 @@ const OPTION_OF: Readonly<Record<Service, string>> = {
 };
 
 /** Returns true if the context has this normalized address, or each address of a comma-separated list. */
-export function lists({ servers, orchestrator, memoryLogger, nats }: NamedContext, address: string): boolean {
-  const own = [...servers, orchestrator, memoryLogger, ...(nats?.split(',') ?? [])];
+export function lists(context: NamedContext, address: string): boolean {
+  const { orchestrator, memoryLogger, nats } = context;
+  const own = [...memberUrls(context), orchestrator, memoryLogger, ...(nats?.split(',') ?? [])];
   return own.includes(address) || address.split(',').every((each) => own.includes(each));
 }
 
 /** The swarm of a context. It never falls back to a default address or to a local swarm. */
 export class ContextTarget extends Target {
   private ranked: readonly RankedMember[] | undefined;
+  private prover: AccessProver | undefined;
 
   /** `member` is the one member that the user asked for, if any. */
   constructor(
     override readonly context: NamedContext,
     choice: Pick<Choice, 'isNamed' | 'again'>,
+    private readonly createProver: () => AccessProver,
     private readonly member?: string,
   ) {
     super(choice);
@@ -44,15 +47,26 @@ export class ContextTarget extends Target {
     }[name];
   }
 
-  override credentialsFor(urls: readonly string[], token: string | undefined): Credentials {
-    if (!urls.every((url) => lists(this.context, url))) return { token };
-    const { tokenFile, ca } = this.context;
-    return { token: token ?? (tokenFile && readToken(tokenFile)), ca: ca && readAuthorities(ca) };
+  override credentialsFor(url: string, given: string | undefined): Credentials {
+    if (!lists(this.context, url)) return { token: given };
+    const { members = [], token, ca } = this.accessTo([url], given);
+    const [member] = members;
+    if (member === undefined) return { token, ca };
+    const proof = (): string => (this.prover ??= this.createProver()).proofFor(member.nodeId);
+    if (!this.context.servers.includes(url)) return { proof, ca: member.ca };
+    return { ...(token === undefined ? { proof } : { token }), ca: ca ?? member.ca };
+  }
+
+  override accessTo(urls: readonly string[], token: string | undefined): ConnectOptions {
+    const { context } = this;
+    const servers = urls.filter((url) => context.servers.includes(url));
+    const members = urls.flatMap((url) => context.members?.find((member) => member.url === url) ?? []);
+    return resolving(() => contextAccess({ ...context, servers, members }, token));
   }
 
   override async chooseMember(token: string | undefined): Promise<void> {
     const urls = this.urlsOf('member');
-    this.ranked = await rankMembers(urls, this.context.swarmId, this.credentialsFor(urls, token));
+    this.ranked = await rankMembers(urls, this.context.swarmId, (url) => this.credentialsFor(url, token));
   }
 
   override address(service: Service): string {
@@ -65,11 +79,11 @@ export class ContextTarget extends Target {
   }
 
   override urlsOf(service: Service): readonly string[] {
-    const { servers, orchestrator, memoryLogger, nats } = this.context;
+    const { orchestrator, memoryLogger, nats } = this.context;
     if (service !== 'member')
       return [{ orchestrator, 'memory-logger': memoryLogger, broker: nats }[service] ?? []].flat();
     const usable = this.ranked?.filter(({ result }) => result !== 'foreign').map(({ url }) => url);
-    return usable ?? (this.member === undefined ? servers : [this.member]);
+    return usable ?? (this.member === undefined ? memberUrls(this.context) : [this.member]);
   }
 
   /** Some requests are not signed for one swarm, so the member of another swarm would execute them. */

@@ -39,7 +39,7 @@ it.each<[given: Result[], best: Result, timeoutMs: number]>([
 ])(
   'the CLI ranks first the healthiest server, and last any server of another cluster (health checks: %j, first: %s)',
   async (given, best, timeoutMs) => {
-    const ranked = await rankMembers(given.map(urlOf), ID, { timeoutMs });
+    const ranked = await rankMembers(given.map(urlOf), ID, () => ({}), timeoutMs);
     expect(ranked).toHaveLength(given.length);
     expect(ranked[0]).toEqual({ url: urlOf(best), result: best });
   },

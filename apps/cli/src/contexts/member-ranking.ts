@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { isReadyAt, type ProbeOptions, swarmIdAt } from '../discovery/member-probe';
+import { isReadyAt, swarmIdAt } from '../discovery/member-probe';
+import type { Credentials } from '../discovery/target';
 
 /** The time for all probes together. */
 export const RANKING_TIMEOUT_MS = 10_000;
@@ -22,14 +23,17 @@ export interface RankedMember {
 export async function rankMembers(
   urls: readonly string[],
   swarmId: string,
-  { token, ca, timeoutMs = RANKING_TIMEOUT_MS }: ProbeOptions & { readonly token?: string | undefined },
+  credentialsFor: (url: string) => Credentials,
+  timeoutMs = RANKING_TIMEOUT_MS,
 ): Promise<readonly RankedMember[]> {
   const members = urls.map((url): RankedMember => ({ url, result: 'silent' }));
+  const credentials = new Map(urls.map((url) => [url, credentialsFor(url)]));
   const finished = new AbortController();
   const { signal } = finished;
   const timer = setTimeout(() => finished.abort(), timeoutMs);
-  const options = { ca, signal, timeoutMs: 2 * timeoutMs };
   const probe = async (member: RankedMember): Promise<void> => {
+    const { token, ca, proof } = credentials.get(member.url) ?? {};
+    const options = { ca, signal, timeoutMs: 2 * timeoutMs, isPublic: proof !== undefined };
     const id = await swarmIdAt(member.url, token, options);
     if (id === undefined) member.result = signal.aborted ? 'silent' : 'failed';
     else member.result = id === swarmId ? 'not-ready' : 'foreign';

@@ -14,7 +14,7 @@ export function contextChooser(
   session: Session,
   folder: string | undefined,
 ): () => Promise<ContextChoice | undefined> {
-  const { swarm, swarmId } = command.opts<{ readonly swarm?: string; readonly swarmId?: string }>();
+  const { swarm, swarmId, key } = command.opts<Partial<Record<'swarm' | 'swarmId' | 'key', string>>>();
   const isLocal = (swarm ?? swarmId ?? folder) !== undefined;
   if (isLocal && contextFlagOf(command) !== undefined)
     throw usageError(`pass either --context or ${folder === undefined ? '--swarm' : '--data'}, not both.`);
@@ -22,7 +22,7 @@ export function contextChooser(
   let choice: ContextChoice | undefined;
   return async () => {
     if (selection === undefined) return undefined;
-    return (choice ??= new (await import('../contexts/context-choice')).ContextChoice(selection, session));
+    return (choice ??= new (await import('../contexts/context-choice')).ContextChoice(selection, session, key));
   };
 }
 

@@ -9,6 +9,8 @@ const TIMEOUT_MS = 1_000;
 /** The optional settings of a probe. */
 export interface ProbeOptions {
   readonly ca?: string | undefined;
+  /** Uses a route that needs no role. Members before 0.3.0 report no swarm id there. */
+  readonly isPublic?: boolean;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
@@ -24,7 +26,9 @@ async function probe(
   const sent = { call: httpCall(routeOf(operation), {}), timeoutMs: TIMEOUT_MS, token: token || undefined, ...limits };
   try {
     const { status, text } = await httpExchange(quickFetch(ca), url, sent);
-    return status === 200 ? (JSON.parse(text) as Readonly<Record<string, unknown>>)[field] : undefined;
+    return status === 200 || status === 503
+      ? (JSON.parse(text) as Readonly<Record<string, unknown>>)[field]
+      : undefined;
   } catch {
     return undefined;
   }
@@ -32,7 +36,13 @@ async function probe(
 
 /** Returns the swarm id that the member at `url` reports, or undefined if the request fails. */
 export async function swarmIdAt(url: string, token?: string, options?: ProbeOptions): Promise<string | undefined> {
-  const id = await probe(url, 'get_cluster_status', 'swarm_id', token, options);
+  const id = await probe(
+    url,
+    options?.isPublic === true ? 'get_health' : 'get_cluster_status',
+    'swarm_id',
+    token,
+    options,
+  );
   return typeof id === 'string' ? id : undefined;
 }
 

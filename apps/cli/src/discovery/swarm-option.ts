@@ -166,7 +166,7 @@ function swarmResolver(command: Command, session: Session): () => Promise<void> 
       member: valueOf('member'),
       needsMember: optionOf('member') !== undefined && valueOf('broker') === undefined && !isOffline,
     };
-    if (context !== undefined && optionOf('folder') !== undefined)
+    if (context !== undefined && (context.isLocal || optionOf('folder') !== undefined))
       command.setOptionValue('swarm', await context.localFolder(query));
     else if (await context?.apply(command, query)) return;
     await resolveLocalSwarm(command, options, session);

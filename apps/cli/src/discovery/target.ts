@@ -1,5 +1,6 @@
+import type { ConnectOptions } from '@concordat/client';
+import type { NamedContext } from '@concordat/client/internal';
 import { CliError, commandLine, EXIT, usageError } from '@concordat/tooling';
-import type { NamedContext } from '../contexts/context-store';
 import { ownerOf, selectorOf, urlsOf } from './choose-swarm';
 import { type KnownSwarm } from './known-swarms';
 import { isReadyAt, swarmIdAt } from './member-probe';
@@ -30,6 +31,8 @@ export interface Choice {
 /** What a command needs to call a member or a guard over HTTP. */
 export interface Credentials {
   readonly token?: string | undefined;
+  /** Returns a current proof of the client's key, for a member that receives no token. */
+  readonly proof?: (() => string) | undefined;
   /** The only certificate authorities to trust, as PEM text. */
   readonly ca?: string | undefined;
 }
@@ -63,9 +66,14 @@ export class Target {
     return undefined;
   }
 
-  /** Returns the credentials for these addresses. `token` is the token from the environment. */
-  credentialsFor(_urls: readonly string[], token: string | undefined): Credentials {
+  /** Returns the credentials for an address. `token` is the token from the environment. */
+  credentialsFor(_url: string, token: string | undefined): Credentials {
     return { token };
+  }
+
+  /** Returns the options with which the client library reaches these members. */
+  accessTo(servers: readonly string[], token: string | undefined): ConnectOptions {
+    return { servers, ...(token !== undefined && { token }) };
   }
 
   /** Formats a command for the same swarm that the user can paste. */

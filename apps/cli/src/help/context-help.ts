@@ -23,6 +23,13 @@ export const CONTEXT_HELP: CommandHelp = {
       },
       list: { summary: 'List the contexts', examples: { 'List all contexts.': 'concordat context list' } },
       show: { summary: 'Show a context', examples: { 'Show the selected context.': 'concordat context show' } },
+      follow: {
+        summary: 'Move a context to a successor swarm',
+        examples: {
+          'Follow a swarm of two parties.':
+            'concordat context follow succession.json alpha.party.json beta.party.json --pin-epoch 3',
+        },
+      },
       remove: { summary: 'Delete a context', examples: { 'Delete "prod".': 'concordat context remove prod' } },
     },
   },

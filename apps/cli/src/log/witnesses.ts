@@ -1,6 +1,6 @@
 import { agreedHeadsOf, type LogHead, parseLogName } from '@concordat/audit-log';
-import { type Epochs, type Genesis } from '@concordat/protocol';
-import { CliError, epochsIn, EXIT, fetchChain, type HttpApi, usageError } from '@concordat/tooling';
+import { type Epochs, type EpochTable, type Genesis, hasAdmittedClients } from '@concordat/protocol';
+import { CliError, epochsIn, EXIT, fetchChain, type HttpApi, type SwarmContext, usageError } from '@concordat/tooling';
 
 /**
  * Returns the heads that f + 1 members report identically for the logger of a log: that of its first log, and one for
@@ -16,6 +16,21 @@ export async function newestEpochs(members: readonly HttpApi[], genesis: Genesis
   const chains = fulfilled(await Promise.allSettled(members.map((member) => fetchChain(member, genesis))));
   const [longest] = chains.sort((a, b) => b.changes.length - a.changes.length);
   return longest && epochsIn(longest, genesis);
+}
+
+/**
+ * Returns the URLs of a context's witnesses, or undefined if it lists no more than `f`. `table` is the newest member
+ * table, if it is known. The two lists are never combined, because they may have different URLs for one member.
+ */
+export function witnessesIn(
+  { servers, members = [] }: Pick<SwarmContext, 'servers' | 'members'>,
+  f: number,
+  table?: EpochTable,
+): readonly string[] | undefined {
+  const acceptsKeys = table === undefined || hasAdmittedClients(table);
+  if (members.length <= f || !acceptsKeys) return servers.length > f ? servers : undefined;
+  const isCurrent = (id: string): boolean => table?.members.some(({ nodeId }) => nodeId === id) ?? true;
+  return members.filter(({ nodeId }) => isCurrent(nodeId)).map(({ url }) => url);
 }
 
 /** Asks members for the log heads that they have witnessed. Up to `f` of the members may be Byzantine. */

@@ -4,7 +4,7 @@ import { type SwarmTickets } from '@concordat/client';
 import { ensureLocalPolicy, localIdentity, readLocalSwarm } from '@concordat/client/internal';
 import { configFolder, nativeHash } from '@concordat/crypto';
 import { type Genesis, genesisToJson, originId, swarmId } from '@concordat/protocol';
-import { commandLine, OPERATOR_KEY, usageError } from '@concordat/tooling';
+import { commandLine, OPERATOR_KEY, type SwarmContext, usageError } from '@concordat/tooling';
 import { realPath } from '../discovery/known-swarms';
 import { type Session } from '../session';
 import { stateFolder } from '../state-folder';
@@ -25,6 +25,14 @@ function swarmFolder(state: string, genesis: Genesis): string {
   return later.find((each) => existsSync(join(each, 'approvals', 'mcp'))) ?? folderOf(originId(nativeHash, genesis));
 }
 
+/**
+ * Returns the key of a context that was written for one admitted client. The key of any other context may be that of a
+ * person who approves the proxy's calls.
+ */
+function admittedKey({ members = [], key, accessKey = key, operatorKey }: SwarmContext): string | undefined {
+  return members.length > 0 && accessKey === key && operatorKey === undefined ? key : undefined;
+}
+
 /** The directory of the proxy's key and store. It depends on the swarm, and never on the working directory. */
 export class ProxyHome {
   storeFolder = '';
@@ -39,17 +47,22 @@ export class ProxyHome {
   ) {}
 
   /**
-   * Selects the directory for a swarm that was found, and returns the path of the proxy's own key. A proxy that was given
+   * Selects the directory for a swarm that was found, and returns the path of the proxy's key. A proxy that was given
    * both a key and a store needs no directory, and so runs on a read-only disk.
    */
-  open(genesisFile: string, genesis: Genesis, needsFolder: boolean): string | undefined {
+  open(
+    genesisFile: string,
+    genesis: Genesis,
+    needs: { readonly key: boolean; readonly store: boolean },
+  ): string | undefined {
     const { env, target } = this.session;
     const beside = dirname(realPath(genesisFile));
     this.localFolder = target.context === undefined && existsSync(join(beside, OPERATOR_KEY)) ? beside : undefined;
-    if (!needsFolder) {
+    const admitted = target.context && admittedKey(target.context);
+    if (!needs.store && (!needs.key || admitted !== undefined)) {
       this.folder = this.localFolder;
       this.warnIfExposed(this.serverArgs);
-      return undefined;
+      return admitted;
     }
     const state = stateFolder(env);
     const folder = this.localFolder ?? (state && swarmFolder(state, genesis));
@@ -57,12 +70,14 @@ export class ProxyHome {
       throw usageError('the proxy has no directory for its key and store: set HOME or XDG_STATE_HOME.');
     const { keyFile, storeFolder } = localIdentity({ folder, genesis: genesisToJson(genesis) }, 'mcp');
     if (storeFolder !== this.storeFolder) {
-      this.log(`the proxy keeps its own key and its default store in ${dirname(keyFile)}`);
+      this.log(
+        `the proxy keeps ${admitted === undefined ? 'its own key and ' : ''}its default store in ${dirname(keyFile)}`,
+      );
       this.folder = folder;
       this.warnIfExposed(this.serverArgs);
     }
     this.storeFolder = storeFolder;
-    return keyFile;
+    return admitted ?? keyFile;
   }
 
   /** Creates one policy at a time, so that concurrent calls announce it once. */
@@ -80,14 +95,18 @@ export class ProxyHome {
 
   /** `swarmOptions` select a swarm that is not local. */
   voteCommand(ticket: number, swarmOptions: readonly string[]): string {
-    const swarm = this.localFolder === undefined ? swarmOptions : ['--swarm', this.localFolder];
+    const { context } = this.session.target;
+    // An approver must not vote with the proxy's own key.
+    const remote = context !== undefined && admittedKey(context) !== undefined ? [] : swarmOptions;
+    const swarm = this.localFolder === undefined ? remote : ['--swarm', this.localFolder];
     return commandLine('ticket', 'vote', String(ticket), 'approve', ...swarm);
   }
 
   /** Warns if one of the paths that the server receives contains keys. */
   warnIfExposed(paths: readonly string[]): void {
-    const { env } = this.session;
-    for (const keys of [this.folder, configFolder(env)].filter((each) => each !== undefined)) {
+    const { env, target } = this.session;
+    const key = target.context?.key;
+    for (const keys of [this.folder, key && dirname(key), configFolder(env)].filter((each) => each !== undefined)) {
       const path = argumentAbove(paths, keys, env['HOME']);
       if (path !== undefined)
         this.log(

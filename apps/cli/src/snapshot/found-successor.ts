@@ -1,6 +1,6 @@
 import { CertificateError } from '@concordat/client';
 import { type Predecessor, PREDECESSOR_SNAPSHOT, PROTOCOL_VERSION, type SignatureScheme } from '@concordat/protocol';
-import { predecessorOf, readSnapshot, type Snapshot } from '@concordat/recovery';
+import { checkSuccessorProtocol, predecessorOf, readSnapshot, type Snapshot } from '@concordat/recovery';
 import { commandLine, type SnapshotStart, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
 import { endOf, onSnapshot } from './snapshot-check';
@@ -35,6 +35,7 @@ export function foundSuccessor(
     throw usageError(
       `the clients in ${file} have ${signatureScheme} keys: create the successor with --scheme ${signatureScheme}.`,
     );
+  onSnapshot(file, () => checkSuccessorProtocol(snapshot, protocolVersion));
   checkNotInFuture(stoppedAt, snapshot);
   try {
     const predecessor = predecessorOf(snapshot, stoppedAt);

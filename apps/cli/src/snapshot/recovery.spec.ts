@@ -2,10 +2,18 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { signSuccession, verifySuccession } from '@concordat/client';
 import { draftSuccession, type JointSuccession } from '@concordat/client/internal';
-import { signatureSuite } from '@concordat/crypto';
-import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
+import { nativeHash, signatureSuite } from '@concordat/crypto';
+import { swarmId, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
 import { RecordedSwarm, writeSnapshot } from '@concordat/recovery/testing';
-import { genesisText, HttpApi, makeKey, primitivesOf, readGenesisFile } from '@concordat/tooling';
+import {
+  genesisText,
+  HttpApi,
+  makeKey,
+  primitivesOf,
+  readContextFile,
+  readGenesisFile,
+  writeContextFile,
+} from '@concordat/tooling';
 import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
 import { Output } from '../output/output';
 import { type Captured, CapturedSurroundings, run } from '../testing/captured';
@@ -235,4 +243,61 @@ it('a snapshot is downloaded from the member that can prove the most decisions',
     { output: new Output(surroundings, false) },
   ).finally(() => Promise.all(members.map((each) => each.close())));
   expect([snapshot.sequence, surroundings.errText]).toEqual([2, text('is truncated')]);
+});
+
+describe('`concordat context follow`', () => {
+  async function client(fields: object = {}) {
+    const lost = await disaster(2);
+    const file = `${fresh()}.json`;
+    const own = { swarmId: lost.swarm.id, genesis: lost.old[1]!, servers: ['http://old'], key: keyFiles[2] };
+    writeContextFile(file, { ...own, pinEpoch: '0', ...fields });
+    const follow = (...more: string[]) => run(['context', 'follow', lost.out, '--context', file, ...more]);
+    await lost.sign(0);
+    return { ...lost, file, follow };
+  }
+
+  it('moves a context to the successor only after enough operators have signed, and keeps its key', async () => {
+    const { swarm, sign, follow, file, next } = await client();
+    expect(await follow()).toMatchObject({ exitCode: 1, err: text('1 of 2') });
+    expect(readContextFile(file).swarmId).toBe(swarm.id);
+    await sign(1);
+    expect(await follow()).toMatchObject({ exitCode: 0 });
+    const { genesis, key, pinEpoch } = readContextFile(file);
+    expect([readGenesisFile(genesis), key, pinEpoch]).toEqual([next, keyFiles[2], undefined]);
+  });
+
+  it("takes the addresses, but not the key, from another context if that is the successor's", async () => {
+    const { sign, follow, file, next } = await client();
+    await sign(1);
+    expect(await follow('--from', file)).toMatchObject({ exitCode: 2, err: text('is not one of swarm') });
+    const source = fresh();
+    const addresses = { swarmId: swarmId(nativeHash, next), servers: ['https://new'], ca: fresh() };
+    writeContextFile(source, { ...addresses, genesis: fresh(), key: fresh() });
+    await follow('--from', source);
+    expect(readContextFile(file)).toMatchObject({ ...addresses, key: keyFiles[2] });
+  });
+
+  it("rejects the public file of a party that only has the name of the successor's member", async () => {
+    const { sign, follow } = await client({ members: [{ nodeId: 'node-0', url: 'https://old' }] });
+    await sign(1);
+    const party = fresh();
+    await run(['party', 'init', 'node-0', '--host', '127.0.0.1', '--no-guards', '--dir', party]);
+    expect(await follow(join(party, 'node-0.party.json'))).toMatchObject({ err: text('does not describe a member') });
+  });
+
+  it.each([
+    ["the old swarm's last epoch is unknown", { pinEpoch: undefined }, '--pin-epoch or --epochs'],
+    ['the succession omits the pinned epoch', { pinEpoch: '1' }, "not those of the swarm's last epoch"],
+    ["the successor's authorities are unknown", { ca: 'ca.pem' }, 'its own certificate authorities'],
+  ])('changes nothing if %s', async (_, fields, message) => {
+    const { swarm, sign, follow, file } = await client(fields);
+    await sign(1);
+    expect((await follow()).err).toContain(message);
+    expect(readContextFile(file).swarmId).toBe(swarm.id);
+  });
+});
+
+it('a successor below protocol 4 cannot start from a snapshot that has rules for admitted clients', async () => {
+  const { found } = await disaster(1);
+  expect(await found('--protocol-version', '3')).toMatchObject({ out: '', err: text('needs protocol 4, not 3') });
 });

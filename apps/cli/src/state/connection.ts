@@ -7,6 +7,7 @@ import {
   UnreachableError,
 } from '@concordat/client';
 import { createStateClient, type StateClient } from '@concordat/client/internal';
+import { KeyFileError } from '@concordat/crypto';
 import { BusConnectError } from '@concordat/nats';
 import { genesisToJson } from '@concordat/protocol';
 import {
@@ -90,13 +91,13 @@ export async function reachOf(
   const pin = pinOf(options, session);
   const isSet = (name: string): boolean => !target.isNamed && session.setting(name) !== undefined;
   const isMemberNamed = options.server !== undefined || isSet('CONCORDAT_URL');
-  const hasOnlyBroker = target.context?.servers.length === 0 && target.context.nats !== undefined;
+  const hasOnlyBroker =
+    target.context?.nats !== undefined && target.context.servers.length === 0 && !target.context.members?.length;
   if (options.nats !== undefined || hasOnlyBroker || (!isMemberNamed && isSet('NATS_URL')))
     return { servers: (await findBroker(options, session)).url, brokerFiles: brokerFilesOf(options, session), pin };
   const server = memberUrlOf(options, session);
   const servers = [...new Set([server, ...(isMemberNamed ? [] : target.urlsOf('member'))])];
-  const { token, ca } = target.credentialsFor(servers, tokenOf(session));
-  return { servers, pin, ca, ...(token === undefined ? {} : { token }) };
+  return { ...target.accessTo(servers, tokenOf(session)), pin };
 }
 
 const EXIT_OF: Readonly<Record<string, ExitCode>> = {
@@ -132,6 +133,7 @@ export function toCliError(thrown: unknown): unknown {
     );
   if (thrown instanceof StateError) return cliError(EXIT_OF[thrown.code] ?? EXIT.no, thrown.code, thrown.message);
   if (thrown instanceof RefusedRequest) return cliError(exitCodeOfStatus(thrown.status), thrown.code, thrown.reason);
+  if (thrown instanceof KeyFileError) return cliError(EXIT.usage, 'USAGE', thrown.message);
   if (thrown instanceof UnprovenError) return cliError(EXIT.no, 'UNPROVEN', thrown.message);
   if (thrown instanceof UnknownOutcomeError) return cliError(EXIT.unreachable, thrown.code, thrown.message);
   if (thrown instanceof UnreachableError || thrown instanceof BusConnectError)

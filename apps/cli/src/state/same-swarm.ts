@@ -41,6 +41,10 @@ export const sameSwarmCommand =
   (words, signer) => {
     const line = (...signing: string[]): string => commandLine(...words, ...signing, ...swarmOptions(options, session));
     const { operatorKey } = options;
+    const { context } = session.target;
+    // Operators use their own context, because that of an admitted client has neither their key nor their role.
+    if (signer === 'operator' && context?.members?.length && (operatorKey ?? context.operatorKey) === undefined)
+      return commandLine(...words, '--as-operator');
     if (signer === 'operator')
       return line('--as-operator', ...flag('--operator-key', operatorKey && resolve(operatorKey)));
     if (keyFile === undefined) return line();

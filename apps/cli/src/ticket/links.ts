@@ -24,7 +24,7 @@ function memberAddress({ server, nats }: LinkOptions, session: LinkSession): str
   const { target } = session;
   if (server !== undefined) return server;
   // A browser has a separate voting key for each address, so do not use whichever member responded first.
-  if (target.context !== undefined) return target.context.servers[0];
+  if (target.context !== undefined) return target.context.servers[0] ?? target.context.members?.[0]?.url;
   const named = target.isNamed ? undefined : session.setting('CONCORDAT_URL');
   if (named !== undefined) return normalizedOrGiven(named);
   const usesBroker = (nats ?? session.setting('NATS_URL')) !== undefined;

@@ -56,6 +56,18 @@ export function pinsOf(chains: readonly EpochChainJson[], genesis: Genesis, pin:
   return [...last.map(({ epoch, hash }) => ({ epoch, tableHash: hash })), ...(pin === undefined ? [] : [pin])];
 }
 
+/** Verifies the text of a succession, which must include each of the pinned epochs. */
+export function successionVerdict(
+  text: string,
+  genesis: Genesis,
+  pins: readonly EpochPin[],
+  maxEpochAge: number,
+): SuccessionProof | DecisionRefusal {
+  const verify = (pin?: EpochPin): SuccessionProof | DecisionRefusal =>
+    verifySuccessionText(text, genesis, primitivesOf(genesis), { maxEpochAge, pin });
+  return pins.map(verify).find(({ holds }) => !holds) ?? verify();
+}
+
 /** Verifies a succession against the genesis of the previous swarm and its known epochs, and prints the result. */
 export async function verifySuccessionFile(
   text: string,
@@ -64,9 +76,7 @@ export async function verifySuccessionFile(
   session: Session,
 ): Promise<ExitCode> {
   const pins = pinsOf(await knownChains(genesis, options, session), genesis, pinOf(options, session));
-  const verify = (pin?: EpochPin): SuccessionProof | DecisionRefusal =>
-    verifySuccessionText(text, genesis, primitivesOf(genesis), { maxEpochAge: options.maxEpochAge, pin });
-  const verdict = pins.map(verify).find(({ holds }) => !holds) ?? verify();
+  const verdict = successionVerdict(text, genesis, pins, options.maxEpochAge);
   if (!verdict.holds) {
     session.output.result(verdict, () => describeRefusal('The succession', verdict));
     return EXIT.no;

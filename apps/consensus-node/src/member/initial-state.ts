@@ -1,7 +1,13 @@
 import { dirname, join } from 'node:path';
 import { type StableState } from '@concordat/consensus';
-import { errorMessage, type Genesis, PREDECESSOR_SNAPSHOT, type Sequence } from '@concordat/protocol';
-import { encodeInitialState, genesisLedger, initialStateFor, readSnapshot } from '@concordat/recovery';
+import { errorMessage, type Genesis, PREDECESSOR_SNAPSHOT, type Sequence, protocolOf } from '@concordat/protocol';
+import {
+  checkSuccessorProtocol,
+  encodeInitialState,
+  genesisLedger,
+  initialStateFor,
+  readSnapshot,
+} from '@concordat/recovery';
 import { type EpochStart } from '@concordat/replica-host';
 
 /** The state with which a snapshot starts. Before the first stable checkpoint, it has no certificate. */
@@ -30,7 +36,9 @@ export function withInitialState(
   const file = settings.SNAPSHOT_FILE || join(dirname(settings.GENESIS_FILE), PREDECESSOR_SNAPSHOT);
   try {
     // The genesis has the digest of the result, so the length of the old swarm's epoch chain needs no limit.
-    const initial = initialStateFor(predecessor, readSnapshot(file, { maxEpochAge: Infinity }));
+    const snapshot = readSnapshot(file, { maxEpochAge: Infinity });
+    checkSuccessorProtocol(snapshot, protocolOf(genesis.table));
+    const initial = initialStateFor(predecessor, snapshot);
     const { pages } = initial;
     const state = recovered.state ?? {
       sequence: 0 as Sequence,

@@ -39,6 +39,13 @@ const INHERITED: readonly Space[] = [
 /** The inherited key spaces that count towards no limit. */
 const UNCOUNTED: ReadonlySet<number | undefined> = new Set([SPACES.account, SPACES.accessRules]);
 
+/** Returns true if a state has admitted clients, their holdings or rules for them, which only protocol 4 enforces. */
+export const hasClientData = (pages: Version | undefined): boolean =>
+  [SPACES.client, SPACES.account, SPACES.accessRules].some((space) => {
+    const [first] = pages?.entries(Uint8Array.of(space)) ?? [];
+    return first?.[0][0] === space;
+  });
+
 /**
  * Returns the revision after which a successor continues: the time at which the old swarm had stopped, in microseconds.
  * A swarm issues far less than one revision per microsecond, so its revision never reaches the clock. The result

@@ -28,6 +28,8 @@ export interface ProvisionOptions extends Founding {
   readonly join: readonly string[];
   /** Allows replacing the certificate authority if its key is missing or different. */
   readonly newAuthority?: boolean;
+  /** True if members and guards will serve their APIs without TLS. */
+  readonly plainHttp?: boolean;
   /** Client names. Each client gets a NATS inbox that no other client can subscribe to. */
   readonly client: readonly string[];
 }
@@ -83,7 +85,12 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       join(out, server, 'nats-server.conf'),
       brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain }),
     );
-  writeContexts(files, out, genesis, { members, clients, servers });
+  writeContexts(files, out, genesis, {
+    members,
+    clients,
+    servers,
+    scheme: options.plainHttp === true ? 'http' : 'https',
+  });
   return {
     genesis,
     identities: [...identities.map(({ name }) => name), ...servers],

@@ -2,4 +2,4 @@
 export { encodeInitialState, genesisLedger } from './ledgers';
 export { isSnapshotFile, peekSnapshot, readSnapshot, SnapshotWriter } from './snapshot-file';
 export { type Snapshot, SNAPSHOT_FORMAT, SnapshotVerifier, type SnapshotTrust } from './snapshot-verifier';
-export { initialStateFor, predecessorOf } from './successor';
+export { checkSuccessorProtocol, initialStateFor, predecessorOf } from './successor';

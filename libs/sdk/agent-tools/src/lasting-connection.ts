@@ -29,7 +29,8 @@ interface Connection {
   users: number;
 }
 
-const identityOf = ({ genesis, servers }: ConnectOptions): string => JSON.stringify([genesis, [servers].flat().sort()]);
+const identityOf = ({ genesis, servers, members = [] }: ConnectOptions): string =>
+  JSON.stringify([genesis, [servers].flat().sort(), members.map(({ url }) => url).sort()]);
 
 /** Returns true if an error is a response from the members, which shows that the connection works. */
 const isAnswer = (thrown: unknown): boolean => thrown instanceof StateError && thrown.code !== 'UNKNOWN_OUTCOME';

@@ -1,10 +1,10 @@
 // Helpers that the CLI and the guards share with the client. `@concordat/client` does not export them, so they are not
 // public API.
 export { type AccessProver, accessProver } from './swarm/links/access-prover';
-export { isAccessRefusal } from './swarm/links/access-refusals';
+export { AccessRefusals, isAccessRefusal } from './swarm/links/access-refusals';
 export { clientOnBus } from './swarm/links/bus-client';
 export { errorIn, exchange as httpExchange, isSuccess } from './swarm/links/http-exchange';
-export { isInDoubt, isWrite } from './swarm/write-outcome';
+export { isInDoubt, isWrite, wasNotTaken } from './swarm/write-outcome';
 export { ageMs, type Moment, now, RESUME_CHECK_MS } from './swarm/moment';
 export { quickFetch } from './swarm/links/local-fetch';
 export { Turns } from './tickets/turns';
@@ -24,7 +24,29 @@ export { must, verdictOf } from './verdict';
 export { certificateVerifier } from './verifier';
 export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';
 export { ensureLocalPolicy, localIdentity, policyCommand, withPolicyAdvice } from './approvals/local-setup';
-export { type LocalSwarm, readLocalSwarm } from './approvals/local-swarm';
+export { type LocalSwarm, readLocalSwarm } from './contexts/local-swarm';
+export { ContextError } from './contexts/context-error';
+export { readAuthorities, readToken } from './contexts/context-files';
+export {
+  CONTEXT_FILE,
+  CONTEXT_FORMAT,
+  CONTEXT_PATHS,
+  contextFromJson,
+  type ContextMember,
+  contextToJson,
+  memberUrls,
+  type SwarmContext,
+  withPaths,
+} from './contexts/context-format';
+export { checkGenesis, contextAccess, provableMembers } from './contexts/context-options';
+export {
+  type NamedContext,
+  readContext,
+  savedContextFile,
+  savedContextNames,
+  settingsFolder,
+} from './contexts/resolve-context';
+export { parsePin } from './epochs/epoch-pin';
 export { type ArgumentsSender, askWithArguments, checkedArgumentsSize } from './tickets/large-arguments';
 export { heartbeatStore } from './tickets/heartbeat-store';
 export { type PostgresTable, postgresTable } from './tickets/postgres-table';

@@ -29,7 +29,8 @@ export type ProposalState = Omit<Flat<AnswerOf<'get_proposal'>>, 'certificate'> 
 /** The status of a change to the member table. */
 export type ChangeState = Flat<AnswerOf<'add_member' | 'remove_member' | 'update_reputation'>>;
 
-interface CallOptions {
+/** The options of one call. */
+export interface HttpCallOptions {
   readonly timeoutMs?: number;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -37,6 +38,8 @@ interface CallOptions {
 interface ServerAccess {
   /** The only certificate authorities to trust, as PEM text. */
   readonly ca?: string | undefined;
+  /** Returns a current proof of the caller's key. It is sent if there is no token. */
+  readonly proof?: (() => string) | undefined;
   /** The context that supplied the address. Error messages mention it. */
   readonly context?: string | undefined;
   /** Headers to send with every request. */
@@ -62,18 +65,26 @@ export class HttpApi {
 
   constructor(
     /** The base URL, without a trailing slash. */
-    readonly server: string,
+    public server: string,
     /** The bearer token, for services that require authentication. */
     private readonly token?: string,
     private readonly access: ServerAccess = {},
   ) {}
 
   /** Calls an API operation. The response is checked against the operation's schema, but no signatures are verified. */
-  async call<N extends CallName>(name: N, ...[request, options]: CallArguments<N, CallOptions>): Promise<AnswerOf<N>> {
+  async call<N extends CallName>(
+    name: N,
+    ...[request, options]: CallArguments<N, HttpCallOptions>
+  ): Promise<AnswerOf<N>> {
     const [route, fields] = [routeOf(name), { ...request }];
     const { timeoutMs = responseTimeoutMs(route, fields) } = options ?? {};
     const headers = { ...this.access.headers, ...options?.headers };
-    const sent = { call: httpCall(route, fields, usageError), timeoutMs, headers, token: this.token || undefined };
+    const sent = {
+      call: httpCall(route, fields, usageError),
+      timeoutMs,
+      headers,
+      token: this.token || this.access.proof?.(),
+    };
     const send = this.access.ca === undefined ? localFetch : quickFetch(this.access.ca);
     const { status, text } = await httpExchange(send, this.server, sent).catch((thrown: unknown) => {
       throw isWrite(route) && isInDoubt(thrown)
@@ -83,13 +94,13 @@ export class HttpApi {
     const { statuses = [] }: Operation = OPERATIONS[name];
     if (isSuccess(status) || statuses.includes(status)) return this.read(name, parseJson(text), isWrite(route));
     const { code, message } = refusalIn(status, text);
-    if (isWrite(route) && isInDoubt(new RefusedRequest(status, code, message)))
-      throw unknownOutcome(`${this.server}: ${code && `${code}: `}${message}`);
-    throw new CliError(exitCodeOfStatus(status), code || `HTTP_${status}`, `${this.server}: ${message}`);
+    const cause = new RefusedRequest(status, code, message);
+    if (isWrite(route) && isInDoubt(cause)) throw unknownOutcome(`${this.server}: ${code && `${code}: `}${message}`);
+    throw new CliError(exitCodeOfStatus(status), code || `HTTP_${status}`, `${this.server}: ${message}`, { cause });
   }
 
   /** Submits a proposal, waits for the decision, and returns the proposal's status. */
-  async decide(proposal: RequestOf<'propose'>, options?: CallOptions): Promise<ProposalState> {
+  async decide(proposal: RequestOf<'propose'>, options?: HttpCallOptions): Promise<ProposalState> {
     return this.read('get_proposal', await this.call('propose', { ...proposal, wait: true }, options), true);
   }
 

@@ -15,6 +15,7 @@ export {
   contextText,
   contextToJson,
   readContextFile,
+  resolving,
   writeContextFile,
   type ContextMember,
   type SwarmContext,
@@ -23,7 +24,7 @@ export { checkDecision, checkDecisionText, epochsIn, fetchChain, primitivesOf } 
 export { inSignedOrder, withoutControls } from './displayed-text';
 export { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError, type ExitCode } from './errors';
 export { createGenesis, genesisText, readGenesisFile, UNNAMED_GENESIS, writeGenesisFile } from './genesis-file';
-export { HttpApi, type ChangeState, type ProposalState } from './http-api';
+export { HttpApi, type ChangeState, type HttpCallOptions, type ProposalState } from './http-api';
 export { hasFormat, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';
 export { aborted, FORCE_STOP_AFTER_MS, processLifetime, type Lifetime } from './lifetime';
 export { createMemberKeys, keyFileOf, localNodeId, makeKey, OPERATOR_KEY, readMemberKey } from './member-keys';

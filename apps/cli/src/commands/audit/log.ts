@@ -15,6 +15,7 @@ import {
   renderFields,
   renderTable,
   shortened,
+  type SwarmContext,
   systemCode,
   usageError,
   type ExitCode,
@@ -29,8 +30,8 @@ import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entri
 import { httpUrl, integer } from '../../arguments/options';
 import { apiAt, apiOf } from '../../member-api';
 import { type Session } from '../../session';
-import { askWitnesses, newestEpochs } from '../../log/witnesses';
 import { reportedNamesIn } from '../../clients/shown-names';
+import { askWitnesses, newestEpochs, witnessesIn } from '../../log/witnesses';
 
 interface LogOptions {
   readonly server?: string;
@@ -129,15 +130,8 @@ async function tail({ limit, all, archive, ...options }: TailOptions, session: S
   return EXIT.done;
 }
 
-/** Takes the context's members as witnesses, if the user names none and the context has f + 1 of them. */
-function withContextWitnesses(options: LogOptions, { target: { context } }: Session): LogOptions {
-  if (context === undefined || context.servers.length <= readGenesisFile(options.genesis).table.f) return options;
-  return { witness: context.servers, ...options };
-}
-
-async function verify(file: string | undefined, given: LogOptions, session: Session): Promise<ExitCode> {
-  const options = file === undefined ? withContextWitnesses(given, session) : given;
-  const trust = await trustOf(options, session);
+async function verify(file: string | undefined, options: LogOptions, session: Session): Promise<ExitCode> {
+  const trust = await trustOf(options, session, file === undefined ? session.target.context : undefined);
   const log = file === undefined ? await fetchLog(loggerOf(options, session)) : readLog(file);
   return printVerdict(checkLog(log, trust), session);
 }
@@ -219,10 +213,12 @@ const apisOf = (urls: readonly string[], session: Session): HttpApi[] =>
   [...new Set(urls)].map((url) => apiAt(url, session));
 
 /** Collects what a log is verified against. Call it before fetching the log, which is then at least as new. */
-async function trustOf(options: LogOptions, session: Session): Promise<LogTrust> {
+async function trustOf(options: LogOptions, session: Session, context?: SwarmContext): Promise<LogTrust> {
   const genesis = readGenesisFile(options.genesis);
-  const members = options.witness && apisOf(options.witness, session);
-  const epochs = members && (await newestEpochs(members, genesis));
+  const listed = options.witness ?? (context && witnessesIn(context, genesis.table.f));
+  const epochs = listed && (await newestEpochs(apisOf(listed, session), genesis));
+  const urls = options.witness ?? (context && witnessesIn(context, genesis.table.f, epochs?.newest.table));
+  const members = urls && apisOf(urls, session);
   return {
     genesis,
     across: options.epochs === undefined ? { ...(epochs && { epochs }) } : { chain: readChain(options.epochs) },

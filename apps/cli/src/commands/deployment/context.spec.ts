@@ -1,5 +1,19 @@
-import { cpSync, existsSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  watch,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { Files, withLock } from '@concordat/provisioning';
 import { EXIT } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { type Captured, run } from '../../testing/captured';
@@ -67,6 +81,31 @@ describe('`concordat context` (saved connection profiles)', () => {
     expect(await json('show copy/context.json')).toMatchObject({ key: join(home, 'copy/client.json') });
   });
 
+  it('waits for another command that changes a profile, and keeps the changes of both', async () => {
+    const { waiting } = await withLock(new Files(), join(saved, '..'), async () => {
+      const earlier = readFileSync(saved, 'utf8');
+      const attempts = watch(join(saved, '../.lock'));
+      const command = context('add prod --from prod --replace --member a=https://a');
+      await Promise.race([command, once(attempts, 'change')]);
+      attempts.close();
+      writeFileSync(saved, earlier.replace('{', '{"pin_epoch":"7",'));
+      return { waiting: command };
+    });
+    await waiting;
+    expect(await json('show prod')).toMatchObject({ pin_epoch: '7', members: [{ node_id: 'a', url: 'https://a' }] });
+  });
+
+  it('gives its files to the owner of the home directory, also if root runs it', async () => {
+    const other = join(home, 'other');
+    mkdirSync(other);
+    cpSync('swarm/genesis.json', 'other/genesis.json');
+    chmodSync(home, 0o755);
+    if (process.geteuid?.() === 0) for (const path of [other, 'other/genesis.json']) chownSync(path, 12_345, 12_345);
+    expect(await context('add a --genesis other/genesis.json --use', { HOME: other })).toMatchObject({ err: '' });
+    for (const path of ['..', 'contexts/a.json', 'current-context'])
+      expect(statSync(join(other, '.config/concordat', path)).uid).toBe(statSync(other).uid);
+  });
+
   it.each([
     ['add prod --from prod', 'the context prod exists'],
     ['add b', "pass the swarm's genesis"],
@@ -75,6 +114,9 @@ describe('`concordat context` (saved connection profiles)', () => {
     ['add b --from prod --ca empty.txt', 'contains no certificate'],
     ['add b --from prod --token-file empty.txt', 'is empty'],
     ['add b --from prod --operator-key swarm/genesis.json', 'swarm/genesis.json'],
+    ['add b --from prod --member https://a', 'It must be ID=URL'],
+    ['add b --from prod --member a=https://a,empty.txt', 'contains no certificate'],
+    ['add b --from prod --member a=https://a --member b=https://a', 'lists https://a twice'],
     ['use b', 'there is no context b'],
     ['use', 'either the name of a context or --none'],
     ['remove b', 'there is no context b'],

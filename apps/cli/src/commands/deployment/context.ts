@@ -1,3 +1,4 @@
+import { type NamedContext } from '@concordat/client/internal';
 import {
   CliError,
   commandLine,
@@ -9,8 +10,10 @@ import {
   type ExitCode,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { subjectToken } from '../../arguments/options';
-import { ContextStore, type NamedContext } from '../../contexts/context-store';
+import { pinOption } from '../../arguments/epoch-pin';
+import { maxEpochAgeOption, subjectToken } from '../../arguments/options';
+import { ContextStore } from '../../contexts/context-store';
+import type { FollowOptions } from '../../contexts/follow-successor';
 import { currentContext, type Selection, selectionOf } from '../../contexts/selection';
 import { acceptContext } from '../../discovery/context-option';
 import { type Session } from '../../session';
@@ -60,6 +63,34 @@ export function registerContext(program: Command, session: Session): void {
     .description('Delete a saved context. The keys and other files that it names are kept.')
     .argument('<name>', 'name of a saved context', subjectToken)
     .action(session.action((name: string) => remove(name, session)));
+  registerFollow(context, session);
+}
+
+function registerFollow(context: Command, session: Session): void {
+  const following: Command = acceptContext(context.command('follow'))
+    .description(
+      "Verify a succession against the selected context's genesis, and point that context at the successor. The client keeps its key.",
+    )
+    .argument('<file>', 'the succession that the operators have published')
+    .argument('[party...]', "public files of all the successor's parties, for their addresses and authorities")
+    .option('--from <context>', 'take the addresses, authorities and token from this context of the successor')
+    .option('--epochs <file>', "your own copy of the old swarm's epoch chain; this or a pinned epoch is required")
+    .addOption(pinOption("the context's"))
+    .addOption(maxEpochAgeOption())
+    .action(
+      session.action(async (succession: string, parties: string[], options: FollowOptions) => {
+        const selector = selectionOf(following, session.env)?.name;
+        if (selector === undefined) throw usageError('select the context with --context or CONCORDAT_CONTEXT.');
+        const { followSuccessor } = await import('../../contexts/follow-successor');
+        const proof = await followSuccessor(selector, { ...options, succession, parties }, session);
+        session.output.result(
+          publicFields(new ContextStore(session.env).read(selector)),
+          () =>
+            `Context ${selector} now uses swarm ${proof.successor.swarm} (${proof.successor_id}). Restart the programs that use it.`,
+        );
+        return EXIT.done;
+      }),
+    );
 }
 
 /** Returns a context's fields for output, without the credentials that a NATS URL can contain. */
@@ -69,19 +100,26 @@ const publicFields = ({ name, file, nats, ...context }: NamedContext): Record<st
   ...contextToJson({ ...context, nats: nats?.replace(/\/\/[^,]*@/g, '//***@') }),
 });
 
-function add(name: string, { from, replace, use: isUsed = false, ...fields }: AddOptions, session: Session): ExitCode {
+async function add(
+  name: string,
+  { from, replace, use: isUsed = false, ...fields }: AddOptions,
+  session: Session,
+): Promise<ExitCode> {
   const store = new ContextStore(session.env);
-  if (store.has(name) && replace !== true)
-    throw usageError(`the context ${name} exists: add --replace, and also --from ${name} to keep its other values.`);
-  store.save(name, contextFrom(fields, from === undefined ? undefined : store.read(from)));
-  if (isUsed) makeCurrent(name, session);
+  const saved = await store.change(() => {
+    if (store.has(name) && replace !== true)
+      throw usageError(`the context ${name} exists: add --replace, and also --from ${name} to keep its other values.`);
+    store.save(name, contextFrom(fields, from === undefined ? undefined : store.read(from)));
+    if (isUsed) makeCurrent(name, session);
+    return store.read(name);
+  });
   const isCurrent = currentContext(session.env) === name;
   const next = isCurrent
     ? 'It is the current context.'
     : `Select it with --context ${name}, CONCORDAT_CONTEXT=${name} or \`${commandLine('context', 'use', name)}\`.`;
   session.output.result(
-    { ...publicFields(store.read(name)), current: isCurrent },
-    () => `Context ${name} is saved. ${next}`,
+    { ...publicFields(saved), current: isCurrent },
+    () => `Context ${name} is saved in ${saved.file}. ${next}`,
   );
   return EXIT.done;
 }
@@ -96,9 +134,10 @@ function makeCurrent(name: string | undefined, session: Session): void {
   );
 }
 
-function use(name: string | undefined, none: boolean, session: Session): ExitCode {
+async function use(name: string | undefined, none: boolean, session: Session): Promise<ExitCode> {
   if ((name === undefined) !== none) throw usageError('pass either the name of a context or --none.');
-  makeCurrent(name && new ContextStore(session.env).read(name).name, session);
+  const store = new ContextStore(session.env);
+  await store.change(() => makeCurrent(name && store.read(name).name, session));
   session.output.result({ current: name ?? null }, () =>
     name === undefined ? 'There is no current context.' : `The current context is ${name}.`,
   );
@@ -116,10 +155,10 @@ function list(selection: Selection | undefined, { env, output }: Session): ExitC
       throw thrown;
     }
   });
-  const rows = contexts.map(({ name, servers, nats, error }: Record<string, unknown>) => [
+  const rows = contexts.map(({ name, servers, members, nats, error }: Record<string, unknown>) => [
     name,
     name === selection?.name ? 'yes' : '',
-    error ?? [servers, nats].flat()[0],
+    error ?? [servers, (members as NamedContext['members'])?.[0]?.url ?? nats].flat()[0],
   ]);
   output.result({ selected: selection?.name ?? null, contexts }, () =>
     rows.length === 0
@@ -147,11 +186,14 @@ function show(name: string | undefined, selection: Selection | undefined, { env,
   return EXIT.done;
 }
 
-function remove(name: string, { env, output }: Session): ExitCode {
+async function remove(name: string, { env, output }: Session): Promise<ExitCode> {
   const store = new ContextStore(env);
-  const wasCurrent = currentContext(env) === name;
-  store.remove(name);
-  if (wasCurrent) store.use(undefined);
+  const wasCurrent = await store.change(() => {
+    const isCurrent = currentContext(env) === name;
+    store.remove(name);
+    if (isCurrent) store.use(undefined);
+    return isCurrent;
+  });
   const effect = wasCurrent ? ' There is no current context now, so commands look for a local swarm.' : '';
   output.result({ removed: name, was_current: wasCurrent }, () => `Context ${name} is removed.${effect}`);
   return EXIT.done;

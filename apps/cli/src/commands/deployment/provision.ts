@@ -46,6 +46,7 @@ export function registerProvision(program: Command, session: Session): void {
     .option('--host <name...>', 'additional host names or addresses for all TLS certificates', names(hostName), [])
     .option('--join <id...>', 'nodes that are not in the genesis and will join later', names(subjectToken), [])
     .option('--client <id...>', 'names of the clients; each gets a separate nkey', names(subjectToken), ['client'])
+    .option('--plain-http', 'write http:// addresses into the contexts, for APIs that are served without TLS')
     .option(
       '--new-authority',
       "replace the certificate authority and all TLS certificates if the authority's key is missing or different",

@@ -92,7 +92,7 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
   const spawn = spawnFrom(memberMain());
   // Check the contacted member and the operators' keys before creating any files for the new member.
   const url = memberUrlOf(options, session);
-  const { token } = session.target.credentialsFor([url], tokenOf(session));
+  const { token } = session.target.credentialsFor(url, tokenOf(session));
   const operators = await LocalOperators.of({ state: { genesis, genesisFile }, url, token });
   const natsUrl = options.nats ?? (await brokerUrlOf(session.target));
   const memberFiles = createMemberPaths({ genesis, genesisFile }, options.nodeId);

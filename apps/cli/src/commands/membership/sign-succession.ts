@@ -17,8 +17,8 @@ import {
 } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type KeySigner } from '@concordat/guards';
-import { type Genesis, type Sequence, swarmId } from '@concordat/protocol';
-import { initialStateFor, readSnapshot, type Snapshot } from '@concordat/recovery';
+import { type Genesis, type Sequence, swarmId, protocolOf } from '@concordat/protocol';
+import { checkSuccessorProtocol, initialStateFor, readSnapshot, type Snapshot } from '@concordat/recovery';
 import {
   cellText,
   CliError,
@@ -116,7 +116,7 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
 }
 
 /** Reads the snapshot, and checks that the successor starts from it. An operator must not sign an unchecked state. */
-function snapshotFor({ predecessor }: Genesis, genesis: Genesis, options: SucceedOptions): Snapshot | undefined {
+function snapshotFor({ predecessor, table }: Genesis, genesis: Genesis, options: SucceedOptions): Snapshot | undefined {
   const { snapshot: file, successor, maxEpochAge } = options;
   if (file === undefined && predecessor === undefined) return undefined;
   if (file === undefined)
@@ -126,6 +126,7 @@ function snapshotFor({ predecessor }: Genesis, genesis: Genesis, options: Succee
   return onSnapshot(file, () => {
     const snapshot = readSnapshot(file, trustIn(genesis, { maxEpochAge }));
     checkNotInFuture(predecessor.stoppedAt, snapshot);
+    checkSuccessorProtocol(snapshot, protocolOf(table));
     initialStateFor(predecessor, snapshot);
     return snapshot;
   });

@@ -3,6 +3,7 @@ import { CLIENT_CATEGORIES, PRIORITIES, type Priority } from '@concordat/protoco
 import { EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { integer, jsonOrText, subjectToken } from '../../arguments/options';
+import { NoMemberError } from '../../contexts/member-failover';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { describeProposal, writeCertificate } from './proposal-text';
@@ -56,6 +57,25 @@ const proposalOptions = (command: Command): Command =>
     .addOption(serverOption());
 
 async function propose(value: string, options: ProposeOptions, session: Session): Promise<ExitCode> {
+  try {
+    return await proposeThroughMember(value, options, session);
+  } catch (thrown) {
+    const { context } = session.target;
+    const { proposer, unanimous, cert, ...terms } = options;
+    const isOwnMemberDown =
+      thrown instanceof NoMemberError && thrown.failures.some(({ code }) => code === 'OTHER_PARTY');
+    // Only a member records a proposer's name, or asks all members for their approval.
+    if (!isOwnMemberDown || context === undefined || proposer !== undefined || unanimous === true) throw thrown;
+    const { proposeSigned } = await import('./signed-proposal');
+    const wait = options.wait === true || cert !== undefined;
+    const state = await proposeSigned(jsonOrText(value), { ...terms, wait }, context, session);
+    if (cert !== undefined) writeCertificate(cert, state);
+    session.output.result(state, () => describeProposal(state, cert));
+    return EXIT.done;
+  }
+}
+
+async function proposeThroughMember(value: string, options: ProposeOptions, session: Session): Promise<ExitCode> {
   const body = {
     value: jsonOrText(value),
     ...(options.category === undefined ? {} : { category: options.category }),

@@ -5,7 +5,7 @@ import { ACCESS_RELOAD_MS } from '@concordat/api';
 import { GUARDS, isUp, readAddresses } from '@concordat/local-swarm';
 import { type Genesis } from '@concordat/protocol';
 import { CONTEXT_FILE, keyFileOf, readGenesisFile, readText, usageError } from '@concordat/tooling';
-import { memberUrlOf } from '../contexts';
+import { memberUrlsIn } from '../contexts';
 import { Files } from '../files';
 import { foldersIn } from '../found-swarm';
 import { membersAt } from '../party/party-context';
@@ -65,7 +65,7 @@ async function asParty<T>(folder: PartyFolder, options: SponsorOptions, work: Wo
 }
 
 async function defaultAddresses(dir: string, nodes: readonly string[]): Promise<Record<string, string>> {
-  if (isProvisionedDir(dir)) return Object.fromEntries(nodes.map((node) => [node, memberUrlOf(node)]));
+  if (isProvisionedDir(dir)) return memberUrlsIn(dir, nodes);
   const running = (await isUp(dir)) ? readAddresses(dir) : undefined;
   return Object.fromEntries(running?.nodes.map(({ node_id, url }) => [node_id, url]) ?? []);
 }

@@ -32,20 +32,22 @@ export interface RequireApprovalOptions<Arguments extends unknown[]> extends Awa
   /** The id of a rejected ticket. An identical call then goes to the approvers again. */
   readonly again?: number | undefined;
   /**
-   * A client with a genesis and a permanent key, or the directory of a local swarm. Default: the swarm that
-   * `concordat up` runs in the working directory. On a local swarm, a key and a policy are created if necessary.
+   * The name or path of a context. Default: CONCORDAT_CONTEXT, or else the swarm that `concordat up` runs in the working
+   * directory. On a local swarm, a key and a policy are created if necessary.
    */
+  readonly context?: string | undefined;
+  /** In place of `context`: a client with a genesis and a permanent key, or the directory of a local swarm. */
   readonly swarm?: { readonly tickets: SwarmTickets } | string | undefined;
   /**
    * The directory, `fileStore` or `postgresStore` that records the runs and their results. Default: a directory in the
-   * local swarm's directory, or with a client `~/.local/state/concordat/tickets`.
+   * local swarm's directory, or else `~/.local/state/concordat/tickets`.
    */
   readonly store?: TicketStore<unknown> | string | undefined;
 }
 
 const NAMES: readonly string[] = [
   ...['kind', 'key', 'repeat', 'cost', 'resource', 'purpose', 'again'],
-  ...['swarm', 'store', 'waitMs', 'timeoutMs', 'signal', 'onWaiting'],
+  ...['context', 'swarm', 'store', 'waitMs', 'timeoutMs', 'signal', 'onWaiting'],
 ];
 
 /** Throws a TypeError or RangeError for unusable options. A misspelt `key` or `cost` would remove a protection. */
@@ -63,6 +65,8 @@ export function checkOptions<Arguments extends unknown[]>(
   if (options.repeat === true && options.key !== undefined)
     throw new TypeError('repeat: makes each call a new action, so it cannot be combined with `key`');
   endOfWait(options.waitMs);
+  if (options.context !== undefined && options.swarm !== undefined)
+    throw new TypeError('context: pass either `context` or `swarm`, not both');
   const { swarm, store } = options as {
     swarm?: { tickets?: SwarmTickets } | null;
     store?: Partial<TicketStore> | null;

@@ -1,15 +1,24 @@
 import { homedir } from 'node:os';
-import { isAbsolute, join, resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
-import { normalizeText, shellWord } from '@concordat/protocol';
+import { isAbsolute, join } from 'node:path';
+import { nativeHash } from '@concordat/crypto';
+import { genesisFromJson, normalizeText, originId, shellWord } from '@concordat/protocol';
 import type { CommandOf } from '../actions/action-call';
-import { connect } from '../swarm/connect';
+import { memberUrls } from '../contexts/context-format';
+import { contextOptions } from '../contexts/context-options';
+import {
+  contextVariable,
+  localContext,
+  type NamedContext,
+  readContext,
+  resolveContext,
+} from '../contexts/resolve-context';
+import { connect, type ConnectOptions } from '../swarm/connect';
 import { SwarmError } from '../swarm/errors';
 import type { SwarmClient } from '../swarm/swarm-client';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { ticketLink } from '../tickets/ticket-id';
+import type { RequireApprovalOptions } from './approval-options';
 import { ensureLocalPolicy, localIdentity } from './local-setup';
-import { defaultSwarmFolder, type LocalSwarm, readLocalSwarm } from './local-swarm';
 
 /** The swarm as one call of a protected function uses it. */
 export interface ApprovalSwarm {
@@ -18,7 +27,7 @@ export interface ApprovalSwarm {
   readonly storeFolder: () => string;
   /** Creates the policy of a kind if the swarm allows that. Absent unless the swarm is local. */
   readonly ensurePolicy?: (kind: string) => Promise<void>;
-  /** Aborts if a local swarm is replaced or moves to other ports, after which a call would wait for ever. */
+  /** Aborts if the swarm is replaced or moves to other addresses, after which a call would wait for ever. */
   readonly gone?: AbortSignal;
   /** Returns the instruction that tells the user how to approve a ticket. */
   readonly howToVote: (id: number) => string;
@@ -33,51 +42,69 @@ function voteInstruction(id: number, selector = '', member = ''): string {
   return `run \`concordat ticket vote ${id} approve${selector}\`${page && `, or open ${ticketLink(page, id)}`}`;
 }
 
-/** Without a local swarm, the command selects the user's current context, and the client's key file is unknown. */
+/** Operators of a swarm that is not local use their own context. The key file of the user's own client is unknown. */
 const commandOf =
-  (local?: LocalConnection): CommandOf =>
+  (connection?: SharedConnection): CommandOf =>
   (words, signer) => {
-    const signature = signer === 'operator' ? ['--as-operator'] : local && ['--key', local.keyFile];
-    const selector = local === undefined ? [] : ['--swarm', local.swarm.folder];
-    return signature && ['concordat', ...words, ...signature, ...selector].map((word) => shellWord(word)).join(' ');
+    const line = (...options: string[]): string =>
+      ['concordat', ...words, ...options].map((word) => shellWord(word)).join(' ');
+    const folder = connection?.context.localFolder;
+    const local = folder === undefined ? undefined : ['--swarm', folder];
+    if (signer === 'operator') return line('--as-operator', ...(local ?? []));
+    return connection && line('--key', connection.keyFile, ...(local ?? ['--context', connection.context.file]));
   };
 
-function userStoreFolder(): string {
+function userStateFolder(): string {
   const named = process.env['XDG_STATE_HOME'] ?? '';
-  return join(isAbsolute(named) ? named : join(homedir(), '.local', 'state'), 'concordat', 'tickets');
+  return join(isAbsolute(named) ? named : join(homedir(), '.local', 'state'), 'concordat');
+}
+
+const userStoreFolder = (): string => join(userStateFolder(), 'tickets');
+
+/** A function never signs with the user's default key, because that key approves its tickets. */
+function identityOf({ localFolder, key }: NamedContext, genesis: unknown): { keyFile: string; storeFolder?: string } {
+  if (localFolder !== undefined) return localIdentity({ folder: localFolder, genesis }, 'functions');
+  if (key !== undefined) return { keyFile: key };
+  const folder = join(userStateFolder(), originId(nativeHash, genesisFromJson(genesis)).slice(0, 16));
+  return { keyFile: localIdentity({ folder, genesis }, 'functions').keyFile };
 }
 
 const CHECK_MS = 5_000;
 
-function isGone({ folder, genesis, servers }: LocalSwarm): boolean {
+function isGone(context: NamedContext): boolean {
   try {
-    const now = readLocalSwarm(folder);
-    return !isDeepStrictEqual(now.genesis, genesis) || !now.servers.some((url) => servers.includes(url));
+    const { localFolder, file, swarmId } = context;
+    const now = localFolder === undefined ? readContext(file, process.env) : localContext(localFolder);
+    const urls = memberUrls(context);
+    return now.swarmId !== swarmId || (urls.length > 0 && !memberUrls(now).some((url) => urls.includes(url)));
   } catch (thrown) {
-    // The swarm is stopped, and may be started again.
+    // A local swarm is stopped, and may be started again.
     if (thrown instanceof SwarmError) return false;
     throw thrown;
   }
 }
 
 /** The connection that concurrent calls share. The last call closes it, so that the process can exit. */
-class LocalConnection {
+class SharedConnection {
   calls = 0;
   readonly client: Promise<SwarmClient>;
   readonly keyFile: string;
-  readonly storeFolder: string;
+  readonly storeFolder: string | undefined;
   readonly gone = new AbortController();
   private readonly timer: NodeJS.Timeout;
   private readonly policies = new Map<string, Promise<void>>();
 
-  constructor(readonly swarm: LocalSwarm) {
-    const { keyFile, storeFolder } = localIdentity(swarm, 'functions');
+  constructor(
+    readonly context: NamedContext,
+    private readonly options: ConnectOptions,
+  ) {
+    const { keyFile, storeFolder } = identityOf(context, options.genesis);
     this.keyFile = keyFile;
     this.storeFolder = storeFolder;
-    this.client = connect({ servers: swarm.servers, genesis: swarm.genesis, keyFile });
-    const message = `the swarm in ${swarm.folder} was replaced or has moved to other ports during this call: a new call will use it`;
+    this.client = connect({ ...options, keyFile });
+    const message = `the swarm in ${context.file} was replaced or has moved to other ports during this call: a new call will use it`;
     this.timer = setInterval(() => {
-      if (isGone(swarm)) this.gone.abort(new SwarmError(message));
+      if (isGone(context)) this.gone.abort(new SwarmError(message));
     }, CHECK_MS);
   }
 
@@ -86,36 +113,42 @@ class LocalConnection {
     await (await this.client).close();
   }
 
-  ensurePolicy(kind: string): Promise<void> {
-    const creating = this.policies.get(kind) ?? this.createPolicy(kind).finally(() => this.policies.delete(kind));
+  ensurePolicy(folder: string, kind: string): Promise<void> {
+    const creating =
+      this.policies.get(kind) ?? this.createPolicy(folder, kind).finally(() => this.policies.delete(kind));
     this.policies.set(kind, creating);
     return creating;
   }
 
-  private async createPolicy(kind: string): Promise<void> {
-    const message = await ensureLocalPolicy(this.swarm, (await this.client).tickets, kind);
+  private async createPolicy(folder: string, kind: string): Promise<void> {
+    const swarm = { folder, genesis: this.options.genesis, servers: this.context.servers };
+    const message = await ensureLocalPolicy(swarm, (await this.client).tickets, kind);
     if (message !== undefined) notify(message);
   }
 }
 
-const connections = new Map<string, LocalConnection>();
+const connections = new Map<string, SharedConnection>();
 
-async function withLocalSwarm<T>(path: string | undefined, use: (swarm: ApprovalSwarm) => Promise<T>): Promise<T> {
-  const folder = resolve(path ?? defaultSwarmFolder());
-  const swarm = readLocalSwarm(folder);
+async function withContext<T>(
+  context: NamedContext,
+  isNamed: boolean,
+  use: (swarm: ApprovalSwarm) => Promise<T>,
+): Promise<T> {
+  const options = contextOptions(context);
   // Since an earlier call began to wait, the swarm may have been replaced, or restarted on other ports.
-  const name = JSON.stringify(swarm);
-  const connection = connections.get(name) ?? new LocalConnection(swarm);
+  const name = JSON.stringify([context.file, options]);
+  const connection = connections.get(name) ?? new SharedConnection(context, options);
   connections.set(name, connection);
   connection.calls++;
-  const selector = path === undefined ? '' : ` --swarm ${shellWord(folder)}`;
+  const { localFolder: folder, servers } = context;
+  const selector = folder !== undefined && isNamed ? ` --swarm ${shellWord(folder)}` : '';
   try {
     return await use({
       tickets: (await connection.client).tickets,
-      storeFolder: () => connection.storeFolder,
+      storeFolder: () => connection.storeFolder ?? userStoreFolder(),
       gone: connection.gone.signal,
-      ensurePolicy: (kind) => connection.ensurePolicy(kind),
-      howToVote: (id) => voteInstruction(id, selector, connection.swarm.servers[0]),
+      ...(folder !== undefined && { ensurePolicy: (kind: string) => connection.ensurePolicy(folder, kind) }),
+      howToVote: (id) => voteInstruction(id, selector, folder && servers[0]),
       command: commandOf(connection),
     });
   } finally {
@@ -126,12 +159,18 @@ async function withLocalSwarm<T>(path: string | undefined, use: (swarm: Approval
   }
 }
 
-/** Runs `use` with the user's client, or with a connection to a local swarm. */
-export function withApprovalSwarm<T>(
-  swarm: { readonly tickets: SwarmTickets } | string | undefined,
+/** Runs `use` with the user's client, or with a connection to the selected swarm. */
+export async function withApprovalSwarm<T>(
+  { swarm, context }: Pick<RequireApprovalOptions<[]>, 'swarm' | 'context'>,
   use: (swarm: ApprovalSwarm) => Promise<T>,
 ): Promise<T> {
-  if (typeof swarm !== 'object') return withLocalSwarm(swarm, use);
+  if (typeof swarm === 'string') return withContext(localContext(swarm), true, use);
+  if (swarm === undefined)
+    return withContext(
+      resolveContext(context, process.env),
+      (context ?? contextVariable(process.env)) !== undefined,
+      use,
+    );
   return use({
     tickets: swarm.tickets,
     storeFolder: userStoreFolder,

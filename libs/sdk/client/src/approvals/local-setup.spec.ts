@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { genesisToJson } from '@concordat/protocol';
@@ -6,7 +6,6 @@ import { connect } from '../swarm/connect';
 import { HISTORY, OPERATOR } from '../testing/state-link';
 import { TicketScene } from '../testing/ticket-scene';
 import { ensureLocalPolicy } from './local-setup';
-import { defaultSwarmFolder, readLocalSwarm } from './local-swarm';
 
 jest.mock('../swarm/connect');
 
@@ -15,7 +14,6 @@ let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'concordat-setup-'));
   jest.replaceProperty(process, 'env', { HOME: folder });
-  jest.spyOn(process, 'cwd').mockReturnValue(folder);
 });
 afterEach(() => {
   jest.restoreAllMocks();
@@ -34,28 +32,4 @@ it('ensureLocalPolicy creates a policy for a new ticket kind, and never replaces
     { name: 'deploy', rule: 1, receipt_ms: 300_000, requesters: [payer.tickets.id], approvers: [{ name: 'user' }] },
     { name: 'payments', version: 1 },
   ]);
-});
-
-function addSwarm(name: string): string {
-  const swarm = join(folder, '.concordat', name);
-  mkdirSync(swarm, { recursive: true });
-  writeFileSync(join(swarm, 'addresses.json'), '{');
-  return swarm;
-}
-
-it('the search for a default local cluster succeeds only if the working directory contains exactly one cluster', () => {
-  expect(defaultSwarmFolder).toThrow('run `concordat up`');
-  const swarm = addSwarm('a');
-  expect(defaultSwarmFolder()).toBe(swarm);
-  expect(() => readLocalSwarm(swarm)).toThrow(`addresses.json in ${swarm}`);
-  writeFileSync(join(swarm, 'addresses.json'), '{"nodes":[]}');
-  expect(() => readLocalSwarm(swarm)).toThrow('still starting');
-  addSwarm('b');
-  expect(defaultSwarmFolder).toThrow('(a, b)');
-});
-
-it('the search for a default local cluster fails if the environment variable CONCORDAT_CONTEXT selects another cluster', () => {
-  addSwarm('local');
-  jest.replaceProperty(process, 'env', { CONCORDAT_CONTEXT: 'prod' });
-  expect(defaultSwarmFolder).toThrow('CONCORDAT_CONTEXT is set');
 });

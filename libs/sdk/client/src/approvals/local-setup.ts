@@ -7,7 +7,7 @@ import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { connect } from '../swarm/connect';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
-import type { LocalSwarm } from './local-swarm';
+import type { LocalSwarm } from '../contexts/local-swarm';
 
 const LIFE_DAYS = 7;
 

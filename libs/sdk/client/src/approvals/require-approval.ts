@@ -94,7 +94,7 @@ function protect<Arguments extends unknown[], Result>(
   ): Promise<T> {
     const { call: described, copy } = describeCall(kind, fn, options, args);
     const call = { ...described, caller, ...options[IDENTITY] };
-    return withApprovalSwarm(options.swarm, (swarm) => {
+    return withApprovalSwarm(options, (swarm) => {
       const { tickets } = swarm;
       checkSameCallee(tickets.swarmId, call.request, options, { source, receiver });
       if (options.key === undefined && options.repeat === undefined) notifyOnce(tickets.swarmId, noKeyWarning(kind));
@@ -127,7 +127,8 @@ function protect<Arguments extends unknown[], Result>(
     with(changed: RequireApprovalOptions<Arguments>): ProtectedFunction<Arguments, Result> {
       const defined = Object.entries(changed).filter(([, value]) => value !== undefined);
       const replaced = (changed.key !== undefined || changed.repeat === true) && { key: undefined, repeat: undefined };
-      return protect(fn, { ...options, ...replaced, ...Object.fromEntries(defined) }, identity);
+      const moved = (changed.context ?? changed.swarm) !== undefined && { context: undefined, swarm: undefined };
+      return protect(fn, { ...options, ...replaced, ...moved, ...Object.fromEntries(defined) }, identity);
     },
   });
 }

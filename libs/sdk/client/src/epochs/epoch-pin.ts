@@ -54,3 +54,9 @@ export function pinnedEpochs(hash: Hash, epochs: Epochs, pin: EpochPin): Epochs 
   for (const change of epochs.changesAfter(first.epoch, Infinity)) pinned.add(change);
   return pinned;
 }
+
+/** Parses `EPOCH` or `EPOCH:TABLE_HASH`. Returns undefined for any other text. */
+export function parsePin(text: string): EpochPin | undefined {
+  const [, epoch, tableHash] = /^(\d{1,15})(?::([0-9a-f]{64}))?$/.exec(text) ?? [];
+  return epoch === undefined ? undefined : { epoch: Number(epoch), tableHash };
+}

@@ -146,8 +146,8 @@ export class ToolGate implements ProtectedTool {
     signal: AbortSignal | undefined,
     use: (lookup: CallLookup) => Promise<T>,
   ): Promise<T> {
-    const { swarm, kind, key, repeat, timeoutMs } = this.options;
-    return internals.withApprovalSwarm(swarm, ({ tickets }) => {
+    const { kind, key, repeat, timeoutMs } = this.options;
+    return internals.withApprovalSwarm(this.options, ({ tickets }) => {
       if (!call.id && key === undefined && repeat === undefined)
         internals.notifyOnce(tickets.swarmId, noIdWarning(kind));
       return use(new CallLookup(tickets, this, call, { timeoutMs, signal: anyOf(signal, this.options.signal) }));

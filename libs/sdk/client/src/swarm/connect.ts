@@ -1,11 +1,12 @@
 import { CALLER_HEADER } from '@concordat/api/routes';
 import { verifierPrimitives } from '@concordat/crypto';
-import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus, moveToReadyMember } from '@concordat/nats';
+import { brokerAccess, brokerAddresses, connectBus, moveToReadyMember } from '@concordat/nats';
 import { genesisFromJson } from '@concordat/protocol';
 import { WebSocket } from 'ws';
-import type { EpochPin } from '../epochs/epoch-pin';
+import { resolveOptions } from '../contexts/context-options';
+import type { ConnectOptions } from './connect-options';
 import { ANSWER_BYTES_MAX } from './links/answer-body';
-import { createHttpLink, type MemberEndpoint } from './links/create-http-link';
+import { createHttpLink } from './links/create-http-link';
 import type { SwarmLink } from './links/link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import { type FetchText, quickFetch } from './links/local-fetch';
@@ -15,51 +16,7 @@ import { SwarmClient } from './swarm-client';
 import type { Trust } from './trust';
 import { checkWithoutGenesis, trustOf } from './trust-of';
 
-/** The options of {@link connect}. */
-export interface ConnectOptions {
-  /**
-   * Member addresses (`http://127.0.0.1:8002`) or broker addresses (`nats://127.0.0.1:4222`, `tls://...`), but not
-   * both. Pass several for failover.
-   */
-  readonly servers?: string | readonly string[];
-  /**
-   * The members to which an admitted client proves its key, in addition to `servers` or in place of them. They never
-   * receive `token`, unless they are also in `servers`. Requires `genesis`.
-   */
-  readonly members?: readonly MemberEndpoint[] | undefined;
-  /** The path of the admitted key that the client proves to `members`. Default: the key with which it signs. */
-  readonly accessKeyFile?: string | undefined;
-  /**
-   * The swarm's parsed genesis.json, from a source that you trust. Without it, members sign requests on your behalf,
-   * and the client does not verify responses.
-   */
-  readonly genesis?: unknown;
-  /**
-   * The oldest epoch whose signatures are accepted, such as `{ epoch: 3 }`. Set it if members' signing keys from
-   * earlier epochs were stolen. Requires `genesis`.
-   */
-  readonly pin?: EpochPin | undefined;
-  /** The swarm's name. Required only to connect over NATS without a genesis. */
-  readonly swarm?: string;
-  /**
-   * The private key that identifies the client, in the swarm's signature scheme. For Ed25519 it is a 32-byte seed.
-   * Default: a new random key.
-   */
-  readonly privateKey?: Uint8Array;
-  /** The path of a key file from `concordat key`, as an alternative to `privateKey`. Requires `genesis`. */
-  readonly keyFile?: string;
-  /** The bearer token, if the `servers` require one. */
-  readonly token?: string;
-  /**
-   * The certificate authorities of HTTPS `servers`, as PEM text. The client then trusts no others, and uses no proxy.
-   * Default: the authorities that Node.js trusts.
-   */
-  readonly ca?: string | undefined;
-  /**
-   * For a broker that requires authentication or TLS: the paths of your nkey file and of the broker's CA certificate.
-   */
-  readonly brokerFiles?: BrokerFiles;
-}
+export type { ConnectOptions };
 
 /**
  * Connects to a swarm over HTTP or NATS. It waits for the broker, if there is one, but not for a member.
@@ -68,16 +25,17 @@ export interface ConnectOptions {
  * has confirmed the epoch within the last 30 s, and requests that confirmation in the background.
  *
  * @throws A BusConnectError if no broker responds, a TypeError for conflicting options, a KeyFileError or
- * BrokerFileError for an unusable file, or the error of `genesisFromJson` for an invalid genesis.
+ * BrokerFileError for an unusable file, a SwarmError for an unusable context,
+ * or the error of `genesisFromJson` for an invalid genesis.
  * @example
  * ```ts
- * const genesis = JSON.parse(readFileSync('.concordat/local/genesis.json', 'utf8'));
- * const swarm = await connect({ servers: ['http://127.0.0.1:8002', 'http://127.0.0.1:8003'], genesis });
+ * const swarm = await connect({ context: 'planner/context.json' });
  * const { value } = await swarm.decide({ replicas: 7 });
  * await swarm.close();
  * ```
  */
-export async function connect(options: ConnectOptions): Promise<SwarmClient> {
+export async function connect(given: ConnectOptions = {}): Promise<SwarmClient> {
+  const options = resolveOptions(given);
   const genesis = options.genesis === undefined ? undefined : genesisFromJson(options.genesis);
   if (genesis === undefined) checkWithoutGenesis(options);
   const trust = genesis && trustOf(genesis, verifierPrimitives(genesis.table.signatureScheme), options);

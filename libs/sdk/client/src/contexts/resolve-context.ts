@@ -1,0 +1,121 @@
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { configFolder, nativeHash } from '@concordat/crypto';
+import { genesisFromJson, isId, normalizeText, swarmId } from '@concordat/protocol';
+import { ContextError } from './context-error';
+import { exactJson, readParsed } from './context-files';
+import { CONTEXT_FILE, contextFromJson, httpAddress, memberUrls, type SwarmContext, withPaths } from './context-format';
+import { defaultSwarmFolder, readLocalSwarm } from './local-swarm';
+
+// The Python client follows the same rules. The tests of both run the cases in resolver-cases.json.
+// Every function of this file throws a ContextError on failure.
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const CONTEXT_BYTES_MAX = 1024 * 1024;
+const CONTEXTS = 'contexts';
+const EXTENSION = '.json';
+
+/** A context with its origin. */
+export interface NamedContext extends SwarmContext {
+  /** The value that selects it from any directory: its name or its absolute path. */
+  readonly name: string;
+  /** The absolute path of the context file, or of a local swarm's directory. */
+  readonly file: string;
+  /** The swarm's directory, if the context is a swarm that `concordat up` runs. */
+  readonly localFolder?: string;
+}
+
+/** Returns the directory of the user's saved contexts and current context. */
+export function settingsFolder(env: Environment): string {
+  const folder = configFolder(env);
+  if (folder !== undefined) return folder;
+  throw new ContextError('HOME is not set, so there are no saved contexts: set it, or use the path of a context file');
+}
+
+/** Returns the path of a saved context, which need not exist. */
+export const savedContextFile = (name: string, env: Environment): string =>
+  join(settingsFolder(env), CONTEXTS, `${name}${EXTENSION}`);
+
+/** Returns the names of the saved contexts, sorted. */
+export function savedContextNames(env: Environment): string[] {
+  const folder = join(settingsFolder(env), CONTEXTS);
+  try {
+    const files = readdirSync(folder).filter((file) => file.endsWith(EXTENSION));
+    return files
+      .map((file) => basename(file, EXTENSION))
+      .filter(isId)
+      .sort();
+  } catch (cause) {
+    const { code = '' } = cause as NodeJS.ErrnoException;
+    if (code === 'ENOENT') return [];
+    throw new ContextError(`the contexts in ${folder} cannot be accessed (${code})`, 'INVALID_CONTEXT', { cause });
+  }
+}
+
+function existingSavedFile(name: string, env: Environment): string {
+  const file = savedContextFile(name, env);
+  if (existsSync(file)) return file;
+  const names = savedContextNames(env);
+  const choice = names.length === 0 ? '' : `choose ${names.join(' or ')}, or `;
+  const advice = existsSync(name) ? `write ./${name} for the path` : `create it with \`concordat context add ${name}\``;
+  throw new ContextError(`there is no context ${name}: ${choice}${advice}`, 'NO_CONTEXT');
+}
+
+/** Expands a leading `~`. No shell does that in a JSON file, a systemd unit or an MCP host's configuration. */
+function withHome(path: string, env: Environment): string {
+  if (!/^~(\/|$)/.test(path)) return path;
+  const home = normalizeText(env['HOME'] ?? '');
+  if (!isAbsolute(home)) throw new ContextError(`HOME is not set, so ${path} cannot be found: use a full path`);
+  return join(home, path.slice(1));
+}
+
+function contextIn(file: string, env: Environment, name = file): NamedContext {
+  const context = readParsed(file, 'context', (bytes) => contextFromJson(exactJson(bytes)), CONTEXT_BYTES_MAX);
+  const folder = dirname(realpathSync(file));
+  return { ...withPaths(context, (path) => resolve(folder, withHome(path, env))), name, file };
+}
+
+/** Describes the swarm that `concordat up` runs in a directory. */
+export function localContext(path: string): NamedContext {
+  const { folder, genesis, servers } = readLocalSwarm(path);
+  const swarm = { swarmId: swarmId(nativeHash, genesisFromJson(genesis)), genesis: join(folder, 'genesis.json') };
+  return { ...swarm, servers, name: folder, file: folder, localFolder: folder };
+}
+
+/**
+ * Reads a saved context. A selector that is not a valid name, such as `./prod` or `prod.json`, is a path: that of a
+ * context file, of a directory with a context.json, or of a local swarm's directory.
+ */
+export function readContext(selector: string, env: Environment): NamedContext {
+  if (typeof selector !== 'string' || selector === '') throw new ContextError('the context must be a name or a path');
+  if (isId(selector)) return contextIn(existingSavedFile(selector, env), env, selector);
+  const path = resolve(withHome(selector, env));
+  if (!existsSync(path) || !statSync(path).isDirectory()) return contextIn(path, env);
+  const isLocal = !existsSync(join(path, CONTEXT_FILE)) && existsSync(join(path, 'genesis.json'));
+  return isLocal ? localContext(path) : contextIn(join(path, CONTEXT_FILE), env);
+}
+
+/** Returns the value of CONCORDAT_CONTEXT, unless it is empty. */
+export const contextVariable = (env: Environment): string | undefined =>
+  normalizeText(env['CONCORDAT_CONTEXT'] ?? '') || undefined;
+
+/**
+ * Returns a program's context: the one that it names, or CONCORDAT_CONTEXT, or the swarm that runs in the working
+ * directory. It ignores the current context, so that `concordat context use` never redirects a program.
+ */
+export function resolveContext(selector: string | undefined, env: Environment): NamedContext {
+  if (selector !== undefined) return readContext(selector, env);
+  const variable = contextVariable(env);
+  const url = normalizeText(env['CONCORDAT_URL'] ?? '');
+  if (variable === undefined) {
+    if (url === '') return localContext(defaultSwarmFolder());
+    const advice = 'set CONCORDAT_CONTEXT or the option `context`';
+    throw new ContextError(`CONCORDAT_URL is set, but selects a swarm only for commands: ${advice}`, 'NO_CONTEXT');
+  }
+  const context = readContext(variable, env);
+  if (url === '' || memberUrls(context).includes(httpAddress(url) ?? '')) return context;
+  throw new ContextError(
+    `CONCORDAT_URL names an address that is not in the context ${context.name}: remove CONCORDAT_URL or CONCORDAT_CONTEXT`,
+  );
+}

@@ -1,0 +1,54 @@
+import type { BrokerFiles } from '@concordat/nats';
+import type { EpochPin } from '../epochs/epoch-pin';
+import type { MemberEndpoint } from './links/create-http-link';
+
+/** The options of `connect`. */
+export interface ConnectOptions {
+  /**
+   * The name or path of a context, which supplies the addresses, genesis and credentials. Without `servers` and
+   * `members`, the default is CONCORDAT_CONTEXT, or else the swarm that `concordat up` runs in the working directory.
+   */
+  readonly context?: string | undefined;
+  /**
+   * Member addresses (`http://127.0.0.1:8002`) or broker addresses (`nats://127.0.0.1:4222`, `tls://...`), but not
+   * both. Pass several for failover.
+   */
+  readonly servers?: string | readonly string[];
+  /**
+   * The members to which an admitted client proves its key, in addition to `servers` or in place of them. They never
+   * receive `token`, unless they are also in `servers`. Requires `genesis`.
+   */
+  readonly members?: readonly MemberEndpoint[] | undefined;
+  /** The path of the admitted key that the client proves to `members`. Default: the key with which it signs. */
+  readonly accessKeyFile?: string | undefined;
+  /**
+   * The swarm's parsed genesis.json, from a source that you trust. Without it, members sign requests on your behalf,
+   * and the client does not verify responses.
+   */
+  readonly genesis?: unknown;
+  /**
+   * The oldest epoch whose signatures are accepted, such as `{ epoch: 3 }`. Set it if members' signing keys from
+   * earlier epochs were stolen. Requires `genesis`.
+   */
+  readonly pin?: EpochPin | undefined;
+  /** The swarm's name. Required only to connect over NATS without a genesis. */
+  readonly swarm?: string;
+  /**
+   * The private key that identifies the client, in the swarm's signature scheme. For Ed25519 it is a 32-byte seed.
+   * Default: the context's key, or a new random key.
+   */
+  readonly privateKey?: Uint8Array;
+  /** The path of a key file from `concordat key`, as an alternative to `privateKey`. Requires `genesis`. */
+  readonly keyFile?: string;
+  /** The bearer token, if the `servers` require one. */
+  readonly token?: string;
+  /**
+   * The certificate authorities of HTTPS `servers`, as PEM text. The client then trusts no others, and uses no proxy.
+   * Default: the authorities that Node.js trusts.
+   */
+  readonly ca?: string | undefined;
+  /**
+   * For a broker that requires authentication or TLS: the paths of your nkey file and of the broker's CA certificate.
+   */
+  readonly brokerFiles?: BrokerFiles;
+}
