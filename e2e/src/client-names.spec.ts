@@ -103,7 +103,12 @@ describe('the commands, with admitted clients and two operators', () => {
 
   it('show names for leases, locks and namespaces, and keep the output of `state id`', async () => {
     await (await connectWith(at('agent'))).state.lock('deploy', { value: 'node-0/alice' });
-    expect(await byTwo('state namespace jobs/ --writer node-0/agent')).toContain('sets the writers to node-0/agent');
+    expect(await byTwo('state namespace jobs/ --writer node-0/agent --reader node-0/alice')).toMatch(
+      /writers to node-0\/agent[^]*readers to node-0\/alice/,
+    );
+    expect(await shown('state usage')).toContain('node-0/alice');
+    await byTwo('state namespace jobs/ --writer node-0/agent --no-readers');
+    expect(await shown('state usage')).not.toContain('node-0/alice');
     for (const view of ['leases', 'why deploy', 'usage'])
       expect(await shown(`state ${view}`)).toContain('node-0/agent');
     expect(await shown('state locks')).toContain('node-0/agent (labelled "node-0/alice")');

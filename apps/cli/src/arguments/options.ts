@@ -100,3 +100,6 @@ export function hostName(text: string): string {
     throw new InvalidArgumentError('It must be a host name or an address.');
   return text;
 }
+
+/** Collects the values of a flag that can be repeated. */
+export const repeated = (text: string, earlier: readonly string[] = []): readonly string[] => [...earlier, text];

@@ -36,7 +36,10 @@ export async function unadmittedKeys(swarm: StateClient, options: CallOptions): 
     );
     add(executors, `executor in the policy ${name}`);
   }
-  for (const { prefix, writers } of namespaces) add(writers, `writer of '${prefix}'`);
+  for (const { prefix, writers, readers = [] } of namespaces) {
+    add(writers, `writer of '${prefix}'`);
+    add(readers, `reader of '${prefix}'`);
+  }
   for (const { key } of operators) uses.delete(clientId(nativeHash, fromBase64Url(key)));
   const clients = await swarm.clients.getMany([...uses.keys()], options);
   return [...uses].flatMap(([id, places], index) => (clients[index] === null ? { id, uses: places } : []));

@@ -98,13 +98,17 @@ function describeUsage(
 ): string {
   const used: Readonly<Record<string, number>> = usage;
   const rows = LIMIT_NAMES.map((name) => [name, used[name], limits[name]]);
-  const writers = namespaces.map(({ prefix, writers: ids }) => [prefix, clientTexts(ids, names)]);
+  const lists = namespaces.map(({ prefix, writers, readers = [] }) => [
+    prefix,
+    clientTexts(writers, names),
+    clientTexts(readers, names),
+  ]);
   return [
     renderFields([
       ['revision', revision],
       ['watches can start after revision', usage.compacted],
     ]),
     renderTable(['', 'used', 'limit'], rows),
-    ...(writers.length === 0 ? [] : [renderTable(['namespace', 'writers'], writers)]),
+    ...(lists.length === 0 ? [] : [renderTable(['namespace', 'writers', 'restricted readers'], lists)]),
   ].join('\n');
 }

@@ -8,9 +8,6 @@ import { jsonOf } from './user-input';
 
 const POLICY_BYTES_MAX = 1024 * 1024;
 
-/** Collects the values of a flag that can be repeated. */
-export const each = (text: string, earlier: readonly string[] = []): readonly string[] => [...earlier, text];
-
 export function ruleOf(text: string): PolicyTerms['rule'] {
   const rule = /^\d+$/.test(text) ? Number(text) : RULES.find((word) => word === text);
   if (rule === undefined)

@@ -5,7 +5,7 @@ import { cellText, EXIT, readGenesisFile, renderFields, usageError, type ExitCod
 import { displayName } from '@concordat/shared-state/display-names';
 import { type Command, Option } from 'commander';
 import { genesisOption } from '../../discovery/parts';
-import { integer } from '../../arguments/options';
+import { integer, repeated } from '../../arguments/options';
 import { type Session } from '../../session';
 import { clientKeyFile, type KeyOptions, readKeyFor } from '../../state/client-key';
 import {
@@ -28,6 +28,9 @@ interface IdOptions extends KeyOptions {
 
 interface NamespaceOptions extends StateOptions {
   readonly writer?: readonly string[];
+  readonly reader?: readonly string[];
+  /** False for `--no-readers`. */
+  readonly readers: boolean;
   readonly closed?: boolean;
   readonly open?: boolean;
 }
@@ -69,11 +72,16 @@ export function registerStateAdmin(state: Command, session: Session): void {
   operatorOptions(keyOption(state.command('namespace')))
     .description("Restrict which clients may write keys and acquire locks under a prefix. Requires an operator's key.")
     .argument('<prefix>', 'key prefix')
-    .option(
-      '--writer <client>',
-      `a client that may write: ${CLIENT_FORMS}; repeat for each client`,
-      (id, earlier?: readonly string[]) => [...(earlier ?? []), id],
+    .option('--writer <client>', `a client that may write: ${CLIENT_FORMS}; repeat for each client`, repeated)
+    .addOption(
+      new Option(
+        '--reader <client>',
+        'a restricted client that may read besides the writers; repeat for each client (default: unchanged)',
+      )
+        .argParser(repeated)
+        .conflicts(['open', 'readers']),
     )
+    .option('--no-readers', 'remove all readers')
     .option('--closed', 'allow only operators to write')
     .option('--open', 'remove the restriction')
     .action(session.action((prefix: string, options: NamespaceOptions) => setNamespace(prefix, options, session)));
@@ -124,17 +132,20 @@ async function setNamespace(prefix: string, options: NamespaceOptions, session: 
     throw usageError('pass exactly one of --writer, --closed and --open.');
   const clients = new ClientArguments(options, session, 'operator');
   const writers = open === true ? null : await clients.ids(writer ?? [], '--writer', 'grant');
+  const readerTexts = options.readers ? options.reader : [];
+  const readers = readerTexts && (await clients.ids(readerTexts, '--reader', 'grant'));
   check({ op: 'set_namespace', prefix, writers });
   return withWrite(
     options,
     session,
     async (swarm) => {
-      const { revision } = await swarm.state.setNamespace(prefix, writers, { timeoutMs });
-      const names = await namesIn(swarm, writers, session.output);
-      session.output.result({ prefix, writers, revision }, () =>
+      const { revision } = await swarm.state.setNamespace(prefix, writers, { readers, timeoutMs });
+      const names = await namesIn(swarm, [writers, readers], session.output);
+      const readersText = readers === undefined ? '' : `; readers: ${cellText(clientTexts(readers, names))}`;
+      session.output.result({ prefix, writers, readers, revision }, () =>
         writers === null
           ? `'${cellText(prefix)}' is no longer a namespace`
-          : `writers of '${cellText(prefix)}', in addition to operators: ${cellText(clientTexts(writers, names))}`,
+          : `writers of '${cellText(prefix)}', in addition to operators: ${cellText(clientTexts(writers, names))}${readersText}`,
       );
       return EXIT.done;
     },

@@ -2,7 +2,7 @@ import { type PolicyTerms } from '@concordat/client';
 import { policyWithDefaults, RULES } from '@concordat/shared-state';
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { integer } from '../../arguments/options';
+import { integer, repeated } from '../../arguments/options';
 import { type Session } from '../../session';
 import {
   keyOption,
@@ -14,7 +14,7 @@ import {
 } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input';
-import { approversOf, each, readTerms, ruleOf } from '../../ticket/policy-input';
+import { approversOf, readTerms, ruleOf } from '../../ticket/policy-input';
 import { existingPolicy, type PolicySwarm, printPolicy } from '../../ticket/policy-reads';
 import { policyDifferences, ruleText } from '../../ticket/policy-text';
 import { CLIENT_FORMS, ClientArguments, ownKey } from '../../clients/client-arguments';
@@ -58,10 +58,10 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
     .command('set')
     .description("Create or replace a policy, from a JSON file or from flags. Requires an operator's key.")
     .argument('<file|name>', 'a JSON file, or - for standard input; if any policy flag is used, the name of the policy')
-    .option('--kind <kind>', 'a kind of ticket that the policy covers (default: the name of the policy)', each)
-    .option('--requester <client>', 'a client that may request tickets, or "anybody" (default: me)', each)
-    .option('--approver <[label=]client>', 'a client that votes on tickets, with an optional label', each)
-    .option('--executor <client>', 'a client that may execute granted tickets (default: me)', each)
+    .option('--kind <kind>', 'a kind of ticket that the policy covers (default: the name of the policy)', repeated)
+    .option('--requester <client>', 'a client that may request tickets, or "anybody" (default: me)', repeated)
+    .option('--approver <[label=]client>', 'a client that votes on tickets, with an optional label', repeated)
+    .option('--executor <client>', 'a client that may execute granted tickets (default: me)', repeated)
     .option(
       '--rule <rule>',
       `required approvals: a number, or one of ${RULES.join(', ')}; 0 means that no approval is required (default: majority)`,

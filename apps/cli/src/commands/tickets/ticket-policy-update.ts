@@ -2,12 +2,13 @@ import { type PolicyTerms } from '@concordat/client';
 import { RULES } from '@concordat/shared-state';
 import { CliError, EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
+import { repeated } from '../../arguments/options';
 import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { type Session } from '../../session';
 import { keyOption, type OfflineOptions, operatorOptions, withWrite } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { type PolicyEdit, updatePolicy } from '../../ticket/policy-edit';
-import { approversOf, each, ruleOf } from '../../ticket/policy-input';
+import { approversOf, ruleOf } from '../../ticket/policy-input';
 import { printPolicy } from '../../ticket/policy-reads';
 import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input';
 
@@ -28,14 +29,14 @@ export function registerPolicyUpdate(policy: Command, session: Session): void {
     .command('update')
     .description("Change single settings of a policy, and keep all others. Requires an operator's key and protocol 4.")
     .argument('<name>', 'name of the policy')
-    .option('--add-approver <[label=]client>', 'add an approver, or change its label', each)
-    .option('--remove-approver <client>', 'remove an approver', each)
-    .option('--add-requester <client>', 'add a requester; "anybody" replaces all requesters', each)
-    .option('--remove-requester <client>', 'remove a requester, or "anybody"', each)
-    .option('--add-executor <client>', 'add an executor', each)
-    .option('--remove-executor <client>', 'remove an executor', each)
-    .option('--add-kind <kind>', 'cover another kind of ticket', each)
-    .option('--remove-kind <kind>', 'no longer cover a kind of ticket', each)
+    .option('--add-approver <[label=]client>', 'add an approver, or change its label', repeated)
+    .option('--remove-approver <client>', 'remove an approver', repeated)
+    .option('--add-requester <client>', 'add a requester; "anybody" replaces all requesters', repeated)
+    .option('--remove-requester <client>', 'remove a requester, or "anybody"', repeated)
+    .option('--add-executor <client>', 'add an executor', repeated)
+    .option('--remove-executor <client>', 'remove an executor', repeated)
+    .option('--add-kind <kind>', 'cover another kind of ticket', repeated)
+    .option('--remove-kind <kind>', 'no longer cover a kind of ticket', repeated)
     .option('--rule <rule>', `required approvals: a number, or one of ${RULES.join(', ')}`, ruleOf)
     .option('--budget <name>', 'budget to which the tickets are charged')
     .option('--no-budget', 'charge the tickets to no budget')
