@@ -8,6 +8,7 @@ const RECORD = `${CLIENTS}/client-record`;
 const QUOTAS = `${CLIENTS}/quotas`;
 const SHARES = `${CLIENTS}/shares`;
 const FREE = `${CLIENTS}/free-client`;
+const ISOLATION = `${CLIENTS}/isolation`;
 const LEDGER = 'modules/shared-state/admitted-clients';
 
 /**
@@ -144,5 +145,32 @@ export const ADMITTED_CLIENTS = [
   }),
   ...killedBy(LEDGER, 'one operator can continue to free a client only after the operators have begun', {
     'freed-by-one-operator': [`${CLIENTS}/client-handler`, ' && this.get(request.id)?.freeing === true', ''],
+  }),
+  ...killedBy(ISOLATION, 'cannot be used up by a client', {
+    'work-unlimited': [`${STATE}/work-limit`, '[this.total, own]', '[this.total]'],
+  }),
+  ...killedBy(ISOLATION, 'cannot be used up by keys that nobody admitted', {
+    'pool-work-per-key': [ACCESS, 'isOperator ? id : POOL', 'id'],
+  }),
+  ...killedBy(ISOLATION, "have one owner's limit of leases at each party", {
+    'keyless-leases-shared': [`${STATE}/leases`, 'this.quotas.heldWithoutKey(caller)?.leases ?? ', ''],
+  }),
+  ...killedBy(ISOLATION, "have one requester's limit of tickets at each party", {
+    'keyless-tickets-shared': [`${STATE}/tickets/lifecycle`, 'bytes, held)', 'bytes)'],
+  }),
+  ...killedBy(ISOLATION, 'remains within a share when other keys have used up the common limit', {
+    'arguments-shared': [`${STATE}/tickets/large-arguments`, "limit === 'open_arguments' || ", ''],
+  }),
+  ...killedBy(ISOLATION, "remains for callers without a key when another party's have used theirs", {
+    'keyless-arguments-shared': [`${STATE}/tickets/large-arguments`, " || requester === ''", ''],
+  }),
+  ...killedBy(ISOLATION, 'a requester cannot exceed its quota with the reasons for revoking its tickets', {
+    'reason-beyond-quota': [`${STATE}/tickets/lifecycle`, "fits ? reason : ''", 'reason'],
+  }),
+  ...killedBy(ISOLATION, "freeing a client deletes its uploaded parts, but nobody else's", {
+    'other-uploads-freed': [`${STATE}/tickets/uploads`, 'requester === client', 'true'],
+  }),
+  ...killedBy(ISOLATION, 'a party cannot free the items of a client whose key now belongs to an operator', {
+    'operator-freed': [`${CLIENTS}/client-handler`, 'this.access.isInMemberTable(id)', 'false'],
   }),
 ];

@@ -93,6 +93,10 @@ FAILURE_MESSAGES = {
         "client_changed": "the record of {client} has changed: read it again",
     },
     "ENVELOPE_FULL": {
+        "account_work_limit_reached": (
+            "the request was not executed, because earlier requests under the same quota used up their "
+            "part of the batch's work limit: retry the request"
+        ),
         "too_many_approvals": "the batch has too many approvals and withdrawals by this key: retry the request",
         "work_limit_reached": (
             "the request was not executed, because earlier requests in the same {scope} used up the "
@@ -355,6 +359,9 @@ FAILURE_MESSAGES = {
         "receipt_still_valid": (
             "the receipt of ticket {ticket} is valid for another {left_ms} ms, so the action may still "
             "run: settle the ticket after that time"
+        ),
+        "client_in_member_table": (
+            "the key of {client} now belongs to an operator or a member, so its items cannot be freed"
         ),
         "client_not_revoked": "{client} is not revoked: revoke it first",
     },

@@ -117,7 +117,8 @@ export class Leases {
       return fail('INVALID_FIELD', 'unordered_not_allowed', { field: 'unordered', max: BOUNDS.unorderedTtlMsMax });
     const { leases, owner_leases: ofOne } = store.limits;
     if (this.byId.size >= leases) return full('leases', leases);
-    if ((this.ofOwner.get(owner) ?? 0) >= ofOne) return full('owner_leases', ofOne);
+    const held = this.quotas.heldWithoutKey(caller)?.leases ?? this.ofOwner.get(owner) ?? 0;
+    if (held >= ofOne) return full('owner_leases', ofOne);
     const ordered = { id: store.revision + 1, owner, ttlMs, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
     const renewer = unordered && signer !== undefined && { renewer: signer };
     const lease = { ...ordered, ...renewer, ...(account !== undefined && { account }) };

@@ -10,7 +10,7 @@ import {
   type Refusal,
   type Writer,
 } from '@concordat/protocol';
-import { answerBytes, WorkLimit } from './work-limit';
+import { answerBytes, BatchLimits, WorkLimit } from './work-limit';
 import { Callers, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
@@ -119,7 +119,7 @@ export class SharedState implements StateView {
   private readonly locks: Locks;
   private readonly scopes: Scopes;
   private callers: Callers;
-  private batchLimit = new WorkLimit('batch');
+  private batchLimits = new BatchLimits();
   /** Only keys have changed after this revision. It is not part of the agreed state. */
   private lastOtherChange = 0;
 
@@ -269,7 +269,11 @@ export class SharedState implements StateView {
     return (value) => {
       const request = readStateRequest(value, protocol);
       if (isFailure(request)) return { revision: this.revision, ...this.signedForm(request) };
-      const outcome = this.within([workLimit, this.batchLimit], request, () => this.execute(envelope, request, time));
+      const caller = this.callerOf(envelope, request, time);
+      const ofBatch = this.batchLimits.of(isFailure(caller) ? undefined : this.clients.access.workAccount(caller));
+      const outcome = this.within([workLimit, ...ofBatch], request, () =>
+        this.execute(envelope, caller, request, time),
+      );
       if (!writesOnlyKeys(request) && !isUnorderedRead(request)) this.lastOtherChange = this.revision;
       return { revision: this.revision, ...this.signedForm(outcome) };
     };
@@ -296,7 +300,7 @@ export class SharedState implements StateView {
     this.leaseTable.endBatch();
     this.operatorChanges.endBatch();
     this.clients.endBatch();
-    this.batchLimit = new WorkLimit('batch');
+    this.batchLimits = new BatchLimits();
   }
 
   /**
@@ -347,8 +351,7 @@ export class SharedState implements StateView {
     return outcome;
   }
 
-  private execute(envelope: Signed, request: StateRequest, time: number): object {
-    const caller = this.callerOf(envelope, request, time);
+  private execute(envelope: Signed, caller: Caller | Failure, request: StateRequest, time: number): object {
     if (isFailure(caller)) return caller;
     if (!isMemberOperation(request))
       return caller.isOperator && this.callers.signers.threshold > 1 && !this.clients.isContinuation(request)

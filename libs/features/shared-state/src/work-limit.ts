@@ -16,6 +16,7 @@ export interface Cost {
 const COST_MAX = {
   envelope: { bytes: BOUNDS.answerBytes, steps: BOUNDS.envelopeSteps },
   batch: { bytes: BOUNDS.batchAnswerBytes, steps: BOUNDS.batchSteps },
+  account: { bytes: BOUNDS.batchAnswerBytes / 4, steps: BOUNDS.batchSteps / 4 },
 } as const;
 
 /** The size that is counted for a list item that is neither a string nor an object. */
@@ -54,6 +55,7 @@ export class WorkLimit {
   refusal(request: StateOperation): Failure | undefined {
     const [spent, max] = [this.spentOn(request), COST_MAX[this.of]];
     if (spent === undefined || (spent.bytes <= max.bytes && spent.steps <= max.steps)) return undefined;
+    if (this.of === 'account') return fail('ENVELOPE_FULL', 'account_work_limit_reached');
     return fail('ENVELOPE_FULL', 'work_limit_reached', { scope: this.of });
   }
 
@@ -67,5 +69,19 @@ export class WorkLimit {
   private spentOn(request: StateOperation): { bytes: number; steps: number } | undefined {
     if (operationEntry(request.op).unmetered) return undefined;
     return isRead(request) ? this.reads : this.writes;
+  }
+}
+
+/** The work limits of one batch. Each account may use only a part, so that it cannot stop the others (Spec §17.3). */
+export class BatchLimits {
+  private readonly total = new WorkLimit('batch');
+  private readonly byAccount = new Map<string, WorkLimit>();
+
+  /** Returns the limits for a request whose work counts against this account, or against none. */
+  of(account: string | undefined): WorkLimit[] {
+    if (account === undefined) return [this.total];
+    const own = this.byAccount.get(account) ?? new WorkLimit('account');
+    this.byAccount.set(account, own);
+    return [this.total, own];
   }
 }

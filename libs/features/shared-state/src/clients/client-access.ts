@@ -27,6 +27,12 @@ export class ClientAccess {
       : { ...caller, account: client.id, isRestricted: client.role === 'restricted' };
   }
 
+  /** Returns the account against which a caller's work in a batch counts, or undefined if only the batch limits it. */
+  workAccount({ id, account, isOperator }: Caller): string | undefined {
+    if (account !== undefined || !this.parts.shares.isLimited(POOL)) return account;
+    return isOperator ? id : POOL;
+  }
+
   /** Returns a failure if execution does not accept this request of the key with the given id. */
   refusal(id: string, isWrite: boolean, time: number): Failure | undefined {
     if (id === '' || this.isInMemberTable(id)) return undefined;
@@ -63,7 +69,7 @@ export class ClientAccess {
     return lack("an operator's or member's key", reserved, owner) ?? [owner];
   }
 
-  private isInMemberTable(id: string): boolean {
+  isInMemberTable(id: string): boolean {
     const { operatorIds, memberNames } = this.parts.signers();
     return operatorIds.has(id) || memberNames.has(id);
   }

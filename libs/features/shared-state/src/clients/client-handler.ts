@@ -145,6 +145,9 @@ export class ClientHandler implements ClientsView {
     const client = this.admissions.managed(caller, id);
     if (isFailure(client)) return client;
     if (client.state === 'admitted') return fail('WRONG_STATE', 'client_not_revoked', { client: fullName(client) });
+    // Members accept such a key although it is revoked, so the party could delete its new items at any time.
+    if (this.access.isInMemberTable(id))
+      return fail('WRONG_STATE', 'client_in_member_table', { client: fullName(client) });
     const freed = new ClientCleanup(this.holders(), id, time).run(after === undefined ? undefined : bytesOf(after));
     if (client.state === 'freed') return freed;
     const { registry } = this.parts;

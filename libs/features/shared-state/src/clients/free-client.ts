@@ -15,7 +15,7 @@ export interface HoldingParts extends Pick<Parts, 'store' | 'leases' | 'namespac
 }
 
 /** The key spaces that are searched, in order. A ticket that is revoked in `open` is then deleted in `dropping`. */
-const SEARCHED = ['lease', 'open', 'dropping', 'key'] as const;
+const SEARCHED = ['uploadExpiry', 'lease', 'open', 'dropping', 'key'] as const;
 type Searched = (typeof SEARCHED)[number];
 /** The number of entries that are read from the tree at once. The tree must not change while it is read. */
 const ENTRIES_AT_ONCE = 256;
@@ -62,6 +62,10 @@ export class ClientCleanup {
 
   private free(space: Searched, storageKey: Uint8Array, stored: Uint8Array): keyof Freed | undefined {
     const { leases, tickets, endLease } = this.parts;
+    if (space === 'uploadExpiry') {
+      tickets.large.uploads.free(this.client.id, storageKey, stored);
+      return undefined;
+    }
     if (space === 'key') return this.freeKey(storageKey, stored);
     if (space !== 'lease') return tickets.free(this.client, storageKey, this.time);
     const lease = leases.all.get(new Reader(storageKey.subarray(1)).u64());

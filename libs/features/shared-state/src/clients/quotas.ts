@@ -57,6 +57,20 @@ export class Quotas {
     return undefined;
   }
 
+  /**
+   * Returns what a party's callers without a key hold, if the caller is one of them and the party has an account. The
+   * callers of all parties share one id, so a limit for each id would let one party stop the others.
+   */
+  heldWithoutKey({ id, account }: Caller): Holdings | undefined {
+    return id === '' && account !== undefined ? this.store.accounts.of(account) : undefined;
+  }
+
+  /** Returns true if the share of a party or the pool limits the payer's bytes. */
+  hasByteShare({ account }: Payer): boolean {
+    const holder = account === undefined ? POOL : this.store.accounts.partyOf(account);
+    return this.shares.isLimited(holder) && this.shares.of(holder, 'bytes') !== undefined;
+  }
+
   /** Returns the most that a client may hold, or undefined if only the swarm's limit applies. */
   maxOf({ party, quota }: AdmittedClient, resource: Resource): number | undefined {
     if (resource === 'clients') return undefined;

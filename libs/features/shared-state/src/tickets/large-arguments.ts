@@ -49,7 +49,7 @@ export class LargeArguments {
     const part = partHash(this.hash, data);
     if (this.uploads.get(name, part) !== undefined) return undefined;
     const refusal =
-      this.lackOfRoom(name.requester, chargeOf(data)) ??
+      this.lackOfRoom(payer, name.requester, chargeOf(data)) ??
       this.quotas.refusal(payer, { bytes: chargeOf(data), tickets: 0 });
     if (refusal === undefined) this.uploads.add(name, part, data, { time, account: payer.account });
     return refusal;
@@ -75,7 +75,7 @@ export class LargeArguments {
     // A part that occurs several times was uploaded once, so the arguments can need more room than their parts.
     const distinct = [...new Set(parts)];
     const noRoom =
-      this.lackOfRoom(ticket.requester, size - sum(distinct.map(chargeOf))) ??
+      this.lackOfRoom(payer, ticket.requester, size - sum(distinct.map(chargeOf))) ??
       this.quotas.refusal(payer, { bytes: size - sum(distinct.map(({ length }) => length)), tickets: 0 });
     if (noRoom !== undefined) return noRoom;
     const bytes = concatBytes(...parts);
@@ -105,13 +105,15 @@ export class LargeArguments {
     return fail('INVALID_FIELD', 'arguments_not_canonical', { field: 'arguments' });
   }
 
-  private lackOfRoom(requester: string, growth: number): Failure | undefined {
+  private lackOfRoom(payer: Payer, requester: string, growth: number): Failure | undefined {
     if (growth <= 0) return undefined;
     const limits = [
       ['requester_arguments', ARGUMENT_SHARES.openOfOne, this.bytesByRequester.get(requester) ?? 0],
       ['open_arguments', ARGUMENT_SHARES.open, this.bytes],
     ] as const;
     for (const [limit, share, used] of limits) {
+      // A share replaces the limits that callers of other parties can use up.
+      if ((limit === 'open_arguments' || requester === '') && this.quotas.hasByteShare(payer)) continue;
       const max = Math.floor(this.store.limits.bytes * share);
       if (used + growth > max) return { ...fail('STATE_FULL', `${limit}_full`, { max }), limit, max };
     }

@@ -3,6 +3,7 @@ import type { Basis } from '../callers';
 import { accountOf, type Quotas } from '../clients/quotas';
 import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from '../expiry';
 import { fixedSentence } from '../failures/fixed-sentences';
+import { encodeJson } from '../layout';
 import type { Caller } from '../namespaces';
 import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
@@ -117,7 +118,9 @@ export class Lifecycle {
       return refuse(ticket, fail('NOT_PERMITTED', 'may_not_revoke'));
     if (ticket.state === 'revoked') return { ticket };
     if (ticket.state !== 'asked' && ticket.state !== 'granted') return wrongState(ticket);
-    return this.move(ticket, { state: 'revoked', ended_by: caller.id, reason }, time);
+    // A revocation must not fail for lack of room, but a long reason can be several times the size of its ticket.
+    const fits = this.parts.quotas.refusal(caller, { bytes: encodeJson(reason).length, tickets: 0 }) === undefined;
+    return this.move(ticket, { state: 'revoked', ended_by: caller.id, reason: fits ? reason : '' }, time);
   }
 
   start(caller: Caller, ticket: Ticket, { kind, resource, digest, cost = 0, store }: Start, time: number): Step {
@@ -240,7 +243,8 @@ export class Lifecycle {
     registry.drop(time, (old) => large.stored.drop(old));
     large.uploads.dropExpired(time);
     const bytes = ticketBytes(ticket);
-    const full = registry.lackOfRoom(ticket, bytes) ?? this.parts.quotas.refusal(caller, { bytes, tickets: 1 });
+    const held = this.parts.quotas.heldWithoutKey(caller)?.tickets;
+    const full = registry.lackOfRoom(ticket, bytes, held) ?? this.parts.quotas.refusal(caller, { bytes, tickets: 1 });
     if (full !== undefined) return full;
     const complete = request.parts === undefined ? ticket : large.attach(caller, ticket, request.parts);
     if (isFailure(complete)) return complete;

@@ -72,7 +72,8 @@ export class TicketHandler implements TicketView {
     if (ticket?.requester !== client.id) return undefined;
     parts.store.steps += Math.ceil(answerBytes(ticket) / BYTES_PER_STEP);
     if (ticket.state === 'asked' || ticket.state === 'granted') {
-      this.lifecycle.revoke(client, ticket, 'its requester was revoked', time);
+      // Operator rights exempt the reason from the quotas.
+      this.lifecycle.revoke({ ...client, isOperator: true }, ticket, 'its requester was revoked', time);
       return undefined;
     }
     if (!WITHOUT_EFFECT.includes(ticket.state)) return 'kept_tickets';

@@ -136,12 +136,11 @@ export class TicketRegistry {
 
   /**
    * Returns a failure if a new ticket would exceed a limit. Existing tickets may still grow and end when limits are
-   * exceeded.
+   * exceeded. `held` is the number of the requester's open tickets.
    */
-  lackOfRoom(ticket: Ticket, bytes: number): Failure | undefined {
+  lackOfRoom(ticket: Ticket, bytes: number, held = this.ofRequester.get(ticket.requester) ?? 0): Failure | undefined {
     if (this.openById.size >= TICKET_BOUNDS.open) return full('open_tickets', TICKET_BOUNDS.open);
-    if ((this.ofRequester.get(ticket.requester) ?? 0) >= TICKET_BOUNDS.openOfOne)
-      return full('requester_tickets', TICKET_BOUNDS.openOfOne);
+    if (held >= TICKET_BOUNDS.openOfOne) return full('requester_tickets', TICKET_BOUNDS.openOfOne);
     return this.parts.store.lackOfRoom(bytes);
   }
 

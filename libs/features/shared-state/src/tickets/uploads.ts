@@ -27,6 +27,7 @@ const expiryKey = (time: number, id: Uint8Array): Uint8Array =>
     .u64(time)
     .raw(id)
     .bytes();
+const idIn = (expiry: Uint8Array): Uint8Array => Uint8Array.from(expiry.subarray(1 + TIME_BYTES));
 
 /**
  * Stores the uploaded parts that belong to no ticket yet (Spec §15.9). A part is addressed by its content and not by
@@ -75,8 +76,14 @@ export class Uploads {
       const [storageKey, stored] = oldest;
       if (new Reader(storageKey.subarray(1)).u64() > time) return;
       const [requester] = decodeJson(stored) as Charge;
-      this.removeById(requester, Uint8Array.from(storageKey.subarray(1 + TIME_BYTES)));
+      this.removeById(requester, idIn(storageKey));
     }
+  }
+
+  /** Deletes the part of an entry in the key space `uploadExpiry`, if this client uploaded it. */
+  free(client: string, storageKey: Uint8Array, stored: Uint8Array): void {
+    const [requester] = decodeJson(stored) as Charge;
+    if (requester === client) this.removeById(requester, idIn(storageKey));
   }
 
   private removeById(requester: string, id: Uint8Array): void {

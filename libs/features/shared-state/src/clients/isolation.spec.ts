@@ -1,0 +1,113 @@
+import { Committee, toBase64Url } from '@concordat/protocol';
+import { BOUNDS } from '../limits';
+import { isFailure } from '../results';
+import { basisOf, Bench, delegation, idOf, keyOf } from '../testing/bench';
+import { admissionOf, ClientBench } from '../testing/client-bench';
+import { ASK, TERMS } from '../testing/ticket-bench';
+import { TICKET_BOUNDS } from '../tickets/bounds';
+
+const GRANT = { op: 'grant', ttl_ms: 1000 } as const;
+const FREE = { op: 'free_client', id: idOf('eve') } as const;
+const smallPart = (serial: number) =>
+  ({ op: 'upload_arguments', kind: 'pay', key: 'large', data: toBase64Url(Uint8Array.of(serial)) }) as const;
+
+let bench: ClientBench;
+beforeEach(() => {
+  bench = new ClientBench({ budget: null });
+  bench.admit('n0', 'eve');
+});
+
+describe("a batch's work limit", () => {
+  it.each([
+    ['a client', (serial: number) => [`s${serial}`, delegation('eve', `s${serial}`)] as const],
+    ["a party's callers without a key", () => ['n0', undefined] as const],
+    ['keys that nobody admitted', (serial: number) => [`s${serial}`, undefined] as const],
+  ])('cannot be used up by %s', (_, callerOf) => {
+    const batches = new Bench();
+    for (const client of ['eve', 'dan']) batches.ask('n0', admissionOf('n0', client));
+    batches.ask('eve', { op: 'put', key: 'large', value: 'x'.repeat(BOUNDS.valueBytes) });
+    const conflict = (serial: number) => {
+      const [signer, as] = callerOf(serial);
+      return batches.envelope(signer, [{ op: 'delete', key: 'large', if_revision: 0, as }])[0];
+    };
+    const results = Array.from({ length: 70 }, (_, serial) => conflict(serial));
+    expect(['dan', 'n1', 'operator'].flatMap((other) => batches.envelope(other, [GRANT])).filter(isFailure)).toEqual(
+      [],
+    );
+    expect(results.slice(15, 17)).toMatchObject([{ error: 'CONFLICT' }, { error: 'ENVELOPE_FULL' }]);
+    batches.state.endBatch();
+    expect(conflict(0)).toMatchObject({ error: 'CONFLICT' });
+  });
+});
+
+describe('callers without a key', () => {
+  it("have one owner's limit of leases at each party", () => {
+    bench.run('operator', { op: 'set_limits', owner_leases: 1 });
+    expect(['n0', 'n0', 'n1'].map((party) => bench.run(party, GRANT).limit)).toEqual([
+      undefined,
+      'owner_leases',
+      undefined,
+    ]);
+  });
+
+  it("have one requester's limit of tickets at each party", () => {
+    const large = new Bench();
+    large.ask('operator', { op: 'set_policy', ...TERMS, budget: null });
+    for (const party of ['n0', 'n1']) large.ask('operator', { op: 'set_share', party, leases: 1 });
+    for (let serial = 0; serial < TICKET_BOUNDS.openOfOne; serial++) large.ask('n0', { ...ASK, key: `${serial}` });
+    expect(['n0', 'n1'].map((party) => large.ask(party, ASK))).toMatchObject([
+      { limit: 'requester_tickets' },
+      { repeated: false },
+    ]);
+  });
+});
+
+describe('the room for large arguments', () => {
+  beforeEach(() => bench.run('operator', { op: 'set_limits', bytes: 16 * TICKET_BOUNDS.smallPartBytes }));
+
+  it('remains within a share when other keys have used up the common limit', () => {
+    bench.admit('n1', 'dan', { quota: { bytes: 20_000 } });
+    for (const stranger of ['a', 'b', 'c', 'd']) bench.run(stranger, smallPart(0));
+    expect(['e', 'dan', 'dan'].map((caller, serial) => bench.run(caller, smallPart(serial)).limit)).toEqual([
+      undefined,
+      undefined,
+      'requester_arguments',
+    ]);
+  });
+
+  it("remains for callers without a key when another party's have used theirs", () => {
+    const refusals = Array.from({ length: 40 }, (_, serial) => bench.run('n0', smallPart(serial)).error);
+    expect([refusals.at(-1), bench.run('n1', smallPart(40)).error]).toEqual(['STATE_FULL', undefined]);
+  });
+});
+
+it('a requester cannot exceed its quota with the reasons for revoking its tickets', () => {
+  bench.admit('n0', 'eve', { quota: { bytes: 4000 } });
+  const reasons = ['not needed', '\u0001'.repeat(TICKET_BOUNDS.reasonBytes)];
+  const ids = ['a', 'b'].map((key) => bench.ask({ key }, 'eve').ticket!.id);
+  const tickets = ids.map(
+    (ticket, at) => bench.run('eve', { op: 'revoke_ticket', ticket, reason: reasons[at] }).ticket,
+  );
+  expect(bench.heldBy('eve')?.bytes).toBeLessThanOrEqual(4000);
+  expect(tickets).toMatchObject([{ reason: 'not needed' }, { state: 'revoked', reason: '' }]);
+});
+
+it("freeing a client deletes its uploaded parts, but nobody else's", () => {
+  bench.admit('n0', 'dan');
+  for (const client of ['eve', 'dan']) bench.run(client, smallPart(0));
+  const other = bench.heldBy('dan');
+  bench.revokeClient('n0', 'eve');
+  bench.run('n0', FREE);
+  expect([bench.heldBy('eve')?.bytes, bench.heldBy('dan')]).toEqual([0, other]);
+});
+
+it('a party cannot free the items of a client whose key now belongs to an operator', () => {
+  const basis = basisOf();
+  const promoted = new Bench(basis);
+  promoted.ask('n0', admissionOf('n0', 'eve'));
+  const table = { ...basis.committee.table, operators: [keyOf('eve')] };
+  promoted.state.beginEpoch({ ...basis, committee: new Committee(table, basis.hash) });
+  promoted.ask('n0', { ...FREE, op: 'revoke_client' });
+  promoted.grant('eve');
+  expect([promoted.ask('n0', FREE), promoted.state.leases.size]).toMatchObject([{ error: 'WRONG_STATE' }, 1]);
+});
