@@ -4,9 +4,10 @@ Start with `require_approval`, `Swarm` or `AsyncSwarm`.
 The `verify_*` functions verify certificates, proofs and receipts offline.
 """
 
+from .access import MemberAddress
 from .aio.leases import AsyncHeld, AsyncLease
 from .aio.state import AsyncState
-from .aio.swarm import AsyncChanges, AsyncSwarm
+from .aio.swarm import AsyncChanges, AsyncClients, AsyncSwarm
 from .aio.tickets import AsyncTickets
 from .answers import Batch, Certificate, Decision, Outcome, Status, Why
 from .approvals.decorator import require_approval
@@ -26,6 +27,8 @@ from .changes.answers import (
 )
 from .changes.approvals import sign_approval, sign_withdrawal
 from .changes.client import Changes
+from .clients.answers import AdmittedClient, QuotaReport, Quotas
+from .clients.client import Clients
 from .decisions import verify_decision
 from .ed25519 import Key
 from .envelope import CATEGORIES, PRIORITIES
@@ -64,10 +67,12 @@ __all__ = [
     "CATEGORIES",
     "OPERATIONS",
     "PRIORITIES",
+    "AdmittedClient",
     "AppliedChange",
     "AppliedOutcome",
     "ApprovalOptions",
     "AsyncChanges",
+    "AsyncClients",
     "AsyncHeld",
     "AsyncLease",
     "AsyncState",
@@ -85,6 +90,7 @@ __all__ = [
     "ChangeProgress",
     "Changes",
     "Claim",
+    "Clients",
     "Decision",
     "Deleted",
     "EffectContext",
@@ -100,10 +106,13 @@ __all__ = [
     "Lease",
     "Listed",
     "LockState",
+    "MemberAddress",
     "Outcome",
     "PendingChange",
     "PendingOutcome",
     "Policy",
+    "QuotaReport",
+    "Quotas",
     "State",
     "StateError",
     "Status",

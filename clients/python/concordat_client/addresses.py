@@ -8,18 +8,19 @@ import urllib.parse
 from .encoding import base64url
 
 
-def address(text: str) -> str:
+def address(text: str, scheme: str = "http") -> str:
     """Returns a member's base URL. The scheme and a trailing slash are optional.
 
     Raises ValueError for an invalid address.
     """
     trimmed = text.strip()
-    url = urllib.parse.urlsplit(trimmed if "://" in trimmed else f"http://{trimmed}")
+    url = urllib.parse.urlsplit(trimmed if "://" in trimmed else f"{scheme}://{trimmed}")
     if url.scheme not in ("http", "https") or not url.hostname or re.search(r"[\s@]", url.netloc) or url.port == 0:
         raise ValueError(
             "a server is an address such as http://127.0.0.1:8002; pass a token as `token`, not in the address"
         )
-    return f"{url.scheme}://{url.netloc}{url.path.rstrip('/')}"
+    host = url.netloc.lower().removesuffix(":443" if url.scheme == "https" else ":80")
+    return f"{url.scheme}://{host}{url.path.rstrip('/')}"
 
 
 def is_local(server: str) -> bool:

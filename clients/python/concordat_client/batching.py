@@ -18,7 +18,7 @@ from typing import NamedTuple
 from .answers import Json
 from .back_off import back_off
 from .envelope import Request
-from .errors import SwarmError
+from .errors import SwarmError, Untrusted
 from .outcomes import Tries
 
 REQUESTS_MAX, BYTES_MAX = 100, 256 * 1024
@@ -82,7 +82,8 @@ class Submission:
                 self._failure = failed
                 # Do not retry a rate-limited envelope that has several requests. It may be larger than the rate limit
                 # allows at one time, and would then never be accepted.
-                if not failed.is_retryable or (failed.code == "RATE_LIMITED" and len(self.requests) > 1):
+                is_too_large = failed.code == "RATE_LIMITED" and len(self.requests) > 1
+                if not failed.is_retryable or is_too_large or isinstance(failed, Untrusted):
                     self._result = failed
                 elif time.monotonic() > deadline:
                     return

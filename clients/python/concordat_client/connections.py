@@ -11,14 +11,14 @@ import io
 import json
 import selectors
 import socket
+import ssl
 import time
 import urllib.parse
 import urllib.request
 import weakref
 from typing import Any, cast
 
-from .addresses import is_local
-from .errors import NotSent, SwarmError
+from .errors import NotSent, SwarmError, Untrusted
 from .scope import DEADLINE, raise_if_closed
 from .sockets import ANSWER_BYTES_MAX, PIECE_BYTES, TOO_LARGE, BoundedReader, connect, send_all
 from .values import parse_response
@@ -87,7 +87,7 @@ def _read(response: http.client.HTTPResponse) -> bytes:
 
 def _proxy_of(server: str) -> urllib.parse.SplitResult | None:
     url = urllib.parse.urlsplit(server)
-    proxy = None if is_local(server) else urllib.request.getproxies().get(url.scheme)
+    proxy = urllib.request.getproxies().get(url.scheme)
     if not proxy or urllib.request.proxy_bypass(url.netloc):
         return None
     return urllib.parse.urlsplit(proxy if "://" in proxy else f"http://{proxy}")
@@ -106,10 +106,11 @@ class Connections:
     The pool uses no lock, so a forked child process can safely close it.
     """
 
-    def __init__(self, server: str) -> None:
+    def __init__(self, server: str, tls: ssl.SSLContext | None, may_use_proxy: bool) -> None:
         self._server = server
         self._url = urllib.parse.urlsplit(server)
-        self._proxy = _proxy_of(server)
+        self._tls = tls
+        self._proxy = _proxy_of(server) if may_use_proxy else None
         self._idle: _Idle = collections.deque()
         weakref.finalize(self, _close_all, self._idle)
 
@@ -157,8 +158,10 @@ class Connections:
         """Opens a connection. `is_first` means that the request has not been sent yet, so a failure raises NotSent."""
         url, proxy = self._url, self._proxy
         is_tls = url.scheme == "https" or (proxy is not None and proxy.scheme == "https")
-        create = http.client.HTTPSConnection if is_tls else http.client.HTTPConnection
-        connection = create((proxy or url).netloc.rpartition("@")[2])
+        host = (proxy or url).netloc.rpartition("@")[2]
+        connection = (
+            http.client.HTTPSConnection(host, context=self._tls) if is_tls else http.client.HTTPConnection(host)
+        )
         if proxy and url.scheme == "https":
             connection.set_tunnel(url.netloc, headers=_proxy_headers(proxy))
         connection.response_class = cast(Any, functools.partial(_response_until, deadline))
@@ -170,6 +173,9 @@ class Connections:
             except (OSError, http.client.HTTPException, ValueError) as failed:
                 if not is_first:
                     raise
+                if isinstance(failed, ssl.SSLCertVerificationError):
+                    problem = f"{self._server}: the TLS certificate is not trusted ({failed.verify_message})"
+                    raise Untrusted(0, "UNREACHABLE", f"{problem}: check the address and its `ca`") from failed
                 code = "REFUSED_CONNECTION" if isinstance(failed, ConnectionRefusedError) else "UNREACHABLE"
                 raise NotSent(0, code, f"{self._server}: {failed}") from failed
             on_failure.pop_all()

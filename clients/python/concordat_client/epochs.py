@@ -203,6 +203,12 @@ class EpochPin(NamedTuple):
     table_hash: str | None = None
 
 
+def parse_pin(text: str) -> EpochPin | None:
+    """Parses EPOCH or EPOCH:TABLE_HASH. Returns None for any other text."""
+    found = re.fullmatch("([0-9]+)(?::([0-9a-f]{64}))?", text)
+    return EpochPin(int(found[1]), found[2]) if found else None
+
+
 def checked_pin(pin: EpochPin | None) -> EpochPin:
     """Validates a pin, and returns a pin of epoch 0 for None. Raises a ValueError that names the invalid field."""
     if pin is None:

@@ -36,8 +36,23 @@ class NotSent(SwarmError):
     """No member received the request, because the name lookup or the connection failed."""
 
 
+class Untrusted(NotSent):
+    """No member received the request, because the client did not accept the TLS certificate."""
+
+
+class KeyUnknown(NotSent):
+    """Another party's member does not know the key of a client that has a token, as before protocol 4."""
+
+
 class VerificationError(Exception):
     """Verification failed: a certificate, proof or response is invalid. The message gives the reason."""
+
+
+class FalseProof(VerificationError):
+    """A proof is invalid, and a retry at the same member will not fix that.
+
+    Other verification errors can be temporary, for example just after an epoch change.
+    """
 
 
 def must(condition: object, reason: str) -> None:

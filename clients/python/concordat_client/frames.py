@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import importlib
-import threading
 from collections.abc import AsyncIterator
 from typing import Any, NoReturn
 
-from .addresses import bearer_protocol, is_local
+from .addresses import bearer_protocol
 from .connections import REDIRECTS, parse_answer
 from .errors import SwarmError
+from .members import Members
 from .scope import CLOSED_POLL_SECONDS
 from .sockets import ANSWER_BYTES_MAX
 
@@ -26,22 +26,42 @@ def _process_redirect(_: object, failed: Exception) -> Exception:
     return failed
 
 
-async def frames_of(server: str, path: str, token: str, closed: threading.Event) -> AsyncIterator[dict[str, Any]]:
-    """Yields the frames of one connection, until the connection ends or `closed` is set."""
+async def _open(websockets: Any, members: Members, path: str) -> tuple[str, Any]:
+    """Returns the first member that accepts a connection, and that connection."""
+    # Override both redirect hooks: `websockets` calls `handle_redirect` before version 14, and `process_redirect` from
+    # version 14 on.
+    hooks = {"handle_redirect": _refuse_redirect, "process_redirect": _process_redirect}
+    connect = type("Connect", (websockets.connect,), hooks)
+    access = members.access
+    failures: dict[str, Exception] = {}
+    for server in members.in_turn:
+        bearer = access.bearer_for(server)
+        protocols = ["concordat.v1", *([bearer_protocol(bearer)] if bearer else [])]
+        options: dict[str, object] = {"max_size": ANSWER_BYTES_MAX, "max_queue": 4, "close_timeout": 1}
+        if tls := access.tls_for(server):
+            options["ssl"] = tls
+        # From version 15 on, `websockets` uses the environment's proxy by default, even for a local server.
+        if not access.may_use_proxy(server) and int(websockets.__version__.split(".")[0]) >= 15:
+            options["proxy"] = None
+        try:
+            return server, await connect(server.replace("http", "ws", 1) + path, subprotocols=protocols, **options)
+        except (OSError, asyncio.TimeoutError, websockets.InvalidHandshake, SwarmError) as failed:
+            failures[server] = failed
+    raise failures[
+        min(failures, key=lambda each: (access.is_optional(each), isinstance(failures[each], ConnectionError)))
+    ]
+
+
+async def frames_of(members: Members, path: str) -> AsyncIterator[dict[str, Any]]:
+    """Yields the frames of one connection, until the connection ends or the client is closed."""
     try:
         websockets = importlib.import_module("websockets")
     except ModuleNotFoundError as missing:
         raise ModuleNotFoundError("events() needs a package: pip install websockets", name=missing.name) from None
 
-    # Override both redirect hooks: `websockets` calls `handle_redirect` before version 14, and `process_redirect` from
-    # version 14 on.
-    hooks = {"handle_redirect": _refuse_redirect, "process_redirect": _process_redirect}
-    connect = type("Connect", (websockets.connect,), hooks)
-    protocols = ["concordat.v1", *([bearer_protocol(token)] if token else [])]
-    limits = {"max_size": ANSWER_BYTES_MAX, "max_queue": 4, "close_timeout": 1}
-    # From version 15 on, `websockets` uses the environment's proxy by default, even for a local server.
-    directly = {"proxy": None} if is_local(server) and int(websockets.__version__.split(".")[0]) >= 15 else {}
-    async with connect(server.replace("http", "ws", 1) + path, subprotocols=protocols, **limits, **directly) as socket:
+    closed = members.closed
+    server, socket = await _open(websockets, members, path)
+    try:
         while not closed.is_set():
             frame = asyncio.ensure_future(socket.recv())
             try:
@@ -52,3 +72,5 @@ async def frames_of(server: str, path: str, token: str, closed: threading.Event)
             if is_waiting or isinstance(frame.exception(), websockets.ConnectionClosedOK):
                 return
             yield parse_answer(server, frame.result())
+    finally:
+        await socket.close()

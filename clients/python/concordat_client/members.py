@@ -8,14 +8,16 @@ import secrets
 import threading
 import time
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, cast
 
+from .access import Access
 from .answers import Json
 from .back_off import is_overload, retry_overloads
+from .causes import Causes
 from .connections import Connections
-from .errors import NotSent, SwarmError
+from .errors import KeyUnknown, NotSent, SwarmError
 from .operations import OPERATIONS, http_call
-from .outcomes import IDEMPOTENT_WRITES, Tries, is_in_doubt, is_refusal, unknown, was_not_accepted
+from .outcomes import IDEMPOTENT_WRITES, Tries, is_denial, is_in_doubt, is_refusal, unknown, was_not_accepted
 from .scope import AWAITED, Awaited
 
 AVOID_SECONDS = 30.0
@@ -26,12 +28,6 @@ CONNECT_SECONDS = 3.0
 SHARE_SECONDS_MIN = 2.0
 
 
-def _outcome(failures: list[SwarmError], is_write: bool) -> SwarmError:
-    if is_write and any(map(is_in_doubt, failures)):
-        return unknown(failures)
-    return next((each for each in reversed(failures) if not isinstance(each, NotSent)), failures[-1])
-
-
 class Members:
     """The members that a client knows, with their connections.
 
@@ -40,8 +36,11 @@ class Members:
     thread's earlier requests.
     """
 
-    def __init__(self, servers: list[str], token: str) -> None:
-        self.servers, self.token = servers, token
+    def __init__(self, servers: list[str], access: Access) -> None:
+        self.servers = servers
+        self.access = access
+        # The optional addresses that have accepted the client's key.
+        self._accepting: set[str] = set()
         self._lock, self._thread = threading.Lock(), threading.local()
         self._connections: dict[str, Connections] = {}
         self._busy: collections.Counter[str] = collections.Counter()
@@ -148,6 +147,7 @@ class Members:
         deadline = time.monotonic() + timeout
         sent, left = self._headers(headers or {}), self.in_turn
         failures: dict[str, SwarmError] = {}
+        causes = Causes(self.access, left)
         while True:
             server = self._choose(left, spread)
             is_out_of_turn = server != left[0]
@@ -163,22 +163,24 @@ class Members:
                 answer = self._send(server, path, body, sent, seconds, once, has_others=bool(left))
             except SwarmError as failed:
                 failures[server] = failed
+                causes.note(server, failed)
                 is_final = is_refusal(failed) and not was_not_accepted(failed)
                 if not is_final:
                     self.avoid(server)
                 if signed:
                     signed[0].note(server, failed)
-                    is_final = signed[0].is_settled(failed, signed[1], self.servers)
+                    is_final = not is_denial(failed) and signed[0].is_settled(failed, signed[1], self.servers)
                 # After an overload, the caller backs off before it tries the next member.
                 is_last = is_overload(failed) or not left or time.monotonic() >= deadline
                 # With `once`, stop if this member may have accepted the request. If a second member also accepted it,
                 # the proposal would be decided twice.
                 if is_final or is_last or (once and not was_not_accepted(failed)):
-                    if signed and (is_final or failed.is_retryable):
-                        raise
-                    if signed:
-                        raise SwarmError(0, "UNREACHABLE", f"{server}: {failed}") from failed
-                    raise _outcome(list(failures.values()), once or is_write) from failed.__cause__
+                    cause = failed if is_final or is_overload(failed) else cast(SwarmError, causes.cause())
+                    if signed and not (is_final or cause.is_retryable or (is_denial(cause) and causes.is_rejected)):
+                        raise SwarmError(0, "UNREACHABLE", str(cause)) from cause
+                    if not signed and (once or is_write) and any(map(is_in_doubt, failures.values())):
+                        cause = unknown(list(failures.values()))
+                    raise cause from cause.__cause__
             else:
                 for refusing in failures:
                     self.avoid(refusing)
@@ -204,13 +206,31 @@ class Members:
         has_others: bool,
     ) -> Any:
         connect_timeout = min(CONNECT_SECONDS, timeout / 2) if has_others else None
-        return self._connections[server].send(path, body, headers, timeout, once, connect_timeout)
+        deadline = time.monotonic() + timeout
+        if bearer := self.access.bearer_for(server):
+            headers = {**headers, "authorization": f"Bearer {bearer}"}
+        if self.access.is_optional(server) and server not in self._accepting:
+            self._check_key_known(server, headers, connect_timeout or timeout)
+        return self._connections[server].send(path, body, headers, deadline - time.monotonic(), once, connect_timeout)
+
+    def _check_key_known(self, server: str, headers: dict[str, str], timeout: float) -> None:
+        """Tests the key with a read, so that a member that does not know it never leaves a write's outcome unknown."""
+        path, _ = http_call(OPERATIONS["list_epochs"], {"after": 0})
+        try:
+            self._connections[server].send(path, None, headers, timeout, once=False)
+        except NotSent:
+            raise
+        except SwarmError as failed:
+            if failed.code == "UNAUTHENTICATED":
+                raise KeyUnknown(0, "UNREACHABLE", f"{server} does not know this client's key yet") from failed
+            if is_denial(failed):
+                raise
+            raise NotSent(0, "UNREACHABLE", f"{server}: {failed}" if failed.status else failed.message) from failed
+        self._accepting.add(server)
 
     def _headers(self, headers: Mapping[str, str]) -> dict[str, str]:
         sent = {"content-type": "application/json", **{name.lower(): text for name, text in headers.items()}}
         sent.setdefault("concordat-caller", self._caller_id)
-        if self.token:
-            sent["authorization"] = f"Bearer {self.token}"
         return sent
 
     def _is_up(self, server: str, headers: dict[str, str], deadline: float) -> bool:
@@ -222,7 +242,7 @@ class Members:
             path, _ = http_call(OPERATIONS["get_health"], {})
             try:
                 seconds = min(PROBE_SECONDS, (deadline - time.monotonic()) / 2)
-                self._connections[server].send(path, None, headers, seconds, once=False)
+                self._send(server, path, None, headers, seconds, once=False, has_others=False)
             except SwarmError:
                 self.avoid(server)
                 return False
@@ -237,7 +257,9 @@ class Members:
             usable = [each for each in servers if not self._is_avoided(each)] if spread else []
             server = min(usable, key=self._busy.__getitem__, default=servers[0])
             if server not in self._connections:
-                self._connections[server] = Connections(server)
+                self._connections[server] = Connections(
+                    server, self.access.tls_for(server), self.access.may_use_proxy(server)
+                )
             self._busy[server] += spread
         self.stay_with(server)
         return server

@@ -6,8 +6,10 @@ from collections.abc import Sequence
 
 from .errors import NotSent, SwarmError, VerificationError
 
+# The codes with which a member rejects a caller's token, key or role, from the least to the most specific.
+DENIALS = ("OTHER_PARTY", "UNAUTHENTICATED", "FORBIDDEN", "INVALID_PROOF", "ACCESS_ENDED")
 # Error codes that mean that this member did not accept the request, but another member might.
-NOT_ACCEPTED = ("NO_QUORUM", "NOT_A_MEMBER", "LEAVING", "OVERLOADED", "DISK_FULL")
+NOT_ACCEPTED = ("NO_QUORUM", "NOT_A_MEMBER", "LEAVING", "OVERLOADED", "DISK_FULL", "ACCESS_PENDING", *DENIALS)
 # The idempotent writes, which take effect only once even if they are sent repeatedly. All other idempotent operations
 # are reads.
 IDEMPOTENT_WRITES = (
@@ -32,6 +34,13 @@ def is_refusal(failed: SwarmError) -> bool:
     """
     is_of_member = failed.code != f"HTTP_{failed.status}"
     return is_of_member and (400 <= failed.status < 500 or failed.code in (*NOT_ACCEPTED, "STATE_FULL"))
+
+
+def is_denial(failed: BaseException | None) -> bool:
+    """Returns whether a member, or a proxy in front of it, rejected the caller and not the request."""
+    return isinstance(failed, SwarmError) and (
+        failed.status == 401 or (failed.status == 403 and failed.code in (*DENIALS, "HTTP_403"))
+    )
 
 
 def was_not_accepted(failed: SwarmError) -> bool:

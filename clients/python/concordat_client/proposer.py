@@ -126,8 +126,10 @@ class Proposer:
         Such a client cannot get the f + 1 rejections that prove that a write failed. Without this test, a wrong
         token would be reported as UNKNOWN_OUTCOME.
         """
-        token = self._members.token
-        if token == self._checked_token or len(self._members.servers) > self._genesis["f"]:
+        access = self._members.access
+        token = access.token
+        required = [each for each in self._members.servers if not access.is_optional(each)]
+        if token == self._checked_token or len(required) > self._genesis["f"]:
             return
         try:
             self._members.call("list_epochs", {"after": self._proofs.known_epoch}, timeout=min(3, timeout / 3))

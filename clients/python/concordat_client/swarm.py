@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 import collections
+import copy
 import json
 import os
 import time
 import urllib.parse
 import weakref
-from collections.abc import AsyncIterator, Iterable, Iterator, Mapping
+from collections.abc import AsyncIterator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, cast
 
-from .addresses import address, bare_token
+from .access import Access, MemberAddress
+from .addresses import bare_token
 from .answers import Batch, Decision, Json, Status, Why
 from .back_off import retry_overloads
 from .changes.client import Changes
+from .clients.client import Clients
+from .contexts.settings import Settings, resolve_settings
 from .ed25519 import Key
 from .epochs import EpochPin, checked_pin
 from .errors import SwarmError, VerificationError, must, well_formed
@@ -41,7 +45,7 @@ def _after_fork() -> None:
     """
     for swarm in list(_SWARMS):
         swarm._members.close()
-        swarm._begin(swarm.servers, swarm.token)
+        swarm._begin(swarm.servers, swarm._members.access)
 
 
 if hasattr(os, "register_at_fork"):
@@ -67,13 +71,18 @@ class Swarm:
     is verified.
 
     Args:
-        servers: Member addresses. The default is http://127.0.0.1:8002.
+        servers: Member addresses. The default without a context is http://127.0.0.1:8002.
         genesis: The parsed genesis.json, from a source that you trust.
         key: The client's identity. By default each process, also a forked one, generates a key. If two processes
             propose with the same key, members reject the proposals of one. For `state` and `tickets`, processes may
             share a key.
-        token: The bearer token, if the members require one.
+        token: The bearer token, which only `servers` receive.
         pin: The oldest epoch whose signatures are accepted.
+        context: The name or path of a context, which supplies all other options. Without an address or a genesis, the
+            default is CONCORDAT_CONTEXT. `key`, `access_key`, `token` and `pin` replace the context's values.
+        ca: A PEM file or PEM text with the only certificate authorities that are trusted for `servers`.
+        members: Members of any party, to which the client proves its key. Each has its own `ca`.
+        access_key: The admitted key that the client proves to `members`. The default is `key`.
 
     Example:
         with Swarm("127.0.0.1:8002", "127.0.0.1:8003", genesis=read("genesis.json")) as swarm:
@@ -87,17 +96,25 @@ class Swarm:
         key: Key | None = None,
         token: str | None = None,
         pin: EpochPin | None = None,
+        context: str | os.PathLike[str] | None = None,
+        ca: str | os.PathLike[str] | None = None,
+        members: Sequence[MemberAddress] | None = None,
+        access_key: Key | None = None,
     ) -> None:
         if genesis is not None and not isinstance(genesis, Mapping):
             raise TypeError('genesis must be the content of the file: genesis=concordat_client.read("genesis.json")')
-        if pin is not None and genesis is None:
+        settings = resolve_settings(context, Settings(servers, members, genesis, ca, key, access_key, token, pin))
+        if pin is not None and settings.genesis is None:
             raise ValueError("`pin` also requires `genesis`, from which epochs are verified")
-        self._pin = checked_pin(pin)
-        self._genesis, self._given_key = genesis, key
-        self._begin([address(server) for server in servers or ["http://127.0.0.1:8002"]], bare_token(token))
+        self._pin = checked_pin(settings.pin)
+        self._genesis = settings.genesis
+        self._given_key = settings.key
+        self._access_key = settings.access_key
+        access = Access(settings.servers, settings.token, settings.ca, settings.members)
+        self._begin(list(access.addresses), access)
 
-    def _begin(self, servers: list[str], token: str) -> None:
-        self._members = Members(servers, token)
+    def _begin(self, servers: list[str], access: Access) -> None:
+        self._members = Members(servers, copy.copy(access))
         self._gateway = Unsigned(self._members)
         self._recent: collections.deque[str] = collections.deque(maxlen=_RECENT_DECISIONS_MAX)
         self._trust(self._genesis, self._given_key or (Key() if self._genesis else None))
@@ -106,6 +123,7 @@ class Swarm:
     def _trust(self, genesis: Json | None, key: Key | None) -> None:
         proofs = Proofs(self._members, genesis, self._pin)
         with well_formed("the genesis"):
+            self._members.access.identify(genesis, self._access_key or key)
             self._proposer = Proposer(self._members, proofs, genesis, key) if genesis and key else None
             take_nonce = self._proposer.take_nonce if self._proposer else None
             self._session = Session(self._members, proofs, genesis, key, take_nonce)
@@ -127,22 +145,27 @@ class Swarm:
         return Changes(lambda: self._session)
 
     @property
+    def clients(self) -> Clients:
+        """The clients that parties have admitted, and their quotas."""
+        return Clients(lambda: self._session)
+
+    @property
     def servers(self) -> list[str]:
         """The member addresses, in the order in which they are tried."""
         return self._members.servers
 
     @servers.setter
     def servers(self, servers: list[str]) -> None:
-        self._members.servers = [address(server) for server in servers]
+        self._members.servers = self._members.access.normalized(servers)
 
     @property
     def token(self) -> str:
         """The bearer token, or "" if there is none."""
-        return self._members.token
+        return self._members.access.token
 
     @token.setter
     def token(self, token: str) -> None:
-        self._members.token = bare_token(token)
+        self._members.access.token = bare_token(token)
 
     @property
     def genesis(self) -> Json | None:
@@ -167,7 +190,7 @@ class Swarm:
         """Omits connections and generated keys, so that a pickled copy starts fresh, like a forked one."""
         return {
             **vars(self),
-            "_members": (self.servers, self.token),
+            "_members": (self.servers, self._members.access),
             "_gateway": None,
             "_proofs": None,
             "_proposer": None,
@@ -334,5 +357,5 @@ class Swarm:
 
         query = {"events": ",".join(events), **({} if after is None else {"after": after})}
         path = f"/ws/{agent}?{urllib.parse.urlencode(query)}"
-        async for frame in frames_of(self._members.current, path, self.token, self._members.closed):
+        async for frame in frames_of(self._members, path):
             yield frame

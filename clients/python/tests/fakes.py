@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import socket
+import ssl
 import threading
 import time
 import unittest
@@ -101,6 +102,7 @@ class Call(NamedTuple):
     envelope: bytes
     connection: socket.socket
     body: Any = None
+    bearer: str = ""
 
     @property
     def values(self) -> list[Any]:
@@ -112,12 +114,13 @@ class _Handler(BaseHTTPRequestHandler):
     server: Member
 
     def handle(self) -> None:
-        with contextlib.suppress(ConnectionError):
+        with contextlib.suppress(ConnectionError, ssl.SSLError):
             super().handle()
 
     def do_POST(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers.get("content-length", 0))) or "{}")
-        call = Call(self.path, unbase64(body.get("envelope", "")), self.connection, body)
+        bearer = self.headers.get("authorization", "").removeprefix("Bearer ")
+        call = Call(self.path, unbase64(body.get("envelope", "")), self.connection, body, bearer)
         try:
             status, answer = 200, self.server.route(call)
         except SwarmError as refused:
@@ -129,7 +132,7 @@ class _Handler(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(data)
 
-    do_GET = do_POST
+    do_GET = do_CONNECT = do_POST
 
 
 class Member(ThreadingHTTPServer):
@@ -141,9 +144,14 @@ class Member(ThreadingHTTPServer):
 
     request_queue_size = 256
 
-    def __init__(self, test: unittest.TestCase) -> None:
+    def __init__(self, test: unittest.TestCase, tls: ssl.SSLContext | None = None) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+        # If set, the member rejects every request with this error. `received` also has those requests.
+        self.denial: SwarmError | None = None
+        self.received: list[Call] = []
+        self.url = f"http{'s' if tls else ''}://127.0.0.1:{self.server_port}"
         self.calls: list[Call] = []
         self.answer: Callable[[Call], Any] = self.honestly
         self.certify: Callable[[bytes], Any] = certificate_of
@@ -161,6 +169,9 @@ class Member(ThreadingHTTPServer):
         self.server_close()
 
     def route(self, call: Call) -> Any:
+        self.received.append(call)
+        if self.denial:
+            raise self.denial
         if call.path.startswith("/api/v1/cluster/epochs"):
             return self.about_epochs(call)
         if not call.path.startswith("/api/v1/state/read/"):

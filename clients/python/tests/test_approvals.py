@@ -188,7 +188,9 @@ class RequireApprovalDecorator(unittest.TestCase):
             ("`genesis`", Bank.pay, {"swarm": AsyncSwarm(Member(self).url)}),
             ("cannot be combined", Bank.pay, {"repeat": True, "key": "a"}),
             ("True or False", Bank.pay, {"repeat": "no"}),
-            ("no parameter named ctx", Bank.pay, {"context": "ctx"}),
+            ("no parameter named ctx", Bank.pay, {"omit": "ctx"}),
+            ("leave that out with `omit`", Bank.pay, {"context": "rate"}),
+            ("cannot be combined with `swarm`", Bank.pay, {"context": "prod", "swarm": "."}),
             ("no name", lambda: 1, {}),
             ("generator", lambda: (yield), {}),
             ("options by name", "pay", {}),
@@ -201,8 +203,8 @@ class RequireApprovalDecorator(unittest.TestCase):
     def test_the_error_explains_why_no_local_swarm_can_be_used(self) -> None:
         pay = require_approval(Bank().pay)
         self.assertRaisesRegex(SwarmError, "run `concordat up`", run, pay.with_options(swarm=folder_of(self))([17]))
-        with mock.patch.dict("os.environ", CONCORDAT_CONTEXT="production"):
-            self.assertRaisesRegex(SwarmError, "CONCORDAT_CONTEXT is set", run, pay([17]))
+        with mock.patch.dict("os.environ", CONCORDAT_CONTEXT="", CONCORDAT_URL=Member(self).url):
+            self.assertRaisesRegex(SwarmError, "CONCORDAT_URL is set", run, pay([17]))
 
 
 class RepeatedApprovalCalls(unittest.TestCase):

@@ -88,7 +88,7 @@ class BadMembers(unittest.TestCase):
             self.bad.answer = sending(head, b" ", 500, 0.01)
             self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.bad.url).call, "get_health", timeout=0.1)
             proxy = mock.patch.dict(os.environ, {"http_proxy": self.bad.url}, clear=True)
-            with proxy, mock.patch("concordat_client.connections.is_local", return_value=False):
+            with proxy, mock.patch("concordat_client.access.is_local", return_value=False):
                 self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.good.url).call, "get_health", timeout=0.1)
 
     def test_a_slow_member_leaves_time_for_the_next(self) -> None:

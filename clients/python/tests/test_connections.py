@@ -101,7 +101,7 @@ class Connections(unittest.TestCase):
     def test_the_http_proxy_is_used_only_for_remote_members(self) -> None:
         with mock.patch.dict(os.environ, {"http_proxy": self.second.url}, clear=True):
             Swarm(self.first.url).status()
-            with mock.patch("concordat_client.connections.is_local", return_value=False):
+            with mock.patch("concordat_client.access.is_local", return_value=False):
                 Swarm(self.first.url).status()
                 os.environ["no_proxy"] = "127.0.0.1"
                 Swarm(self.first.url).status()

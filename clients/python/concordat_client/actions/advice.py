@@ -14,11 +14,12 @@ LIFE_DAYS = 7
 
 
 class Advice(NamedTuple):
-    """Without a local swarm, a command selects the user's current context, and the client's key file is unknown."""
+    """Without a local swarm, an operator's command selects no swarm, because operators have their own contexts."""
 
     client: str
     folder: Path | None = None
     key_file: Path | None = None
+    context_file: Path | None = None
 
     def settle(self, ticket: Ticket) -> str:
         """The executor can settle at once, and an operator only after the receipt has expired."""
@@ -56,6 +57,8 @@ class Advice(NamedTuple):
 
     def _command(self, words: str, party: str | None) -> str:
         signer = f"--key {shlex.quote(str(self.key_file))}" if self._can_sign_as(party) else "--as-operator"
+        if self.context_file and self._can_sign_as(party):
+            signer += f" --context {shlex.quote(str(self.context_file))}"
         return self._line(f"{words} {signer}")
 
     def _line(self, words: str) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ..ballot_rules import counted
+from ..state.errors import StateError
 from ..tickets.answers import Policy, Ticket
 
 if TYPE_CHECKING:
@@ -27,9 +28,14 @@ def suffice(policy: Policy, ids: set[str]) -> bool:
 
 
 def _current_policy(tickets: Tickets, ticket: Ticket, timeout: float) -> Policy | None:
-    policy = tickets.policy(ticket["policy"], timeout=timeout)
-    if ticket["kind"] in policy["kinds"]:
-        return policy
+    try:
+        policy = tickets.policy(ticket["policy"], timeout=timeout)
+        if ticket["kind"] in policy["kinds"]:
+            return policy
+    except StateError as refused:
+        # A restricted client cannot see a policy that no longer lists it.
+        if refused.code != "NO_POLICY":
+            raise
     return next((each for each in tickets.policies(timeout=timeout) if ticket["kind"] in each["kinds"]), None)
 
 

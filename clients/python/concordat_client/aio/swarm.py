@@ -2,8 +2,13 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Sequence
+
+from ..access import MemberAddress
 from ..answers import Json
 from ..changes.client import Changes
+from ..clients.client import Clients
 from ..ed25519 import Key
 from ..epochs import EpochPin
 from ..pools import UNLIMITED, Pools
@@ -33,6 +38,21 @@ class AsyncChanges:
         return self._blocking._session().pools
 
 
+class AsyncClients:
+    """The calls of `Clients` for asyncio."""
+
+    def __init__(self, blocking: Clients) -> None:
+        self._blocking = blocking
+
+    get = awaitable(Clients.get)
+    get_many = awaitable(Clients.get_many)
+    list = awaitable(Clients.list)
+    quotas = awaitable(Clients.quotas)
+
+    def _pools(self) -> Pools:
+        return self._blocking._session().pools
+
+
 class AsyncSwarm:
     """A client for asyncio, with the options, calls and errors of `Swarm`. Any number of event loops may share it.
 
@@ -49,8 +69,22 @@ class AsyncSwarm:
         key: Key | None = None,
         token: str | None = None,
         pin: EpochPin | None = None,
+        context: str | os.PathLike[str] | None = None,
+        ca: str | os.PathLike[str] | None = None,
+        members: Sequence[MemberAddress] | None = None,
+        access_key: Key | None = None,
     ) -> None:
-        self._blocking = Swarm(*servers, genesis=genesis, key=key, token=token, pin=pin)
+        self._blocking = Swarm(
+            *servers,
+            genesis=genesis,
+            key=key,
+            token=token,
+            pin=pin,
+            context=context,
+            ca=ca,
+            members=members,
+            access_key=access_key,
+        )
         self.events = self._blocking.events
 
     @property
@@ -72,6 +106,11 @@ class AsyncSwarm:
     def changes(self) -> AsyncChanges:
         """The changes that several operators must approve."""
         return AsyncChanges(self._blocking.changes)
+
+    @property
+    def clients(self) -> AsyncClients:
+        """The clients that parties have admitted, and their quotas."""
+        return AsyncClients(self._blocking.clients)
 
     propose = awaitable(Swarm.propose, "decisions")
     decide = awaitable(Swarm.decide, "decisions")

@@ -13,6 +13,7 @@ from ..actions.approval_loop import LoopOptions
 from ..actions.run_action import ActionOptions, approve_action, run_action
 from ..actions.store_executor import StoreExecutor
 from ..aio.swarm import AsyncSwarm
+from ..contexts.resolver import resolve_context, setting
 from ..state.errors import StateError
 from ..state.requests import TIMEOUT_SECONDS
 from ..steps import Steps
@@ -21,21 +22,31 @@ from ..tickets.answers import Ticket
 from ..tickets.attempt import TicketedResult
 from ..tickets.files import file_store
 from ..tickets.ticket_wait import TicketWait
-from .local_swarm import LocalSwarm, local_swarm, user_folder
+from .context_swarm import context_swarm, state_folder
+from .local_swarm import LocalSwarm, local_swarm
 from .options import ApprovalOptions, without_transaction
 from .recent_calls import notify_once
+
+
+def _connect(options: ApprovalOptions) -> tuple[Swarm, LocalSwarm | None, Advice]:
+    given = options.get("swarm")
+    if isinstance(given, (Swarm, AsyncSwarm)):
+        swarm = given if isinstance(given, Swarm) else given.blocking
+        return swarm, None, Advice(swarm.tickets.id)
+    if given is None:
+        context = resolve_context(options.get("context"))
+        if not context.is_local:
+            swarm, key_file = context_swarm(context)
+            return swarm, None, Advice(swarm.tickets.id, key_file=key_file, context_file=context.file)
+        given = context.file
+    local = local_swarm(Path(given).absolute())
+    return local.client, local, Advice(local.client.tickets.id, local.folder, local.key_file)
 
 
 class ApprovalSwarm:
     def __init__(self, options: ApprovalOptions) -> None:
         self._options = options
-        self._local: LocalSwarm | None = None
-        swarm = options.get("swarm")
-        if isinstance(swarm, AsyncSwarm):
-            swarm = swarm.blocking
-        elif not isinstance(swarm, Swarm):
-            self._local = local_swarm(swarm)
-            swarm = self._local.client
+        swarm, self._local, self._advice = _connect(options)
         self.tickets = swarm.tickets
         self.pool = swarm._session.pools.approvals
         timeout = options.get("timeout")
@@ -64,20 +75,19 @@ class ApprovalSwarm:
             )
 
     def _default_store(self) -> Path:
-        return self._local.store_folder if self._local else user_folder("XDG_STATE_HOME", ".local/state") / "tickets"
+        return self._local.store_folder if self._local else state_folder() / "tickets"
 
     def _action_options(self, waits_for_votes: bool) -> ActionOptions:
         local = self._local
         on_waiting = self._options.get("on_waiting") or self._announce
         loop = LoopOptions(self._waiting, on_waiting, self._announce_obstacle, waits_for_votes)
-        advice = Advice(self.tickets.id, local.folder, local.key_file) if local else Advice(self.tickets.id)
-        return ActionOptions(loop, advice, self.warn, local.ensure_policy if local else None)
+        return ActionOptions(loop, self._advice, self.warn, local.ensure_policy if local else None)
 
     def _announce(self, ticket: Ticket) -> None:
         command = f"concordat ticket vote {ticket['id']} approve"
         page = os.environ.get("CONCORDAT_PAGE_URL", "").strip() or (self._local.servers[0] if self._local else "")
         link = f"{page.partition('#')[0].rstrip('/')}/#ticket={ticket['id']}"
-        if self._local and self._options.get("swarm"):
+        if self._local and (self._options.get("swarm") or self._options.get("context") or setting("CONCORDAT_CONTEXT")):
             command += f" --swarm {shlex.quote(str(self._local.folder))}"
         how = f"run `{command}`" + (f", or open {link}" if page else "")
         self.warn(f"ticket {ticket['id']} ({ticket['kind']}) is waiting for approval: {how}")

@@ -20,7 +20,7 @@ from .approval_swarm import ApprovalSwarm
 from .function_identity import function_caller
 from .invocation import Invocation
 from .local_swarm import notify
-from .options import ApprovalOptions, check_options, context_names, fixed_purpose
+from .options import ApprovalOptions, check_options, fixed_purpose, omitted_names
 from .recent_calls import check_same_callee
 
 if TYPE_CHECKING:
@@ -93,10 +93,12 @@ def _result_of(call: Invocation, options: ApprovalOptions, effect: Function) -> 
 def _protect(function: Function, options: ApprovalOptions, known: Caller | None = None) -> Any:
     _check_function(function)
     kind = options.get("kind") or str(getattr(function, "__name__", ""))
+    if isinstance(name := options.get("context"), str) and name in inspect.signature(function).parameters:
+        raise TypeError(f"context: {name} is also a parameter: leave that out with `omit`, or pass the context's path")
     check_options(kind, options)
-    for name in context_names(options):
+    for name in omitted_names(options):
         if name not in inspect.signature(function).parameters:
-            raise TypeError(f"context: the function has no parameter named {name}")
+            raise TypeError(f"omit: the function has no parameter named {name}")
     purpose = fixed_purpose(options)
     caller = None if options.get("kind") else known or function_caller(f"function {kind}", function, purpose)
 
@@ -118,6 +120,8 @@ def _protect(function: Function, options: ApprovalOptions, known: Caller | None 
         # As in TypeScript, None keeps an option, so that forwarding an unset option cannot remove `key` or `cost`.
         given = {name: value for name, value in changed.items() if value is not None}
         replaced = {"key": None, "repeat": None} if "key" in given or given.get("repeat") else {}
+        if "swarm" in given or "context" in given:
+            replaced.update(swarm=None, context=None)
         merged: Any = {**options, **replaced, **given}
         return _protect(function, merged, caller)
 
@@ -149,16 +153,17 @@ def require_approval(function: Function | None = None, /, **options: Unpack[Appr
         key: The idempotency key. Default: a digest of the arguments, so an identical call returns the stored result.
         repeat: If True, each call is a new action with its own approval. It excludes `key`. False selects the default
             key without a warning.
-        context: The names of parameters to leave out of the ticket, such as a framework's context. `key` or a
+        omit: The names of parameters to leave out of the ticket, such as a framework's context. `key` or a
             `resource` function must then name the user, unless `repeat` is True.
         cost: The integer to charge to the policy's budget. Count money in cents. Default: 0, with a warning.
         resource: The object that the action affects, such as an account.
         purpose: An explanation for the approvers.
         again: A rejected ticket. An identical call then goes to the approvers again.
-        swarm: A client with a genesis and a permanent key, or a local swarm's directory. Default: the swarm that
-            `concordat up` runs in the working directory. On a local swarm, a key and a policy are created if necessary.
+        context: The name or path of the swarm's context. Default: CONCORDAT_CONTEXT, or the swarm that `concordat up`
+            runs in the working directory. On a local swarm, a key and a policy are created if necessary.
+        swarm: In place of `context`, a client with a genesis and a permanent key, or a local swarm's directory.
         store: The directory, `file_store` or `postgres_store` that records the runs. Default: a directory in the local
-            swarm's directory, or with a client `~/.local/state/concordat/tickets`.
+            swarm's directory, or else `~/.local/state/concordat/tickets`.
         wait: The seconds to wait. Default: no limit. With 0, the call only checks.
         timeout: The seconds for each request to the swarm. Default: 30.
         on_waiting: Receives each ticket that waits for votes. The default prints how to vote on standard error.

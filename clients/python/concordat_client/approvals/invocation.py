@@ -15,7 +15,7 @@ from ..actions.purpose import check_purpose
 from ..state.requests import check_name
 from ..tickets.argument_types import TYPE, UNSET, normalized
 from ..tickets.arguments import arguments_text, check_cost, digest_of_text, id_of
-from .options import ApprovalOptions, context_names
+from .options import ApprovalOptions, omitted_names
 
 JSON_TYPES = (type(None), bool, int, float, str, list, tuple, dict)
 
@@ -28,11 +28,11 @@ def _receiver_of(function: Callable[..., object], signature: inspect.Signature) 
     return first if is_method and first in ("self", "cls") else None
 
 
-def _check_context(options: ApprovalOptions) -> None:
+def _check_omitted(options: ApprovalOptions) -> None:
     tells_users_apart = callable(options.get("resource")) or options.get("key") is not None or options.get("repeat")
-    if options.get("context") and not tells_users_apart:
+    if options.get("omit") and not tells_users_apart:
         raise TypeError(
-            "context: is not part of the ticket, so equal calls of two users would share one approval and one result: "
+            "omit: without these parameters, equal calls of two users would share one approval and one result: "
             "name the user in the option `key` or in a function as the option `resource`, or set `repeat=True`"
         )
 
@@ -56,8 +56,8 @@ class Invocation:
         bound = self._signature.bind(*args, **kwargs)
         bound.apply_defaults()
         receiver = _receiver_of(function, self._signature)
-        _check_context(options)
-        self._omitted = {name: bound.arguments.pop(name) for name in {receiver, *context_names(options)} if name}
+        _check_omitted(options)
+        self._omitted = {name: bound.arguments.pop(name) for name in {receiver, *omitted_names(options)} if name}
         self.name = f"{getattr(function, '__module__', '')}.{getattr(function, '__qualname__', '')}"
         self.instance = self._omitted[receiver] if receiver else getattr(function, "__self__", None)
         if receiver and type(self.instance) in JSON_TYPES:

@@ -1,4 +1,4 @@
-"""Finds the swarm that `concordat up` runs, and creates a key and policies for it.
+"""Creates a key and policies for the swarm that `concordat up` runs.
 
 The TypeScript client uses the same files.
 """
@@ -13,20 +13,16 @@ from pathlib import Path
 
 from ..actions.advice import LIFE_DAYS
 from ..answers import Json
+from ..contexts.local_folder import no_swarm, read_swarm
+from ..contexts.resolver import user_folder
 from ..ed25519 import Key
 from ..encoding import base64url
 from ..envelope import client_name
-from ..errors import SwarmError, VerificationError
-from ..files import read, read_key
+from ..errors import SwarmError
+from ..files import read_key
 from ..native import SEED_BYTES
 from ..swarm import Swarm
 from ..tickets.files import create_file, make_folder
-
-# `concordat up` keeps this file in the swarm's directory while it runs.
-ADDRESSES = "addresses.json"
-# With one of these variables, the user has selected a swarm that may not be the local one.
-SELECTORS = ("CONCORDAT_CONTEXT", "CONCORDAT_URL")
-PASS_SWARM = "set the option `swarm` to a client or to the directory of a local swarm"
 
 
 def notify(message: str) -> None:
@@ -34,45 +30,7 @@ def notify(message: str) -> None:
     print(f"concordat: {message}\n", end="", file=sys.stderr, flush=True)
 
 
-def user_folder(variable: str, default: str) -> Path:
-    """Returns Concordat's directory in an XDG base directory."""
-    named = Path(os.environ.get(variable, "").strip())
-    return (named if named.is_absolute() else Path.home() / default) / "concordat"
-
-
-def _no_swarm(message: str) -> SwarmError:
-    return SwarmError(400, "NO_SWARM", message)
-
-
-def _default_folder() -> Path:
-    for name in SELECTORS:
-        if os.environ.get(name, "").strip():
-            raise _no_swarm(f"{name} is set, but selects a swarm only for commands: {PASS_SWARM}")
-    swarms = Path.cwd() / ".concordat"
-    running = sorted(file.parent.name for file in swarms.glob(f"*/{ADDRESSES}"))
-    if not running:
-        raise _no_swarm(f"no swarm is running in {swarms.parent}: run `concordat up` there, or {PASS_SWARM}")
-    if len(running) > 1:
-        raise _no_swarm(f"several swarms are running in {swarms} ({', '.join(running)}): {PASS_SWARM}")
-    return swarms / running[0]
-
-
-def _read_swarm(folder: Path) -> tuple[Json, list[str]]:
-    """Returns the genesis and the members' addresses of a running swarm."""
-    if not (folder / ADDRESSES).exists():
-        problem = f"{folder} is not the directory of a running swarm, such as .concordat/local"
-        raise _no_swarm(f"{problem}: run `concordat up`, or {PASS_SWARM}")
-    try:
-        genesis = read(folder / "genesis.json")
-        servers = [node["url"] for node in read(folder / ADDRESSES)["nodes"]]
-    except (OSError, ValueError, LookupError, TypeError, AttributeError, VerificationError) as failed:
-        raise _no_swarm(f"cannot read genesis.json and {ADDRESSES} in {folder}: {failed}") from failed
-    if not servers:
-        raise _no_swarm(f"the swarm in {folder} is still starting: try again when it is up")
-    return genesis, servers
-
-
-def _ensure_key(file: Path) -> Key:
+def ensure_key(file: Path) -> Key:
     """Reads a key file, and creates it if necessary. Processes that start together get the same key."""
     if not file.exists():
         seed = os.urandom(SEED_BYTES)
@@ -92,18 +50,18 @@ class LocalSwarm:
         self._genesis = genesis
         self.store_folder = own / "store"
         self.key_file = own / "key.json"
-        self.client = Swarm(*servers, genesis=genesis, key=_ensure_key(self.key_file))
+        self.client = Swarm(*servers, genesis=genesis, key=ensure_key(self.key_file))
         self._lock = threading.Lock()
 
     def check_present(self) -> None:
         """Raises NO_SWARM if the swarm was replaced or has moved, because a call would then wait for ever."""
         try:
-            genesis, servers = _read_swarm(self.folder)
+            genesis, servers = read_swarm(self.folder)
         except SwarmError:  # The swarm is stopped, and may be started again.
             return
         if genesis != self._genesis or set(servers).isdisjoint(self.servers):
             problem = f"the swarm in {self.folder} was replaced or has moved to other ports during this call"
-            raise _no_swarm(f"{problem}: a new call will use it")
+            raise no_swarm(f"{problem}: a new call will use it")
 
     def ensure_policy(self, kind: str, timeout: float) -> None:
         """Creates a policy in which this client requests and executes, and the user's default key approves.
@@ -123,7 +81,7 @@ class LocalSwarm:
                 "kinds": [kind],
                 "requesters": [tickets.id],
                 "executors": [tickets.id],
-                "approvers": [{"id": client_name(_ensure_key(approver_file).public), "name": "user"}],
+                "approvers": [{"id": client_name(ensure_key(approver_file).public), "name": "user"}],
                 "rule": 1,
                 "life_ms": LIFE_DAYS * 86_400_000,
             }
@@ -140,10 +98,8 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_opened.clear)
 
 
-def local_swarm(path: str | os.PathLike[str] | None) -> LocalSwarm:
-    """Returns the swarm in a directory, by default the one that runs in the working directory."""
-    folder = _default_folder() if path is None else Path(path).absolute()
-    genesis, servers = _read_swarm(folder)
+def local_swarm(folder: Path) -> LocalSwarm:
+    genesis, servers = read_swarm(folder)
     # Since the last call, the swarm may have been replaced, or restarted on other ports.
     name = json.dumps([str(folder), genesis, servers])
     return _opened.get(name) or _opened.setdefault(name, LocalSwarm(folder, genesis, servers))

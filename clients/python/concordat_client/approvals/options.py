@@ -21,11 +21,12 @@ class ApprovalOptions(TypedDict, total=False):
     kind: str | None
     key: str | Callable[..., str] | None
     repeat: bool | None
-    context: str | Sequence[str] | None
+    omit: str | Sequence[str] | None
     cost: int | Callable[..., int] | None
     resource: str | Callable[..., str] | None
     purpose: str | Callable[..., str] | None
     again: Ticket | int | str | None
+    context: str | os.PathLike[str] | None
     swarm: Swarm | AsyncSwarm | str | os.PathLike[str] | None
     store: TicketStore | str | os.PathLike[str] | None
     wait: float | None
@@ -49,6 +50,10 @@ def check_options(kind: str, options: ApprovalOptions) -> None:
     if options.get("repeat") and options.get("key") is not None:
         raise TypeError("repeat: makes each call a new action, so it cannot be combined with `key`")
     swarm = options.get("swarm")
+    if not _is_path(options.get("context")):
+        raise TypeError("context: must be the name or path of a context; to leave out parameters, use `omit`")
+    if swarm is not None and options.get("context") is not None:
+        raise TypeError("context: selects the swarm, so it cannot be combined with `swarm`")
     client = swarm.blocking if isinstance(swarm, AsyncSwarm) else swarm
     if not _is_path(client) and not (isinstance(client, Swarm) and client.genesis):
         raise TypeError("swarm: must be a directory, or a Swarm or AsyncSwarm with `genesis` and `key`")
@@ -75,6 +80,6 @@ def fixed_purpose(options: ApprovalOptions) -> str:
     return purpose if isinstance(purpose, str) else ""
 
 
-def context_names(options: ApprovalOptions) -> Sequence[str]:
-    names = options.get("context") or ()
+def omitted_names(options: ApprovalOptions) -> Sequence[str]:
+    names = options.get("omit") or ()
     return [names] if isinstance(names, str) else names

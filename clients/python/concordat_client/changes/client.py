@@ -109,12 +109,4 @@ class Changes:
         return self._session().run(request_of(op, **fields), timeout)
 
     def _check_protocol(self, timeout: float) -> None:
-        session = self._session()
-        if session.protocol is None or session.protocol >= CHANGES_PROTOCOL:
-            return
-        # The swarm may have been upgraded. The response to a read names the current epoch.
-        session.run(SMALLEST_READ, timeout)
-        if session.protocol < CHANGES_PROTOCOL:
-            needed = f"changes by several operators require protocol {CHANGES_PROTOCOL}"
-            message = f"{needed}, but this swarm uses protocol {session.protocol}: see `concordat upgrade`"
-            raise refusal("CHANGE_REFUSED", message)
+        self._session().require_protocol(CHANGES_PROTOCOL, "changes by several operators", timeout)

@@ -27,8 +27,8 @@ class ToolGate:
         self.name = tool.name
         self.kind = options.get("kind") or tool.name
         self.options = options
-        if options.get("context"):
-            raise TypeError("context: a tool's ticket already omits the arguments that LangGraph injects")
+        if options.get("omit"):
+            raise TypeError("omit: a tool's ticket already omits the arguments that LangGraph injects")
         check_options(self.kind, options)
         function = getattr(tool, "func", None) or getattr(tool, "coroutine", None) or tool._run
         description = tool.description + fixed_purpose(options)

@@ -7,6 +7,7 @@ import threading
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal, cast
 
+from ..access import CLIENTS_PROTOCOL
 from ..answers import Json
 from ..steps import run_blocking
 from .answers import Change, Deleted, Found, Listed, LockState, Transacted
@@ -266,12 +267,22 @@ class State:
         """Changes limits, as in `set_limits(keys=10_000)`, and returns all current limits. Requires an operator key."""
         return cast("dict[str, int]", self._run("set_limits", timeout, **limits)["limits"])
 
-    def set_namespace(self, prefix: str, writers: Sequence[str] | None, *, timeout: float = TIMEOUT_SECONDS) -> int:
+    def set_namespace(
+        self,
+        prefix: str,
+        writers: Sequence[str] | None,
+        *,
+        readers: Sequence[str] | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+    ) -> int:
         """Allows only the client ids in `writers` to write keys with this prefix, and returns the new revision.
 
-        `writers=None` removes the restriction. Requires an operator key.
+        `writers=None` removes the restriction. Restricted clients can read the keys only if `writers` or `readers`
+        lists them; `readers=None` keeps the current readers. Requires an operator key.
         """
-        request = {"writers": None, **request_of("set_namespace", prefix=prefix, writers=writers)}
+        if readers is not None:
+            self._session().require_protocol(CLIENTS_PROTOCOL, "the readers of a namespace", timeout)
+        request = {"writers": None, **request_of("set_namespace", prefix=prefix, writers=writers, readers=readers)}
         return cast(int, self._session().run(request, timeout)["revision"])
 
     def _run(self, op: str, timeout: float, /, **fields: object) -> Any:

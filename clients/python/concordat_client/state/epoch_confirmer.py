@@ -16,9 +16,10 @@ from typing import NamedTuple, TypeVar
 
 from ..errors import SwarmError, VerificationError
 from ..moment import Moment, now
+from ..outcomes import is_denial
 from ..proofs import Proofs
 from ..scope import raise_if_closed
-from .epoch_survey import ANSWER_SECONDS, EpochSurvey, is_denial
+from .epoch_survey import ANSWER_SECONDS, EpochSurvey
 from .errors import UnprovenError
 
 T = TypeVar("T")
@@ -88,7 +89,7 @@ class EpochConfirmer:
         self._failed_at = -math.inf
 
     def prepare(self, timeout: float) -> None:
-        """Makes the first contact with the swarm. Raises if the token is rejected or the pin is not satisfied.
+        """Makes the first contact with the swarm. Raises if access is denied or the pin is not satisfied.
 
         Call it before sending a request, so that these errors never leave a write's outcome unknown.
         """

@@ -9,12 +9,14 @@ from collections.abc import Callable
 from typing import Any
 
 from ..answers import Json
+from ..causes import Causes
 from ..decisions import proven_value
 from ..ed25519 import signed_by
 from ..encoding import base64url, unbase64
 from ..epochs import Epoch
-from ..errors import SwarmError, VerificationError, must, well_formed
+from ..errors import VerificationError, must, well_formed
 from ..members import Members
+from ..outcomes import is_denial
 from ..proofs import Proofs
 
 # HEDGE_SECONDS is how long to wait for one address before also querying the next. ANSWER_SECONDS is the timeout for
@@ -51,6 +53,7 @@ class _Requests:
         self._ask = ask
         self._outcomes: queue.SimpleQueue[Exception | None] = queue.SimpleQueue()
         self.running = 0
+        self.failures: dict[str, Exception] = {}
 
     def start(self, server: str) -> None:
         threading.Thread(target=self._run, args=(server,), daemon=True).start()
@@ -67,6 +70,7 @@ class _Requests:
             with well_formed("the response"):
                 self._ask(server)
         except Exception as failed:  # noqa: BLE001 - the waiting thread needs an outcome, whatever a member sends.
+            self.failures[server] = failed
             self._outcomes.put(failed)
         else:
             self._outcomes.put(None)
@@ -108,10 +112,15 @@ class EpochSurvey:
         for server in servers:
             learning.start(server)
         failure = _first_success(servers, lambda server: self._ask_to_confirm(server, nonce))
-        while failure and learning.running:
-            other = learning.next_failure()
-            failure = other if is_denial(other) else failure
-        return failure
+        if failure is None:
+            return None
+        while learning.running:
+            learning.next_failure()
+        causes = Causes(self._members.access, servers)
+        for server, failed in learning.failures.items():
+            causes.note(server, failed)
+        # One member's denial is not the cause unless the other members agree.
+        return causes.cause() if learning.failures or is_denial(failure) else failure
 
     def confirm_by_certificate(self, proposal_id: str, envelope: bytes) -> Exception | None:
         """Fetches a certificate of this client's envelope from the newest known epoch. Returns the failure, or None."""
@@ -148,8 +157,3 @@ class EpochSurvey:
             self._learn_from(server)
         proven_value(epochs, certificate)
         must(certificate["epoch"] == epochs.known.number, f"epoch {certificate['epoch']} has ended")
-
-
-def is_denial(failure: Exception | None) -> bool:
-    """Returns whether a member rejected the caller's token."""
-    return isinstance(failure, SwarmError) and failure.status in (401, 403)

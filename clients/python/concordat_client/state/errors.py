@@ -48,6 +48,7 @@ class StateError(SwarmError):
         entry: After CONFLICT, the key's current entry.
         limit: After STATE_FULL, or for arguments that are too large, the name of the limit.
         max: The value of that limit.
+        holder: After STATE_FULL for a quota, its holder: a client's full name, a party, or "~pool".
         ticket: After a call about a ticket, the ticket's current state.
         progress: After APPROVALS_PENDING, the change's id, its approvals, and the operators that are missing.
         result: After UNREPORTED, the value that the effect returned in this call.
@@ -62,6 +63,7 @@ class StateError(SwarmError):
         self.ticket: Ticket | None = fields.get("ticket")
         self.limit: str | None = fields.get("limit")
         self.max: int | None = fields.get("max")
+        self.holder: str | None = fields.get("holder")
         self.progress: ChangeProgress | None = fields.get("progress")
         self.result: Any = None
 

@@ -13,10 +13,12 @@ from ..encoding import H, unbase64
 from ..epochs import Epoch
 from ..errors import SwarmError, VerificationError, must, well_formed
 from ..members import Members
+from ..outcomes import is_denial
 from ..proofs import Proofs
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer
 from .failures import without_unsigned_message
+from .readers import reader_field
 from .turns import Turns
 
 # How long the client orders all reads after it has found no member that supports unordered reads.
@@ -92,7 +94,7 @@ class QuorumReads:
                     return None
                 if failed.status in UNSUPPORTED:
                     raise SwarmError(0, "UNREACHABLE", f"{server}: {failed}") from failed
-                if failed.is_retryable:
+                if failed.is_retryable or is_denial(failed):
                     raise
                 if failed.code != "NO_READ_QUORUM":
                     self._members.avoid(server)
@@ -109,7 +111,8 @@ class QuorumReads:
         return older > tolerated and statuses.keys() >= set(self._members.servers)
 
     def _ask(self, server: str, request: Json, deadline: float) -> Any:
-        question = {"nonce": secrets.token_hex(NONCE_BYTES), "reads": [request]}
+        reader = reader_field(self._members.access, self._proofs, self._confirmer, server, deadline - time.monotonic())
+        question = {"nonce": secrets.token_hex(NONCE_BYTES), "reads": [request], **reader}
         response = self._members.call_at(server, "read_state", question, max(0.001, deadline - time.monotonic()))
         epochs = self._proofs.epochs
         self._confirmer.verify(lambda: check_read(epochs.newest(response["epoch"]), question, response), deadline)

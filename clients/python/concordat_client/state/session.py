@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from ..answers import Json
 from ..ed25519 import Key
 from ..epochs import swarm_id_of
-from ..errors import SwarmError, VerificationError, must
+from ..errors import FalseProof, SwarmError, VerificationError, must
 from ..members import Members
 from ..pools import Pools
 from ..proofs import Proofs
@@ -24,12 +24,13 @@ from .attestation import check_attested
 from .canonical import INTEGER_MAX
 from .epoch_confirmer import EpochConfirmer
 from .epoch_survey import EpochSurvey
-from .errors import check_reached, client_closed
+from .errors import check_reached, client_closed, refusal
 from .key_proof import check_newest, proven_key
 from .leases import Leases
+from .readers import reader_field
 from .requests import check_seconds
 from .signed import SMALLEST_READ, SignedRequests
-from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, FalseProof, Turns
+from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
 from .unsigned import UnsignedRequests
 from .waiters import Hint, Waiters
 
@@ -55,7 +56,7 @@ class Session:
     ) -> None:
         self._members, self._proofs, self._has_genesis, self._has_key = members, proofs, bool(genesis), bool(key)
         self._identity = (genesis, key) if genesis and key else None
-        self._turns = turns = Turns(members, genesis["f"] if genesis else 0)
+        self._turns = turns = Turns(members)
         self._confirmer: EpochConfirmer = EpochConfirmer(
             EpochSurvey(members, proofs), proofs, lambda: self._requests.run(SMALLEST_READ, SMALLEST_READ_SECONDS)
         )
@@ -117,6 +118,16 @@ class Session:
         result = self._requests.run(request, timeout)
         self._reached = result.get("revision", self._reached)
         return result
+
+    def require_protocol(self, needed: int, feature: str, timeout: float) -> None:
+        """Raises CHANGE_REFUSED if the swarm's protocol is older. Without a genesis, members check that."""
+        if self.protocol is None or self.protocol >= needed:
+            return
+        # The swarm may have been upgraded. The response to a read names the current epoch.
+        self.run(SMALLEST_READ, timeout)
+        if self.protocol < needed:
+            message = f"{feature} require protocol {needed}, but this swarm uses protocol {self.protocol}"
+            raise refusal("CHANGE_REFUSED", f"{message}: see `concordat upgrade`")
 
     def read_any(self, name: str, fields: Json, at_least: int, timeout: float) -> Any:
         """Reads from one member, without verifying the response."""
@@ -182,10 +193,11 @@ class Session:
 
         def ask(server: str, seconds: float) -> tuple[int, list[Change]]:
             deadline = time.monotonic() + seconds
-            response = self._members.call_at(server, "watch_state", fields, seconds)
+            reader = reader_field(self._members.access, self._proofs, self._confirmer, server, seconds)
+            response = self._members.call_at(server, "watch_state", {**fields, **reader}, seconds)
             answer = {"revision": response["revision"], "changes": response["changes"]}
             if self._has_genesis:
-                signed = {**question, "through": response["revision"]}
+                signed = {**question, **reader, "through": response["revision"]}
                 self._confirmer.verify(lambda: check_attested(self._proofs.epochs, response, signed, answer), deadline)
             return response["revision"], response["changes"]
 

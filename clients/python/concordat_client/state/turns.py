@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import math
 import time
 from collections.abc import Callable
 from typing import TypeVar
 
 from ..back_off import back_off
-from ..errors import SwarmError, VerificationError, well_formed
+from ..causes import Causes
+from ..errors import SwarmError, Untrusted, VerificationError, well_formed
 from ..members import Members
-from ..outcomes import is_disk_full
 from ..scope import no_later_than
 from .errors import FAILURES, StateError, UnprovenError
 
@@ -23,14 +22,10 @@ ROUND_PAUSE_SECONDS = 0.1
 
 
 class Turns:
-    """Sends a request to one member after another.
+    """Sends a request to one member after another."""
 
-    `faulty_max` is the number of members whose rejections may be false. It is f, or 0 for a client that trusts every
-    member.
-    """
-
-    def __init__(self, members: Members, faulty_max: int) -> None:
-        self._members, self._faulty_max = members, faulty_max
+    def __init__(self, members: Members) -> None:
+        self._members = members
 
     def take(self, ask: Callable[[str, float], T], timeout: float, member_timeout: float = MEMBER_TIMEOUT_SECONDS) -> T:
         """Calls `ask(server, seconds)` for each member in turn, and returns the first result.
@@ -40,14 +35,12 @@ class Turns:
         request permanently.
         """
         deadline = time.monotonic() + timeout
-        failure: Exception = SwarmError(0, "UNREACHABLE", "no member responded in time")
-        refusing: set[str] = set()
+        causes = Causes(self._members.access, self._members.servers)
         while True:
-            servers = self._members.in_turn
-            for server in servers:
+            for server in self._members.in_turn:
                 left = deadline - time.monotonic()
                 if left <= 0:
-                    raise _public_error(failure)
+                    raise _public_error(causes.cause())
                 try:
                     with well_formed("the response"), no_later_than(deadline):
                         return ask(server, min(member_timeout, left))
@@ -55,34 +48,14 @@ class Turns:
                     raise
                 except (SwarmError, VerificationError) as failed:
                     self._members.avoid(server)
-                    failure = max(failed, failure, key=_weight)
-                    if _is_permanent(failed):
-                        refusing.add(server)
+                    causes.note(server, failed)
                     back_off(failed, deadline)
-                # A full disk says nothing about the other members' disks.
-                has_untried = is_disk_full(failure) and server != servers[-1]
-                if not has_untried and len(refusing) >= min(self._faulty_max + 1, len(servers)):
-                    raise _public_error(failure)
+                if causes.is_rejected:
+                    raise _public_error(causes.cause())
             member_timeout = min(2 * member_timeout, MEMBER_TIMEOUT_SECONDS_MAX)
             time.sleep(max(0, min(ROUND_PAUSE_SECONDS, deadline - time.monotonic())))
-
-
-class FalseProof(VerificationError):
-    """A proof is invalid, and a retry at the same member will not fix that.
-
-    Other verification errors can be temporary, for example just after an epoch change.
-    """
-
-
-def _is_permanent(failed: Exception) -> bool:
-    return isinstance(failed, FalseProof) or (isinstance(failed, SwarmError) and not failed.is_retryable)
-
-
-def _weight(failed: Exception) -> float:
-    """Ranks failures by how informative they are: a rejection, then an invalid response, then no response."""
-    if _is_permanent(failed):
-        return math.inf
-    return bool(failed.status) if isinstance(failed, SwarmError) else 2
+            if isinstance(cause := causes.cause(), Untrusted):
+                raise cause
 
 
 def _public_error(failure: Exception) -> Exception:

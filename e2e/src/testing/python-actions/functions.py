@@ -45,7 +45,7 @@ class Functions(Scene):
 
     def test_a_context_stays_out_of_the_ticket_and_its_users_get_their_own_results(self):
         self.policy(rule=0)
-        export = require_approval(lambda ctx, year: ctx.user, **self.options, context="ctx")
+        export = require_approval(lambda ctx, year: ctx.user, **self.options, omit="ctx")
         contexts = [SimpleNamespace(user=user, lock=threading.Lock()) for user in ("ann", "bob", "ann")]
         self.assertRaisesRegex(TypeError, "name the user", export, contexts[0], 2026)
         export = export.with_options(resource=lambda ctx, year: ctx.user)

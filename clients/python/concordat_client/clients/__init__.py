@@ -1,0 +1,1 @@
+"""Admitted clients and their quotas."""

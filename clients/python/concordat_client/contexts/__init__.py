@@ -1,0 +1,1 @@
+"""Contexts: the addresses and files with which a client reaches one swarm."""

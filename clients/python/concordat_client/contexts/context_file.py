@@ -1,0 +1,113 @@
+"""Reads and validates a context file."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple, TypeVar
+
+from ..access import MemberAddress, checked_members
+from ..addresses import address
+from ..epochs import EpochPin, parse_pin
+from ..errors import SwarmError, VerificationError, well_formed
+from ..files import object_once
+
+T = TypeVar("T")
+
+FORMAT = "concordat.context.v1"
+CONTEXT_BYTES_MAX = 1024 * 1024
+PATHS = ("genesis", "ca", "token_file", "key", "access_key", "operator_key", "nkey", "nats_ca", "nats_cert", "nats_key")
+FIELDS = ("swarm_id", "servers", "members", "orchestrator", "memory_logger", "nats", "pin_epoch", *PATHS)
+
+
+class Context(NamedTuple):
+    """`paths` has the absolute path for each field that names a file. For a local swarm, `file` is its directory."""
+
+    file: Path
+    swarm_id: str
+    paths: dict[str, Path]
+    servers: Sequence[str]
+    members: Sequence[MemberAddress] = ()
+    pin: EpochPin | None = None
+    is_local: bool = False
+
+    @property
+    def addresses(self) -> list[str]:
+        return [*self.servers, *(each["url"] for each in self.members)]
+
+
+def context_error(message: str, code: str = "INVALID_CONTEXT") -> SwarmError:
+    return SwarmError(400, code, message)
+
+
+def read_parsed(file: Path, what: str, parse: Callable[[Path], T]) -> T:
+    """Calls `parse`, and converts its failure into a SwarmError that names the file."""
+    try:
+        with well_formed("its content"):
+            return parse(file)
+    except OSError as failed:
+        raise context_error(f"the {what} {file} cannot be read: {failed.strerror}") from None
+    except VerificationError as failed:
+        reason = failed.__cause__ if isinstance(failed.__cause__, ValueError) else failed
+        raise context_error(f"the {what} {file} is invalid: {reason}") from None
+
+
+def absolute_path(path: str, folder: Path) -> Path:
+    """Also expands a leading `~`, because no shell does that in a JSON file or a systemd unit."""
+    if path.partition("/")[0] == "~":
+        if os.name == "posix" and not os.path.isabs(os.environ.get("HOME", "")):
+            raise context_error(f"HOME is not set, so {path} cannot be found: use a full path")
+        path = os.path.expanduser(path)
+    return Path(os.path.abspath(folder / path))
+
+
+def _is_text(value: object) -> bool:
+    return isinstance(value, str) and value != ""
+
+
+def _check_fields(fields: Any) -> None:
+    if not isinstance(fields, dict) or fields.get("format") != FORMAT:
+        raise ValueError(f'"format" must be "{FORMAT}"')
+    for name in (*fields, "swarm_id", "genesis"):
+        # If it ignored a misspelt "ca" or "pin_epoch", the client would trust more than the user intends.
+        if name not in ("format", *FIELDS):
+            raise ValueError(f"{json.dumps(name)} is not one of the fields {', '.join(FIELDS)}")
+        if name in ("servers", "members"):
+            if not isinstance(fields[name], list):
+                raise ValueError(f'"{name}" must be a list')
+        elif not _is_text(fields.get(name)):
+            raise ValueError(f'"{name}" must be a non-empty string')
+
+
+def _address_in(field: str, text: object) -> str:
+    try:
+        return address(text if isinstance(text, str) else "")
+    except ValueError:
+        raise ValueError(f'it has an invalid address in "{field}": write one such as https://node-0:8002') from None
+
+
+def _parse(file: Path) -> Context:
+    with file.open("rb") as opened:
+        data = opened.read(CONTEXT_BYTES_MAX + 1)
+    if len(data) > CONTEXT_BYTES_MAX:
+        raise ValueError(f"it exceeds the limit of {CONTEXT_BYTES_MAX} bytes")
+    fields = json.loads(data, object_pairs_hook=object_once)
+    _check_fields(fields)
+    folder = file.resolve().parent
+    members = checked_members(fields.get("members", []))
+    for member in (each for each in members if "ca" in each):
+        if not _is_text(member["ca"]):
+            raise ValueError('"ca" in "members" must be a non-empty string')
+        member["ca"] = absolute_path(str(member["ca"]), folder)
+    pin = parse_pin(fields.get("pin_epoch", ""))
+    if pin is None and "pin_epoch" in fields:
+        raise ValueError('"pin_epoch" must be EPOCH or EPOCH:TABLE_HASH')
+    paths = {name: absolute_path(fields[name], folder) for name in PATHS if name in fields}
+    servers = list(dict.fromkeys(_address_in("servers", each) for each in fields.get("servers", [])))
+    return Context(file, fields["swarm_id"], paths, servers, members, pin)
+
+
+def read_context_file(file: Path) -> Context:
+    return read_parsed(file, "context", _parse)

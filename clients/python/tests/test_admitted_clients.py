@@ -1,0 +1,66 @@
+from __future__ import annotations
+
+from typing import Any
+from urllib.parse import parse_qsl, urlsplit
+
+from concordat_client import StateError, Swarm, UnprovenError
+from concordat_client.epochs import Epoch
+
+from .fakes import EPOCH, Call, confirmation, three_rounds
+from .party_fakes import AGENT_ID, Parties
+from .state_fakes import attested, checkpoint, executing
+
+TABLE = {
+    **EPOCH.table,
+    "epoch": 1,
+    "base_sequence": 8,
+    "members": [{**each, "protocol": 4} for each in EPOCH.table["members"]],
+}
+UPGRADED = Epoch(TABLE, EPOCH.swarm_id)
+CHANGED = {"revision": 1, "changes": [{"key": "a"}]}
+
+
+class AdmittedClients(Parties):
+    def connect(self, is_upgraded: bool = True) -> Swarm:
+        if is_upgraded:
+            self.own.changes = [{"table": TABLE, "checkpoint": checkpoint(8, bytes(32), UPGRADED)}]
+            self.own.confirm = lambda nonce: confirmation(nonce, UPGRADED)
+        return self.by_key(members=self.listed[:1])
+
+    def serve_watch(self, **signed: str) -> None:
+        question = {"of": "keys", "prefix": "", "after": 0, "through": 1, **signed}
+        self.own.answer = lambda _: {**CHANGED, **attested(question, CHANGED)}
+
+    def test_a_read_names_its_reader_only_in_protocol_4(self) -> None:
+        for is_upgraded in False, True:
+            self.connect(is_upgraded).state.get("a")
+        reads: list[Call] = [call for call in self.own.received if "/state/read/" in call.path]
+        self.assertEqual([call.body.get("reader", "absent") for call in reads], ["absent", AGENT_ID])
+
+    def test_a_first_watch_learns_of_the_upgrade_and_names_its_reader(self) -> None:
+        self.serve_watch(reader=AGENT_ID)
+        self.assertEqual(next(self.connect().state.watch(after=0))["key"], "a")
+        self.assertIn(("reader", AGENT_ID), parse_qsl(urlsplit(self.own.calls[0].path).query))
+
+    def test_changes_that_were_filtered_for_another_reader_are_rejected(self) -> None:
+        self.serve_watch(reader="x" * 43)
+        with three_rounds():
+            self.assertRaises(UnprovenError, next, self.connect().state.watch(after=0))
+
+    def test_long_lookups_are_split_and_lists_include_all_pages(self) -> None:
+        def result_of(request: Any) -> Any:
+            if request["op"] == "list_clients":
+                return {"clients": [request.get("after")], "next": None if "after" in request else "cursor"}
+            return {"clients": request.get("clients", [])[:256]}
+
+        self.own.answer = executing(result_of)
+        clients = self.connect().clients
+        names = [f"alpha/a{number}" for number in range(257)]
+        self.assertEqual(clients.get_many(names), names)
+        self.assertEqual(clients.list(), [None, "cursor"])
+        self.assertRaisesRegex(StateError, "id or party/name", clients.get, "agent")
+
+    def test_clients_and_readers_require_protocol_4(self) -> None:
+        swarm = self.connect(is_upgraded=False)
+        self.assertRaisesRegex(StateError, "require protocol 4", swarm.clients.quotas)
+        self.assertRaisesRegex(StateError, "require protocol 4", swarm.state.set_namespace, "a/", [], readers=[])
