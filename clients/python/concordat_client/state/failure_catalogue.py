@@ -240,7 +240,10 @@ FAILURE_MESSAGES = {
         "closed_to_restricted": (
             "a restricted client may not use the operation {operation}: use the key of a client with another role"
         ),
-        "other_quota": "a restricted client may read only its own quota: pass its id {client}",
+        "other_quota": (
+            "a restricted client may read only its own quota: ask for the client {client}, as "
+            "`concordat client show` does"
+        ),
         "ticket_key_hidden": (
             "the ticket key '{key}' belongs to a ticket in which this restricted client takes no part: "
             "if this is a different action, choose another ticket key"
