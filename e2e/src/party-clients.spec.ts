@@ -105,7 +105,7 @@ describe('the clients of four parties', () => {
 
   it("are admitted, changed, revoked and freed while their own party's services are down", async () => {
     expect(await delta.attempt('concordat party grant payer --quota keys=0')).toMatchObject({ exitCode: 0, err: '' });
-    await expect(delta.run(use('payer'))).rejects.toThrow('delta/payer');
+    await expect(delta.run(use('payer'))).rejects.toThrow('quota');
     await delta.run('concordat party update payer --quota keys=default', use('payer'), 'concordat party revoke payer');
     await expect(delta.run(use('payer'))).rejects.toThrow('revoked');
     expect(await delta.run('concordat party free payer')).toContain('1 keys');
@@ -181,7 +181,7 @@ describe('the clients of one party', () => {
   it("are listed and revoked from a successor's new directory", async () => {
     await solo.run('concordat snapshot save last.snapshot');
     await solo.stop();
-    await expect(solo.run(`${FOUND} --engine hotstuff`)).rejects.toThrow('--abandon');
+    await expect(solo.run(`${FOUND} --swarm other`)).rejects.toThrow('--abandon');
     await solo.run('mkdir .old', 'mv * .old');
     await solo.init(INIT);
     await solo.run(`${FOUND} --swarm next --from-snapshot .old/last.snapshot --stopped-at $(date -u +%FT%TZ)`);

@@ -54,7 +54,7 @@ export const PARTIES = [
     'genesis-without-votes',
     'A member cannot start while its votes are being moved.',
     ['switch-swarm', "rmSync(folder.path('genesis.json'), { force: true });", ''],
-    'leaves no genesis while the votes are only partly moved',
+    'leaves no genesis while the votes are only partly moved, and completes the move when it is repeated',
   ),
   mutant(
     'founded-while-running',
@@ -84,7 +84,7 @@ export const PARTIES = [
     'token-after-limits',
     'A client that gets a limit loses its token and nkey.',
     ['clients/change-client', 'folder !== undefined && isLimited', 'false'],
-    'takes the token and nkey from a client that gets a limit',
+    'takes the token and nkey from a client that gets a limit, and keeps its other terms',
   ),
   mutant(
     'request-for-another-name',

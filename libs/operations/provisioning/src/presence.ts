@@ -71,7 +71,7 @@ export async function withLock<T>(
         throw new CliError(
           EXIT.no,
           'BUSY',
-          `nothing was changed, because another command still holds ${other} after ${timeoutMs / 1_000} s: try again when the process with that number has ended.`,
+          `nothing was changed, because another command still holds ${other} after ${timeoutMs / 1_000} s: try again later, or delete that directory if the process with that number has ended.`,
         );
     } finally {
       own.end();

@@ -155,6 +155,14 @@ describe('a party that manages its clients', () => {
     expect(contextOf('payer').swarmId).not.toBe(before);
   });
 
+  it('keeps a revocation when it returns to the swarm in which the client was admitted', async () => {
+    const { id } = await grant('payer');
+    await foundParty(folder, [fileOf(folder)], { swarm: 'other' });
+    await revokeClient(sponsor(), 'payer');
+    await foundParty(folder, [fileOf(folder)], { swarm: 'prod' });
+    expect(queued()).toContainEqual({ op: 'revoke_client', id });
+  });
+
   it('issues at most 256 access tokens, with unique names', async () => {
     const tokens = Array.from({ length: 255 }, (_, index) => ({ name: index === 0 ? 'admin' : `token-${index}` }));
     writeFileSync(folder.path('tokens.json'), JSON.stringify(tokens));

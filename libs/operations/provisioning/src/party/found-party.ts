@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { nativeHash } from '@concordat/crypto';
 import { GUARD_ROLES } from '@concordat/guards';
 import { settingsOf, type SwarmForm } from '@concordat/local-swarm';
 import {
@@ -9,9 +10,11 @@ import {
   needsBlsKeys,
   nodeId,
   PREDECESSOR_SNAPSHOT,
+  swarmId,
   type TableGuard,
 } from '@concordat/protocol';
 import { createGenesis, keepSnapshot, sha256, usageError } from '@concordat/tooling';
+import { idOf } from '../clients/admission';
 import { type PartyFolder, serviceName } from './party-folder';
 import { checkAdmission, trustParties } from './peers';
 import { expiryOf, type Party, partyDigest, type PublicFile, SCHEME } from './public-file';
@@ -81,6 +84,10 @@ export async function foundParty(
   folder.files.adopt(folder.path(PREDECESSOR_SNAPSHOT));
   // A repeated command must not restore the trust in a founder that was removed since.
   if (hasRun) return genesis;
+  // A party that returns to an earlier swarm may have revoked some of that swarm's clients in the meantime.
+  for (const { swarm_id: id, admission, revoked } of folder.clients.records())
+    if (revoked === true && id === swarmId(nativeHash, genesis))
+      folder.clients.enqueue({ op: 'revoke_client', id: idOf(admission) });
   for (const { name } of folder.peers()) rmSync(folder.peerFile(name));
   trustParties(folder, files);
   return genesis;

@@ -147,6 +147,15 @@ describe('creating a cluster from the signed identity files of its parties (orga
     expect(read(alpha, `abandoned/${id}/${VOTES}`)).toBe(id);
   });
 
+  it('completes the configuration when it is repeated after an interruption, although the member has started', async () => {
+    await foundParty(alpha, honest, { swarm: 'prod' });
+    await foundParty(delta, [...honest, fileOf(delta)], { swarm: 'prod' });
+    cpSync(delta.path('genesis.json'), alpha.path('genesis.json'));
+    vote();
+    await found();
+    expect(read(alpha, 'broker/parties-ca.pem')).toContain(delta.own().ca);
+  });
+
   it('refuses another genesis while a service runs', async () => {
     await found();
     const end = await announceServices(alpha.dir, ['member']);

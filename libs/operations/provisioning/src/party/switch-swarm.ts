@@ -5,7 +5,15 @@ import { CLIENT_CHANGES, GUARDS, isListening } from '@concordat/local-swarm';
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { GROUP_HEADER_BYTES } from '@concordat/records';
 import { measureFolder, nodeFileSystem } from '@concordat/storage';
-import { genesisText, messageOf, readJson, systemCode, usageError } from '@concordat/tooling';
+import {
+  CONTEXT_FILE,
+  genesisText,
+  messageOf,
+  readContextFile,
+  readJson,
+  systemCode,
+  usageError,
+} from '@concordat/tooling';
 import { z } from 'zod';
 import { jsonText } from '../files';
 import { type PartyFolder } from './party-folder';
@@ -72,7 +80,10 @@ export async function switchSwarm(folder: PartyFolder, genesis: Genesis, mayAban
   const archiveOf = (id: string): string => folder.path('abandoned', id);
   const current = currentSwarm(folder);
   const next = swarmId(nativeHash, genesis);
-  const isComplete = [VOTING_STATE, 'genesis.json'].every((name) => existsSync(folder.path(name)));
+  // The context is the last file that `found` writes.
+  const isComplete =
+    [VOTING_STATE, 'genesis.json', CONTEXT_FILE].every((name) => existsSync(folder.path(name))) &&
+    readContextFile(folder.path(CONTEXT_FILE)).swarmId === next;
   if (current !== undefined && current !== next) {
     await checkLeaving(folder, mayAbandon);
     move(folder, current, folder.dir, archiveOf(current));
