@@ -104,7 +104,7 @@ export const ADMITTED_CLIENTS = [
     'overwrite-is-free': [`${STATE}/keys`, 'write.accountBefore === account', 'true'],
   }),
   ...killedBy(QUOTAS, 'include the values of its locks', {
-    'locks-unlimited': [`${STATE}/locks`, 'lease.account }, { bytes }', 'lease.account }, {}'],
+    'locks-unlimited': [`${STATE}/locks`, 'caller, { bytes }', 'caller, {}'],
   }),
   ...killedBy(QUOTAS, 'include its uploads, and each use of a repeated part', {
     'uploads-unlimited': [`${STATE}/tickets/large-arguments`, 'bytes: chargeOf(data)', 'bytes: 0'],
@@ -172,5 +172,12 @@ export const ADMITTED_CLIENTS = [
   }),
   ...killedBy(ISOLATION, 'a party cannot free the items of a client whose key now belongs to an operator', {
     'operator-freed': [`${CLIENTS}/client-handler`, 'this.access.isInMemberTable(id)', 'false'],
+  }),
+  ...killedBy(ISOLATION, "count a lock against the party that signs for them, also with another party's lease", {
+    'lock-charged-to-lease': [
+      `${STATE}/locks`,
+      'caller.account, callId: undefined',
+      'lease.account, callId: undefined',
+    ],
   }),
 ];

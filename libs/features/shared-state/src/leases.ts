@@ -24,7 +24,7 @@ export interface Lease {
   readonly epoch: number;
   /** Present for an unordered lease: the client whose keep-alives renew it (Spec §14.12). */
   readonly renewer?: string;
-  /** The account against which the lease and its locks count. Absent for the pool. */
+  /** The account against which the lease counts. Absent for the pool. */
   readonly account?: Account;
 }
 

@@ -48,12 +48,12 @@ export class Locks {
     if (index >= 0) return acquireOutcome(claims[index]?.fence ?? 0, index - permits);
     if (claims.length >= permits && !queue) return { fence: null, ahead: null };
     if (claims.length >= BOUNDS.queue) return full('queue', BOUNDS.queue);
-    const terms = { permits, callId: undefined, value: utf8Bytes(value) };
+    const terms = { permits, account: caller.account, callId: undefined, value: utf8Bytes(value) };
     const bytes = claimBytes(lock, terms);
     return (
       leases.lackOfRoom(lease, 1) ??
       store.lackOfRoom(bytes) ??
-      quotas.refusal({ ...caller, account: lease.account }, { bytes }) ??
+      quotas.refusal(caller, { bytes }) ??
       this.join(lock, claims, id, terms)
     );
   }
@@ -78,7 +78,7 @@ export class Locks {
     }
     if (claims.length >= permits && !queue) return { lease: null, fence: null, ahead: null };
     if (claims.length >= BOUNDS.queue) return full('queue', BOUNDS.queue);
-    const terms = { permits, callId, value: utf8Bytes(value) };
+    const terms = { permits, account: caller.account, callId, value: utf8Bytes(value) };
     const granted = leases.grant(caller, request, claimBytes(lock, terms));
     return isFailure(granted) ? granted : { ...granted, ...this.join(lock, claims, granted.lease, terms) };
   }
@@ -110,8 +110,8 @@ export class Locks {
     const { store, leases, history } = this.parts;
     const claim = this.claimOf(lock, id);
     invariant(claim !== undefined, 'a lock that is attached to a lease must have a claim of that lease in its queue');
-    leases.detach(id, lock, this.accountOf(id));
-    store.remove(claim.storageKey, this.accountOf(id));
+    leases.detach(id, lock, claim.account);
+    store.remove(claim.storageKey, claim.account);
     if (claim.fence === 0) return;
     history.record('released', lock.subarray(1), encodeHolder(id, claim.value));
     const next = this.claims(lock, claim.permits).find(({ fence }) => fence === 0);
@@ -178,9 +178,9 @@ export class Locks {
     const { permits } = terms;
     const revision = ++store.revision;
     const claim = createClaim(lock, revision, lease, terms);
-    leases.attach(lease, lock, new Writer(8).u64(revision).bytes(), this.accountOf(lease));
+    leases.attach(lease, lock, new Writer(8).u64(revision).bytes(), claim.account);
     if (claims.length < permits) this.grantTo(lock, claim);
-    else store.set(claim.storageKey, encodeClaim(claim), this.accountOf(lease));
+    else store.set(claim.storageKey, encodeClaim(claim), claim.account);
     return acquireOutcome(claims.length < permits ? revision : 0, claims.length - permits);
   }
 
@@ -192,12 +192,8 @@ export class Locks {
 
   private grantTo(lock: Uint8Array, claim: StoredClaim): void {
     const { store, history } = this.parts;
-    store.set(claim.storageKey, encodeClaim({ ...claim, fence: store.revision }), this.accountOf(claim.lease));
+    store.set(claim.storageKey, encodeClaim({ ...claim, fence: store.revision }), claim.account);
     history.record('acquired', lock.subarray(1), encodeHolder(claim.lease, claim.value));
-  }
-
-  private accountOf(lease: number): string | undefined {
-    return this.parts.leases.all.get(lease)?.account;
   }
 
   private claimOf(lock: Uint8Array, id: number): StoredClaim | undefined {

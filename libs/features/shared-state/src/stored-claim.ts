@@ -1,4 +1,5 @@
 import { Reader, Writer } from '@concordat/protocol';
+import type { Account } from './clients/accounts';
 import { attachmentBytes } from './leases';
 
 /**
@@ -13,6 +14,8 @@ export interface StoredClaim {
   readonly fence: number;
   /** The id of the `lock` request that created the entry. Undefined after an `acquire` request. */
   readonly callId: string | undefined;
+  /** The account against which the entry and its attachment count. Undefined for the pool. */
+  readonly account: Account | undefined;
   readonly value: Uint8Array;
 }
 
@@ -24,15 +27,14 @@ export const queueOf = (lock: Uint8Array): Writer => new Writer(lock.length + 9)
 
 /** This bit of the stored permits is set if a call id precedes the value. Protocol 2 never sets it. */
 const HAS_CALL_ID = 0x8000;
+/** This bit of the stored permits is set if an account follows the fence. */
+const HAS_ACCOUNT = 0x4000;
 
-export function encodeClaim({ lease, permits, fence, callId, value }: StoredClaim): Uint8Array {
-  const writer = new Writer(96 + value.length).u64(lease);
-  if (callId === undefined) writer.u16(permits).u64(fence);
-  else
-    writer
-      .u16(permits | HAS_CALL_ID)
-      .u64(fence)
-      .text(callId);
+export function encodeClaim({ lease, permits, fence, account, callId, value }: StoredClaim): Uint8Array {
+  const flagged = permits | (account === undefined ? 0 : HAS_ACCOUNT) | (callId === undefined ? 0 : HAS_CALL_ID);
+  const writer = new Writer(160 + value.length).u64(lease).u16(flagged).u64(fence);
+  if (account !== undefined) writer.text(account);
+  if (callId !== undefined) writer.text(callId);
   return writer.raw(value).bytes();
 }
 
@@ -43,15 +45,16 @@ export function decodeClaim(storageKey: Uint8Array, stored: Uint8Array): StoredC
   return {
     storageKey,
     lease,
-    permits: flagged & ~HAS_CALL_ID,
+    permits: flagged & ~(HAS_ACCOUNT | HAS_CALL_ID),
     fence: reader.u64(),
+    account: (flagged & HAS_ACCOUNT) === 0 ? undefined : reader.text(),
     callId: (flagged & HAS_CALL_ID) === 0 ? undefined : reader.text(),
     value: reader.raw(reader.left),
   };
 }
 
 /** The fields of a claim that its request determines. */
-export type Terms = Pick<StoredClaim, 'permits' | 'callId' | 'value'>;
+export type Terms = Pick<StoredClaim, 'permits' | 'account' | 'callId' | 'value'>;
 
 /** Returns the claim of a lease that joins a queue at `revision`. */
 export const createClaim = (lock: Uint8Array, revision: number, lease: number, terms: Terms): StoredClaim => ({

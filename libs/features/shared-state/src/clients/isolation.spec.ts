@@ -41,6 +41,18 @@ describe("a batch's work limit", () => {
 });
 
 describe('callers without a key', () => {
+  it("count a lock against the party that signs for them, also with another party's lease", () => {
+    const { revision: lease } = bench.run('n0', GRANT);
+    const before = bench.share('n0');
+    bench.run('n1', { op: 'acquire', name: 'deploy', lease, value: 'x'.repeat(1000) });
+    expect(bench.share('n0')).toEqual(before);
+    expect(bench.share('n1')?.used.bytes).toBeGreaterThan(1000);
+    bench.nextEpoch(['n1', 'n2', 'n3', 'n4']);
+    expect(bench.run('n1', { op: 'acquire', name: 'other', lease }).error).toBeUndefined();
+    bench.run('n2', { op: 'revoke', lease });
+    expect(bench.share('n1')?.used.bytes).toBe(0);
+  });
+
   it("have one owner's limit of leases at each party", () => {
     bench.run('operator', { op: 'set_limits', owner_leases: 1 });
     expect(['n0', 'n0', 'n1'].map((party) => bench.run(party, GRANT).limit)).toEqual([
