@@ -71,7 +71,7 @@ export const ADMITTED_CLIENTS = [
     'never-closed': [ACCESS, 'this.parts.rules.terms.closed', 'false'],
   }),
   ...killedBy(ADMISSIONS, 'keeps its admission, revocation and permanent holdings in a successor', {
-    'successor-open': [`${STATE}/successor-state`, ', SPACES.accessRules', ''],
+    'successor-open': [`${STATE}/successor-state`, ', SPACES.accessRules]);', ']);'],
     'successor-counts-leases': [`${STATE}/successor-state`, 'store.accounts.dropTransient();', ''],
   }),
   ...killedBy(QUOTAS, 'stops a client and its session keys, but no other client', {
@@ -147,7 +147,10 @@ export const ADMITTED_CLIENTS = [
     'freed-by-one-operator': [`${CLIENTS}/client-handler`, ' && this.get(request.id)?.freeing === true', ''],
   }),
   ...killedBy(ISOLATION, 'cannot be used up by a client', {
-    'work-unlimited': [`${STATE}/work-limit`, '[this.total, own]', '[this.total]'],
+    'work-unlimited': [`${STATE}/work-limit`, '[shared, own]', '[shared]'],
+  }),
+  ...killedBy(ISOLATION, "leaves a part for each party after another party's clients have used it up", {
+    'no-guaranteed-work': [`${STATE}/work-limit`, 'guaranteed.refusal(request) && ', ''],
   }),
   ...killedBy(ISOLATION, 'cannot be used up by keys that nobody admitted', {
     'pool-work-per-key': [ACCESS, 'isOperator ? id : POOL', 'id'],

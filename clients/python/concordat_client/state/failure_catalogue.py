@@ -336,7 +336,8 @@ FAILURE_MESSAGES = {
             "raise the share with `concordat state quota`"
         ),
         "client_quota_reached": (
-            "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's quota"
+            "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's "
+            "quota with `concordat party update`"
         ),
     },
     "THRESHOLD_REQUIRED": {

@@ -10,7 +10,7 @@ import {
   type Refusal,
   type Writer,
 } from '@concordat/protocol';
-import { answerBytes, BatchLimits, WorkLimit } from './work-limit';
+import { answerBytes, BatchLimits, WorkLimit, type Limiter } from './work-limit';
 import { Callers, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
@@ -339,7 +339,7 @@ export class SharedState implements StateView {
     return this.within(workLimits, read, () => this.run(caller, read, 0));
   }
 
-  private within(workLimits: readonly WorkLimit[], request: StateRequest, execute: () => object): object {
+  private within(workLimits: readonly Limiter[], request: StateRequest, execute: () => object): object {
     for (const workLimit of workLimits) {
       const refusal = workLimit.refusal(request);
       if (refusal !== undefined) return refusal;

@@ -46,14 +46,17 @@ export class WorkLimit {
   private readonly reads = { bytes: 0, steps: 0 };
   private readonly writes = { bytes: 0, steps: 0 };
 
-  constructor(private readonly of: keyof typeof COST_MAX) {}
+  constructor(
+    private readonly of: keyof typeof COST_MAX,
+    private readonly max: Cost = COST_MAX[of],
+  ) {}
 
   /**
    * Returns an ENVELOPE_FULL failure if earlier requests have exceeded the limit, or undefined if the request may
    * execute.
    */
   refusal(request: StateOperation): Failure | undefined {
-    const [spent, max] = [this.spentOn(request), COST_MAX[this.of]];
+    const [spent, max] = [this.spentOn(request), this.max];
     if (spent === undefined || (spent.bytes <= max.bytes && spent.steps <= max.steps)) return undefined;
     if (this.of === 'account') return fail('ENVELOPE_FULL', 'account_work_limit_reached');
     return fail('ENVELOPE_FULL', 'work_limit_reached', { scope: this.of });
@@ -72,16 +75,43 @@ export class WorkLimit {
   }
 }
 
-/** The work limits of one batch. Each account may use only a part, so that it cannot stop the others (Spec §17.3). */
+export type Limiter = Pick<WorkLimit, 'refusal' | 'spend'>;
+
+/** The caller against which work counts. `holder` is its party, or else its account. `parties` counts all parties. */
+export interface WorkAccount {
+  readonly account: string;
+  readonly holder: string;
+  readonly parties: number;
+}
+
+/**
+ * The work limits of one batch (Spec §17.3). Each account may use only a part. Each party also has a guaranteed part,
+ * because another party can admit any number of accounts.
+ */
 export class BatchLimits {
   private readonly total = new WorkLimit('batch');
   private readonly byAccount = new Map<string, WorkLimit>();
+  private readonly byHolder = new Map<string, Limiter>();
 
   /** Returns the limits for a request whose work counts against this account, or against none. */
-  of(account: string | undefined): WorkLimit[] {
-    if (account === undefined) return [this.total];
-    const own = this.byAccount.get(account) ?? new WorkLimit('account');
-    this.byAccount.set(account, own);
-    return [this.total, own];
+  of(payer: WorkAccount | undefined): Limiter[] {
+    if (payer === undefined) return [this.total];
+    const own = this.byAccount.get(payer.account) ?? new WorkLimit('account');
+    const shared = this.byHolder.get(payer.holder) ?? this.totalWithGuarantee(payer.parties + 1);
+    this.byAccount.set(payer.account, own);
+    this.byHolder.set(payer.holder, shared);
+    return [shared, own];
+  }
+
+  private totalWithGuarantee(parts: number): Limiter {
+    const { bytes, steps } = COST_MAX.batch;
+    const guaranteed = new WorkLimit('batch', { bytes: bytes / parts, steps: steps / parts });
+    return {
+      refusal: (request) => guaranteed.refusal(request) && this.total.refusal(request),
+      spend: (request, cost) => {
+        guaranteed.spend(request, cost);
+        this.total.spend(request, cost);
+      },
+    };
   }
 }

@@ -69,7 +69,7 @@ describe('admitting a client', () => {
     const names = Array.from({ length: CLIENT_BOUNDS.listed + 1 }, (_, at) => `a${at}`);
     for (const name of names) many.ask('n0', admissionOf('n0', name));
     many.ask('n1', admissionOf('n1', 'other'));
-    const list = (after?: string) =>
+    const list = (after = '') =>
       many.ask('ann', { op: 'list_clients', party: 'n0', after }) as Outcomes['list_clients'];
     const [first, second] = [list(), list(list().next!)];
     expect([...first.clients, ...second.clients].map(({ name }) => name)).toEqual(names.sort());

@@ -1,6 +1,7 @@
 import { refuse, type Refusal } from '@concordat/protocol';
 import type { Caller } from '../namespaces';
 import { fail, type Failure } from '../results';
+import type { WorkAccount } from '../work-limit';
 import { keylessAccount } from './accounts';
 import type { ClientParts } from './client-parts';
 import { clientStatus, fullName } from './client-record';
@@ -28,9 +29,12 @@ export class ClientAccess {
   }
 
   /** Returns the account against which a caller's work in a batch counts, or undefined if only the batch limits it. */
-  workAccount({ id, account, isOperator }: Caller): string | undefined {
-    if (account !== undefined || !this.parts.shares.isLimited(POOL)) return account;
-    return isOperator ? id : POOL;
+  workAccount({ id, account, isOperator }: Caller): WorkAccount | undefined {
+    const { store, shares, basis } = this.parts;
+    const parties = basis().committee.n;
+    if (account !== undefined) return { account, holder: keylessAccount(store.accounts.partyOf(account)), parties };
+    const holder = isOperator ? id : POOL;
+    return shares.isLimited(POOL) ? { account: holder, holder, parties } : undefined;
   }
 
   /** Returns a failure if execution does not accept this request of the key with the given id. */

@@ -54,7 +54,7 @@ describe('freeing a client', () => {
     large.ask('n0', { op: 'revoke_client', id: FREE.id });
     const states = [];
     for (let after: string | null | undefined; after !== null;) {
-      after = (large.ask('n0', { ...FREE, after }) as Outcomes['free_client']).next;
+      after = (large.ask('n0', { ...FREE, ...(after && { after }) }) as Outcomes['free_client']).next;
       states.push(large.state.clients.get(FREE.id)?.state);
       large.restart();
     }

@@ -28,7 +28,7 @@ describe("a batch's work limit", () => {
     batches.ask('eve', { op: 'put', key: 'large', value: 'x'.repeat(BOUNDS.valueBytes) });
     const conflict = (serial: number) => {
       const [signer, as] = callerOf(serial);
-      return batches.envelope(signer, [{ op: 'delete', key: 'large', if_revision: 0, as }])[0];
+      return batches.envelope(signer, [{ op: 'delete', key: 'large', if_revision: 0, ...(as && { as }) }])[0];
     };
     const results = Array.from({ length: 70 }, (_, serial) => conflict(serial));
     expect(['dan', 'n1', 'operator'].flatMap((other) => batches.envelope(other, [GRANT])).filter(isFailure)).toEqual(
@@ -37,6 +37,21 @@ describe("a batch's work limit", () => {
     expect(results.slice(15, 17)).toMatchObject([{ error: 'CONFLICT' }, { error: 'ENVELOPE_FULL' }]);
     batches.state.endBatch();
     expect(conflict(0)).toMatchObject({ error: 'CONFLICT' });
+  });
+
+  it("leaves a part for each party after another party's clients have used it up", () => {
+    const batches = new Bench();
+    const clients = ['a', 'b', 'c', 'd', 'e'];
+    for (const client of [...clients, 'idle']) batches.ask('n0', admissionOf('n0', client));
+    batches.ask('n1', admissionOf('n1', 'dan'));
+    batches.ask('a', { op: 'put', key: 'large', value: 'x'.repeat(BOUNDS.valueBytes) });
+    for (const client of clients)
+      for (let count = 0; count < 16; count++)
+        batches.envelope(client, [{ op: 'delete', key: 'large', if_revision: 0 }]);
+    const refused = ['idle', 'dan', 'stranger', 'operator'].filter((each) =>
+      batches.envelope(each, [GRANT]).some(isFailure),
+    );
+    expect(refused).toEqual(['idle']);
   });
 });
 
@@ -98,7 +113,7 @@ it('a requester cannot exceed its quota with the reasons for revoking its ticket
   const reasons = ['not needed', '\u0001'.repeat(TICKET_BOUNDS.reasonBytes)];
   const ids = ['a', 'b'].map((key) => bench.ask({ key }, 'eve').ticket!.id);
   const tickets = ids.map(
-    (ticket, at) => bench.run('eve', { op: 'revoke_ticket', ticket, reason: reasons[at] }).ticket,
+    (ticket, at) => bench.run('eve', { op: 'revoke_ticket', ticket, reason: reasons[at]! }).ticket,
   );
   expect(bench.heldBy('eve')?.bytes).toBeLessThanOrEqual(4000);
   expect(tickets).toMatchObject([{ reason: 'not needed' }, { state: 'revoked', reason: '' }]);

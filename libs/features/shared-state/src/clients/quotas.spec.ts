@@ -123,7 +123,8 @@ describe('the shares', () => {
 });
 
 describe("a client's holdings", () => {
-  const large = (text: string) => splitArguments(portableHash, { ...ASK, arguments: undefined }, JSON.stringify(text));
+  const large = (text: string) =>
+    splitArguments(portableHash, { op: 'ask', kind: 'pay', key: 'large' }, JSON.stringify(text));
 
   it('include the keys that it wrote last', () => {
     bench.admit('n0', 'ann', { quota: { keys: 1 } });

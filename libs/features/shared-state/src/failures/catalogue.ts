@@ -218,7 +218,7 @@ export const FAILURE_MESSAGES = {
     party_share_reached:
       'the party {holder} may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat state quota`',
     client_quota_reached:
-      "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's quota",
+      "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's quota with `concordat party update`",
   },
   THRESHOLD_REQUIRED: {
     lone_operator: 'this request needs operator rights: {threshold} operators must approve it as a change',

@@ -16,8 +16,12 @@ export const admissionOf = (party: string, client: string, name = client, swarmI
 
 /** A TicketBench with shortcuts for admitted clients. */
 export class ClientBench extends TicketBench {
-  admit(party: string, client: string, fields: Partial<AdmitClient> = {}): Answer {
-    return this.run(party, { ...admissionOf(party, client, fields.name), ...fields });
+  admit(
+    party: string,
+    client: string,
+    fields: { [Name in keyof AdmitClient]?: AdmitClient[Name] | undefined } = {},
+  ): Answer {
+    return this.run(party, { ...admissionOf(party, client, fields.name), ...fields } as AdmitClient);
   }
 
   revokeClient(by: string, client: string): Answer {
