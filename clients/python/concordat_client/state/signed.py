@@ -141,7 +141,8 @@ class SignedRequests:
     def _is_denied(self, call: _Call, failed: Exception) -> bool:
         """Returns whether f + 1 members deny the signing key itself, and no attempt may have been accepted.
 
-        Execution refuses such a key too, so a Byzantine member gains nothing by forwarding the request.
+        Execution refuses such a key too, also if a Byzantine member forwards the request. The exception is a request
+        that this member gets ordered just before the revocation or the change of role.
         """
         is_of_key = (
             is_denial(failed) and isinstance(failed, SwarmError) and failed.code in ("ACCESS_ENDED", "FORBIDDEN")
