@@ -17,6 +17,12 @@ export const BENCHMARKS = {
     args: '[ETCD_BINARY] [small|bulk|both]',
     processes: true,
   },
+  clients: {
+    file: 'swarm/admitted-clients.ts',
+    about: 'put and get with many admitted clients, compared with 0.3.0',
+    args: '[CLIENTS] [ROUNDS]',
+    processes: true,
+  },
   reads: {
     file: 'swarm/reads.ts',
     about: 'the rate of reads, and the share of them that is not ordered',

@@ -6,7 +6,7 @@ import { VALUE } from './measured-swarm';
 import { startEtcd } from './stores/etcd';
 import { startNatsKv } from './stores/nats-kv';
 import type { BulkClient, Store } from './stores/store';
-import { type Figures, medianMs, mediansOf, spreadOf } from './timing';
+import { type Figures, medianMs, mediansOf, ratioOf } from './timing';
 
 const ROUNDS = 5;
 const WARM_UP_ROUNDS = 2;
@@ -56,10 +56,6 @@ async function round(store: Store): Promise<Figures> {
     'lock and release, ms': await medianMs(CALLS, () => store.lock(`lock${names++}`)),
   };
 }
-
-/** Returns a ratio of latencies. Both sides of the ratio are from the same round. */
-const ratioOf = (own: readonly Figures[], call: string, base: readonly Figures[], baseCall = call): Figures =>
-  spreadOf(own.map((each, index) => (each[`${call}, ms`] ?? NaN) / (base[index]?.[`${baseCall}, ms`] ?? NaN)));
 
 function ratiosOf(own: readonly Figures[], etcd?: readonly Figures[]): Readonly<Record<string, Figures>> {
   return {

@@ -32,3 +32,7 @@ export const spreadOf = (ratios: readonly number[]): Figures => ({
   least: rounded(Math.min(...ratios)),
   most: rounded(Math.max(...ratios)),
 });
+
+/** Returns a ratio of latencies. Both sides of the ratio are from the same round. */
+export const ratioOf = (own: readonly Figures[], call: string, base: readonly Figures[], baseCall = call): Figures =>
+  spreadOf(own.map((each, index) => (each[`${call}, ms`] ?? NaN) / (base[index]?.[`${baseCall}, ms`] ?? NaN)));
