@@ -100,6 +100,13 @@ describe('in a swarm of four parties', () => {
     });
   });
 
+  it("`decide` succeeds while the agent's own party is suspended", async () => {
+    alpha.signal('SIGSTOP');
+    const deciding = deployer.run(`concordat decide 1 ${PATIENT}`).finally(() => alpha.signal('SIGCONT'));
+    expect(await deciding).toContain('decided');
+    await healthy([alpha, beta, gamma, delta]);
+  });
+
   it('an agent keeps its lock while its own party is killed', async () => {
     writeFileSync(deployer.file('hold.mjs'), HOLDER);
     await deployer.logs(/locked/, () => deployer.start('node hold.mjs'));

@@ -3,10 +3,15 @@ import { HttpApi } from '@concordat/tooling';
 import { FailoverApi } from './contexts/member-failover';
 import { memberUrlOf, type ServerOptions, type Session, tokenOf } from './session';
 
+/** A suspended member accepts a connection, but never completes the handshake. Another member can then be tried. */
+const CONNECT_MS = 5_000;
+
 /** Returns a client for a member or guard, with the credentials and certificate authorities that apply to its address. */
 export function apiAt(url: string, session: Session, Api = HttpApi): HttpApi {
   const { token, proof, ca } = session.target.credentialsFor(url, tokenOf(session));
-  return new Api(url, token, { ca, proof, context: session.target.context?.name });
+  const members = session.target.urlsOf('member');
+  const connectMs = members.length > 1 && members.includes(url) ? CONNECT_MS : undefined;
+  return new Api(url, token, { ca, proof, connectMs, context: session.target.context?.name });
 }
 
 /**

@@ -57,6 +57,11 @@ describe('a command whose context lists the members of several parties', () => {
     expect(servers.flatMap(({ requests }) => requests).filter(({ method }) => method === 'POST')).toHaveLength(1);
   });
 
+  it('says why each unreachable member failed', async () => {
+    const { err } = await against(['down', 'down', 'down', 'down'], 'ballot list');
+    expect(err.match(/ECONNREFUSED/g)).toHaveLength(4);
+  });
+
   it.each<[Behaviour[], string]>([
     [['down', 'ACCESS_ENDED', 'ACCESS_ENDED', 'down'], 'refused with ACCESS_ENDED'],
     [['UNAUTHENTICATED', 'down', 'down', 'down'], 'refused with UNAUTHENTICATED'],

@@ -1,4 +1,5 @@
 import type { AnswerOf, CallArguments, CallName } from '@concordat/api';
+import { NotSentError } from '@concordat/client';
 import { AccessRefusals, isAccessRefusal, wasNotTaken } from '@concordat/client/internal';
 import { CliError, EXIT, HttpApi, type HttpCallOptions } from '@concordat/tooling';
 
@@ -9,8 +10,10 @@ export class NoMemberError extends CliError {
     readonly failures: readonly CliError[],
   ) {
     const others = failures.filter((each) => each !== main);
-    const codes = [...new Set(others.map(({ code }) => code))].join(', ');
-    const message = `${main.message.replace(/\.$/, '')}. The other members failed too (${codes}).`;
+    const reasons = [
+      ...new Set(others.map(({ code, cause }) => (cause instanceof NotSentError ? cause.message : code))),
+    ].join('; ');
+    const message = `${main.message.replace(/\.$/, '')}. The other members failed too (${reasons}).`;
     super(main.exitCode, main.code, message, { cause: main.cause });
   }
 }

@@ -41,7 +41,7 @@ const UNCOUNTED: ReadonlySet<number | undefined> = new Set([SPACES.account, SPAC
 
 /** Returns true if a state has admitted clients, their holdings or rules for them, which only protocol 4 enforces. */
 export const hasClientData = (pages: Version | undefined): boolean =>
-  [SPACES.client, SPACES.account, SPACES.accessRules].some((space) => {
+  [SPACES.accessRules, SPACES.client, SPACES.account].some((space) => {
     const [first] = pages?.entries(Uint8Array.of(space)) ?? [];
     return first?.[0][0] === space;
   });

@@ -40,6 +40,8 @@ interface ServerAccess {
   readonly ca?: string | undefined;
   /** Returns a current proof of the caller's key. It is sent if there is no token. */
   readonly proof?: (() => string) | undefined;
+  /** The time for connecting and the TLS handshake, if `ca` is set. */
+  readonly connectMs?: number | undefined;
   /** The context that supplied the address. Error messages mention it. */
   readonly context?: string | undefined;
   /** Headers to send with every request. */
@@ -83,6 +85,7 @@ export class HttpApi {
       call: httpCall(route, fields, usageError),
       timeoutMs,
       headers,
+      connectMs: this.access.connectMs,
       token: this.token || this.access.proof?.(),
     };
     const send = this.access.ca === undefined ? localFetch : quickFetch(this.access.ca);

@@ -176,12 +176,20 @@ function show(name: string | undefined, selection: Selection | undefined, { env,
       'NO_CONTEXT',
       `no context is selected: pass a name from \`${commandLine('context', 'list')}\`.`,
     );
+  const context = new ContextStore(env).read(selector);
   const fields = {
-    ...publicFields(new ContextStore(env).read(selector)),
+    ...publicFields(context),
     ...(selector === selection?.name && { selected_by: selection.source }),
   };
+  const members = (context.members ?? []).map(
+    ({ nodeId, url, ca }) => [`member ${nodeId}`, [url, ca ?? []].flat()] as const,
+  );
   output.result(fields, () =>
-    renderFields(Object.entries(fields).map(([field, value]) => [field.replaceAll('_', ' '), value])),
+    renderFields(
+      Object.entries(fields).flatMap<readonly [string, unknown]>(([field, value]) =>
+        field === 'members' ? members : [[field.replaceAll('_', ' '), value]],
+      ),
+    ),
   );
   return EXIT.done;
 }
