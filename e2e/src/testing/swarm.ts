@@ -355,8 +355,8 @@ export class Swarm {
   }
 
   /** Starts a validator and waits until it is healthy. */
-  async startValidator(name = 'validator'): Promise<MemberProcess> {
-    const settings = { NODE_ID: name, DATA_DIR: join(this.folderOf(name), 'proofs') };
+  async startValidator(name = 'validator', more: Readonly<Record<string, string>> = {}): Promise<MemberProcess> {
+    const settings = { NODE_ID: name, DATA_DIR: join(this.folderOf(name), 'proofs'), ...more };
     return startUntilHealthy(await this.createService(name, 'validator', settings));
   }
 

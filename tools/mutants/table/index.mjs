@@ -18,6 +18,7 @@ import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { KEY_ACCESS } from './key-access.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
+import { READ_PERMISSIONS } from './read-permissions.mjs';
 import { OVERLOAD } from './overload.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
@@ -131,6 +132,7 @@ export const MUTANTS = [
   ...UNORDERED_READS,
   ...ADMITTED_CLIENTS,
   ...KEEP_ALIVES,
+  ...READ_PERMISSIONS,
   ...OVERLOAD,
   ...STATE_FRAMES,
   ...STATE_WAITING,

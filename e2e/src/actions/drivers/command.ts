@@ -25,8 +25,9 @@ export abstract class CommandDriver<Server = never> implements Driver {
   }
 
   protected start(call: Call, installation: Installation, words: string[], last: string[] = []): Program {
-    const { folder, server, genesisFile, keyFile } = call.swarm;
-    const swarm = call.isLocal ? ['--swarm', folder] : ['--server', server, '--genesis', genesisFile];
+    const { folder, server, genesisFile, keyFile, context } = call.swarm;
+    const remote = context === undefined ? ['--server', server, '--genesis', genesisFile] : ['--context', context];
+    const swarm = call.isLocal ? ['--swarm', folder] : remote;
     const times = ['--wait', `${call.waits ? WAIT_MS : 0}ms`, '--timeout-ms', String(REQUEST_TIMEOUT_MS)];
     const args = [...words, ...swarm, '--key', keyFile, ...times, '--json', ...last];
     const program = installation.concordat(args, { XDG_STATE_HOME: call.store, TOKEN: call.token });

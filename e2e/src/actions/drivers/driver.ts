@@ -38,6 +38,8 @@ export interface SwarmAccess {
   readonly server: string;
   readonly genesisFile: string;
   readonly keyFile: string;
+  /** If set, a command selects the swarm by this context file. */
+  readonly context?: string;
 }
 
 export interface Call extends Settings {

@@ -13,7 +13,7 @@ import { watchRefusal } from './scope-refusal';
 const reader = idOf('eve');
 const OWN = `~${reader}/`;
 const VISIBLE = ['news/a', 'team/a', 'team/z', `${OWN}a`];
-const HIDDEN = ['open', 'team', 'team/private/a', 'team0', `~${idOf('ann')}/a`, `~${reader}a`];
+const HIDDEN = ['open', 'team', 'team/private/', 'team/private/a', 'team0', `~${idOf('ann')}/a`, `~${reader}a`];
 const namespace = (prefix: string, writers: string[] | null, readers?: string[]): StateRequest => ({
   op: 'set_namespace',
   prefix,
@@ -75,7 +75,7 @@ describe('a restricted client', () => {
     expect(keysOf(bench.run('eve', { op: 'list', prefix: '' }))).toEqual(VISIBLE);
     expect(bench.run('eve', { op: 'list', prefix: 'team', limit: 2 })).toMatchObject({ more: false });
     expect(bench.run('eve', { op: 'delete_prefix', prefix: 'team' })).toMatchObject({ deleted: 2, more: false });
-    expect(keysOf(bench.state.list({ prefix: 'team' }))).toEqual(['team', 'team/private/a', 'team0']);
+    expect(keysOf(bench.state.list({ prefix: 'team' }))).toEqual(['team', 'team/private/', 'team/private/a', 'team0']);
   });
 
   it("does not see other clients' own prefixes through a namespace with the empty prefix", () => {

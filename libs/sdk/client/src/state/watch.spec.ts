@@ -24,6 +24,15 @@ describe("a client's watch of key changes", () => {
     for await (const { key } of changes) if (keys.push(key) === count) break;
     return keys.join(' ');
   }
+
+  it('rejects changes that members have filtered for another reader', async () => {
+    put('a');
+    const found = { revision: 1, changes: [] };
+    const question = { of: 'keys', prefix: '', after: 0, through: 1, reader: 'r'.repeat(43) } as const;
+    link.all(() => Promise.resolve({ ...found, epoch: 0, attestations: link.attest(question, found) }));
+    await expect(settled(state.changes('', 0))).rejects.toThrow(UnprovenError);
+  });
+
   const oldNews =
     (waitMs: number): MemberBehavior =>
     async ({ question }) => {
