@@ -57,6 +57,14 @@ export const STEPS: Readonly<Record<string, Step>> = {
     values: { BYTES: '70000000', KEYS: '123456' },
     prints: /123,?456/,
   },
+  'concordat state quota': { prints: /node-0[^]*pool/ },
+  'concordat client list --party PARTY': {
+    before: ({ shell }) => shell.json('concordat party grant planner --dir . --out ~/planner'),
+    values: { PARTY: 'node-0' },
+    prints: /node-0\/planner\W+active/,
+  },
+  'concordat client show PARTY/NAME': { values: { PARTY: 'node-0', NAME: 'planner' }, prints: /leases/ },
+  'concordat state quota PARTY --keys N': { values: { PARTY: 'node-0', N: '4321' }, prints: /4,?321/ },
   'concordat ticket show ID': { values: TICKET, prints: /unsure/ },
   'concordat ticket settle ID OUTCOME --as-operator': { values: { ...TICKET, OUTCOME: 'done' }, prints: /done/ },
   'concordat ticket budget list': {
