@@ -205,7 +205,8 @@ describe('the clients of a swarm that `concordat up` runs', () => {
     expect((await local.attempt('concordat party grant spy --role restricted')).err).toMatch(/not confine.*node-3/);
     await local.run('concordat party grant node-1/planner', use('planner'));
     await expect(local.run('concordat party revoke planner')).rejects.toThrow('is not a client of node-0');
-    await local.run('concordat party revoke node-1/planner');
+    const revoked = await local.run('concordat party revoke node-1/planner');
+    expect(await local.run(`cd / && ${/`(.+)`/.exec(revoked)?.[1] ?? ''}`)).toContain('Freed node-1/planner');
     await expect(local.run(use('planner'))).rejects.toThrow('revoked');
   });
 });

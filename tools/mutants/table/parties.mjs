@@ -51,6 +51,18 @@ export const PARTIES = [
     "restores the member's votes when an earlier genesis is built again",
   ),
   mutant(
+    'votes-deleted',
+    'A party cannot return to a genesis for which its votes are lost.',
+    ['switch-swarm', 'noteVotes(folder, current);', ''],
+    'refuses an earlier genesis if the votes that were set aside have been deleted',
+  ),
+  mutant(
+    'genesis-copied-back',
+    'A member does not start with a genesis for which its votes are set aside.',
+    ['party-services', '!existsSync(folder.path(VOTING_STATE))', 'false'],
+    'does not start with a copy of an earlier genesis until the votes are restored',
+  ),
+  mutant(
     'genesis-without-votes',
     'A member cannot start while its votes are being moved.',
     ['switch-swarm', "rmSync(folder.path('genesis.json'), { force: true });", ''],

@@ -11,7 +11,15 @@ import {
   updateClient,
   updatedTerms,
 } from '@concordat/provisioning';
-import { CONTEXT_FILE, EXIT, type ExitCode, readGenesisFile, readMemberKey, usageError } from '@concordat/tooling';
+import {
+  CONTEXT_FILE,
+  EXIT,
+  type ExitCode,
+  readGenesisFile,
+  readMemberKey,
+  shellWord,
+  usageError,
+} from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { type Output } from '../../output/output';
 import { type Session } from '../../session';
@@ -145,11 +153,14 @@ async function refresh(
   return { ...result, context, lines };
 }
 
-async function revoke({ sponsor, name, fullName }: NamedClient): Promise<Report> {
+async function revoke({ sponsor, dir, name, fullName }: NamedClient): Promise<Report> {
+  const selector = dir === '.' ? '' : ` --dir ${shellWord(dir)}`;
   const result = await revokeClient(sponsor, name);
   const lines = [
     `Revoked ${fullName}${result.deferred === undefined ? '' : ', so far only locally'}.`,
-    ...(result.id === undefined ? [] : [`Its data stays until you run \`concordat party free ${fullName}\`.`]),
+    ...(result.id === undefined
+      ? []
+      : [`Its data stays until you run \`concordat party free ${fullName}${selector}\`.`]),
   ];
   return { ...result, lines };
 }

@@ -114,5 +114,9 @@ export async function updateClient(
 export async function freeClient(sponsor: Sponsor, nameOrId: string): Promise<Freed & { readonly id: string }> {
   const id = CLIENT_ID.test(nameOrId) ? nameOrId : (await currentClient(sponsor, nameOrId))?.id;
   if (id === undefined) throw unknownClient(sponsor, nameOrId);
-  return { id, ...(await sponsor.swarm.call((clients, limits) => clients.free(id, limits))) };
+  const freed = await sponsor.swarm.call((clients, limits) => clients.free(id, limits));
+  // A client that the operators have revoked still has its nkey.
+  const record = sponsor.store?.records().find(({ admission, revoked }) => revoked !== true && idOf(admission) === id);
+  if (record !== undefined) await revokeLocally(sponsor, record.admission.name);
+  return { id, ...freed };
 }

@@ -12,7 +12,7 @@ import { type PartyFolder } from '../party/party-folder';
 import { announceServices, confirmBroker, confirmMember, withParty } from '../party/running-party';
 import { fileOf, newParty } from '../testing/parties';
 import { idOf, requestAdmission } from './admission';
-import { revokeClient, updateClient } from './change-client';
+import { freeClient, revokeClient, updateClient } from './change-client';
 import { ClientDirectory } from './client-directory';
 import { poolWarning } from './client-warnings';
 import { type Grant, grantClient, refreshClient } from './grant-client';
@@ -127,6 +127,21 @@ describe('a party that manages its clients', () => {
     view = [{ ...executed('admin'), name: 'old', id: 'inherited' }];
     await revokeClient(sponsor(), 'old');
     expect(queued()).toEqual([{ op: 'revoke_client', id: 'inherited' }]);
+  });
+
+  it('removes the token and nkey when it frees a client that the operators have revoked', async () => {
+    const { id } = await grant('payer');
+    clients.free.mockResolvedValue({});
+    await freeClient(sponsor(), 'x'.repeat(43));
+    expect(filesThatName('payer')).toHaveLength(3);
+    await freeClient(sponsor(), id!);
+    expect(filesThatName('payer')).toEqual([]);
+  });
+
+  it("refuses to refresh a client's directory under a mistyped name, and keeps the token in its context", async () => {
+    await grant('payer');
+    await expect(refreshClient(sponsor(), { name: 'payr', out: at('payer') })).rejects.toThrow('no record');
+    expect(contextOf('payer')).toHaveProperty('tokenFile');
   });
 
   it('revokes a token that its settings do not list', async () => {

@@ -113,10 +113,11 @@ function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDirectory
   const record = store?.record(checkName(name));
   if (isPartyDir(dir) || isAdmin(folder, name))
     throw usageError("this command is for a client's directory: `concordat party renew` updates the party's own.");
-  const isKnown =
-    record === undefined
-      ? hasCredentials(folder, name) || directory.context()?.swarmId === swarmId(nativeHash, genesis)
-      : record.revoked !== true;
+  // An inherited client has no record, and no token. A mistyped name must not remove the token from a context.
+  const context = directory.context();
+  const isInherited =
+    context?.swarmId === swarmId(nativeHash, genesis) && (folder === undefined || context.tokenFile === undefined);
+  const isKnown = record === undefined ? hasCredentials(folder, name) || isInherited : record.revoked !== true;
   if (!isKnown)
     throw usageError(
       `${party} has no record of an active client ${name}: pass the client's directory for this swarm with --out, or use \`concordat party grant\`.`,

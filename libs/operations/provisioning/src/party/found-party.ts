@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { nativeHash } from '@concordat/crypto';
 import { GUARD_ROLES } from '@concordat/guards';
 import { settingsOf, type SwarmForm } from '@concordat/local-swarm';
@@ -10,11 +10,13 @@ import {
   needsBlsKeys,
   nodeId,
   PREDECESSOR_SNAPSHOT,
+  protocolOf,
   swarmId,
   type TableGuard,
 } from '@concordat/protocol';
-import { createGenesis, keepSnapshot, sha256, usageError } from '@concordat/tooling';
+import { CliError, createGenesis, genesisText, keepSnapshot, sha256, usageError } from '@concordat/tooling';
 import { idOf } from '../clients/admission';
+import { VOTING_STATE } from './earlier-votes';
 import { type PartyFolder, serviceName } from './party-folder';
 import { checkAdmission, trustParties } from './peers';
 import { expiryOf, type Party, partyDigest, type PublicFile, SCHEME } from './public-file';
@@ -61,6 +63,21 @@ function genesisOf(founders: readonly Party[], terms: FoundingTerms): Genesis {
   return { ...genesis, random: digest(sha256(parties.map(partyDigest).join(''))) };
 }
 
+/** Returns the genesis with which the member has run, if these terms built it when an older protocol was the default. */
+function repeatedGenesis(folder: PartyFolder, parties: readonly Party[], terms: FoundingTerms): Genesis | undefined {
+  const hasRun = [VOTING_STATE, 'genesis.json'].every((name) => existsSync(folder.path(name)));
+  if (!hasRun || terms.protocolVersion !== undefined) return undefined;
+  const current = folder.genesis();
+  try {
+    const built = genesisOf(parties, { ...terms, protocolVersion: protocolOf(current.table) });
+    return genesisText(built) === genesisText(current) ? built : undefined;
+  } catch (thrown) {
+    // The terms need a newer protocol, so they are not the earlier ones.
+    if (thrown instanceof CliError) return undefined;
+    throw thrown;
+  }
+}
+
 /**
  * Builds the genesis from the public files of all founders, and writes this party's configuration. It can be repeated
  * with other files or terms until the member has decided a request, and with `abandon` also afterwards. Rejects with
@@ -78,7 +95,8 @@ export async function foundParty(
   const joining = parties.find(({ join }) => join !== undefined);
   if (joining !== undefined)
     throw usageError(`${joining.name} was created to join an existing swarm: use \`concordat party trust\` instead.`);
-  const genesis = genesisOf(parties, terms);
+  const genesis =
+    (terms.abandon === true ? undefined : repeatedGenesis(folder, parties, terms)) ?? genesisOf(parties, terms);
   const hasRun = await switchSwarm(folder, genesis, terms.abandon === true);
   keepSnapshot(folder.path(), terms);
   folder.files.adopt(folder.path(PREDECESSOR_SNAPSHOT));

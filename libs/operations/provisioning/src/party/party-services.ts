@@ -1,7 +1,10 @@
 import { existsSync } from 'node:fs';
 import { parseEnv } from 'node:util';
+import { nativeHash } from '@concordat/crypto';
 import { CLIENT_CHANGES, isListening, type ServiceName, type ServiceSpec } from '@concordat/local-swarm';
+import { swarmId } from '@concordat/protocol';
 import { readText, usageError } from '@concordat/tooling';
+import { checkNeverVoted, VOTING_STATE } from './earlier-votes';
 import { USERS_SECTION } from './party-broker';
 import { LOOPBACK, type PartyFolder } from './party-folder';
 
@@ -40,7 +43,8 @@ function specOf(folder: PartyFolder, name: ServiceName): ServiceSpec {
 
 /** Returns how to run the named services of a party, or all of them. Throws a CliError if the party lacks one. */
 export function partyServices(folder: PartyFolder, names: readonly ServiceName[]): ServiceSpec[] {
-  folder.genesis();
+  const id = swarmId(nativeHash, folder.genesis());
+  if (!existsSync(folder.path(VOTING_STATE))) checkNeverVoted(folder, id);
   const all: readonly ServiceName[] = ['broker', ...folder.services];
   const missing = names.find((name) => !all.includes(name));
   if (missing !== undefined) throw usageError(`${folder.name} has no ${missing}: choose from ${all.join(', ')}.`);

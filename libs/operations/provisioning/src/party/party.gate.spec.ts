@@ -136,6 +136,27 @@ describe('creating a cluster from the signed identity files of its parties (orga
     expect(read(alpha, VOTES)).toBe(votes);
   });
 
+  it('refuses an earlier genesis if the votes that were set aside have been deleted', async () => {
+    await found();
+    vote();
+    await foundParty(alpha, honest, { swarm: 'other' });
+    rmSync(alpha.path('abandoned'), { recursive: true });
+    await expect(found()).rejects.toThrow('its votes are missing');
+    expect(alpha.genesis().swarm).toBe('other');
+  });
+
+  it('does not start with a copy of an earlier genesis until the votes are restored', async () => {
+    await found();
+    const votes = vote();
+    const earlier = read(alpha, 'genesis.json');
+    await foundParty(alpha, honest, { swarm: 'other' });
+    writeFileSync(alpha.path('genesis.json'), earlier);
+    expect(() => partyServices(alpha, ['member'])).toThrow('run `concordat party found`');
+    await found();
+    expect(read(alpha, VOTES)).toBe(votes);
+    expect(partyServices(alpha, ['member'])).toHaveLength(1);
+  });
+
   it('leaves no genesis while the votes are only partly moved, and completes the move when it is repeated', async () => {
     await found();
     const id = vote();
@@ -154,6 +175,13 @@ describe('creating a cluster from the signed identity files of its parties (orga
     vote();
     await found();
     expect(read(alpha, 'broker/parties-ca.pem')).toContain(delta.own().ca);
+  });
+
+  it('keeps its genesis when it is repeated with a release that has a newer default protocol', async () => {
+    const genesis = await foundParty(alpha, honest, { swarm: 'prod', protocolVersion: 3 });
+    vote();
+    expect(await foundParty(alpha, honest, { swarm: 'prod' })).toEqual(genesis);
+    expect(await foundParty(alpha, honest, { swarm: 'prod', protocolVersion: 4 })).not.toEqual(genesis);
   });
 
   it('refuses another genesis while a service runs', async () => {

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { CLIENT_CHANGES, type ServiceName } from '@concordat/local-swarm';
 import { CliError, EXIT, HttpApi } from '@concordat/tooling';
 import { announce, presentIn, withLock } from '../presence';
+import { VOTING_STATE } from './earlier-votes';
 import { probeBroker, probeFile } from './party-broker';
 import { PartyFolder } from './party-folder';
 import { localSettings } from './party-services';
@@ -66,7 +67,7 @@ export async function confirmMember(folder: PartyFolder): Promise<void> {
   }))
     if (resolve(folder.path('member'), local[setting] ?? own) !== resolve(folder.path('member', own)))
       throw notApplied(`the member does not read it: remove ${setting} from member/local.env, and restart the member`);
-  if (!existsSync(folder.path('member', 'key.json.voting-state'))) return;
+  if (!existsSync(folder.path(VOTING_STATE))) return;
   const api = new HttpApi(folder.memberUrl(), folder.adminToken(), { ca: folder.own().ca });
   const health = await api.call('get_health', {}, { timeoutMs: 2_000 }).catch(() => undefined);
   const problem = health?.problems?.find(({ code }) => code === 'tokens_file_invalid');

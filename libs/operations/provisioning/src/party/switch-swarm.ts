@@ -16,12 +16,12 @@ import {
 } from '@concordat/tooling';
 import { z } from 'zod';
 import { jsonText } from '../files';
+import { areVotesSetAside, checkNeverVoted, noteVotes, VOTING_STATE } from './earlier-votes';
 import { type PartyFolder } from './party-folder';
 import { localSettings } from './party-services';
 import { parsed } from './public-file';
 import { isRunning } from './running-party';
 
-const VOTING_STATE = 'member/key.json.voting-state';
 /** Names the swarm whose files are being moved, so that an interrupted run can be repeated. */
 const MOVING = 'abandoned/moving.json';
 /** The files that belong to one swarm. The keys do not, because each signature covers the swarm id. */
@@ -33,7 +33,10 @@ const label = z.object({ swarm_id: z.string().regex(/^[0-9a-f]{64}$/) });
 function currentSwarm(folder: PartyFolder): string | undefined {
   const file = [MOVING, VOTING_STATE].map((name) => folder.path(name)).find((path) => existsSync(path));
   if (file !== undefined) return parsed(label, readJson(file, 'voting state'), file).swarm_id;
-  return existsSync(folder.path('genesis.json')) ? swarmId(nativeHash, folder.genesis()) : undefined;
+  if (!existsSync(folder.path('genesis.json'))) return undefined;
+  const id = swarmId(nativeHash, folder.genesis());
+  // The genesis of an abandoned swarm can only have been copied here by hand.
+  return areVotesSetAside(folder, id) ? readContextFile(folder.path(CONTEXT_FILE)).swarmId : id;
 }
 
 async function checkLeaving(folder: PartyFolder, mayAbandon: boolean): Promise<void> {
@@ -84,8 +87,10 @@ export async function switchSwarm(folder: PartyFolder, genesis: Genesis, mayAban
   const isComplete =
     [VOTING_STATE, 'genesis.json', CONTEXT_FILE].every((name) => existsSync(folder.path(name))) &&
     readContextFile(folder.path(CONTEXT_FILE)).swarmId === next;
+  if (current !== next && !areVotesSetAside(folder, next)) checkNeverVoted(folder, next);
   if (current !== undefined && current !== next) {
     await checkLeaving(folder, mayAbandon);
+    noteVotes(folder, current);
     move(folder, current, folder.dir, archiveOf(current));
   }
   if (SWARM_FILES.some((name) => existsSync(join(archiveOf(next), name))))
