@@ -90,6 +90,7 @@ describe('the commands, with admitted clients and two operators', () => {
   it('show names for tickets, votes and halts, also in errors and on the page', async () => {
     const { out, err } = await asAgent('ticket request --kind pay --once a');
     expect(err).toContain('the vote of node-0/alice');
+    expect(await shown('ticket watch --after 0 --count 1')).toContain('"requesters":["node-0/agent"]');
     expect(await shown('ticket list --client node-0/alice')).toContain('asked');
     expect(await (await fetched('/api/v1/page/tickets')).json()).toMatchObject({
       names: { [agent]: 'node-0/agent', [alice]: 'node-0/alice' },
@@ -127,7 +128,7 @@ describe('the commands, with admitted clients and two operators', () => {
   });
 
   it('do not mistake the new key of a reused name for the revoked approver', async () => {
-    expect(await byTwo('client revoke node-0/alice')).toContain('revoke the client node-0/alice');
+    expect(await byTwo('client revoke node-0/alice')).toMatch(/warning: .*nkey[^]*revoke the client node-0\/alice/);
     await admit('alice', 'second-alice');
     expect(await shown('client list')).toMatch(new RegExp(`node-0/alice │ revoked .*${alice}`));
     expect(await run('ticket policy update pay --remove-approver node-0/alice')).toMatchObject({
@@ -138,15 +139,31 @@ describe('the commands, with admitted clients and two operators', () => {
     expect(await shown('ticket policy show pay')).toMatch(/approver +node-0\/alice, weight 1/);
   });
 
+  it('take a client id that starts with a dash as an argument', async () => {
+    const id = `-${'A'.repeat(42)}`;
+    expect((await run('client show', id)).err).toContain(`no party has admitted the client ${id}`);
+    expect((await run('client show -A')).err).toContain('unknown option');
+  });
+
   it('list the keys that closing the swarm refuses', async () => {
     const stranger = clientId(nativeHash, createKeyFile(at('stranger'), 'ed25519').publicKey);
-    await byTwo(`ticket policy update pay --add-executor ${stranger}`);
+    await byTwo(`ticket policy update pay --add-executor ${stranger} --add-executor`, at('node-0/key'));
     const unadmitted = [{ id: stranger, uses: ['executor in the policy pay'] }];
     expect(JSON.parse(await shown('state close --dry-run --json'))).toEqual({ unadmitted });
     expect(await byTwo('state close')).toMatch(
       new RegExp(`warning: .*${stranger}[^]*effect +refuses the key ${stranger}`),
     );
     expect((await run('state put a b --key', at('stranger'))).err).toMatch(/the swarm is closed.*--key/);
+    for (const read of [
+      'change list',
+      'operator list',
+      'state quota',
+      'client show node-0/agent',
+      'ticket policy list',
+    ])
+      expect(await run(read)).toMatchObject({ exitCode: 0, err: '' });
+    for (const refused of [run('state put a b'), run('change list --key', at('stranger'))])
+      expect((await refused).err).toContain('the swarm is closed');
     expect(await byTwo('state open')).toContain('open the swarm');
     expect((await run('state put a b --key', at('stranger'))).exitCode).toBe(0);
   });

@@ -4,6 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { loadCommandsFor } from './commands/command-table';
 import { contextOption } from './contexts/selection';
 import { addSwarmDiscovery } from './discovery/swarm-option';
+import { acceptDashedIds } from './arguments/dashed-ids';
 import { checkArgumentBytes, requireValidPaths } from './arguments/input-encoding';
 import { addHelp, HELP_LAYOUT } from './help/help';
 import { normalizeArguments } from './arguments/normalized-arguments';
@@ -54,6 +55,7 @@ export function createProgram(session: Session, commands: readonly Register[]): 
     });
   for (const register of commands) register(program, session);
   addSwarmDiscovery(program, session);
+  acceptDashedIds(program);
   normalizeArguments(program);
   requireValidPaths(program, session.env);
   addHelp(program);

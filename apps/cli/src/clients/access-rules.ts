@@ -1,10 +1,11 @@
 import { type SwarmClients } from '@concordat/client';
+import { type StateClient } from '@concordat/client/internal';
 import { POOL, type Resource, SHARE_NAMES } from '@concordat/shared-state';
 import { cellText, EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { type Session } from '../session';
-import { type OfflineOptions, withSwarm, withWrite } from '../state/connection';
+import { type OfflineOptions, withRead, withSwarm, withWrite } from '../state/connection';
 import { rulesText, sharesText } from './quota-text';
-import { unadmittedKeys, unadmittedText } from './unadmitted-keys';
+import { type UnadmittedKey, unadmittedKeys, unadmittedText } from './unadmitted-keys';
 
 export interface QuotaOptions extends OfflineOptions, Readonly<Partial<Record<Resource, number | 'default'>>> {
   readonly pool?: boolean;
@@ -35,8 +36,11 @@ export async function setRules(
 /** Runs `concordat state close`. */
 export async function close(options: CloseOptions, session: Session): Promise<ExitCode> {
   const { dryRun = false, out, timeoutMs } = options;
-  const signer = dryRun || out !== undefined ? 'client' : 'operator';
-  const unadmitted = await withSwarm(options, session, (swarm) => unadmittedKeys(swarm, { timeoutMs }), signer);
+  const find = (swarm: StateClient): Promise<UnadmittedKey[]> => unadmittedKeys(swarm, { timeoutMs });
+  const unadmitted =
+    dryRun || out !== undefined
+      ? await withRead(options, session, find)
+      : await withSwarm(options, session, find, 'operator');
   const lines = unadmitted.map((key) => `a closed swarm refuses ${unadmittedText(key)}.`);
   if (dryRun) {
     session.output.result(
@@ -51,7 +55,7 @@ export async function close(options: CloseOptions, session: Session): Promise<Ex
 
 async function showShares(party: string | undefined, options: QuotaOptions, session: Session): Promise<ExitCode> {
   if (options.out !== undefined) throw usageError('--out requires a change, such as --keys 1000.');
-  const all = await withSwarm(options, session, ({ clients }) => clients.quotas({}, { timeoutMs: options.timeoutMs }));
+  const all = await withRead(options, session, ({ clients }) => clients.quotas({}, { timeoutMs: options.timeoutMs }));
   const quotas = all.quotas.filter(({ holder }) => party === undefined || holder === party);
   if (quotas.length === 0)
     throw usageError(

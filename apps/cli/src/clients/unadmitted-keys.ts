@@ -15,8 +15,8 @@ export const unadmittedText = ({ id, uses }: UnadmittedKey): string =>
   `the key ${id}, which no party admitted (${cellText(uses)})`;
 
 /**
- * Finds the keys in policies and namespaces that no party admitted. Operators' keys need no admission. The list of
- * namespaces is one member's unverified response.
+ * Finds the keys in policies and namespaces that no party admitted. Operators' and members' keys need no admission.
+ * The list of namespaces is one member's unverified response.
  */
 export async function unadmittedKeys(swarm: StateClient, options: CallOptions): Promise<UnadmittedKey[]> {
   const [policies, { namespaces }, { operators }] = await Promise.all([
@@ -41,6 +41,7 @@ export async function unadmittedKeys(swarm: StateClient, options: CallOptions): 
     add(readers, `reader of '${prefix}'`);
   }
   for (const { key } of operators) uses.delete(clientId(nativeHash, fromBase64Url(key)));
+  for (const key of swarm.clients.memberKeys ?? []) uses.delete(clientId(nativeHash, key));
   const clients = await swarm.clients.getMany([...uses.keys()], options);
   return [...uses].flatMap(([id, places], index) => (clients[index] === null ? { id, uses: places } : []));
 }

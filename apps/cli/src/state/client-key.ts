@@ -49,6 +49,9 @@ export function operatorKeyFile({ operatorKey, genesis }: KeyOptions): string {
   return operatorKey ?? beside;
 }
 
+export const hasOperatorKey = ({ operatorKey, genesis }: KeyOptions): boolean =>
+  existsSync(operatorKey ?? join(dirname(genesis), OPERATOR_KEY));
+
 /** Reads a key file. Throws a CliError if it is unreadable or uses a different signature scheme than the swarm. */
 export const readKeyFor = (file: string, scheme: SignatureScheme): StoredKey =>
   keyForScheme(readMemberKey(file), file, scheme);

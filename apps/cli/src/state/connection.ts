@@ -26,7 +26,7 @@ import { genesisOption } from '../discovery/parts';
 import { pinOf, pinOption, type PinOptions } from '../arguments/epoch-pin';
 import { integer } from '../arguments/options';
 import { memberUrlOf, serverOption, type ServerOptions, type Session, tokenOf } from '../session';
-import { clientKeyFile, KEY_SETTING, type KeyOptions, operatorKeyFile, readKeyFor } from './client-key';
+import { clientKeyFile, hasOperatorKey, KEY_SETTING, type KeyOptions, operatorKeyFile, readKeyFor } from './client-key';
 import { withNames } from '../clients/shown-names';
 
 /** Options of all commands that sign requests to the shared state. */
@@ -171,6 +171,26 @@ export async function withSwarm<T>(
     throw toCliError(swarm === undefined ? thrown : await withNames(thrown, swarm, session.output));
   } finally {
     await swarm?.close();
+  }
+}
+
+/**
+ * Like `withSwarm`, for the reads of an administrator. If a closed swarm refuses the user's default key, repeats `read`
+ * with the operator's key, if that is present.
+ */
+export async function withRead<T>(
+  options: StateOptions,
+  session: Session,
+  read: (swarm: StateClient) => Promise<T>,
+): Promise<T> {
+  try {
+    return await withSwarm(options, session, read);
+  } catch (thrown) {
+    const cause = thrown instanceof CliError ? thrown.cause : undefined;
+    const isClosed = cause instanceof StateError && cause.reason === 'swarm_closed';
+    const isDefaultKey = (options.key ?? session.setting(KEY_SETTING)) === undefined;
+    if (!isClosed || !isDefaultKey || !hasOperatorKey(options)) throw thrown;
+    return withSwarm(options, session, read, 'operator');
   }
 }
 

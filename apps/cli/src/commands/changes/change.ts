@@ -13,7 +13,7 @@ import { detailsOf } from '../../changes/change-details';
 import { createChangeFile } from '../../changes/change-file';
 import { appliedText, fullText, pendingText } from '../../changes/change-text';
 import { type Session } from '../../session';
-import { operatorOptions, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import { operatorOptions, stateOptions, type StateOptions, withRead } from '../../state/connection';
 import { memberKeyOption, printWithdrawal, registerOffline, showFile } from './offline';
 
 const isId = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
@@ -73,7 +73,7 @@ function describe(
 
 function list(options: StateOptions, session: Session): Promise<ExitCode> {
   const limits = { timeoutMs: options.timeoutMs };
-  return withSwarm(options, session, async (swarm) => {
+  return withRead(options, session, async (swarm) => {
     const found = await swarm.changes.list(limits);
     const texts = await describe(swarm, found, limits, session);
     session.output.result(found, () => texts.join('\n\n') || 'no pending changes');
@@ -83,7 +83,7 @@ function list(options: StateOptions, session: Session): Promise<ExitCode> {
 
 function show(id: string, options: StateOptions, session: Session): Promise<ExitCode> {
   const limits = { timeoutMs: options.timeoutMs };
-  return withSwarm(options, session, async (swarm) => {
+  return withRead(options, session, async (swarm) => {
     const [{ pending, applied }, { operators }] = await Promise.all([
       swarm.changes.get(id, limits),
       swarm.changes.list(limits),

@@ -6,7 +6,7 @@ import { integer, subjectToken } from '../../arguments/options';
 import { approvalOptions, approveChange, printApplied, type ApprovalOptions } from '../../changes/approve-change';
 import { keepingGuards } from '../../guards/keep-guards';
 import { type Session } from '../../session';
-import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import { stateOptions, type StateOptions, withRead } from '../../state/connection';
 
 /** The options of all `operator` commands. Each command uses only some of them. */
 interface OperatorOptions extends ApprovalOptions {
@@ -74,7 +74,7 @@ export function registerOperator(program: Command, session: Session): void {
 }
 
 async function list(options: StateOptions, session: Session): Promise<ExitCode> {
-  const { threshold, operators } = await withSwarm(options, session, ({ changes }) =>
+  const { threshold, operators } = await withRead(options, session, ({ changes }) =>
     changes.list({ timeoutMs: options.timeoutMs }),
   );
   const table = renderTable(

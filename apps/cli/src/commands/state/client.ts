@@ -7,7 +7,7 @@ import { timeText } from '../../changes/change-text';
 import { CLIENT_FORMS, ClientArguments, unknownClient } from '../../clients/client-arguments';
 import { useText } from '../../clients/quota-text';
 import { type Session } from '../../session';
-import { operatorOptions, stateOptions, type StateOptions, withSwarm, withWrite } from '../../state/connection';
+import { operatorOptions, stateOptions, type StateOptions, withRead, withWrite } from '../../state/connection';
 
 interface ListOptions extends StateOptions {
   readonly party?: string;
@@ -55,7 +55,7 @@ const expiryText = ({ expires_at: at }: AdmittedClient): string => (at === null 
 
 function list(options: ListOptions, session: Session): Promise<ExitCode> {
   const { party, timeoutMs } = options;
-  return withSwarm(options, session, async (swarm) => {
+  return withRead(options, session, async (swarm) => {
     const found = await swarm.clients.list({ party }, { timeoutMs });
     const clients = found.map((client) => ({ ...client, status: statusOf(swarm, client) }));
     const rows = clients.map((each) => [fullName(each), each.status, each.role, expiryText(each), each.id]);
@@ -79,7 +79,7 @@ async function quotaOf({ clients }: StateClient, client: string, timeoutMs: numb
 async function show(text: string, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
   const id = await new ClientArguments(options, session).id(text, 'client', 'refer');
-  return withSwarm(options, session, async (swarm) => {
+  return withRead(options, session, async (swarm) => {
     const client = await swarm.clients.get(id, { timeoutMs });
     if (client === null) throw unknownClient(id);
     const report = await quotaOf(swarm, id, timeoutMs);
@@ -103,6 +103,9 @@ async function show(text: string, options: StateOptions, session: Session): Prom
 async function revoke(text: string, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
   const id = await new ClientArguments(options, session, 'operator').id(text, 'client', 'refer');
+  session.output.warning(
+    "if the client has a token and an nkey, its party's guards and NATS server accept them until that party runs `concordat party revoke`.",
+  );
   const client = await withWrite(options, session, ({ clients }) => clients.revoke(id, { timeoutMs }), 'operator');
   session.output.result(
     client,

@@ -9,7 +9,7 @@ import {
   operatorOptions,
   stateOptions,
   type StateOptions,
-  withSwarm,
+  withRead,
   withWrite,
 } from '../../state/connection';
 import { checkInput, cost } from '../../ticket/user-input';
@@ -100,7 +100,7 @@ async function setBudget(name: string, limit: number, options: BudgetOptions, se
 
 async function listBudgets(options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
-  const budgets = await withSwarm(options, session, ({ tickets }) => tickets.budgets({ timeoutMs }));
+  const budgets = await withRead(options, session, ({ tickets }) => tickets.budgets({ timeoutMs }));
   session.output.result({ budgets }, () => (budgets.length === 0 ? 'no budgets' : budgetsText(budgets)));
   return EXIT.done;
 }
@@ -173,7 +173,7 @@ async function resume(options: HaltOptions, session: Session): Promise<ExitCode>
 }
 
 function listHalts(options: StateOptions, session: Session): Promise<ExitCode> {
-  return withSwarm(options, session, async (swarm) => {
+  return withRead(options, session, async (swarm) => {
     const halts = await swarm.tickets.halts({ timeoutMs: options.timeoutMs });
     const names = await namesIn(swarm, halts, session.output);
     session.output.result({ halts }, () => (halts.length === 0 ? 'nothing is halted' : haltsText(halts, names)));

@@ -9,7 +9,7 @@ import {
   operatorOptions,
   stateOptions,
   type StateOptions,
-  withSwarm,
+  withRead,
   withWrite,
 } from '../../state/connection';
 import { count } from '../../state/user-input';
@@ -165,7 +165,7 @@ async function set(text: string, options: SetOptions, session: Session): Promise
 
 async function list(options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
-  const policies = await withSwarm(options, session, ({ tickets }) => tickets.policies({ timeoutMs }));
+  const policies = await withRead(options, session, ({ tickets }) => tickets.policies({ timeoutMs }));
   const rows = policies.map((policy) => {
     const { name, version, kinds, approvers, budget } = policy;
     return [name, version, kinds, approvers.length, ruleText(policy), budget];
@@ -181,7 +181,7 @@ async function list(options: StateOptions, session: Session): Promise<ExitCode> 
 async function show(name: string, options: ShowOptions, session: Session): Promise<ExitCode> {
   const { at: version, timeoutMs } = options;
   checkInput({ op: 'get_policy', name, version });
-  return withSwarm(options, session, async (swarm) =>
+  return withRead(options, session, async (swarm) =>
     printPolicy(swarm, await swarm.tickets.policy(name, { version, timeoutMs }), session),
   );
 }

@@ -36,7 +36,7 @@ const WAIT_HELP = `\nExit codes:\n  0   the ticket is granted, started or done\n
 export function registerTicketRequests(ticket: Command, session: Session): void {
   keyOption(ticket.command('whoami'))
     .description(
-      'Print the client id of your signing key. Policies identify you by this id. Works without a running swarm.',
+      'Print the client id of your signing key. Policies identify you by this id. Works without a running swarm; `concordat state id --name` prints your name.',
     )
     .addOption(genesisOption('genesis file of the swarm'))
     .action(session.action((options: KeyOptions) => whoami(options, session)));

@@ -1,7 +1,10 @@
 import { type SwarmTickets, type Ticket, type TicketChange } from '@concordat/client';
+import { type StateClient } from '@concordat/client/internal';
+import { type ClientNames, isClientId } from '@concordat/shared-state/display-names';
 import { EXIT, follow, readText, usageError, waitingFor, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
+import { clientText, namesIn } from '../../clients/shown-names';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { count } from '../../state/user-input';
@@ -22,6 +25,7 @@ interface WatchOptions extends StateOptions {
 }
 
 const WEBHOOKS = ['webhook', 'webhookFile'];
+const FREE_TEXT = ['name', 'reason'];
 const ADDRESS_BYTES_MAX = 16 * 1024;
 
 /**
@@ -65,9 +69,11 @@ export function registerTicketWatch(ticket: Command, session: Session): void {
   stateOptions(command).action(session.action((options: WatchOptions) => watch(options, session)));
 }
 
-function changeText(change: TicketChange, link: string | undefined): string {
+function changeText(change: TicketChange, link: string | undefined, names: ClientNames): string {
   if (!('ticket' in change)) {
-    const terms = change.terms === null ? 'ended' : visible(JSON.stringify(change.terms));
+    const named = (field: string, value: unknown): unknown =>
+      typeof value === 'string' && isClientId(value) && !FREE_TEXT.includes(field) ? clientText(value, names) : value;
+    const terms = change.terms === null ? 'ended' : visible(JSON.stringify(change.terms, named));
     return [change.revision, change.name.replace('/', '\t'), terms].join('\t');
   }
   const { ticket } = change;
@@ -94,6 +100,7 @@ async function* asChanges(tickets: AsyncIterable<Ticket>): AsyncGenerator<Ticket
 }
 
 async function print(
+  swarm: StateClient,
   changes: AsyncIterable<TicketChange>,
   linesMax: number,
   linkOf: LinkOf,
@@ -102,7 +109,8 @@ async function print(
   let left = linesMax;
   for await (const change of changes) {
     const link = 'ticket' in change ? linkOf(change.ticket.id) : undefined;
-    output.result({ ...change, link }, () => changeText(change, link));
+    const names = 'ticket' in change ? {} : await namesIn(swarm, change.terms, output);
+    output.result({ ...change, link }, () => changeText(change, link, names));
     if (--left === 0) return;
   }
 }
@@ -129,7 +137,8 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
   const over = new AbortController();
   const { signal } = over;
   session.surroundings.outClosed?.addEventListener('abort', () => over.abort());
-  await withSwarm(options, session, async ({ tickets }) => {
+  await withSwarm(options, session, async (swarm) => {
+    const { tickets } = swarm;
     // Make this read even if `--after` supplies the revision, so that the command fails if the swarm is unreachable.
     // The watch alone would wait forever on a wrong address.
     const { revision } = await tickets.list({ state: 'open', limit: 1 }, { timeoutMs });
@@ -143,7 +152,7 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
         ? asChanges(mine ? waitingFor(tickets.id ?? '', followed) : followed)
         : tickets.watch({ kind, after, signal });
     const served = address === undefined ? [] : [webhookOf(address, tickets, options, session).serve(signal)];
-    await Promise.all([print(changes, options.count ?? Infinity, linkOf, session), ...served]).finally(() =>
+    await Promise.all([print(swarm, changes, options.count ?? Infinity, linkOf, session), ...served]).finally(() =>
       over.abort(),
     );
   });

@@ -43,6 +43,17 @@ async function joinedParts(call: Server, name: string, given: object, field: str
 }
 
 describe('MCP server tools', () => {
+  it('name the admitted clients that take part in a ticket', async () => {
+    const member = new LoneMember();
+    const { id } = await member.admit('alice');
+    const clients = { requesters: 'anybody', approvers: [{ id }], executors: [] } as const;
+    await member.operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], rule: 1, ...clients });
+    const call = serverOf(member.client());
+    const names = { [id]: 'n0/alice' };
+    expect(await call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {} })).toMatchObject({ names });
+    expect(await call('ticket_list', {})).toMatchObject({ names });
+  });
+
   let requester: SwarmClient;
   let agent: SwarmClient;
   let call: Server;

@@ -1,5 +1,6 @@
 import { type SwarmSource } from '../lasting-connection';
 import { type Answer } from './answer';
+import { withNames } from './client-names';
 import { type LinkOf, linked } from './shown-ticket';
 import { stateTools } from './state-tools';
 import { ticketTools } from './ticket-tools';
@@ -48,8 +49,10 @@ export const servedTools = (source: SwarmSource, timeoutMs: number, linkOf?: Lin
       async call(args, signal) {
         try {
           const input = read(args);
-          const answer = await source.use((swarm) => tool.run(input, { timeoutMs, signal }, swarm), signal);
-          return resultOf(withLink(answer, linkOf));
+          return await source.use(async (swarm) => {
+            const answer = withLink(await tool.run(input, { timeoutMs, signal }, swarm), linkOf);
+            return resultOf(await withNames(answer, swarm, signal));
+          }, signal);
         } catch (thrown) {
           return { ...resultOf(withLink(errorResultOf(thrown), linkOf)), isError: true };
         }

@@ -33,6 +33,11 @@ export class SwarmClients {
     return this.parts.checks?.proofs.epochs.newest.table.members.map(({ nodeId }) => nodeId);
   }
 
+  /** The public keys of those parties' members, which need no admission. */
+  get memberKeys(): Uint8Array[] | undefined {
+    return this.parts.checks?.proofs.epochs.newest.table.members.map(({ publicKey }) => publicKey.slice());
+  }
+
   /** Looks up a client by its id or as `party/name`. A name refers to the client that took it last, even if it is revoked. */
   async get(client: string, options: CallOptions = {}): Promise<AdmittedClient | null> {
     return (await this.getMany([client], options))[0] ?? null;
