@@ -1,7 +1,7 @@
 import { brokerAddresses } from '@concordat/nats';
 import { isId } from '@concordat/protocol';
 import { parsePin } from '../epochs/epoch-pin';
-import { memberAddress } from '../swarm/links/member-address';
+import { memberAddress, withTlsFor } from '../swarm/links/member-address';
 
 export const CONTEXT_FORMAT = 'concordat.context.v1';
 
@@ -145,7 +145,11 @@ function brokerIn(text: string): string {
 }
 
 function membersIn(listed: readonly (Omit<ContextMember, 'nodeId'> & { readonly node_id: string })[]): ContextMember[] {
-  const members = listed.map(({ node_id: nodeId, url, ca }) => ({ nodeId, url: addressIn('members', url), ca }));
+  const members = listed.map(({ node_id: nodeId, url, ca }) => ({
+    nodeId,
+    url: addressIn('members', withTlsFor(ca, url)),
+    ca,
+  }));
   // One server would otherwise count as two witnesses, or receive the key proof that is meant for another member.
   const repeated = members.flatMap(({ nodeId, url }) => [nodeId, url]).find((each, at, all) => all.indexOf(each) < at);
   if (repeated !== undefined) throw new Error(`"members" lists ${repeated} twice`);

@@ -4,7 +4,7 @@ import { RefusedRequest } from '../ask-members';
 import { backOffMs } from '../swarm/back-off';
 import { isTemporary, UnprovenError, withEarlierCause } from '../swarm/errors';
 import { isLockedOut } from '../swarm/links/access-refusals';
-import type { LinkOptions, SwarmLink } from '../swarm/links/link';
+import type { AskingOptions, SwarmLink } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
 import { isDiskFull } from '../swarm/write-outcome';
@@ -66,9 +66,10 @@ export class Members {
    * Calls `ask` for one member after another until it succeeds. Rejects with the last failure at the timeout, or when
    * enough members agree on that failure.
    */
-  withFailover<T>(failover: FailoverOptions, ask: (options: LinkOptions) => Promise<T>): Promise<T> {
+  withFailover<T>(failover: FailoverOptions, ask: (options: AskingOptions) => Promise<T>): Promise<T> {
     return underAny([failover.signal, this.closed], async (signal) => {
       const verdicts: (string | undefined)[] = [];
+      const byMember = new Map<string, string | undefined>();
       let tryMs = firstTryMs(failover.timeoutMs);
       let pausedMs = 0;
       let fullDisks = 0;
@@ -76,8 +77,10 @@ export class Members {
       for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(PAUSE_MS.first, 2 * pauseMs), PAUSE_MS.most)) {
         const switchMember = this.link.leaver?.();
         const allowedMs = Math.min(failover.tryMs ?? Math.min(tryMs, TRY_MS), leftMs(failover));
+        let member: string | undefined;
+        const onSend: AskingOptions['onSend'] = (asked) => (member = asked);
         try {
-          return await ask({ signal, timeoutMs: Math.ceil(Math.max(1, allowedMs)) });
+          return await ask({ signal, timeoutMs: Math.ceil(Math.max(1, allowedMs)), onSend });
         } catch (thrown) {
           signal.throwIfAborted();
           if (failover.mayRepeat?.(thrown) === false) throw thrown;
@@ -85,7 +88,8 @@ export class Members {
           verdicts.push(verdictOf(thrown));
           // A full disk says nothing about the other members' disks. A link over HTTP has already tried them.
           const hasUntried = isDiskFull(thrown) && this.link.isHttp !== true && ++fullDisks <= (this.link.size ?? 1);
-          if (!hasUntried && this.isAgreed(verdicts, pausedMs)) throw thrown;
+          const isAlone = member !== undefined && this.isUnconfirmed(byMember.set(member, verdictOf(thrown)), thrown);
+          if (!hasUntried && !isAlone && this.isAgreed(verdicts, pausedMs)) throw thrown;
           switchMember?.();
           if (leftMs(failover) <= pauseMs) throw withEarlierCause(thrown, earlier);
           earlier = thrown;
@@ -95,6 +99,17 @@ export class Members {
         tryMs *= FIRST_TRY.growth;
       }
     });
+  }
+
+  /**
+   * Returns whether too few different members have reported a failure. While the other members are unavailable, every
+   * attempt ends at the same member, which may be another party's and Byzantine.
+   */
+  private isUnconfirmed(verdicts: ReadonlyMap<string, string | undefined>, thrown: unknown): boolean {
+    const { provesKey = false, size = 1 } = this.link;
+    if (!provesKey || isDiskFull(thrown)) return false;
+    const same = [...verdicts.values()].filter((verdict) => verdict === verdictOf(thrown));
+    return same.length < Math.min(size, (this.committee?.().f ?? 0) + 1);
   }
 
   /**

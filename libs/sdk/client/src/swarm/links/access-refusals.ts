@@ -16,7 +16,8 @@ export class RefusedAccess extends RefusedRequest {
     /** The addresses of all members that refused the call. */
     readonly servers: readonly string[],
   ) {
-    super(status, code, message, reason, details);
+    // A Byzantine member could send this code with the status of a permanent refusal.
+    super(code === 'ACCESS_PENDING' ? 503 : status, code, message, reason, details);
   }
 }
 
@@ -28,13 +29,18 @@ export const isLockedOut = (thrown: unknown): boolean =>
 export class AccessRefusals {
   private readonly byServer = new Map<string, RefusedRequest>();
   private readonly f: number;
+  private readonly settledAt: number;
 
   constructor(
     private readonly size: number,
     /** The servers that receive the client's token. */
     private readonly tokenServers: readonly string[],
+    /** The swarm's f. The number of addresses understates it if the client does not know every member. */
+    swarmF = 0,
   ) {
-    this.f = Math.floor((size - 1) / 3);
+    const spare = Math.floor((size - 1) / 3);
+    this.f = Math.max(spare, swarmF);
+    this.settledAt = Math.max(size - spare, this.f + 1);
   }
 
   add(server: string, refusal: RefusedRequest): void {
@@ -43,7 +49,7 @@ export class AccessRefusals {
 
   /** True if so many members refuse the client that the others, which may be down, need not be asked. */
   get isSettled(): boolean {
-    return this.withCode(SWARM_WIDE).length >= this.size - this.f;
+    return this.withCode(SWARM_WIDE).length >= this.settledAt;
   }
 
   /** Returns the cause of the call's failure, or undefined if a member that did not respond may accept the client. */
@@ -54,7 +60,8 @@ export class AccessRefusals {
     if (ofToken.length === 0 && counted.length <= this.f && this.byServer.size < this.size) return undefined;
     const confirmed =
       [...SWARM_WIDE, 'ACCESS_PENDING'].map((code) => this.withCode([code])).find((same) => same.length > this.f) ?? [];
-    const [best] = [...confirmed, ...ofToken, ...CODES.flatMap((code) => this.withCode([code]))];
+    const pending = this.withCode(SWARM_WIDE).length > this.f ? [] : this.withCode(['ACCESS_PENDING']);
+    const [best] = [...confirmed, ...ofToken, ...pending, ...CODES.flatMap((code) => this.withCode([code]))];
     return best && new RefusedAccess(best, [...this.byServer.keys()]);
   }
 

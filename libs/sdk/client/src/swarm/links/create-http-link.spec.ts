@@ -28,6 +28,8 @@ const RESPONSES: Readonly<Record<string, readonly [status: number, code: string]
   foreign: [403, 'OTHER_PARTY'],
   misnamed: [403, 'FOREIGN_HOST'],
   pending: [503, 'ACCESS_PENDING'],
+  misreported: [403, 'ACCESS_PENDING'],
+  compacted: [410, 'COMPACTED'],
   alone: [503, 'NO_QUORUM'],
   conflict: [409, 'CONFLICT'],
 };
@@ -89,6 +91,7 @@ describe('a link that proves a key', () => {
     ['revoked foreign foreign foreign', 'ACCESS_ENDED'],
     ['revoked clock clock down', 'INVALID_PROOF'],
     ['pending unknown unknown unknown', 'ACCESS_PENDING'],
+    ['pending revoked revoked unknown', 'ACCESS_ENDED'],
     ['revoked pending pending pending', 'ACCESS_PENDING'],
     ['unknown unknown unknown down', 'UNAUTHENTICATED'],
     ['unknown unknown conflict ok', 'CONFLICT'],
@@ -114,6 +117,42 @@ describe('a link that proves a key', () => {
     const failover = new Members(link, new AbortController().signal);
     await expect(failover.withFailover(callLimitsOf({}), () => put(link))).rejects.toThrow(cause);
     expect(sent).toHaveLength(requests);
+  });
+
+  it('retries while members catch up, even if one of them reports that as a permanent refusal', async () => {
+    expect(isTemporary(await failureOf(linkTo('misreported pending pending pending')))).toBe(true);
+  });
+
+  it('retries while its admission waits, even if one member claims that it was revoked', async () => {
+    expect(isTemporary(await failureOf(linkTo('pending unknown unknown revoked')))).toBe(true);
+  });
+
+  it('retries after one refusal if it has the addresses of only three members', async () => {
+    expect(isTemporary(await failureOf(linkTo('revoked down down', { members: members.slice(0, 3) })))).toBe(true);
+  });
+
+  /** Reads with failover. The seventh attempt finds that the members have recovered. */
+  function readUntilRecovery(link: SwarmLink): Promise<unknown> {
+    let attempts = 0;
+    const failover = new Members(link, new AbortController().signal, () => ({ n: 4, f: 1, table }));
+    return failover.withFailover<unknown>(callLimitsOf({}), (options) =>
+      ++attempts < 7 ? call(link, 'list_epochs', {}, options) : Promise.resolve('recovered'),
+    );
+  }
+
+  it("counts one member's repeated rejection once while the others are unavailable", async () => {
+    await expect(readUntilRecovery(linkTo('down alone pending compacted'))).resolves.toBe('recovered');
+  });
+
+  it('accepts a rejection from f + 1 members, or from the only member that knows the client', async () => {
+    for (const link of [linkTo('down compacted down compacted'), linkTo('compacted unknown unknown unknown', TOKEN)])
+      await expect(readUntilRecovery(link)).rejects.toMatchObject({ code: 'COMPACTED' });
+  });
+
+  it('uses TLS for a member that has an authority and an address without a scheme', async () => {
+    await expect(put(linkTo('down', { members: [{ nodeId: 'n0', url: 'n0:8002', ca: 'ca' }] }))).rejects.toThrow(
+      'https://n0:8002',
+    );
   });
 
   it('names an earlier cause if the last attempt only ran out of time', async () => {

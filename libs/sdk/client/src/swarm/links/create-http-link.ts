@@ -6,7 +6,7 @@ import { accessSignerOf, type TrustOptions } from '../trust-of';
 import { accessProver } from './access-prover';
 import { HttpLink, type HttpTarget } from './http-link';
 import type { FetchText } from './local-fetch';
-import { memberAddress } from './member-address';
+import { memberAddress, withTlsFor } from './member-address';
 
 /** A member to which the client proves its key. */
 export interface MemberEndpoint {
@@ -34,7 +34,7 @@ function checkedMembers(members: readonly MemberEndpoint[]): MemberEndpoint[] {
   return members.map(({ nodeId, url: text, ca }) => {
     if (typeof nodeId !== 'string' || !isId(nodeId) || typeof text !== 'string')
       throw new TypeError('members: each needs a url, and a nodeId that matches [A-Za-z0-9_-]{1,63}');
-    const url = memberAddress(text);
+    const url = memberAddress(withTlsFor(ca, text));
     // Otherwise one server would receive another member's proof, or count as two members.
     for (const name of [nodeId, url]) {
       if (seen.has(name)) throw new TypeError(`members: ${name} is listed twice`);
@@ -56,6 +56,6 @@ export function createHttpLink(options: HttpOptions, trust: Trust | undefined, t
     url,
     { ...transport(servers.includes(url) ? (options.ca ?? ca) : ca), proof: () => prover.proofFor(nodeId) },
   ]);
-  const proving = { client: prover.client, members: new Map(targets) };
+  const proving = { client: prover.client, f: trust.genesis.table.f, members: new Map(targets) };
   return new HttpLink(servers, own.openSocket, options.token, own.fetch, proving);
 }

@@ -48,6 +48,8 @@ export interface HttpTarget {
 /** The members to which a link proves a key, by their normalized address. */
 interface Proving {
   readonly client: string;
+  /** The number of faulty members that the genesis tolerates. */
+  readonly f: number;
   readonly members: ReadonlyMap<string, HttpTarget>;
 }
 
@@ -124,7 +126,7 @@ export class HttpLink implements SwarmLink {
     options.signal?.throwIfAborted();
     const endMs = performance.now() + timerMs(options.timeoutMs);
     const kind = { isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
-    const refusals = this.proving && new AccessRefusals(this.servers.length, this.tokenServers);
+    const refusals = this.proving && new AccessRefusals(this.servers.length, this.tokenServers, this.proving.f);
     return this.askInTurn({ ...options, ...kind, verb: endpoint, call, endMs, failures: [], refusals });
   }
 
