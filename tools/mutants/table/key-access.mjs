@@ -7,6 +7,8 @@ const CHANGES = 'node/access/client-changes';
 const TOKENS = 'service/access/api-tokens';
 const SOCKETS = 'node/live/live-server';
 const LINK = 'client/swarm/links/create-http-link';
+const REFUSALS = 'client/swarm/links/access-refusals';
+const SHARES = 'node/access/client-shares';
 const OWN_PROOF = 'sends the token only to its server, and each other member its own proof under its own authority';
 const NO_LATER_DATA = 'reveals nothing that is written just after a revocation';
 
@@ -135,8 +137,56 @@ const ROWS = [
   [
     'one-member-locks-client-out',
     "One member's refusal of a key is not final.",
-    ['client/swarm/links/access-refusals', 'counted.length <= this.f', 'counted.length === 0'],
+    [REFUSALS, 'counted.length <= this.f', 'counted.length === 0'],
     [LINK, 'retries if one member refuses it, or if only members that do not know its token do'],
+  ],
+  [
+    'pending-reported-as-final',
+    'One member cannot make a pending access look refused.',
+    [REFUSALS, "code === 'ACCESS_PENDING' ? 503 : status", 'status'],
+    [LINK, 'retries while members catch up, even if one of them reports that as a permanent refusal'],
+  ],
+  [
+    'refusal-outranks-pending',
+    "One member's refusal does not end the wait for an admission.",
+    [REFUSALS, '...pending, ', ''],
+    [LINK, 'retries while its admission waits, even if one member claims that it was revoked'],
+  ],
+  [
+    'f-from-addresses',
+    'A client with few addresses still expects f false refusals.',
+    [REFUSALS, 'Math.max(spare, swarmF)', 'spare'],
+    [LINK, 'retries after one refusal if it has the addresses of only three members'],
+  ],
+  [
+    'one-member-rejects-repeatedly',
+    'A rejection needs f + 1 different members.',
+    ['client/state/members', '!isAlone && ', ''],
+    [LINK, "counts one member's repeated rejection once while the others are unavailable"],
+  ],
+  [
+    'proof-sent-without-tls',
+    'An address with an authority uses TLS by default.',
+    [LINK, 'withTlsFor(ca, text)', 'text'],
+    [LINK, 'uses TLS for a member that has an authority and an address without a scheme'],
+  ],
+  [
+    'token-has-no-share',
+    "A client's token counts against the client's share.",
+    [ACCESS, '{ ...caller, role: token.role, isForeign: false }', 'token'],
+    [SHARES, 'is the same for its token and its key'],
+  ],
+  [
+    'frames-limited-per-socket',
+    "A client's WebSockets share one limit of frames.",
+    [SOCKETS, ', rights.admitted && rights.client', ''],
+    [SHARES, 'does not grow with the number of its WebSockets'],
+  ],
+  [
+    'client-takes-all-envelope-bytes',
+    'One client cannot use up the room for waiting envelopes.',
+    ['node/api/node-api', "party === '' ?", 'true ?'],
+    [SHARES, "leaves room for other clients' envelopes, and for its own small ones"],
   ],
 ];
 

@@ -31,9 +31,9 @@ function tracked(lookUp: () => Caller | ApiError, token?: Caller): Caller {
   if (caller instanceof ApiError) throw caller;
   const isCurrent = (): boolean => {
     const now = lookUp();
-    return (
-      !(now instanceof ApiError) && now.role === caller.role && now.name === caller.name && !hasAccessChanged(token)
-    );
+    if (now instanceof ApiError || now.role !== caller.role) return false;
+    // A token takes its client's name when this member learns of the admission, which changes no permission.
+    return token === undefined ? now.name === caller.name : !hasAccessChanged(token);
   };
   return { ...caller, isCurrent };
 }
@@ -75,7 +75,9 @@ export class MemberAccess implements Access {
     const known = this.keys.get(id);
     if (known === undefined) return token;
     const refusal = known.status === 'departed' ? undefined : refusalOf(known);
-    return refusal ?? (known.caller.role === 'proposer' ? token : known.caller);
+    const { caller } = known;
+    // With the client's name and party, the token and the key have one share of this member.
+    return refusal ?? (caller.role === 'proposer' ? { ...caller, role: token.role, isForeign: false } : caller);
   }
 
   private async byProof(bearer: string, proof: AccessProof, address: string): Promise<Caller> {

@@ -18,6 +18,7 @@ import {
 } from '@concordat/protocol';
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/gateway';
 import { orderingCost, SIGNATURES_COST } from '../load/costs';
+import { PartySlots } from '../load/party-slots';
 import { type MemberPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
@@ -71,6 +72,9 @@ interface DecodedEnvelope {
 export class NodeApi {
   private readonly unanimity: Unanimity;
   private submittedBytes = 0;
+  private readonly largeBytes = new PartySlots(SUBMITTED_BYTES_MAX, 'waiting envelopes');
+  /** This is less than the limit, because small envelopes also use up the room for large ones. */
+  private readonly smallBytes = new PartySlots(SUBMITTED_BYTES_MAX / 2, 'waiting envelopes');
 
   constructor(private readonly member: MemberPort) {
     this.unanimity = new Unanimity(member, new BallotsApi(member));
@@ -161,16 +165,21 @@ export class NodeApi {
     decoded?: DecodedEnvelope,
   ): Promise<AnswerOf<'submit_envelope'>> {
     checkCapacity(this.member, wait);
-    const bytesMax = bytes.length <= SMALL_ENVELOPE_BYTES ? 2 * SUBMITTED_BYTES_MAX : SUBMITTED_BYTES_MAX;
+    const isSmall = bytes.length <= SMALL_ENVELOPE_BYTES;
+    const bytesMax = isSmall ? 2 * SUBMITTED_BYTES_MAX : SUBMITTED_BYTES_MAX;
     if (this.submittedBytes >= bytesMax)
       throw poolFull(
         `envelopes totalling ${this.submittedBytes} bytes already await a response at this member: retry later`,
       );
+    const [, party, client] = this.member.load.job.flow;
+    const share = isSmall ? this.smallBytes : this.largeBytes;
+    const free = party === '' ? undefined : share.take({ party, client }, bytes.length);
     this.submittedBytes += bytes.length;
     try {
       return await this.takeEnvelope(bytes, wait, certificate, decoded);
     } finally {
       this.submittedBytes -= bytes.length;
+      free?.();
     }
   }
 

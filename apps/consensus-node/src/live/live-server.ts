@@ -13,6 +13,7 @@ import { createJob } from '../load/member-load';
 import { PartySlots } from '../load/party-slots';
 import { type MemberPort } from '../member/member-port';
 import { checkedSubscription, Conversation, type ConversationPorts, type Rights } from './conversation';
+import { FrameCounts } from './frame-counts';
 import { Pace } from './pace';
 import { ScheduledChannel } from './scheduled-channel';
 import { type Channel, Subscriber } from './subscriber';
@@ -61,6 +62,7 @@ export class LiveServer {
   /** The number of connections of each client. */
   private readonly held = new Map<string, number>();
   private readonly slots = new PartySlots(CONNECTIONS_MAX, 'WebSockets');
+  private readonly frames: FrameCounts;
 
   constructor(private readonly options: LiveServerOptions) {
     this.sockets = new WebSocketServer({
@@ -69,6 +71,7 @@ export class LiveServer {
       perMessageDeflate: false,
       handleProtocols: (offered) => (offered.has(PROTOCOL) ? PROTOCOL : false),
     });
+    this.frames = new FrameCounts(options.requestsPerSecond);
     this.past = pastDecisions(options.member, CONNECTIONS_MAX);
     this.pings = setInterval(() => this.ping(), PING_EVERY_MS).unref();
   }
@@ -131,7 +134,7 @@ export class LiveServer {
         if (error instanceof InvariantError) onFatal(error);
       },
     });
-    const pace = new Pace(client, this.options.requestsPerSecond);
+    const pace = new Pace(client, this.frames, rights.admitted && rights.client);
     client.on('message', (bytes: Buffer) =>
       pace.take(() => (isAuthorized() ? conversation.onFrame(bytes) : undefined)),
     );

@@ -1,3 +1,4 @@
+import { FrameCounts } from './frame-counts';
 import { Pace } from './pace';
 
 describe('WebSocket backpressure', () => {
@@ -7,7 +8,10 @@ describe('WebSocket backpressure', () => {
   function scene(requestsPerSecond: number): { readonly pace: Pace; readonly said: string[] } {
     const said: string[] = [];
     return {
-      pace: new Pace({ pause: () => said.push('pause'), resume: () => said.push('resume') }, requestsPerSecond),
+      pace: new Pace(
+        { pause: () => said.push('pause'), resume: () => said.push('resume') },
+        new FrameCounts(requestsPerSecond),
+      ),
       said,
     };
   }
@@ -23,6 +27,17 @@ describe('WebSocket backpressure', () => {
     answers[0]?.();
     await jest.advanceTimersByTimeAsync(0);
     expect(said).toEqual(['pause', 'resume']);
+  });
+
+  it('serves the connections of one sender in turn', async () => {
+    const counts = new FrameCounts(1);
+    const served: string[] = [];
+    for (const name of 'abc') {
+      const pace = new Pace({ pause: jest.fn(), resume: jest.fn() }, counts, 'n0/agent');
+      for (let frame = 0; frame < 3; frame++) pace.take(() => void served.push(name));
+    }
+    await jest.advanceTimersByTimeAsync(5_000);
+    expect(served.join('')).toBe('abcabc');
   });
 
   it('delays frames above the per-second limit, even if they arrive together', async () => {

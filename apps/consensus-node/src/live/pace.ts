@@ -1,7 +1,7 @@
-/** The maximum number of frames per client that are handled concurrently. */
+import { type FrameCounts, type FrameSender } from './frame-counts';
+
+/** The maximum number of frames per connection that are handled concurrently. */
 const UNDER_WAY_MAX = 64;
-/** The maximum number of frames per client and second. A lower configured rate limit takes precedence. */
-const FRAMES_PER_SECOND = 1_000;
 
 /** Applies backpressure to one WebSocket client by pausing its socket, so that other clients are not delayed. */
 export class Pace {
@@ -11,18 +11,14 @@ export class Pace {
    */
   private readonly waiting: (() => Promise<void> | void)[] = [];
   private underWay = 0;
-  private taken = 0;
   private isPaused = false;
+  private readonly onRoom = (): void => this.look();
 
-  private readonly perSecond: number;
-
-  /** If `requestsPerSecond` is 0, only FRAMES_PER_SECOND applies. */
   constructor(
     private readonly client: { pause(): void; resume(): void },
-    requestsPerSecond: number,
-  ) {
-    this.perSecond = requestsPerSecond === 0 ? FRAMES_PER_SECOND : Math.min(requestsPerSecond, FRAMES_PER_SECOND);
-  }
+    private readonly counts: FrameCounts,
+    private readonly sender: FrameSender = client,
+  ) {}
 
   /**
    * Runs the work for a frame immediately, or queues it while the client is over its limits. `work` must not throw or
@@ -34,22 +30,17 @@ export class Pace {
   }
 
   private get isFull(): boolean {
-    return this.underWay >= UNDER_WAY_MAX || this.taken >= this.perSecond;
+    return this.underWay >= UNDER_WAY_MAX || this.counts.mustWait(this.sender, this.onRoom);
   }
 
   private begin(work: () => Promise<void> | void): void {
     this.underWay++;
-    if (this.taken++ === 0) setTimeout(() => this.beginSecond(), 1_000).unref();
+    this.counts.count(this.sender);
     void Promise.resolve(work()).finally(() => this.end());
   }
 
   private end(): void {
     this.underWay--;
-    this.look();
-  }
-
-  private beginSecond(): void {
-    this.taken = 0;
     this.look();
   }
 

@@ -15,16 +15,16 @@ export class PartySlots {
     private readonly subject: string,
   ) {}
 
-  /** Takes a slot, and returns the function that frees it. Throws an ApiError if the caller has used up its share. */
-  take({ party, client }: CallSource): (() => void) | undefined {
+  /** Takes slots, and returns the function that frees them. Throws an ApiError if the caller has used up its share. */
+  take({ party, client }: Pick<CallSource, 'party' | 'client'>, slots = 1): (() => void) | undefined {
     if (party === undefined) return undefined;
     if (2 * (this.held.get(client) ?? 0) >= this.free) throw this.refusal(client);
     if ((this.held.get(party) ?? 0) >= this.free) throw this.refusal(`the party ${party}`);
-    this.count([party, client], 1);
-    return () => this.count([party, client], -1);
+    this.count([party, client], slots);
+    return () => this.count([party, client], -slots);
   }
 
-  private count(holders: readonly string[], more: 1 | -1): void {
+  private count(holders: readonly string[], more: number): void {
     this.free -= more;
     for (const holder of holders) {
       const held = (this.held.get(holder) ?? 0) + more;

@@ -7,7 +7,7 @@ export interface Caller {
   /** The name of the caller's token, or `party/name` of an admitted client. Empty for an anonymous caller. */
   readonly name: string;
   readonly role: Role | 'restricted';
-  /** Set if the caller has proven the key of an admitted client. */
+  /** Set if the caller has proven the key of an admitted client, or has sent that client's token. */
   readonly admitted?: { readonly id: string; readonly party: string };
   /** True if the caller has proven a key that does not belong to this member's party. */
   readonly isForeign?: boolean;
