@@ -47,7 +47,7 @@ const ROWS = [
   [
     'connection-keeps-old-role',
     "A new role ends a client's connections and waiting calls.",
-    [ACCESS, 'now.role === caller.role', 'true'],
+    [ACCESS, 'now.role !== caller.role', 'false'],
     [ACCESS, 'ends idle WebSockets and long polls (new role)'],
   ],
   [
