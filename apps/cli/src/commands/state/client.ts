@@ -109,7 +109,9 @@ async function revoke(text: string, options: StateOptions, session: Session): Pr
   const client = await withWrite(options, session, ({ clients }) => clients.revoke(id, { timeoutMs }), 'operator');
   session.output.result(
     client,
-    () => `${fullName(client)} is revoked. \`concordat client free\` removes what it holds.`,
+    () =>
+      `${fullName(client)} is revoked. \`concordat client free\` removes what it holds.\n` +
+      `If it has a token and an nkey, it keeps access to NATS and the guards until ${client.party} runs \`concordat party revoke ${client.name}\`.`,
   );
   return EXIT.done;
 }
