@@ -45,6 +45,7 @@ import { PROCESSES } from './processes.mjs';
 import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { SIMULATED_CLIENTS } from './simulated-clients.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
 import { SIMULATED_READS } from './simulated-reads.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
@@ -146,6 +147,7 @@ export const MUTANTS = [
   ...HOSTILE_OPERATORS,
   ...SIMULATED_OPERATORS,
   ...SIMULATED_READS,
+  ...SIMULATED_CLIENTS,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,
   ...MIXED_SCHEDULES,

@@ -48,7 +48,7 @@ export const MIXED_SCHEDULES = [
       patch(
         'shared-state/shared-state',
         'this.run(THE_OPERATORS, ',
-        "this.run(request.op === 'finish' ? WITHOUT_KEY : THE_OPERATORS, ",
+        "this.run(request.op === 'finish' ? { id: '', isOperator: false } : THE_OPERATORS, ",
       ),
     ],
     killers: [mixedSeeds('operator-progress')],

@@ -190,7 +190,9 @@ export class OperatorsChecker {
   }
 
   private mayFail(change: OperatorChange): boolean {
-    return this.hasTickets && change.kind === 'state' && effectOf(change.request).dependsOnTickets === true;
+    if (change.kind !== 'state') return false;
+    const { dependsOnTickets = false, isOfClients = false } = effectOf(change.request);
+    return isOfClients || (this.hasTickets && dependsOnTickets);
   }
 
   /** Adopts the halts that a policy sets after failed tickets. No operator takes part in them. */

@@ -1,5 +1,5 @@
 import { canonicalJson, view } from '@concordat/protocol';
-import { encodeStateRequest, type Result, type UnorderedRead } from '@concordat/shared-state';
+import { encodeStateRequest, isFailure, type Result, type UnorderedRead } from '@concordat/shared-state';
 import type { ReadLog } from '../reads/read-log';
 import { replay } from '../reads/replay';
 import type { Cluster } from '../world/cluster';
@@ -13,6 +13,9 @@ interface Accepted {
 
 const READER = { signer: { kind: 'gateway', nodeId: nodeName(0), acceptedView: view(0) }, signerKey: '' } as const;
 const TEXT_SHOWN = 300;
+
+/** An upgrade changes the form of a failure without a new revision, so only its code is compared. */
+const meaningOf = (result: Result): string => (isFailure(result) ? result.error : canonicalJson(result));
 
 const textOf = (value: object): string => JSON.stringify(value).slice(0, TEXT_SHOWN);
 
@@ -61,7 +64,7 @@ export class ReadsChecker {
         const { read, result } = next;
         // One request can create several revisions, and a read may return one of those.
         const due = { ...state.executorOf(READER, time)(encodeStateRequest(read)), revision: result.revision };
-        if (canonicalJson(due) !== canonicalJson(result))
+        if (meaningOf(due) !== meaningOf(result))
           this.cluster.blame('read-result', SWARM, `${textOf(read)} returned ${textOf(result)}, not ${textOf(due)}`);
       }
       if (open.length === 0) return;

@@ -1,5 +1,6 @@
 import { canonicalJson, type Digest, type MemberIndex } from '@concordat/protocol';
 import { isFailure, type Change, type Result, type StateOperation, type StateView } from '@concordat/shared-state';
+import { isClientKey } from '../clients/names';
 import type { MemberResults } from '../state/state-log';
 import type { Blame } from '../watch';
 import { SWARM } from './locks';
@@ -113,7 +114,7 @@ export class StateChecker {
   watched(changes: readonly Change[], view: StateView): void {
     const present = new Set<string>();
     const asked = changes.filter(({ kind, key }) => {
-      if (!this.leased.has(key)) return true;
+      if (!this.leased.has(key)) return !isClientKey(key);
       if (kind === 'put') present.add(key);
       return kind === 'put' || !present.delete(key);
     });

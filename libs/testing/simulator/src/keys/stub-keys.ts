@@ -103,6 +103,11 @@ export class StubSignatures {
     this.owners.set(toHex(stubBlsKey(this.hash, key).publicKey), key);
   }
 
+  /** Returns a key that was added. */
+  keyOf(publicKey: Uint8Array): SimulatedKey | undefined {
+    return this.known.get(toHex(publicKey));
+  }
+
   /** Returns the BLS key that belongs to a node's key. */
   blsKeyOf(key: SimulatedKey): BlsKey {
     return stubBlsKey(this.hash, key);

@@ -1,4 +1,4 @@
-import type { Result, StateOperation } from '@concordat/shared-state';
+import type { OperatorChange, Result, StateOperation } from '@concordat/shared-state';
 
 /** What the other workloads of a schedule need from its operators. */
 export interface Authority {
@@ -9,6 +9,8 @@ export interface Authority {
    * submit. They may be too few, because an approval can be late or stale.
    */
   approve(request: StateOperation): StateOperation[];
+  /** Like `approve`, for any change. */
+  approveChange(change: OperatorChange): StateOperation[];
   /** Checks the new blocks of the log, and returns the last sequence for which `hadRights` is known. */
   checkLog(): number;
   /** Returns true if the reference model gives operator rights to the executed request with this id. */

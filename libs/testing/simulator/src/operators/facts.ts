@@ -13,6 +13,7 @@ export function factsOf(table: EpochTable, state?: StateView, prefix = ''): Fact
   for (const { nodeId, publicKey } of table.guards ?? []) facts.set(`guard/${nodeId}`, toBase64Url(publicKey));
   for (const { nodeId, publicKey, reputation } of table.members)
     facts.set(`member/${nodeId}`, toBase64Url(publicKey)).set(`reputation/${nodeId}`, String(reputation));
+  for (const { nodeId, protocol } of table.members) facts.set(`upgrade/${nodeId}`, String(protocol));
   if (state === undefined) return facts;
   for (const { key, value } of state.list({ prefix }).entries) facts.set(`key/${key}`, value);
   for (const { name, life_ms: lifeMs } of state.tickets.policies.list().policies)
@@ -28,6 +29,9 @@ export const holdersIn = (facts: Facts, role: 'operator' | 'member'): { name: st
 
 export const thresholdIn = (facts: Facts): number => Number(facts.get('threshold'));
 
+const protocolIn = (facts: Facts): number =>
+  Math.min(...holdersIn(facts, 'member').map(({ name }) => Number(facts.get(`upgrade/${name}`))));
+
 function stepsOf(change: OperatorChange): readonly Step[] {
   if (change.kind === 'override') throw new RangeError('the reference model has no overrides');
   return change.kind === 'together' ? change.changes : [change];
@@ -35,7 +39,8 @@ function stepsOf(change: OperatorChange): readonly Step[] {
 
 function itemOf(step: Exclude<Step, { kind: 'operators' }>): string {
   if (step.kind === 'appoint' || step.kind === 'dismiss') return `guard/${step.node_id}`;
-  if (step.kind !== 'state') return `${step.kind === 'reputation' ? 'reputation' : 'member'}/${step.node_id}`;
+  if (step.kind === 'reputation' || step.kind === 'upgrade') return `${step.kind}/${step.node_id}`;
+  if (step.kind !== 'state') return `member/${step.node_id}`;
   return effectOf(step.request).item;
 }
 
@@ -72,13 +77,18 @@ function applyStep(facts: Map<string, string>, step: Step, usedKeys: ReadonlySet
       return true;
     case 'dismiss':
       return facts.delete(item);
+    case 'upgrade':
+      facts.set(item, String(step.protocol));
+      return step.protocol > Number(old);
     case 'join':
+      facts.set(`upgrade/${step.node_id}`, String(protocolIn(facts)));
       facts.set(item, step.public_key).set(`reputation/${step.node_id}`, '1000000');
       return old === undefined && !usedKeys.has(step.public_key);
     case 'rotate':
       facts.set(item, step.public_key);
       return old !== undefined && !usedKeys.has(step.public_key);
     case 'leave':
+      facts.delete(`upgrade/${step.node_id}`);
       facts.delete(`reputation/${step.node_id}`);
       return facts.delete(item) && holdersIn(facts, 'member').length > 3 * (step.f ?? 0);
     case 'reputation':

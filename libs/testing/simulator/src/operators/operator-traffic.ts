@@ -1,6 +1,6 @@
 import { sharedStateModule } from '@concordat/modules';
 import { invariant } from '@concordat/protocol';
-import type { StateOperation } from '@concordat/shared-state';
+import type { OperatorChange, StateOperation } from '@concordat/shared-state';
 import { SWARM } from '../checkers/locks';
 import { OperatorsChecker } from '../checkers/operators';
 import { stubKey } from '../keys/stub-keys';
@@ -84,6 +84,12 @@ export class OperatorTraffic implements Traffic<readonly OperatorEvent[]>, Autho
   approve(request: StateOperation): StateOperation[] {
     if (this.stage.random.chance(PREEMPT_RATE)) this.attacker.preempt(request);
     return approveRequest({ ...this.stage, position: () => this.newestPosition() }, request);
+  }
+
+  approveChange(change: OperatorChange): StateOperation[] {
+    if (change.kind === 'state') return this.approve(change.request as StateOperation);
+    const stage = { ...this.stage, position: () => this.newestPosition() };
+    return operatorsOf(stage, 'honest').map(({ key }) => approvalBy(stage, key, change));
   }
 
   hadRights(id: string): boolean {
@@ -175,8 +181,8 @@ export class OperatorTraffic implements Traffic<readonly OperatorEvent[]>, Autho
     this.count('pending_at_crash', log.stops);
     this.count('pending_at_snapshot', log.pagedTakeovers);
     this.checkLog();
-    // The checkers of the shared state account for every change of the other keys.
-    const prefix = cluster.options.sharedState ? OPERATOR_KEYS : '';
+    // The checkers of the other workloads account for every change of the other keys.
+    const prefix = cluster.options.sharedState || cluster.options.admittedClients ? OPERATOR_KEYS : '';
     for (const { index, runtime } of cluster.correctMembers) {
       if (runtime === undefined) continue;
       const { executed, next = runtime.committee.table } = runtime.replica.state();

@@ -5,14 +5,16 @@ import type { StateChange, StateOperation } from '@concordat/shared-state';
 export interface RequestEffect {
   /** The item that the request modifies (Spec §16.5). */
   readonly item: string;
-  /** The item's new value, or null if the request removes it. Absent for a ticket, which the ticket checkers follow. */
+  /** The item's new value, or null if the request removes it. Absent if another workload's checkers follow it. */
   readonly value?: string | null;
   /** Whether the tickets and budgets can make the request fail. */
   readonly dependsOnTickets?: true;
+  /** Whether the checker of admitted clients verifies the request's result. */
+  readonly isOfClients?: true;
 }
 
 /** The prefix of the keys that only operators write in a schedule. */
-export const OPERATOR_KEYS = '~';
+export const OPERATOR_KEYS = '~agent/';
 
 /** Returns the effect of a request, or undefined if operator rights make no difference to the request. */
 export function findEffect(request: StateOperation): RequestEffect | undefined {
@@ -29,6 +31,16 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
     case 'revoke_ticket':
     case 'finish':
       return { item: `ticket/${request.ticket}`, dependsOnTickets: true };
+    case 'set_share':
+      return { item: `share/${request.party}`, isOfClients: true };
+    case 'set_namespace':
+      return { item: `namespace/${request.prefix}`, isOfClients: true };
+    case 'set_access':
+    case 'set_limits':
+      return { item: request.op, isOfClients: true };
+    case 'revoke_client':
+    case 'free_client':
+      return { item: `${request.op}/${request.id}`, isOfClients: true };
     default:
       return undefined;
   }

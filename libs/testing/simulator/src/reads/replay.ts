@@ -2,14 +2,16 @@ import type { CommittedBlock } from '@concordat/consensus';
 import {
   fromBase64Url,
   namedOperators,
+  OUTCOMES,
+  utf8Text,
   violation,
   type Committee,
   type EpochTable,
   type TableAccess,
   type TableChange,
 } from '@concordat/protocol';
-import { SharedState } from '@concordat/shared-state';
-import { requestsIn } from '../state/executed-requests';
+import { SharedState, type Result } from '@concordat/shared-state';
+import { orderedIn, type OrderedRequest } from '../state/executed-requests';
 import type { Cluster } from '../world/cluster';
 
 /** Applies the part of a change that the shared state sees before the next epoch: whose approvals count. */
@@ -28,14 +30,24 @@ function withSigners(table: EpochTable, change: TableChange): EpochTable {
   };
 }
 
+/** A position in the replay of a log. */
+export interface Replayed {
+  readonly state: SharedState;
+  readonly time: number;
+  readonly sequence: number;
+  /** The last request, its result in the replay, and the newest decided table before it. Absent between batches. */
+  readonly executed?: {
+    readonly request: OrderedRequest;
+    readonly result: Result | undefined;
+    readonly newest: EpochTable;
+  };
+}
+
 /**
- * Executes the log on a new state, and yields that state at the start and after each state request. The log shows which
+ * Executes the log on a new state, and yields it at the start and after each request and batch. The log shows which
  * changes of the member table were refused; the operators' checker verifies those refusals.
  */
-export function* replay(
-  cluster: Cluster,
-  blocks: readonly CommittedBlock[],
-): Generator<{ readonly state: SharedState; readonly time: number }> {
+export function* replay(cluster: Cluster, blocks: readonly CommittedBlock[]): Generator<Replayed> {
   const { basis } = cluster.signatures;
   const { epochs } = cluster.history;
   let committee: Committee = cluster.committee;
@@ -47,7 +59,7 @@ export function* replay(
     apply: (change) => (table = withSigners(table, change)),
   };
   const state = new SharedState({ ...basis, committee, tableAccess });
-  yield { state, time: 0 };
+  yield { state, time: 0, sequence: 0 };
   for (const block of blocks) {
     const { sequence, batch, logTime: time } = block;
     if (epochs.at(sequence).epoch !== committee.epoch) {
@@ -56,12 +68,16 @@ export function* replay(
       state.beginEpoch({ ...basis, committee, tableAccess });
     }
     const executors = new Map(batch?.envelopes.map((each) => [each, state.executorOf(each, time)]));
-    for (const { envelope, value, result } of requestsIn(block)) {
-      if (result === undefined) continue;
-      wasRefused = 'status' in result && result.status === 'failed';
-      executors.get(envelope)?.(value);
-      yield { state, time };
+    for (const request of orderedIn(block)) {
+      const { envelope, value, result: logged } = request;
+      const newest = table;
+      if (request.isSystem && request.outcome === OUTCOMES.decided)
+        tableAccess.apply((JSON.parse(utf8Text(value)) as { operation: TableChange }).operation);
+      wasRefused = logged !== undefined && 'status' in logged && logged.status === 'failed';
+      const result = logged && executors.get(envelope)?.(value);
+      yield { state, time, sequence, executed: { request, result, newest } };
     }
     state.endBatch();
+    yield { state, time, sequence };
   }
 }

@@ -43,6 +43,7 @@ export const CALM: ScheduleOptions = {
   sharedState: false,
   tickets: false,
   operators: false,
+  admittedClients: false,
   unorderedReads: false,
   replica: {
     ...DEFAULT_REPLICA_CONFIG,

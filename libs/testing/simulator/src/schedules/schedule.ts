@@ -256,6 +256,8 @@ export interface ScheduleOptions {
   readonly tickets: boolean;
   /** Whether honest and hostile operators act under a threshold. This option must be set explicitly. */
   readonly operators: boolean;
+  /** Whether parties admit clients, which act under roles and quotas. This option must be set explicitly. */
+  readonly admittedClients: boolean;
   /**
    * Whether clients read without ordering, while f Byzantine members attack these reads. This option must be set
    * explicitly. Without another workload, it implies `sharedState`.

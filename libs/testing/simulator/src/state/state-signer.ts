@@ -1,5 +1,5 @@
 import type { Envelope, Millis, Request, Signer } from '@concordat/protocol';
-import { encodeStateRequest, isMemberOperation, type StateOperation } from '@concordat/shared-state';
+import { encodeStateRequest, isMemberOperation, type StateRequest } from '@concordat/shared-state';
 import type { Cluster } from '../world/cluster';
 import type { SimulatedKey } from '../keys/key-scheme';
 
@@ -17,16 +17,16 @@ export class StateSigner {
 
   constructor(private readonly cluster: Pick<Cluster, 'signatures' | 'queue'>) {}
 
-  /** Signs an envelope. `key` is the gateway's key, if a gateway signs. */
-  sign(signer: Signer, operations: readonly StateOperation[], key?: SimulatedKey): Envelope {
+  /** Signs an envelope. Bytes become a plain proposal. `key` is the gateway's key, if a gateway signs. */
+  sign(signer: Signer, operations: readonly (StateRequest | Uint8Array)[], key?: SimulatedKey): Envelope {
     const { signatures, queue } = this.cluster;
     const name = signer.kind === 'client' ? signer.publicKey.join() : signer.nodeId;
     const firstNonce = this.nonces.get(name) ?? FIRST_NONCE;
     this.nonces.set(name, firstNonce + BigInt(operations.length));
     const requests = operations.map((operation): Request => ({
-      value: encodeStateRequest(operation),
-      category: 'state',
-      priority: isMemberOperation(operation) ? 'critical' : 'normal',
+      value: 'op' in operation ? encodeStateRequest(operation) : operation,
+      category: 'op' in operation ? 'state' : 'general',
+      priority: 'op' in operation && isMemberOperation(operation) ? 'critical' : 'normal',
       proposer: '',
       metadata: new Uint8Array(0),
       expiresAt: Math.floor(queue.now + FAR_MS) as Millis,

@@ -1,4 +1,5 @@
 import { isFailure, isFinal, type Ticket, type TicketOperation } from '@concordat/shared-state';
+import { JOB } from '../clients/names';
 import type { Acting } from '../state/state-handler';
 import { BUDGET, KINDS, policyOf } from './draws';
 import type { Resource } from './resource';
@@ -73,7 +74,7 @@ export function* intervene({ calls, random, roles }: Stage, afterMs: number): Ac
   yield* calls.wait(afterMs);
   const party = random.chance(0.1) ? random.pick(roles.requesters) : roles.operator;
   const kind = random.pick(KINDS);
-  const open = [...(calls.sampleTickets()?.registry.open.keys() ?? [])];
+  const open = [...(calls.sampleTickets()?.registry.open.values() ?? [])].filter((ticket) => ticket.kind !== JOB);
   switch (random.pick(['halt', 'halt', 'policy', 'policy', 'budget', 'revoke'] as const)) {
     case 'policy':
       calls.post(party, { op: 'set_policy', ...policyOf(random, kind, roles) });
@@ -82,7 +83,7 @@ export function* intervene({ calls, random, roles }: Stage, afterMs: number): Ac
       calls.post(party, { op: 'set_budget', name: BUDGET, limit: random.between(20, 160) });
       break;
     case 'revoke':
-      if (open.length > 0) calls.post(party, { op: 'revoke_ticket', ticket: random.pick(open) });
+      if (open.length > 0) calls.post(party, { op: 'revoke_ticket', ticket: random.pick(open).id });
       break;
     case 'halt': {
       const agent = random.pick([...roles.requesters, ...roles.executors]);

@@ -7,6 +7,7 @@ import { mayRefuse } from '../checkers/ticket-refusals';
 import { TimesChecker } from '../checkers/ticket-times';
 import { isOpen, TicketsChecker } from '../checkers/tickets';
 import type { Authority } from '../operators/authority';
+import { findEffect } from '../operators/request-effects';
 import { MIXED_EVENTS } from '../workloads/reach';
 import type { Traffic, TrafficParts } from '../workloads/traffic';
 import type { Cluster } from '../world/cluster';
@@ -200,6 +201,7 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
   /** The operators' model does not know tickets and spending, so it leaves the reason for a refusal to this check. */
   private checkOperatorStep(step: Step): void {
     const { operation, caller, result } = step;
+    if (findEffect(operation)?.isOfClients) return;
     if (isFailure(result) && !mayRefuse(this.tickets, step))
       this.cluster.blame(
         'operator-progress',

@@ -1,3 +1,4 @@
+import { clientBasis } from '../clients/draws';
 import { operatorOptions } from '../operators/draws';
 import { Random } from '../random';
 import { readOptions } from '../reads/draws';
@@ -10,7 +11,11 @@ import { isMixed, withWriter, workloadsOf } from './table';
  * and tickets also expire during faults.
  */
 const mixedOptions: OptionsDraw = (random, asked, drawPlain) => {
-  const basis = { durationMs: random.between(600, 1000), ...asked };
+  const basis = {
+    durationMs: random.between(600, 1000),
+    ...(asked.admittedClients === true && clientBasis(random)),
+    ...asked,
+  };
   const drawn = (asked.operators === true ? operatorOptions : readOptions)(random, basis, drawPlain);
   return { ...drawn, lockRequests: drawn.protocol >= 3 && random.chance(0.5), ...keepAliveOptions(random, drawn) };
 };
@@ -24,7 +29,7 @@ export function workloadOptions(
   const asked = withWriter(overrides);
   const enabled = workloadsOf(asked);
   // Operators make their own membership changes, so the planned changes of the other workloads do not suit them.
-  const leading = enabled.find(({ name }) => name === 'operators') ?? enabled.at(-1);
+  const leading = enabled.find(({ name }) => name === 'operators' || name === 'admittedClients') ?? enabled.at(-1);
   if (leading === undefined) return drawPlain(asked);
   const draw = isMixed(asked) ? mixedOptions : leading.drawOptions;
   return { ...draw(new Random(seed ^ leading.salt).fork(), asked, drawPlain), ...asked };

@@ -3,6 +3,8 @@ import { runSchedule } from '../schedules/run-schedule';
 import { WORKLOADS, type Clients } from './table';
 
 const ALL: Clients = Object.fromEntries(WORKLOADS.map(({ option }) => [option, true]));
+/** The workloads for which the fixed seeds below were chosen. */
+const WITHOUT_ADMISSIONS: Clients = { ...ALL, admittedClients: false };
 const TIMEOUT_MS = 120_000;
 
 describe('a simulation that combines several client workloads', () => {
@@ -12,7 +14,10 @@ describe('a simulation that combines several client workloads', () => {
   ] as const)(
     'makes progress in every workload and violates no invariant, with %s',
     (engine, seed) => {
-      const { violations, state, tickets, operators, reads, mixed } = runSchedule(seed, { ...ALL, engine });
+      const { violations, state, tickets, operators, reads, mixed } = runSchedule(seed, {
+        ...WITHOUT_ADMISSIONS,
+        engine,
+      });
       expect(violations).toEqual([]);
       expect(state?.answered).toBeGreaterThan(10);
       expect(state?.holds).toBeGreaterThan(0);
@@ -37,11 +42,11 @@ describe('a simulation that combines several client workloads', () => {
   );
 
   it('violates no invariant even if a delayed duplicate of a lock request is executed after the lock was released', () => {
-    expect(runSchedule(350_637_323, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
+    expect(runSchedule(350_637_323, { ...WITHOUT_ADMISSIONS, engine: 'pbft' }).violations).toEqual([]);
   });
 
   it('has a linearizable history even when many writes get no response', () => {
-    expect(runSchedule(835_173_373, { ...ALL, engine: 'pbft' }).violations).toEqual([]);
+    expect(runSchedule(835_173_373, { ...WITHOUT_ADMISSIONS, engine: 'pbft' }).violations).toEqual([]);
   });
 
   it.each([true, false])(

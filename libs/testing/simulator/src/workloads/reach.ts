@@ -12,6 +12,9 @@ export const MIXED_EVENTS = [
   'lease_across_epochs',
   'lock_held_beside_open_ticket',
   'operator_write_watched',
+  // Admitted clients overlapped with another workload.
+  'approved_set_share',
+  'other_workload_under_quota',
 ] as const;
 export type MixedEvent = (typeof MIXED_EVENTS)[number];
 

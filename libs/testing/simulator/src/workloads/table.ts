@@ -1,3 +1,7 @@
+import { ClientLog } from '../clients/client-log';
+import { ClientTraffic } from '../clients/client-traffic';
+import { clientOptions } from '../clients/draws';
+import { CLIENT_EVENTS, type ClientEvent } from '../clients/reach';
 import { operatorOptions } from '../operators/draws';
 import { OperatorLog } from '../operators/operator-log';
 import { OperatorTraffic } from '../operators/operator-traffic';
@@ -87,6 +91,20 @@ export const WORKLOADS = [
     count: (reached?: readonly OperatorEvent[]) => countReached(OPERATOR_EVENTS, reached),
   },
   {
+    name: 'admittedClients',
+    option: 'admittedClients',
+    flag: '--admitted-clients',
+    help: 'add f Byzantine members, and parties that admit and revoke clients with roles and quotas',
+    field: 'admitted_clients',
+    unit: 'schedules',
+    writes: true,
+    salt: 0xc11e7,
+    drawOptions: clientOptions,
+    createLog: () => new ClientLog(),
+    createTraffic: (parts: TrafficParts, log: ClientLog) => new ClientTraffic(parts, log),
+    count: (reached?: readonly ClientEvent[]) => countReached(CLIENT_EVENTS, reached),
+  },
+  {
     name: 'reads',
     option: 'unorderedReads',
     flag: '--unordered-reads',
@@ -116,9 +134,10 @@ export type WorkloadCounts<Key extends 'name' | 'field' = 'name'> = {
 };
 
 /** Lets the workloads of a run use each other. */
-export function connect({ state, tickets, operators, reads }: Running): void {
+export function connect({ state, tickets, operators, admittedClients, reads }: Running): void {
   if (reads !== undefined) for (const writer of [state, tickets, operators]) writer?.addReads(reads.access);
-  if (operators !== undefined) for (const governed of [state, tickets]) governed?.addOperators(operators);
+  if (operators !== undefined)
+    for (const governed of [state, tickets, admittedClients]) governed?.addOperators(operators);
 }
 
 /** Returns the enabled workloads. */

@@ -7,7 +7,7 @@ import { stubBlsKey } from '../keys/stub-shares';
 
 /**
  * Creates the member table of a simulated swarm's first epoch. The table has an operator if the schedule needs one for
- * membership changes or tickets. `several` replaces that operator.
+ * membership changes, tickets or clients. `several` replaces that operator.
  */
 export function foundingTable(
   hash: Hash,
@@ -29,7 +29,9 @@ export function foundingTable(
     protocol: options.protocol,
     weightedVoting: weights.length > 0,
     operators:
-      operator !== undefined && (observers > 0 || changes.length > 0 || options.tickets) ? [operator.publicKey] : [],
+      operator !== undefined && (observers > 0 || changes.length > 0 || options.tickets || options.admittedClients)
+        ? [operator.publicKey]
+        : [],
     ...(several && {
       operators: [...several.honest, ...several.hostile].map(({ publicKey }) => publicKey),
       operatorThreshold: several.threshold,

@@ -1,0 +1,129 @@
+import type { Version } from '@concordat/page-tree';
+import { asciiText, Reader, toHex, utf8Text } from '@concordat/protocol';
+import { POOL, type Holdings, type Ticket } from '@concordat/shared-state';
+import { isOpen } from '../tickets';
+
+export const HELD = ['keys', 'leases', 'tickets', 'clients', 'bytes'] as const;
+export type Held = (typeof HELD)[number];
+
+export const ENTRY_HEAD_BYTES = 32;
+/** The entries that always belong to the pool: namespaces, the terms of tickets, and the index of ended arguments. */
+const OF_POOL = 'nrpvbxfR';
+
+const numberAt = (bytes: Uint8Array, offset: number): number => new Reader(bytes.subarray(offset)).u64();
+const ticketIdIn = (name: Uint8Array): number => Number.MAX_SAFE_INTEGER - numberAt(name, 0);
+const claimOf = (lease: Uint8Array, lock: Uint8Array): string => `${numberAt(lease, 0)} ${utf8Text(lock)}`;
+const jsonOf = (value: Uint8Array): unknown => JSON.parse(utf8Text(value));
+
+function readLease(value: Uint8Array): { owner: string; account: string } {
+  const reader = new Reader(value);
+  const owner = reader.text();
+  const flags = reader.u32() >>> 30;
+  // The renewals, the number of attachments, and the epoch.
+  reader.raw(8 + 2 + 8);
+  if (flags & 2) reader.text();
+  return { owner, account: flags & 1 ? reader.text() : POOL };
+}
+
+/**
+ * Counts what each account holds, from the entries of the tree alone (Spec §14.2, §15.7, §15.9, §17.3). It ignores the
+ * balances that members keep.
+ */
+export class Census {
+  readonly keys = new Map<string, { readonly account: string; readonly lease: number; readonly bytes: number }>();
+  readonly leases = new Map<number, { readonly account: string; readonly owner: string }>();
+  /** The entries of lock queues, by lease and name. */
+  readonly claims = new Map<string, { readonly account: string }>();
+  readonly tickets = new Map<number, Ticket & { readonly account: string }>();
+  private readonly ticketAccounts = new Map<number, string>();
+  private readonly uploadAccounts = new Map<string, string>();
+  private readonly balances = new Map<string, Record<Held, number>>();
+
+  constructor(readonly version: Version | undefined) {
+    const entries = [...(version?.entries() ?? [])].map(([key, value]) => ({
+      space: String.fromCharCode(key[0] ?? 0),
+      name: key.subarray(1),
+      value,
+    }));
+    for (const { space, name, value } of entries) this.readItem(space, name, value);
+    for (const { space, name, value } of entries) {
+      const account = this.accountOf(space, name, value);
+      // The keys of large arguments always count against the pool.
+      const ofKey = space === 'L' ? POOL : account;
+      if (ofKey !== undefined) this.add(ofKey, 'bytes', 1 + name.length);
+      if (account === undefined) continue;
+      this.add(account, 'bytes', value.length);
+      if (space === 'J') this.add(account, 'clients', 1);
+    }
+    for (const { account } of this.keys.values()) this.add(account, 'keys', 1);
+    for (const { account } of this.leases.values()) this.add(account, 'leases', 1);
+    for (const { account, state } of this.tickets.values()) this.add(account, 'tickets', Number(isOpen(state)));
+  }
+
+  /** Returns what the matching accounts hold together. */
+  sum(matches: (account: string) => boolean): Holdings {
+    const total = { bytes: 0, keys: 0, leases: 0, tickets: 0, clients: 0 };
+    for (const [account, balance] of this.balances)
+      if (matches(account)) for (const resource of HELD) total[resource] += balance[resource];
+    return total;
+  }
+
+  private add(account: string, resource: Held, amount: number): void {
+    const balance = this.balances.get(account) ?? { bytes: 0, keys: 0, leases: 0, tickets: 0, clients: 0 };
+    balance[resource] += amount;
+    this.balances.set(account, balance);
+  }
+
+  private readItem(space: string, name: Uint8Array, value: Uint8Array): void {
+    if (space === 'k') {
+      const mark = value.indexOf(0xff, ENTRY_HEAD_BYTES);
+      const account = mark < 0 ? POOL : asciiText(value.subarray(mark + 1));
+      this.keys.set(utf8Text(name), { account, lease: numberAt(value, 24), bytes: 1 + name.length + value.length });
+    } else if (space === 't') {
+      const ticket = jsonOf(value) as Ticket;
+      this.tickets.set(ticket.id, { ...ticket, account: this.ticketAccounts.get(ticket.id) ?? POOL });
+    } else if (space === 'q') {
+      const hasAccount = (new Reader(value.subarray(8)).u16() & 0x4000) !== 0;
+      const account = hasAccount ? new Reader(value.subarray(18)).text() : POOL;
+      this.claims.set(claimOf(value, name.subarray(0, -9)), { account });
+    } else if (space === 'l') this.leases.set(numberAt(name, 0), readLease(value));
+    else if (space === 'T') this.ticketAccounts.set(ticketIdIn(name), asciiText(value));
+    else if (space === 'E') this.uploadAccounts.set(toHex(name.subarray(8)), (jsonOf(value) as string[])[2] ?? POOL);
+  }
+
+  private accountOf(space: string, name: Uint8Array, value: Uint8Array): string | undefined {
+    const { keys, leases, claims, tickets } = this;
+    switch (space) {
+      case 'k':
+        return keys.get(utf8Text(name))?.account;
+      case 'a':
+        if (name[8] === 'k'.charCodeAt(0)) return keys.get(utf8Text(name.subarray(9)))?.account;
+        return claims.get(claimOf(name, name.subarray(9)))?.account;
+      case 'q':
+        return claims.get(claimOf(value, name.subarray(0, -9)))?.account;
+      case 'l':
+        return leases.get(numberAt(name, 0))?.account;
+      case 't':
+      case 'o':
+      case 'T':
+        return tickets.get(ticketIdIn(name))?.account;
+      case 'i':
+      case 'd':
+        return tickets.get(space === 'i' ? numberAt(value, 0) : numberAt(name, 8))?.account;
+      case 'L': {
+        const ticket = tickets.get(numberAt(name, 0));
+        return ticket !== undefined && isOpen(ticket.state) ? ticket.account : undefined;
+      }
+      case 'U':
+      case 'E':
+        return this.uploadAccounts.get(toHex(name.subarray(-32)));
+      case 'I':
+        return `#${(jsonOf(value) as { party: string }).party}`;
+      case 'N':
+      case 'J':
+        return `#${asciiText(name).replace(/\/.*/, '')}`;
+      default:
+        return OF_POOL.includes(space) ? POOL : undefined;
+    }
+  }
+}

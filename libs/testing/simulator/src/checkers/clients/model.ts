@@ -1,0 +1,94 @@
+import type { EpochTable } from '@concordat/protocol';
+import {
+  DEFAULT_LIMITS,
+  type AccessRules,
+  type AdmittedClient,
+  type Limits,
+  type Result,
+  type Share,
+  type StateOperation,
+} from '@concordat/shared-state';
+import type { ClientEvent } from '../../clients/reach';
+import type { Census } from './census';
+
+/** The caller of a request, as the reference model sees it. */
+export interface Actor {
+  /** The client id. It is empty for a gateway and for an approved change. */
+  readonly id: string;
+  /** The party by which the request is made. */
+  readonly party: string | undefined;
+  readonly hasOperatorRights: boolean;
+}
+
+/** An executed state request, or the request inside an approved change. */
+export interface Step<Op extends StateOperation['op'] = StateOperation['op']> {
+  readonly actor: Actor;
+  readonly request: Extract<StateOperation, { op: Op }>;
+  readonly result: Result;
+  /** The error code, or `ok`. THRESHOLD_REQUIRED appears as NOT_PERMITTED. */
+  readonly status: string;
+  readonly before: Census;
+  readonly after: Census;
+}
+
+/** Receives what the checks find. */
+export interface Findings {
+  reach(event: ClientEvent): void;
+  /** Reports a violation of `rule` unless both values are equal as JSON. */
+  expect(rule: string, subject: string, found: unknown, expected: unknown): void;
+}
+
+/** The clients and rules that the log implies (Spec §17). The checks update the model, and share no code with members. */
+export class ClientModel {
+  readonly clients = new Map<string, AdmittedClient>();
+  readonly shares = new Map<string, Share>();
+  readonly namespaces = new Map<string, { readonly writers: readonly string[]; readonly readers: readonly string[] }>();
+  rules: AccessRules;
+  limits: Limits = DEFAULT_LIMITS;
+  time = 0;
+  /** The client ids of the operators and members in the newest decided table. */
+  reserved: ReadonlySet<string> = new Set();
+
+  /** `table` is that of the current epoch. */
+  constructor(public table: EpochTable) {
+    this.rules = { closed: false, default_shares: this.isActive ? 'after_first_client' : 'off' };
+  }
+
+  /** Whether the swarm's protocol has admitted clients. */
+  get isActive(): boolean {
+    return this.table.members.every(({ protocol }) => protocol >= 4);
+  }
+
+  get parties(): string[] {
+    return this.table.members.map(({ nodeId }) => nodeId);
+  }
+
+  /** Returns the party against whose share an account counts, or undefined for the pool. */
+  partyOf(account: string): string | undefined {
+    return /^[@#]/.test(account) ? account.slice(1) : this.clients.get(account)?.party;
+  }
+
+  /** Returns the reason for which members must refuse a caller (Spec §17.2). */
+  refusalOf(id: string, isRead: boolean): 'closed' | 'revoked' | 'departed' | 'expired' | 'reader' | undefined {
+    if (id === '' || this.reserved.has(id)) return undefined;
+    const client = this.clients.get(id);
+    if (client === undefined) return this.rules.closed ? 'closed' : undefined;
+    if (client.state !== 'admitted') return 'revoked';
+    if (!this.parties.includes(client.party)) return 'departed';
+    if (this.time >= (client.expires_at ?? Infinity)) return 'expired';
+    return client.role === 'reader' && !isRead ? 'reader' : undefined;
+  }
+
+  /** Returns what the prefixes and namespaces give a client on a key or lock. `open` means that no rule applies. */
+  rightOf(id: string, name: string): 'write' | 'read' | 'none' | 'open' {
+    if (name.startsWith('~')) return name.startsWith(`~${id}/`) ? 'write' : 'none';
+    const longest = [...this.namespaces.keys()]
+      .filter((prefix) => name.startsWith(prefix))
+      .sort()
+      .at(-1);
+    const namespace = longest === undefined ? undefined : this.namespaces.get(longest);
+    if (namespace === undefined) return 'open';
+    if (namespace.writers.includes(id)) return 'write';
+    return namespace.readers.includes(id) ? 'read' : 'none';
+  }
+}

@@ -1,0 +1,29 @@
+import { utf8Text, type MemberIndex } from '@concordat/protocol';
+import { ReadLog } from '../reads/read-log';
+import { requestsIn } from '../state/executed-requests';
+
+/** Records the decisions, and how each node last restored its state. */
+export class ClientLog extends ReadLog {
+  readonly restored = new Map<MemberIndex, { readonly by: 'restart' | 'snapshot'; readonly revision: number }>();
+  private scanned = 0;
+
+  stopped(member: MemberIndex): void {
+    this.restored.set(member, { by: 'restart', revision: this.revision });
+  }
+
+  installed(member: MemberIndex): void {
+    this.restored.set(member, { by: 'snapshot', revision: this.revision });
+  }
+
+  /** Yields the keys that have used the other workloads' keys, lock or tickets since the last call. */
+  *newGuests(): Generator<Uint8Array> {
+    const blocks = this.blocks.slice(this.scanned);
+    this.scanned = this.blocks.length;
+    for (const { envelope, value } of blocks.flatMap((block) => [...requestsIn(block)]))
+      if (
+        envelope.signer.kind === 'client' &&
+        /"key":"(k\/|deed-)|"name":"lock"|"op":"upload_arguments"/.test(utf8Text(value))
+      )
+        yield envelope.signer.publicKey;
+  }
+}

@@ -1,0 +1,149 @@
+import { sharedStateModule } from '@concordat/modules';
+import { hasAdmittedClients } from '@concordat/protocol';
+import type { OperatorChange, StateOperation, StateView } from '@concordat/shared-state';
+import { ClientsChecker } from '../checkers/clients/clients-checker';
+import { SWARM } from '../checkers/locks';
+import { stubKey } from '../keys/stub-keys';
+import type { Authority } from '../operators/authority';
+import { Keyring } from '../operators/keyring';
+import { LONG_LIFE_MS } from '../operators/stage';
+import type { Traffic, TrafficParts } from '../workloads/traffic';
+import { act, requestsOf } from './agents';
+import { ClientKeys } from './client-keys';
+import type { ClientLog } from './client-log';
+import { departure, jobPolicy, protection, reopening, ruleChange, upgrades } from './governance';
+import { JOB } from './names';
+import { administer, admitGuest, misbehave } from './parties';
+import { CLIENT_EVENTS, type ClientEvent } from './reach';
+import { Sender } from './sender';
+import type { Stage } from './stage';
+
+const ROUND_MS = 70;
+const ROUNDS = 12;
+const AGENTS = 8;
+/** The round in which a party leaves, and the shared keys get a namespace. */
+const DEPARTURE_ROUND = 5;
+/** A round waits for a new decision, so that clients also act after an outage. It waits at most this many intervals. */
+const WAITS_MAX = 8;
+
+/** Generates the traffic of parties, their clients, keys that nobody admitted, and the operators' rules for them. */
+export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
+  readonly intervalMs = ROUND_MS;
+  isDone = false;
+  private readonly shared: Omit<Stage, 'view' | 'govern'>;
+  private readonly checker: ClientsChecker;
+  private readonly keyring: Keyring;
+  private readonly guests = new Set<string>();
+  private operators: Authority | undefined;
+  private round = 0;
+  private waits = 0;
+  private sequence = -1;
+
+  /** `log` must be registered as a listener of the cluster. */
+  constructor(
+    private readonly parts: TrafficParts,
+    private readonly log: ClientLog,
+  ) {
+    const { cluster, random, hash, scheme, isMixed } = parts;
+    const newKey = () => stubKey(hash, random, scheme);
+    const keys = new ClientKeys(cluster.signatures, hash, newKey);
+    const agents = Array.from({ length: AGENTS }, () => keys.add());
+    const [first = 0, second = 0] = random.shuffled(cluster.committee.indexesInOrder);
+    this.shared = { cluster, random, keys, agents, parties: [first, second], sender: new Sender(parts), isMixed };
+    this.keyring = new Keyring(cluster.signatures, hash, newKey);
+    this.checker = new ClientsChecker(cluster, keys, log);
+  }
+
+  /** Replaces the single operator: shares, closing, upgrades and departures then need the threshold. */
+  addOperators(operators: Authority): void {
+    this.operators = operators;
+  }
+
+  get outcome(): readonly ClientEvent[] {
+    return CLIENT_EVENTS.filter((event) => this.checker.reached.has(event));
+  }
+
+  beforeInterval(): void {
+    const [view] = this.parts.cluster.correctMembers
+      .flatMap(({ engine }) => engine?.moduleView(sharedStateModule) ?? [])
+      .sort((one, other) => other.revision - one.revision);
+    if (view !== undefined && (this.log.sequence > this.sequence || ++this.waits > WAITS_MAX)) {
+      this.sequence = this.log.sequence;
+      this.waits = 0;
+      this.advance({ ...this.shared, view, govern: (changes) => this.govern(changes, view) });
+    }
+    this.shared.sender.round();
+  }
+
+  afterInterval(): void {
+    this.checker.sample();
+  }
+
+  checkProgress(): void {
+    if (!this.isDone)
+      this.parts.cluster.blame('client-progress', SWARM, 'the operators could not upgrade or reopen the swarm');
+  }
+
+  finish(): void {
+    const { checker, guests, parts } = this;
+    checker.sample();
+    checker.finish();
+    if ([...guests].some((id) => checker.holders.has(id))) parts.interactions.add('other_workload_under_quota');
+    if (this.operators !== undefined && checker.reached.has('share_set')) parts.interactions.add('approved_set_share');
+  }
+
+  private advance(stage: Stage): void {
+    const { cluster, random, view, agents, govern } = stage;
+    if (this.round === ROUNDS) {
+      const changes = reopening(stage);
+      this.isDone = changes.length === 0;
+      govern(changes);
+      return;
+    }
+    const policy = view.tickets.policies.get(JOB) === undefined ? [jobPolicy(stage)] : [];
+    if (hasAdmittedClients(cluster.history.epochs.newest.table)) {
+      govern([
+        ...policy,
+        ruleChange(stage),
+        ...(this.round === DEPARTURE_ROUND ? [departure(stage), protection(stage)] : []),
+      ]);
+      this.runRound(stage);
+      return;
+    }
+    // These requests leave data from before the upgrade.
+    act(stage, random.pick(agents));
+    administer(stage, random.pick(agents));
+    govern([...policy, ...upgrades(stage)]);
+  }
+
+  private runRound(stage: Stage): void {
+    const { cluster, random, agents, keys, sender, parties } = stage;
+    const isFirst = this.round++ === 0;
+    for (const agent of random.shuffled(agents).slice(0, isFirst ? 5 : random.between(1, 2))) administer(stage, agent);
+    for (const agent of random.shuffled(agents).slice(0, 4)) act(stage, agent);
+    if (random.chance(0.5)) sender.asGateway(random.pick(parties), requestsOf(stage, ''));
+    for (const { member } of cluster.options.liars) if (random.chance(0.6)) misbehave(stage, member);
+    for (const publicKey of this.log.newGuests()) {
+      const id = keys.idOf(publicKey);
+      if (this.guests.has(id)) continue;
+      this.guests.add(id);
+      if (random.chance(0.6)) admitGuest(stage, keys.add(cluster.signatures.keyOf(publicKey)), this.guests.size);
+    }
+  }
+
+  private govern(changes: readonly OperatorChange[], { revision }: StateView): void {
+    const { cluster, sender } = this.shared;
+    const { keyring, operators } = this;
+    const alone = (change: OperatorChange): StateOperation =>
+      change.kind === 'state'
+        ? (change.request as StateOperation)
+        : keyring.approval(
+            keyring.add(cluster.operator),
+            change,
+            { sequence: 0, revision },
+            Math.floor(cluster.queue.now) + LONG_LIFE_MS,
+          );
+    const requests = changes.flatMap((change) => operators?.approveChange(change) ?? alone(change));
+    if (requests.length > 0) sender.asClient(cluster.operator, requests);
+  }
+}

@@ -1,0 +1,109 @@
+import { ADMITTED_CLIENTS } from './admitted-clients.mjs';
+import { patch, seeds } from './build.mjs';
+
+const MIX = { protocol: 4, sharedState: true, tickets: true, operators: true, unorderedReads: true };
+const ALONE = { sharedState: false, tickets: false, operators: false, unorderedReads: false };
+const HOTSTUFF = { engine: 'hotstuff' };
+const SCOPE = 'shared-state/scopes/restricted-scope';
+
+/** @param {string} rule @param {object} [options] */
+const clientSeeds = (rule, options) => seeds(150, [rule], { ...MIX, admittedClients: true, ...options });
+
+/**
+ * The mutants of ADMITTED_CLIENTS that the simulation must also detect, with the violated rule. Rare cases run alone,
+ * because those schedules are shorter.
+ *
+ * @type {[name: string, rule: string, options?: object][]}
+ */
+const COPIED = [
+  ['admitted-for-other-party', 'client-admission'],
+  ['proof-unchecked', 'client-admission', HOTSTUFF],
+  ['key-taken-over', 'client-admission'],
+  ['name-taken-over', 'client-admission'],
+  ['stale-admission', 'client-admission'],
+  ['revoked-key-readmitted', 'client-admission'],
+  ['revoked-by-other-party', 'client-revocation', HOTSTUFF],
+  ['freed-key-served', 'client-access'],
+  ['reader-may-write', 'client-access'],
+  ['served-after-departure', 'client-access', ALONE],
+  ['never-closed', 'client-access', HOTSTUFF],
+  ['any-signer-proposes', 'client-access'],
+  ['adopted-without-holdings', 'client-balance', ALONE],
+  ['keyless-in-pool', 'client-account'],
+  ['leases-unlimited', 'client-quota'],
+  ['tickets-unlimited', 'client-quota'],
+  ['party-share-ignored', 'client-quota', HOTSTUFF],
+  ['pool-share-ignored', 'client-quota'],
+  ['shares-above-limit', 'client-shares', ALONE],
+  ['departed-holdings-divided', 'client-shares', ALONE],
+  ['frees-other-keys', 'client-free', ALONE],
+  ['frees-other-leases', 'client-free', HOTSTUFF],
+  ['frees-protected-key', 'client-free', ALONE],
+  ['sessions-in-pool', 'client-records'],
+  ['party-records-unlimited', 'client-records', ALONE],
+  ['pool-records-unlimited', 'client-records', ALONE],
+  ['balances-not-stored', 'state-results'],
+];
+
+/** @type {[name: string, text: string, change: Parameters<typeof patch>, rule: string, options?: object][]} */
+const OWN = [
+  [
+    'limited-by-upgrade',
+    'An upgrade imposes no shares.',
+    ['shared-state/clients/rules', "default_shares: 'off'", "default_shares: 'after_first_client'"],
+    'client-shares',
+    { protocol: 3 },
+  ],
+  [
+    'never-expire',
+    'An expired client is refused.',
+    ['shared-state/clients/client-record', "'expired'", "'active'"],
+    'client-access',
+  ],
+  [
+    'refused-below-quota',
+    'A client may use its whole quota.',
+    ['shared-state/clients/quotas', '&& wanted > max', '&& wanted >= max'],
+    'client-room',
+  ],
+  [
+    'read-other-prefixes',
+    "A restricted client cannot read another client's prefix.",
+    [SCOPE, 'name.startsWith(this.ownPrefix)', 'true'],
+    'client-scope',
+  ],
+  [
+    'list-everything',
+    "A restricted client's list is filtered.",
+    [SCOPE, 'within(rangeOf(prefix), readable)', '[rangeOf(prefix)]'],
+    'client-scope',
+  ],
+  [
+    'watch-everything',
+    "A restricted client's watch is filtered.",
+    [SCOPE, 'this.hasName(change.key)', 'true'],
+    'client-scope',
+  ],
+  [
+    'see-all-tickets',
+    'A restricted client sees only its tickets.',
+    [SCOPE, 'return mayAct;', 'return true;'],
+    'client-scope',
+  ],
+];
+
+/** Mutants that show that the checks of admitted clients can fail. */
+export const SIMULATED_CLIENTS = [
+  ...COPIED.map(([name, rule, options]) => {
+    const mutant = ADMITTED_CLIENTS.find((each) => each.name === `clients-${name}`);
+    if (mutant === undefined) throw new Error(`no mutant is called clients-${name}`);
+    return { ...mutant, name: `simulated-${mutant.name}`, killers: [clientSeeds(rule, options)] };
+  }),
+  ...OWN.map(([name, text, change, rule, options]) => ({
+    name: `simulated-clients-${name}`,
+    section: '17',
+    rule: text,
+    patches: [patch(...change)],
+    killers: [clientSeeds(rule, options)],
+  })),
+];
