@@ -113,7 +113,7 @@ export async function showParty(folder: PartyFolder, output: Output): Promise<Ex
   const lines = value.changes.map(({ client, op, refused }) => {
     const change = `The ${op === 'admit_client' ? 'admission' : 'revocation'} of ${client}`;
     return refused === undefined
-      ? `${change} waits for the member, a quorum and protocol 4.`
+      ? `${change} waits until your member confirms it, which needs a quorum and protocol 4. \`concordat client list\` shows what the swarm has executed.`
       : `${change} was refused (${cellText(refused)}): \`concordat party revoke\` removes the client.`;
   });
   return print(folder, value, output, lines);
