@@ -50,7 +50,9 @@ describe("an admitted client's share of a member", () => {
     jest.spyOn(load.ordering, 'enter').mockImplementation(() => new Promise((_, refuse) => queued.push(refuse)));
     const submit = async (client: string, bytes: number): Promise<string> => {
       await load.thread.enter(createJob('submit_state', 'normal', { party: 'n0', client, instance: '' }));
-      const refusal = api.submit(new Uint8Array(bytes), true).then(String, (error: ApiError) => error.code);
+      const refusal = api
+        .submit(new Uint8Array(bytes), true)
+        .then(String, (error: unknown) => (error as ApiError).code);
       return Promise.race([refusal, nextTurn('queued')]);
     };
     const large = 256 * 1024;
