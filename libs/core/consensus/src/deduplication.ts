@@ -1,6 +1,6 @@
 import { invariant, LayoutError, Writer, type Millis, type Reader } from '@concordat/protocol';
 
-const NO_GROUPS: readonly string[] = [];
+export const NO_GROUPS: readonly string[] = [];
 
 /** The number of entries in each group. The key `undefined` counts the entries without a group. */
 export type GroupSizes = Map<string | undefined, number>;
@@ -122,8 +122,13 @@ export class Deduplication {
   }
 
   /** Has the same effect as `mark` for `count` consecutive nonces. `isAboveAll` must be true for the first. */
-  markRange(signerKey: string, first: bigint, count: number, forgetAfter: Millis): void {
-    this.mark(signerKey, first, forgetAfter);
+  markRange(
+    signerKey: string,
+    first: bigint,
+    count: number,
+    { forgetAfter, groups }: Pick<Client, 'forgetAfter' | 'groups'>,
+  ): void {
+    this.mark(signerKey, first, forgetAfter, groups);
     const client = this.clients.get(signerKey);
     invariant(client?.highest === first, 'a range of nonces must start above every executed nonce');
     const start = this.bitIndexOf(first);

@@ -36,7 +36,7 @@ import {
   type StateTree,
   type TableAccess,
 } from '@concordat/protocol';
-import { Deduplication, type NonceVerdict } from './deduplication';
+import { Deduplication, NO_GROUPS, type NonceVerdict } from './deduplication';
 import type { KeyVerifier } from './membership/authorities';
 import { Membership, type ChangeResult } from './membership/membership';
 import type { Module, ModuleContext } from './modules/module';
@@ -335,10 +335,13 @@ export class Ledger {
 
   private executeEnvelope(envelope: Envelope, gathered: Gathered): void {
     const isNew = this.deduplication.isNewClient(envelope.signerKey);
-    const groups = isNew ? this.recordQuotas.place(envelope, this.sequence, this.time) : undefined;
-    if (!isNew && this.isDecidedWhole(envelope) && this.permits(envelope)) {
+    const groups = isNew ? this.recordQuotas.place(envelope, this.sequence, this.time) : NO_GROUPS;
+    if (!isRefusal(groups) && this.isDecidedWhole(envelope) && this.permits(envelope)) {
       const { count } = envelope.summary;
-      this.deduplication.markRange(envelope.signerKey, envelope.firstNonce, count, this.forgetAfter());
+      this.deduplication.markRange(envelope.signerKey, envelope.firstNonce, count, {
+        forgetAfter: this.forgetAfter(),
+        groups,
+      });
       this.decidedCount += count;
       for (let index = 0; index < count; index++) gathered.outcomes.push(OUTCOMES.decided);
       return;
@@ -391,7 +394,7 @@ export class Ledger {
   }
 
   /** Marks the nonce as used and returns the outcome code `decided`, or returns the reason not to apply the request. */
-  private spendNonce(signerKey: string, nonce: bigint, request: Request, groups?: readonly string[] | Refusal): number {
+  private spendNonce(signerKey: string, nonce: bigint, request: Request, groups: readonly string[] | Refusal): number {
     const verdict = this.deduplication.verdict(signerKey, nonce);
     if (verdict === 'used') return OUTCOMES.duplicate;
     if (request.expiresAt < this.time) return OUTCOMES.expired;
@@ -399,7 +402,7 @@ export class Ledger {
     // nonces has been removed, so it could be executed a second time.
     if (request.expiresAt > this.time + this.table.requestLifetimeMaxMs) return OUTCOMES.refused;
     if (verdict === 'below-window' || !this.deduplication.hasRoomFor(signerKey)) return OUTCOMES.refused;
-    if (groups !== undefined && isRefusal(groups)) return OUTCOMES.refused;
+    if (isRefusal(groups)) return OUTCOMES.refused;
     this.deduplication.mark(signerKey, nonce, this.forgetAfter(), groups);
     return OUTCOMES.decided;
   }

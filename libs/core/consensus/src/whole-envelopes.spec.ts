@@ -64,7 +64,7 @@ it('the request deduplication table reaches the same state whether nonces are re
     let nonce = first;
     for (const [time, { gap, count }] of ranges.entries()) {
       nonce += BigInt(gap);
-      together.markRange('c:A', nonce, count, time as Millis);
+      together.markRange('c:A', nonce, count, { forgetAfter: time as Millis, groups: [] });
       for (let index = 0; index < count; index++) singly.mark('c:A', nonce++, time as Millis);
       expect(encoded(together)).toEqual(encoded(singly));
     }

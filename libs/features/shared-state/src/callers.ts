@@ -5,6 +5,7 @@ import {
   digestBytes,
   dropOldest,
   fromBase64Url,
+  isAboutState,
   utf8Text,
   type Committee,
   type Digest,
@@ -75,8 +76,9 @@ export class Callers {
   }
 
   /** Returns the client that owns the signer of an envelope: the one for which its first request acts, valid or not. */
-  ownerOf({ signerKey, requests: [first] }: Pick<Envelope, 'signerKey' | 'requests'>): string {
-    const own = signerKey.slice(2);
+  ownerOf(envelope: Envelope): string {
+    const own = envelope.signerKey.slice(2);
+    const first = isAboutState(envelope) ? envelope.requests[0] : undefined;
     const as = first?.category === 'state' ? delegationIn(first.value) : undefined;
     return (as && this.delegator(own, as)) ?? own;
   }

@@ -286,10 +286,7 @@ export class SharedState implements StateView {
   }
 
   /** Returns the groups in which the record of an envelope's signer counts, or a refusal if one is full (Spec §17.3). */
-  recordGroups(
-    envelope: Pick<Envelope, 'signerKey' | 'requests'>,
-    sizeOf: (group?: string) => number,
-  ): readonly string[] | Refusal {
+  recordGroups(envelope: Envelope, sizeOf: (group?: string) => number): readonly string[] | Refusal {
     if (this.revision === 0 || !hasAdmittedClients(this.basis.committee.table)) return [];
     return this.clients.access.recordGroups(this.callers.ownerOf(envelope), sizeOf);
   }

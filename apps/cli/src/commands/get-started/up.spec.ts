@@ -45,10 +45,17 @@ describe('`concordat up` (runs a local cluster)', () => {
     port = await freeBase(4);
   });
   afterAll(folder.remove);
+  // A swarm that a failed test leaves running would block the ports of all later tests.
+  const runs: Pick<Run, 'system' | 'ended'>[] = [];
+  afterEach(async () => {
+    for (const { system } of runs) system.stop();
+    await Promise.allSettled(runs.splice(0).map(({ ended }) => ended));
+  });
 
   function up(args: readonly string[], behaviour: FakeBehaviour = {}, env: Record<string, string> = {}): Run {
     const system = new FakeSystem(behaviour);
-    const said = new CapturedSurroundings(env);
+    // With a cache of its own, the commands of concurrent test suites do not find these swarms.
+    const said = new CapturedSurroundings({ XDG_CACHE_HOME: join(folder.path, 'cache'), ...env });
     const waiting: (() => void)[] = [];
     said.onWrite = () => waiting.forEach((check) => check());
     const says = (text: string): Promise<void> =>
@@ -62,6 +69,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     const ended = runCli(['up', '--port', String(port), ...args], said, [
       (program, session) => registerUp(program, session, system),
     ]);
+    runs.push({ system, ended });
     return { system, said, ended, says };
   }
 
@@ -117,6 +125,7 @@ describe('`concordat up` (runs a local cluster)', () => {
       });
     expect([...system.watched]).toEqual([...system.children, ...system.guards].map(({ pid }) => pid));
     expect(system.children[1]?.spec.env).toEqual({
+      CLIENT_CHANGES_DIR: join(data, 'node-1', 'client-changes'),
       DECISION_STREAM_BYTES: String(256 * 1024 * 1024),
       LOCAL_CONTROL: controlPath(data),
       PAGE_URLS: [0, 1, 2, 3].map((i) => `http://127.0.0.1:${port + i}`).join(),
