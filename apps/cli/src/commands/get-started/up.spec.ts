@@ -126,6 +126,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     expect([...system.watched]).toEqual([...system.children, ...system.guards].map(({ pid }) => pid));
     expect(system.children[1]?.spec.env).toEqual({
       CLIENT_CHANGES_DIR: join(data, 'node-1', 'client-changes'),
+      XDG_CACHE_HOME: join(folder.path, 'cache'),
       DECISION_STREAM_BYTES: String(256 * 1024 * 1024),
       LOCAL_CONTROL: controlPath(data),
       PAGE_URLS: [0, 1, 2, 3].map((i) => `http://127.0.0.1:${port + i}`).join(),
