@@ -4,10 +4,15 @@ import { patch, seeds } from './build.mjs';
 const MIX = { protocol: 4, sharedState: true, tickets: true, operators: true, unorderedReads: true };
 const ALONE = { sharedState: false, tickets: false, operators: false, unorderedReads: false };
 const HOTSTUFF = { engine: 'hotstuff' };
+const TERMS = { clientFocus: 'terms' };
+const RECORDS = { clientFocus: 'records' };
+const FREEING = { clientFocus: 'freeing' };
+const WORK = { clientFocus: 'work' };
 const SCOPE = 'shared-state/scopes/restricted-scope';
 
 /** @param {string} rule @param {object} [options] */
-const clientSeeds = (rule, options) => seeds(150, [rule], { ...MIX, admittedClients: true, ...options });
+const clientSeeds = (rule, options) =>
+  seeds(150, [rule], { ...MIX, admittedClients: true, clientFocus: 'general', ...options });
 
 /**
  * The mutants of ADMITTED_CLIENTS that the simulation must also detect, with the violated rule. Rare cases run alone,
@@ -43,6 +48,12 @@ const COPIED = [
   ['party-records-unlimited', 'client-records', ALONE],
   ['pool-records-unlimited', 'client-records', ALONE],
   ['balances-not-stored', 'state-results'],
+  ['record-quota-stays-full', 'client-records', RECORDS],
+  ['operators-locked-out', 'client-records', RECORDS],
+  ['other-uploads-freed', 'client-free', FREEING],
+  ['work-unlimited', 'client-work', WORK],
+  ['no-guaranteed-work', 'client-work', WORK],
+  ['pool-work-per-key', 'client-work', WORK],
 ];
 
 /** @type {[name: string, text: string, change: Parameters<typeof patch>, rule: string, options?: object][]} */
@@ -89,6 +100,62 @@ const OWN = [
     'A restricted client sees only its tickets.',
     [SCOPE, 'return mayAct;', 'return true;'],
     'client-scope',
+  ],
+  [
+    'see-all-policies',
+    'A restricted client sees only the policies that list it.',
+    [SCOPE, 'policy.requesters.includes(this.client)', 'true'],
+    'client-scope',
+    TERMS,
+  ],
+  [
+    'see-all-budgets',
+    'A restricted client sees only the budgets of its policies.',
+    [SCOPE, 'this.budgets.has(name)', 'true'],
+    'client-scope',
+    TERMS,
+  ],
+  [
+    'see-all-halts',
+    'A restricted client sees only the halts that concern it.',
+    ['shared-state/tickets/ticket-handler', 'scope.hasHalt(halt)', 'true'],
+    'client-scope',
+    TERMS,
+  ],
+  [
+    'policy-version-ignored',
+    'A policy is not set if `if_version` differs.',
+    ['shared-state/tickets/policies', 'terms.if_version !== version', 'false'],
+    'policy-version',
+    TERMS,
+  ],
+  [
+    'operator-records-unlimited',
+    "An operator's session keys have a limited number of records.",
+    ['shared-state/clients/client-access', 'reserved, owner)', 'undefined, owner)'],
+    'client-records',
+    RECORDS,
+  ],
+  [
+    'uploads-kept',
+    'Freeing a client deletes its uploaded parts.',
+    ['shared-state/tickets/uploads', 'requester === client', 'false'],
+    'client-free',
+    FREEING,
+  ],
+  [
+    'freed-after-first-step',
+    'A client is freed only after the last step.',
+    ['shared-state/clients/client-handler', 'freed.next === null', 'true'],
+    'client-admission',
+    FREEING,
+  ],
+  [
+    'free-skips-cursor',
+    'Freeing continues with the entry that the cursor names.',
+    ['shared-state/clients/free-client', 'from ?? prefix', 'from ? Uint8Array.of(...from, 0) : prefix'],
+    'client-free',
+    FREEING,
   ],
 ];
 

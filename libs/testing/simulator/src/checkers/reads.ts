@@ -1,5 +1,5 @@
-import { canonicalJson, view } from '@concordat/protocol';
-import { encodeStateRequest, isFailure, type Result, type UnorderedRead } from '@concordat/shared-state';
+import { canonicalJson } from '@concordat/protocol';
+import { isFailure, type Result, type UnorderedRead } from '@concordat/shared-state';
 import type { ReadLog } from '../reads/read-log';
 import { replay } from '../reads/replay';
 import type { Cluster } from '../world/cluster';
@@ -11,7 +11,6 @@ interface Accepted {
   readonly result: Result;
 }
 
-const READER = { signer: { kind: 'gateway', nodeId: nodeName(0), acceptedView: view(0) }, signerKey: '' } as const;
 const TEXT_SHOWN = 300;
 
 /** An upgrade changes the form of a failure without a new revision, so only its code is compared. */
@@ -63,7 +62,7 @@ export class ReadsChecker {
         open.pop();
         const { read, result } = next;
         // One request can create several revisions, and a read may return one of those.
-        const due = { ...state.executorOf(READER, time)(encodeStateRequest(read)), revision: result.revision };
+        const due = { ...state.resultFor(undefined, read, time), revision: result.revision };
         if (meaningOf(due) !== meaningOf(result))
           this.cluster.blame('read-result', SWARM, `${textOf(read)} returned ${textOf(result)}, not ${textOf(due)}`);
       }

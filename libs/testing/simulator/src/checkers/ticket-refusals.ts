@@ -10,6 +10,8 @@ export function mayRefuse({ followed, terms }: TicketsChecker, { operation, time
   const ticket = 'ticket' in operation ? followed.get(operation.ticket)?.ticket : undefined;
   switch (operation.op) {
     case 'set_policy': {
+      // The checker of admitted clients verifies the condition.
+      if (operation.if_version !== undefined) return true;
       const { budget, approvers = [] } = operation;
       const lacksBudget = typeof budget === 'string' && !terms.budgets.has(budget);
       return lacksBudget || !areEnough(operation, new Set(approvers.map(({ id }) => id)));

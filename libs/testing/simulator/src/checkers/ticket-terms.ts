@@ -112,7 +112,9 @@ export class TermsChecker {
   /** Returns a member's budgets and halts, and the expected ones, as two strings to compare. */
   compare(view: TicketView, time: number): readonly [string, string] {
     const budgets = view.budgets.all(time).map(({ name, limit, spent, reserved }) => [name, limit, spent, reserved]);
-    const due = [...this.budgets].map(([name, each]) => [name, each.limit, each.spentAt(time), each.reserved]);
+    const due = [...this.budgets]
+      .sort(([one], [other]) => (one < other ? -1 : 1))
+      .map(([name, each]) => [name, each.limit, each.spentAt(time), each.reserved]);
     return [
       JSON.stringify([budgets, view.halts.all.map(({ scope, name }) => `${scope}/${name}`).sort()]),
       JSON.stringify([due, [...this.halts].sort()]),

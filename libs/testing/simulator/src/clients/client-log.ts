@@ -1,4 +1,5 @@
 import { utf8Text, type MemberIndex } from '@concordat/protocol';
+import { resultOfChange } from '../operators/authority';
 import { ReadLog } from '../reads/read-log';
 import { requestsIn } from '../state/executed-requests';
 
@@ -13,6 +14,16 @@ export class ClientLog extends ReadLog {
 
   installed(member: MemberIndex): void {
     this.restored.set(member, { by: 'snapshot', revision: this.revision });
+  }
+
+  /** Returns the cursor of the last unfinished `free_client` for a client. */
+  cursorOf(id: string): string | undefined {
+    let cursor: string | undefined;
+    for (const { value, result } of this.blocks.flatMap((block) => [...requestsIn(block)])) {
+      const { next } = (resultOfChange(result) ?? result ?? {}) as { next?: unknown };
+      if (typeof next === 'string' && utf8Text(value).includes(id)) cursor = next;
+    }
+    return cursor;
   }
 
   /** Yields the keys that have used the other workloads' keys, lock or tickets since the last call. */

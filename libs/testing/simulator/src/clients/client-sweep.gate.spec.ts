@@ -1,19 +1,21 @@
 import { runSchedule } from '../schedules/run-schedule';
 import { WORKLOADS } from '../workloads/table';
-import { CLIENT_EVENTS } from './reach';
+import { EVENTS_BY_FOCUS, type ClientEvent, type ClientFocus } from './reach';
 
 const ALL = Object.fromEntries(WORKLOADS.map(({ option }) => [option, true]));
+/** Any seed would do. From this one, few schedules reach all cases. */
+const FIRST_SEED = 18;
 const SEEDS_MAX = 200;
 const TIMEOUT_MS = 600_000;
 
 describe('simulations in which parties admit clients with roles and quotas', () => {
-  it(
-    'violate no invariant with PBFT or HotStuff, and reach every tracked case',
-    () => {
-      const missing = new Set(CLIENT_EVENTS);
-      for (let seed = 1; seed <= SEEDS_MAX && missing.size > 0; seed++) {
+  it.each(Object.keys(EVENTS_BY_FOCUS) as ClientFocus[])(
+    'violate no invariant, and reach every tracked case of the focus %s',
+    (clientFocus) => {
+      const missing = new Set<ClientEvent>(EVENTS_BY_FOCUS[clientFocus]);
+      for (let seed = FIRST_SEED; seed <= SEEDS_MAX && missing.size > 0; seed++) {
         const engine = seed % 2 === 1 ? 'pbft' : 'hotstuff';
-        const { report, admittedClients = [] } = runSchedule(seed, { admittedClients: true, engine });
+        const { report, admittedClients = [] } = runSchedule(seed, { admittedClients: true, clientFocus, engine });
         expect(report).toBe('');
         for (const event of admittedClients) missing.delete(event);
       }
@@ -25,7 +27,7 @@ describe('simulations in which parties admit clients with roles and quotas', () 
   it.each(['pbft', 'hotstuff'] as const)(
     'upgrade a swarm from protocol 3 while all workloads run, with %s',
     (engine) => {
-      const { report, admittedClients } = runSchedule(1, { ...ALL, engine, protocol: 3 });
+      const { report, admittedClients } = runSchedule(1, { ...ALL, engine, protocol: 3, clientFocus: 'general' });
       expect(report).toBe('');
       expect(admittedClients).toContain('admitted_after_upgrade');
     },

@@ -11,12 +11,16 @@ import type { Traffic, TrafficParts } from '../workloads/traffic';
 import { act, requestsOf } from './agents';
 import { ClientKeys } from './client-keys';
 import type { ClientLog } from './client-log';
+import { freeInSteps } from './focus/freeing';
+import { outliveRecords } from './focus/records';
+import { changeTerms } from './focus/terms';
+import { exceedWorkLimits } from './focus/work';
 import { departure, jobPolicy, protection, reopening, ruleChange, upgrades } from './governance';
 import { JOB } from './names';
 import { administer, admitGuest, misbehave } from './parties';
 import { CLIENT_EVENTS, type ClientEvent } from './reach';
 import { Sender } from './sender';
-import type { Stage } from './stage';
+import type { Script, Stage } from './stage';
 
 const ROUND_MS = 70;
 const ROUNDS = 12;
@@ -35,6 +39,7 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
   private readonly keyring: Keyring;
   private readonly guests = new Set<string>();
   private operators: Authority | undefined;
+  private script: Script | undefined;
   private round = 0;
   private waits = 0;
   private sequence = -1;
@@ -64,13 +69,11 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
   }
 
   beforeInterval(): void {
-    const [view] = this.parts.cluster.correctMembers
-      .flatMap(({ engine }) => engine?.moduleView(sharedStateModule) ?? [])
-      .sort((one, other) => other.revision - one.revision);
-    if (view !== undefined && (this.log.sequence > this.sequence || ++this.waits > WAITS_MAX)) {
+    const stage = this.newestStage();
+    if (stage !== undefined && (this.log.sequence > this.sequence || ++this.waits > WAITS_MAX)) {
       this.sequence = this.log.sequence;
       this.waits = 0;
-      this.advance({ ...this.shared, view, govern: (changes) => this.govern(changes, view) });
+      this.advance(stage);
     }
     this.shared.sender.round();
   }
@@ -86,10 +89,19 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
 
   finish(): void {
     const { checker, guests, parts } = this;
+    const stage = this.newestStage();
+    if (stage?.cluster.options.clientFocus === 'records') outliveRecords(stage, parts.signer);
     checker.sample();
     checker.finish();
     if ([...guests].some((id) => checker.holders.has(id))) parts.interactions.add('other_workload_under_quota');
     if (this.operators !== undefined && checker.reached.has('share_set')) parts.interactions.add('approved_set_share');
+  }
+
+  private newestStage(): Stage | undefined {
+    const [view] = this.parts.cluster.correctMembers
+      .flatMap(({ engine }) => engine?.moduleView(sharedStateModule) ?? [])
+      .sort((one, other) => other.revision - one.revision);
+    return view && { ...this.shared, view, govern: (changes) => this.govern(changes, view) };
   }
 
   private advance(stage: Stage): void {
@@ -102,11 +114,8 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     }
     const policy = view.tickets.policies.get(JOB) === undefined ? [jobPolicy(stage)] : [];
     if (hasAdmittedClients(cluster.history.epochs.newest.table)) {
-      govern([
-        ...policy,
-        ruleChange(stage),
-        ...(this.round === DEPARTURE_ROUND ? [departure(stage), protection(stage)] : []),
-      ]);
+      govern([...policy, ...this.ruleChanges(stage)]);
+      this.runFocus(stage);
       this.runRound(stage);
       return;
     }
@@ -114,6 +123,20 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     act(stage, random.pick(agents));
     administer(stage, random.pick(agents));
     govern([...policy, ...upgrades(stage)]);
+  }
+
+  /** Small shares and a closed swarm would keep a schedule with another focus from its cases. */
+  private ruleChanges(stage: Stage): OperatorChange[] {
+    if (stage.cluster.options.clientFocus !== 'general') return [];
+    return [ruleChange(stage), ...(this.round === DEPARTURE_ROUND ? [departure(stage), protection(stage)] : [])];
+  }
+
+  private runFocus(stage: Stage): void {
+    const { clientFocus } = stage.cluster.options;
+    if (clientFocus === 'terms') changeTerms(stage);
+    if (clientFocus === 'freeing') this.script ??= freeInSteps(stage, this.log);
+    if (clientFocus === 'work') this.script ??= exceedWorkLimits(stage);
+    this.script?.next(stage);
   }
 
   private runRound(stage: Stage): void {

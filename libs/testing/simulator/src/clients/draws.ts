@@ -2,6 +2,7 @@ import { PROTOCOL_VERSION } from '@concordat/protocol';
 import type { Random } from '../random';
 import { readOptions } from '../reads/draws';
 import type { OptionsDraw, ScheduleOptions } from '../schedules/schedule';
+import type { ClientFocus } from './reach';
 
 /** Draws the base options for admitted clients. A fifth member lets a party leave, and protocol 3 leads to an upgrade. */
 export const clientBasis = (random: Random): Partial<ScheduleOptions> => ({
@@ -13,3 +14,23 @@ export const clientBasis = (random: Random): Partial<ScheduleOptions> => ({
 /** Draws the options of a schedule with admitted clients. */
 export const clientOptions: OptionsDraw = (random, asked, drawPlain) =>
   readOptions(random, { ...clientBasis(random), ...asked }, drawPlain);
+
+/** What each focus needs: large batches, and a swarm that is cheap to simulate while it waits for records to expire. */
+const REPLICA_BY_FOCUS: Record<ClientFocus, Partial<ScheduleOptions['replica']>> = {
+  general: {},
+  terms: {},
+  records: { batchSize: 20, quietAfterMs: 1000 },
+  freeing: {},
+  work: { batchSize: 200, pipelineDepth: 1 },
+};
+
+/** Draws the focus of a schedule with admitted clients, unless one is asked for. */
+export function focusOptions(
+  random: Random,
+  { replica }: ScheduleOptions,
+  asked?: ClientFocus,
+): Partial<ScheduleOptions> {
+  const clientFocus =
+    asked ?? (random.chance(0.6) ? 'general' : random.pick(['terms', 'records', 'freeing', 'work'] as const));
+  return { clientFocus, replica: { ...replica, ...REPLICA_BY_FOCUS[clientFocus] } };
+}

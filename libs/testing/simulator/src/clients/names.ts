@@ -1,5 +1,7 @@
 /** The kind and the policy of this workload's tickets. The ticket workload ignores them. */
 export const JOB = 'job';
+/** The policies and budgets that operators change. Only the first has tickets. */
+export const POLICIES = [JOB, 'job-a', 'job-b'] as const;
 /** The prefix of the keys and locks that this workload's clients share. */
 export const SHARED = 'c/';
 /** The namespaces that operators set. The second lies inside the first. */

@@ -2,7 +2,7 @@ import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
 import type { AdmitClient, StateRequest } from '@concordat/shared-state';
 import { nodeName, nodeNumber } from '../world/epoch-history';
 import type { Identity } from './client-keys';
-import { smallLimits, type Stage } from './stage';
+import { smallLimits, type Script, type Stage } from './stage';
 
 const NAMES = ['ann', 'bob', 'cy', 'dee', 'eve', 'fay'];
 const ROLES = ['restricted', 'restricted', 'restricted', 'proposer', 'proposer', 'proposer', 'reader'] as const;
@@ -57,6 +57,19 @@ export function admitGuest(stage: Stage, guest: Identity, number: number): void 
   const node = stage.random.pick(stage.parties);
   const quota = smallLimits(stage.random, 4, 0.2);
   send(stage, node, [{ ...admission(stage, guest, node, `guest-${number}`), role: 'proposer', quota }]);
+}
+
+/** Lets the second party admit clients with the default quota, and waits until they have records. */
+export function* admitProposers(first: Stage, clients: readonly Identity[]): Script<Stage> {
+  const [, node] = first.parties;
+  const requests = clients.map((client, index): AdmitClient => {
+    const { expires_at: _, ...request } = admission(first, client, node, `proposer-${index}`);
+    return { ...request, role: 'proposer', quota: {} };
+  });
+  for (let stage = first; ; stage = yield) {
+    if (clients.every(({ id }) => stage.view.clients.get(id) !== undefined)) return stage;
+    stage.sender.asGateway(node, requests);
+  }
 }
 
 /** Lets a Byzantine party try to take over, pose as or remove a client, or to act as the operators. */

@@ -1,5 +1,4 @@
-/** The cases that schedules with admitted clients should reach. */
-export const CLIENT_EVENTS = [
+const GENERAL_EVENTS = [
   'admitted_by_gateway',
   'admitted_by_member_key',
   'admission_repeated',
@@ -74,4 +73,28 @@ export const CLIENT_EVENTS = [
   'compared_after_restart',
   'compared_after_snapshot',
 ] as const;
+
+/** The cases that schedules with admitted clients should reach, by the focus that aims at them. */
+export const EVENTS_BY_FOCUS = {
+  general: GENERAL_EVENTS,
+  terms: [
+    'policy_shown',
+    'policy_hidden',
+    'budget_shown',
+    'budget_hidden',
+    'halt_shown',
+    'halt_hidden',
+    'kind_hidden',
+    'old_policy_differs',
+    'policy_version_matched',
+    'policy_outdated',
+    'policy_repeated',
+  ],
+  records: ['reserved_record_used', 'reserved_records', 'room_after_expiry'],
+  freeing: ['freed_upload', 'kept_upload', 'free_continued', 'free_begun_by_operators'],
+  work: ['account_work', 'pool_work', 'work_guaranteed', 'guaranteed_work_used'],
+} as const;
+export type ClientFocus = keyof typeof EVENTS_BY_FOCUS;
+
+export const CLIENT_EVENTS = Object.values(EVENTS_BY_FOCUS).flat();
 export type ClientEvent = (typeof CLIENT_EVENTS)[number];

@@ -28,6 +28,11 @@ export class Sender {
     if (key !== undefined) this.waiting.push({ envelope: signer.sign(gateway, requests, key), tries: 0 });
   }
 
+  /** Returns true until an envelope has an outcome, or the sender has given up. */
+  isWaiting(envelope: Envelope): boolean {
+    return this.waiting.some((each) => each.envelope === envelope) && !this.parts.cluster.requests.hasOutcome(envelope);
+  }
+
   /** Sends everything to one random member, which may be Byzantine. */
   round(): void {
     const { cluster, random } = this.parts;

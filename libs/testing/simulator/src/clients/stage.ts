@@ -21,6 +21,9 @@ export interface Stage {
   readonly govern: (changes: readonly OperatorChange[]) => void;
 }
 
+/** Steps that take several rounds. `yield` waits for the next round, and returns its stage. */
+export type Script<Result = void> = Generator<undefined, Result, Stage>;
+
 /** Draws limits that a few requests reach. Each resource is limited with the probability `rate`. */
 export function smallLimits(random: Random, scale: number, rate: number): Record<string, number> {
   const highest = { bytes: 1500, keys: 3, leases: 2, tickets: 1, records: 4 };

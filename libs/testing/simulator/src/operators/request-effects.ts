@@ -22,7 +22,12 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
     case 'put':
       return request.key.startsWith(OPERATOR_KEYS) ? { item: `key/${request.key}`, value: request.value } : undefined;
     case 'set_policy':
-      return { item: `policy/${request.name}`, value: String(request.life_ms), dependsOnTickets: true };
+      return {
+        item: `policy/${request.name}`,
+        value: String(request.life_ms),
+        dependsOnTickets: true,
+        ...(request.if_version !== undefined && { isOfClients: true }),
+      };
     case 'set_budget':
       return { item: `budget/${request.name}`, value: String(request.limit), dependsOnTickets: true };
     case 'halt':
@@ -39,8 +44,9 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
     case 'set_limits':
       return { item: request.op, isOfClients: true };
     case 'revoke_client':
-    case 'free_client':
       return { item: `${request.op}/${request.id}`, isOfClients: true };
+    case 'free_client':
+      return { item: `${request.op}/${request.id}/${request.after ?? ''}`, isOfClients: true };
     default:
       return undefined;
   }

@@ -44,6 +44,7 @@ export const CALM: ScheduleOptions = {
   tickets: false,
   operators: false,
   admittedClients: false,
+  clientFocus: 'general',
   unorderedReads: false,
   replica: {
     ...DEFAULT_REPLICA_CONFIG,

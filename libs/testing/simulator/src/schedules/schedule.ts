@@ -1,6 +1,7 @@
 import type { Module, ReplicaConfig } from '@concordat/consensus';
 import type { CertificateForm, EngineName, LeaderElection, MessageKind } from '@concordat/protocol';
 import type { HostConfig } from '@concordat/replica-host';
+import type { ClientFocus } from '../clients/reach';
 import type { AdversaryMaker } from '../adversaries/adversary';
 import type { Random } from '../random';
 import type { ProtocolStep } from './protocol-steps';
@@ -258,6 +259,8 @@ export interface ScheduleOptions {
   readonly operators: boolean;
   /** Whether parties admit clients, which act under roles and quotas. This option must be set explicitly. */
   readonly admittedClients: boolean;
+  /** The rules at which the workload of admitted clients aims. */
+  readonly clientFocus: ClientFocus;
   /**
    * Whether clients read without ordering, while f Byzantine members attack these reads. This option must be set
    * explicitly. Without another workload, it implies `sharedState`.

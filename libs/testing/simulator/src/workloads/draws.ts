@@ -1,4 +1,4 @@
-import { clientBasis } from '../clients/draws';
+import { clientBasis, focusOptions } from '../clients/draws';
 import { operatorOptions } from '../operators/draws';
 import { Random } from '../random';
 import { readOptions } from '../reads/draws';
@@ -32,5 +32,7 @@ export function workloadOptions(
   const leading = enabled.find(({ name }) => name === 'operators' || name === 'admittedClients') ?? enabled.at(-1);
   if (leading === undefined) return drawPlain(asked);
   const draw = isMixed(asked) ? mixedOptions : leading.drawOptions;
-  return { ...draw(new Random(seed ^ leading.salt).fork(), asked, drawPlain), ...asked };
+  const random = new Random(seed ^ leading.salt);
+  const drawn = draw(random.fork(), asked, drawPlain);
+  return { ...drawn, ...(asked.admittedClients === true && focusOptions(random, drawn, asked.clientFocus)), ...asked };
 }

@@ -5,6 +5,9 @@ import type { FoundingOperators } from '../operators/draws';
 import type { ScheduleOptions } from '../schedules/schedule';
 import { stubBlsKey } from '../keys/stub-shares';
 
+/** A capacity of the client table whose shares one schedule can fill. */
+const SMALL_CLIENT_TABLE = 512;
+
 /**
  * Creates the member table of a simulated swarm's first epoch. The table has an operator if the schedule needs one for
  * membership changes, tickets or clients. `several` replaces that operator.
@@ -32,6 +35,7 @@ export function foundingTable(
       operator !== undefined && (observers > 0 || changes.length > 0 || options.tickets || options.admittedClients)
         ? [operator.publicKey]
         : [],
+    ...(options.clientFocus === 'records' && { clientsMax: SMALL_CLIENT_TABLE }),
     ...(several && {
       operators: [...several.honest, ...several.hostile].map(({ publicKey }) => publicKey),
       operatorThreshold: several.threshold,

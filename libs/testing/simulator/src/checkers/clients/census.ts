@@ -15,14 +15,14 @@ const ticketIdIn = (name: Uint8Array): number => Number.MAX_SAFE_INTEGER - numbe
 const claimOf = (lease: Uint8Array, lock: Uint8Array): string => `${numberAt(lease, 0)} ${utf8Text(lock)}`;
 const jsonOf = (value: Uint8Array): unknown => JSON.parse(utf8Text(value));
 
-function readLease(value: Uint8Array): { owner: string; account: string } {
+function readLease(value: Uint8Array): { owner: string; renewer: string | undefined; account: string } {
   const reader = new Reader(value);
   const owner = reader.text();
   const flags = reader.u32() >>> 30;
   // The renewals, the number of attachments, and the epoch.
   reader.raw(8 + 2 + 8);
-  if (flags & 2) reader.text();
-  return { owner, account: flags & 1 ? reader.text() : POOL };
+  const renewer = flags & 2 ? reader.text() : undefined;
+  return { owner, renewer, account: flags & 1 ? reader.text() : POOL };
 }
 
 /**
@@ -31,10 +31,12 @@ function readLease(value: Uint8Array): { owner: string; account: string } {
  */
 export class Census {
   readonly keys = new Map<string, { readonly account: string; readonly lease: number; readonly bytes: number }>();
-  readonly leases = new Map<number, { readonly account: string; readonly owner: string }>();
+  readonly leases = new Map<number, ReturnType<typeof readLease>>();
   /** The entries of lock queues, by lease and name. */
   readonly claims = new Map<string, { readonly account: string }>();
   readonly tickets = new Map<number, Ticket & { readonly account: string }>();
+  /** The requester of each uploaded part. */
+  readonly uploads = new Map<string, string>();
   private readonly ticketAccounts = new Map<number, string>();
   private readonly uploadAccounts = new Map<string, string>();
   private readonly balances = new Map<string, Record<Held, number>>();
@@ -88,7 +90,11 @@ export class Census {
       this.claims.set(claimOf(value, name.subarray(0, -9)), { account });
     } else if (space === 'l') this.leases.set(numberAt(name, 0), readLease(value));
     else if (space === 'T') this.ticketAccounts.set(ticketIdIn(name), asciiText(value));
-    else if (space === 'E') this.uploadAccounts.set(toHex(name.subarray(8)), (jsonOf(value) as string[])[2] ?? POOL);
+    else if (space === 'E') {
+      const [requester, , account = POOL] = jsonOf(value) as [string, number, string?];
+      this.uploads.set(toHex(name), requester);
+      this.uploadAccounts.set(toHex(name.subarray(8)), account);
+    }
   }
 
   private accountOf(space: string, name: Uint8Array, value: Uint8Array): string | undefined {

@@ -86,6 +86,9 @@ export class ClientsChecker implements Findings {
       model.time = time;
       this.place = `sequence ${sequence}`;
       if (executed === undefined) {
+        const next = this.log.blocks.find((block) => block.sequence > sequence)?.sequence ?? Infinity;
+        const interval = model.table.checkpointInterval;
+        requests.endBatch(Math.ceil(sequence / interval) * interval < next);
         this.checkBatch(state, sequence);
         continue;
       }

@@ -1,25 +1,39 @@
+import { fromBase64Url, utf8Text } from '@concordat/protocol';
 import type { TicketState } from '@concordat/shared-state';
 import type { ClientModel, Findings, Step } from './model';
 
 const RULE = 'client-free';
 const MAY_HAVE_RUN: readonly TicketState[] = ['started', 'unsure', 'done', 'failed'];
 
-/** Checks that a successful `free_client` removed exactly what Spec §17.5 lists. No schedule needs a second step. */
-export function checkFree(
-  model: ClientModel,
-  findings: Findings,
-  { request: { id }, before, after }: Step<'free_client'>,
-): void {
-  for (const [lease, { owner }] of before.leases) {
-    findings.expect(RULE, `whether lease ${lease} is kept`, after.leases.has(lease), owner !== id);
-    if (owner === id) findings.reach('freed_lease');
-  }
+/** Returns the key that a cursor names. No schedule has enough other items to end a step before the keys. */
+const keyAt = (cursor: unknown): string | undefined =>
+  typeof cursor === 'string' ? utf8Text(fromBase64Url(cursor).subarray(1)) : undefined;
+
+/** Checks that a successful `free_client` removed exactly what Spec §17.5 lists, between its two cursors. */
+export function checkFree(model: ClientModel, findings: Findings, step: Step<'free_client'>): void {
+  const { request, result, before, after } = step;
+  const { id } = request;
+  const from = keyAt(request.after) ?? '';
+  const next = keyAt('next' in result && result.next);
   for (const [key, { account, lease }] of before.keys) {
-    const isOwn = account === id || key.startsWith(`~${id}/`);
+    const isOwn = key >= from && (next === undefined || key < next) && (account === id || key.startsWith(`~${id}/`));
     const isFreed =
       before.leases.get(lease)?.owner === id || (isOwn && ['write', 'open'].includes(model.rightOf(id, key)));
     findings.expect(RULE, `whether the key ${key} is kept`, after.keys.has(key), !isFreed);
     if (isOwn) findings.reach(isFreed ? 'freed_key' : 'kept_key');
+  }
+  if (request.after === undefined) checkFirstStep(findings, step);
+  else if (after.keys.size < before.keys.size) findings.reach('free_continued');
+}
+
+function checkFirstStep(findings: Findings, { request: { id }, before, after }: Step<'free_client'>): void {
+  for (const [part, requester] of before.uploads) {
+    findings.expect(RULE, `whether the part ${part} is kept`, after.uploads.has(part), requester !== id);
+    findings.reach(requester === id ? 'freed_upload' : 'kept_upload');
+  }
+  for (const [lease, { owner }] of before.leases) {
+    findings.expect(RULE, `whether lease ${lease} is kept`, after.leases.has(lease), owner !== id);
+    if (owner === id) findings.reach('freed_lease');
   }
   for (const [ticket, { account, requester, state }] of before.tickets) {
     const isRevoked = requester === id && (state === 'asked' || state === 'granted');

@@ -3,7 +3,9 @@ import {
   DEFAULT_LIMITS,
   type AccessRules,
   type AdmittedClient,
+  POOL,
   type Limits,
+  type Policy,
   type Result,
   type Share,
   type StateOperation,
@@ -17,6 +19,7 @@ export interface Actor {
   readonly id: string;
   /** The party by which the request is made. */
   readonly party: string | undefined;
+  readonly isOperator: boolean;
   readonly hasOperatorRights: boolean;
 }
 
@@ -43,6 +46,8 @@ export class ClientModel {
   readonly clients = new Map<string, AdmittedClient>();
   readonly shares = new Map<string, Share>();
   readonly namespaces = new Map<string, { readonly writers: readonly string[]; readonly readers: readonly string[] }>();
+  /** All versions of each policy. */
+  readonly policies = new Map<string, Policy[]>();
   rules: AccessRules;
   limits: Limits = DEFAULT_LIMITS;
   time = 0;
@@ -61,6 +66,24 @@ export class ClientModel {
 
   get parties(): string[] {
     return this.table.members.map(({ nodeId }) => nodeId);
+  }
+
+  get currentPolicies(): Policy[] {
+    return [...this.policies.keys()].sort().flatMap((name) => this.policies.get(name)?.at(-1) ?? []);
+  }
+
+  policyOf(kind: string): Policy | undefined {
+    return this.currentPolicies.find(({ kinds }) => kinds.includes(kind));
+  }
+
+  /** Returns true if a party or the pool has a share. */
+  isLimited(holder: string): boolean {
+    return this.rules.default_shares === 'on' || this.shares.has(holder);
+  }
+
+  accountOf({ id, party }: Actor): string {
+    if (party !== undefined) return this.isLimited(party) ? `@${party}` : POOL;
+    return this.clients.has(id) ? id : POOL;
   }
 
   /** Returns the party against whose share an account counts, or undefined for the pool. */

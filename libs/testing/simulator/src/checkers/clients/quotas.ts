@@ -1,4 +1,4 @@
-import { isFailure, POOL, type StateOperation } from '@concordat/shared-state';
+import { isFailure, POOL, TICKET_BOUNDS, type StateOperation } from '@concordat/shared-state';
 import type { ClientEvent } from '../../clients/reach';
 import { ENTRY_HEAD_BYTES, HELD, type Census, type Held } from './census';
 import type { ClientModel, Findings, Step } from './model';
@@ -35,6 +35,8 @@ export function keyStepsOf(request: StateOperation): Extract<StateOperation, { o
 /** Returns the most that a request can add to an account. For a `put` without a lease, this is the exact amount. */
 function needOf({ request, before }: Step, account: string, resource: Held): number {
   if (request.op === 'ask' && request.parts !== undefined && resource === 'bytes') return Infinity;
+  if (request.op === 'upload_arguments' && resource === 'bytes')
+    return Math.max(request.data.length, TICKET_BOUNDS.smallPartBytes) + ITEM_BYTES_MAX;
   if (request.op !== 'put' && request.op !== 'txn')
     return resource === 'bytes' ? JSON.stringify(request).length + ITEM_BYTES_MAX : 1;
   let need = 0;
@@ -64,20 +66,13 @@ export class QuotaChecker {
   /** Call this before the step is applied to the model. */
   check(step: Step): void {
     const { actor, request, result } = step;
-    const account = this.accountOf(step);
+    const account = request.op === 'admit_client' ? `#${request.party}` : this.model.accountOf(actor);
     const isLimited = CREATING.includes(request.op) && !actor.hasOperatorRights;
     const ceilings = isLimited ? this.ceilingsOf(account, step) : [];
     if (!isFailure(result)) {
       this.checkAccounts(step, account);
       for (const ceiling of ceilings) this.checkWithin(step, ceiling);
     } else if (result.holder !== undefined) this.checkFull(step, account, ceilings, result.limit as Held, result.max);
-  }
-
-  private accountOf({ actor: { id, party }, request }: Step): string {
-    const { clients, shares, rules } = this.model;
-    if (request.op === 'admit_client') return `#${request.party}`;
-    if (party !== undefined) return rules.default_shares === 'on' || shares.has(party) ? `@${party}` : POOL;
-    return clients.has(id) ? id : POOL;
   }
 
   private ceilingsOf(account: string, { request, before }: Step): Ceiling[] {

@@ -1,13 +1,20 @@
+import { OUTCOMES } from '@concordat/protocol';
 import { POOL } from '@concordat/shared-state';
 import type { Census } from './census';
 import type { ClientModel, Findings } from './model';
 import { quotaOf, shareOf } from './shares';
 
-/** Checks which signers get a deduplication record (Spec §17.3). No schedule lasts until a record expires. */
+/** A group of records with its limit. The records without a group have the name POOL. */
+interface Group {
+  readonly kind: 'client' | 'party' | 'pool' | 'reserved';
+  readonly name: string;
+  readonly max: number;
+}
+
+/** Checks which signers get a deduplication record (Spec §9.5, §17.3). */
 export class RecordChecker {
-  private readonly signers = new Set<string>();
-  /** The number of records in each group. Those without a group are under POOL. */
-  private readonly sizes = new Map<string, number>();
+  private readonly records = new Map<string, { readonly groups: readonly Group[]; readonly forgetAfter: number }>();
+  private hasDropped = false;
 
   constructor(
     private readonly model: ClientModel,
@@ -15,31 +22,53 @@ export class RecordChecker {
   ) {}
 
   /** `owner` is the client for which the envelope's first request acts. It is undefined if the signer always has room. */
-  check(signer: string, owner: string | undefined, isRefused: boolean, census: Census): void {
-    const { sizes, signers, findings } = this;
-    const groups = signers.has(signer) ? [] : this.groupsOf(owner, census);
-    const full = groups.find(({ name, max }) => (sizes.get(name) ?? 0) >= max);
-    findings.expect('client-records', `whether ${signer} is refused`, isRefused, full !== undefined);
+  check(signer: string, owner: string | undefined, outcome: number, census: Census): void {
+    const { records, findings, model } = this;
+    const known = records.get(signer)?.groups;
+    const wasFull = known === undefined && this.groupsOf(owner, census).some((group) => this.isFull(group));
+    if (wasFull && !this.hasDropped) this.dropExpired(census);
+    if (outcome === OUTCOMES.expired) return;
+    const groups = known ?? this.groupsOf(owner, census);
+    const full = wasFull ? groups.find((group) => this.isFull(group)) : undefined;
+    findings.expect('client-records', `whether ${signer} is refused`, outcome === OUTCOMES.refused, full !== undefined);
     if (full !== undefined) {
       findings.reach(`${full.kind}_records`);
       return;
     }
-    signers.add(signer);
-    for (const { name } of groups) sizes.set(name, (sizes.get(name) ?? 0) + 1);
+    if (wasFull) findings.reach('room_after_expiry');
+    if (groups[0]?.kind === 'reserved') findings.reach('reserved_record_used');
+    const keptMs = signer.startsWith('c:') ? model.table.requestLifetimeMaxMs + model.table.logTimeBoundMs : Infinity;
+    records.set(signer, { groups, forgetAfter: model.time + keptMs });
   }
 
-  private groupsOf(
-    owner: string | undefined,
-    census: Census,
-  ): { kind: 'client' | 'party' | 'pool'; name: string; max: number }[] {
+  endBatch(hasCheckpoint: boolean, census: Census): void {
+    if (hasCheckpoint) this.dropExpired(census);
+    this.hasDropped = false;
+  }
+
+  private dropExpired({ leases }: Census): void {
+    const renewers = new Set([...leases.values()].map(({ renewer }) => renewer));
+    for (const [signer, { forgetAfter }] of this.records)
+      if (forgetAfter < this.model.time && !renewers.has(signer.slice(2))) this.records.delete(signer);
+    this.hasDropped = true;
+  }
+
+  private isFull({ name, max }: Group): boolean {
+    return [...this.records.values()].filter(({ groups }) => groups.some((each) => each.name === name)).length >= max;
+  }
+
+  private groupsOf(owner: string | undefined, census: Census): Group[] {
     const { model } = this;
     if (owner === undefined) return [{ kind: 'pool', name: POOL, max: Infinity }];
     const client = model.clients.get(owner);
-    if (client?.state !== 'admitted' || !model.parties.includes(client.party))
-      return [{ kind: 'pool', name: POOL, max: shareOf(model, census, POOL, 'records') }];
-    return [
-      { kind: 'client', name: owner, max: quotaOf(model, census, owner, 'records') },
-      { kind: 'party', name: client.party, max: shareOf(model, census, client.party, 'records') },
-    ];
+    if (client?.state === 'admitted' && model.parties.includes(client.party))
+      return [
+        { kind: 'client', name: owner, max: quotaOf(model, census, owner, 'records') },
+        { kind: 'party', name: client.party, max: shareOf(model, census, client.party, 'records') },
+      ];
+    const pool: Group = { kind: 'pool', name: POOL, max: shareOf(model, census, POOL, 'records') };
+    if (!model.reserved.has(owner) || !this.isFull(pool)) return [pool];
+    const { clientsMax, operators, members } = model.table;
+    return [{ kind: 'reserved', name: owner, max: Math.ceil(clientsMax / 16 / (operators.length + members.length)) }];
   }
 }

@@ -82,6 +82,10 @@ export function checkRemoval(
   } else if (request.op === 'free_client' && client.state === 'admitted') {
     expect('WRONG_STATE');
     findings.reach('free_before_revocation');
+  } else if ('next' in result && result.next !== null) {
+    if (!actor.hasOperatorRights || client.freeing === true) return;
+    model.clients.set(client.id, { ...client, freeing: true, revision: result.revision });
+    findings.reach('free_begun_by_operators');
   } else {
     expect('ok');
     const state = request.op === 'free_client' ? 'freed' : 'revoked';

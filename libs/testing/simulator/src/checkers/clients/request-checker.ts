@@ -17,8 +17,10 @@ import { RecordChecker } from './records';
 import { checkAdmission, checkRemoval } from './registry';
 import { ScopeChecker } from './scope';
 import { checkRules } from './shares';
+import { checkPolicy } from './terms';
+import { WorkChecker } from './work';
 
-const BY_CHANGE: Actor = { id: '', party: undefined, hasOperatorRights: true };
+const BY_CHANGE: Actor = { id: '', party: undefined, isOperator: true, hasOperatorRights: true };
 const SELF_SIGNED: readonly string[] = ['approve_change', 'withdraw_change'];
 const READ = /^(get|list|find|tick)(_|$)/;
 const OF_PROTOCOL_4 = /_clients?$|^set_(share|access)$/;
@@ -35,6 +37,7 @@ export class RequestChecker {
   census = new Census(undefined);
   readonly quotas: QuotaChecker;
   private readonly records: RecordChecker;
+  private readonly work: WorkChecker;
 
   constructor(
     private readonly model: ClientModel,
@@ -43,18 +46,25 @@ export class RequestChecker {
   ) {
     this.quotas = new QuotaChecker(model, findings);
     this.records = new RecordChecker(model, findings);
+    this.work = new WorkChecker(model, findings);
+  }
+
+  /** `hasCheckpoint` tells whether a checkpoint precedes the next batch. */
+  endBatch(hasCheckpoint: boolean): void {
+    this.records.endBatch(hasCheckpoint, this.census);
+    this.work.endBatch();
   }
 
   /** `newest` is the newest decided table before the request, and `state` is the state after it. */
   check(ordered: OrderedRequest, newest: EpochTable, state: SharedState): void {
     const { envelope, outcome, result, isSystem } = ordered;
-    if (outcome === OUTCOMES.duplicate || outcome === OUTCOMES.expired) return;
+    if (outcome === OUTCOMES.duplicate) return;
     this.model.reserved = this.reservedIn(newest);
     const signer = envelope.signer.kind === 'client' ? envelope.signerKey.slice(2) : '';
     const hasRoom = signer === '' || this.reservedIn(this.model.table).has(signer);
     const owner = this.keys.callerOf(signer, parsed(envelope.requests[0])?.as) ?? signer;
-    this.records.check(envelope.signerKey, hasRoom ? undefined : owner, outcome === OUTCOMES.refused, this.census);
-    if (outcome === OUTCOMES.refused || isSystem) return;
+    this.records.check(envelope.signerKey, hasRoom ? undefined : owner, outcome, this.census);
+    if (outcome === OUTCOMES.refused || outcome === OUTCOMES.expired || isSystem) return;
     const request = parsed(ordered);
     if (request === undefined || result === undefined) {
       this.checkProposal(signer, outcome);
@@ -66,21 +76,16 @@ export class RequestChecker {
     const { as, ...operation } = request;
     const id = this.keys.callerOf(signer, as);
     const status = statusOf(result);
+    const actor = id === undefined ? undefined : this.actorOf(id, envelope, newest, request);
+    this.work.check(envelope, actor, request, result);
     if (status === 'ENVELOPE_FULL') return;
     if (!this.model.isActive && OF_PROTOCOL_4.test(request.op)) {
       this.findings.expect('client-access', 'the result before the upgrade', status, 'INVALID_FIELD');
       this.findings.reach('refused_before_upgrade');
-    } else if (id === undefined)
+    } else if (actor === undefined)
       this.findings.expect('client-access', "the result of another key's delegation", status, 'NOT_PERMITTED');
     else {
-      const step = {
-        actor: this.actorOf(id, envelope, newest),
-        request: operation,
-        result,
-        status,
-        before,
-        after: this.census,
-      };
+      const step = { actor, request: operation, result, status, before, after: this.census };
       if (this.checkCaller(step)) this.checkStep(unwrapped(step), state);
       else if (as !== undefined) this.findings.reach('refused_session');
     }
@@ -90,10 +95,17 @@ export class RequestChecker {
     return new Set([...operators, ...members.map(({ publicKey }) => publicKey)].map((key) => this.keys.idOf(key)));
   }
 
-  private actorOf(id: string, { signer }: Envelope, { members, operators, operatorThreshold = 1 }: EpochTable): Actor {
+  private actorOf(
+    id: string,
+    { signer }: Envelope,
+    { members, operators, operatorThreshold = 1 }: EpochTable,
+    request: StateRequest,
+  ): Actor {
     const isOwn = (key: Uint8Array): boolean => this.keys.idOf(key) === id;
     const party = signer.kind === 'gateway' ? signer.nodeId : members.find(({ publicKey }) => isOwn(publicKey))?.nodeId;
-    return { id, party, hasOperatorRights: operatorThreshold === 1 && operators.some(isOwn) };
+    const isOperator = operators.some(isOwn);
+    const continues = request.op === 'free_client' && this.model.clients.get(request.id)?.freeing === true;
+    return { id, party, isOperator, hasOperatorRights: isOperator && (operatorThreshold === 1 || continues) };
   }
 
   private checkProposal(signer: string, outcome: number): void {
@@ -147,6 +159,9 @@ export class RequestChecker {
       case 'set_access':
       case 'set_namespace':
         checkRules(model, findings, { ...step, request });
+        break;
+      case 'set_policy':
+        checkPolicy(model, findings, { ...step, request });
         break;
       default:
     }

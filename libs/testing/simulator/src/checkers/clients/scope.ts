@@ -9,6 +9,7 @@ import {
 import { JOB } from '../../clients/names';
 import type { ClientModel, Findings, Step } from './model';
 import { keyStepsOf } from './quotas';
+import { actsUnder, checkTermsScope } from './terms';
 
 const RULE = 'client-scope';
 /** How many revisions a restricted client's watch looks back. */
@@ -39,6 +40,7 @@ export class ScopeChecker {
     const { request, result, status } = step;
     this.checkNames(step);
     this.checkTickets(step);
+    checkTermsScope(this.model, this.findings, step, this.view);
     if (request.op === 'list_clients') this.findings.expect(RULE, 'the result', status, 'NOT_PERMITTED');
     if (request.op === 'list') this.checkList({ ...step, request });
     if (!isUnorderedRead(request)) return;
@@ -52,8 +54,9 @@ export class ScopeChecker {
   }
 
   private takesPart(ticket: Ticket): boolean {
-    const { executors = [], approvers = [] } = this.view.tickets.policies.get(ticket.policy) ?? {};
-    return [ticket.requester, ticket.executor, ...executors, ...approvers.map(({ id }) => id)].includes(this.id);
+    const { model, id } = this;
+    const policies = [model.policies.get(ticket.policy)?.[ticket.policy_version - 1], model.policyOf(ticket.kind)];
+    return [ticket.requester, ticket.executor].includes(id) || policies.every((policy) => actsUnder(id, policy));
   }
 
   private checkNames({ request, status, before, after }: Step): void {
