@@ -31,7 +31,8 @@ export class ConductChecker implements Checker {
     private readonly isCorrect: (member: MemberIndex) => boolean,
     private readonly verify: StatementVerifier,
     private readonly history: EpochHistory,
-    private readonly limits?: Pick<ReplicaConfig, 'poolEnvelopesMax' | 'poolBytesMax'>,
+    private readonly limits?: Pick<ReplicaConfig, 'poolEnvelopesMax' | 'poolBytesMax'> &
+      Partial<Pick<ReplicaConfig, 'batchSize' | 'pipelineDepth'>>,
   ) {}
 
   accused(member: MemberIndex, evidence: Evidence): void {
@@ -75,8 +76,9 @@ export class ConductChecker implements Checker {
 
   private checkPool(member: MemberIndex, { poolEnvelopes, poolBytes }: ReplicaState): void {
     if (this.limits === undefined) return;
-    const { poolEnvelopesMax, poolBytesMax } = this.limits;
-    if (poolEnvelopes > poolEnvelopesMax || poolBytes > poolBytesMax)
+    const { poolEnvelopesMax, poolBytesMax, batchSize = 0, pipelineDepth = 0 } = this.limits;
+    // A full pool also takes the envelopes of proposed batches, which count toward no member's share.
+    if (poolEnvelopes > poolEnvelopesMax + batchSize * pipelineDepth || poolBytes > poolBytesMax)
       this.blame('bounds', member, `${String(poolEnvelopes)} envelopes of ${String(poolBytes)} bytes in its pool`);
   }
 

@@ -14,10 +14,15 @@ import { SharedState, type Result } from '@concordat/shared-state';
 import { orderedIn, type OrderedRequest } from '../state/executed-requests';
 import type { Cluster } from '../world/cluster';
 
-/** Applies the part of a change that the shared state sees before the next epoch: whose approvals count. */
+/** Applies the part of a change that the shared state sees before the next epoch: whose keys count. */
 function withSigners(table: EpochTable, change: TableChange): EpochTable {
   if (change.kind === 'together') return change.changes.reduce(withSigners, table);
-  if (change.kind === 'leave' || change.kind === 'rotate')
+  if (change.kind === 'rotate') {
+    const publicKey = fromBase64Url(change.public_key);
+    const members = table.members.map((each) => (each.nodeId === change.node_id ? { ...each, publicKey } : each));
+    return { ...table, members };
+  }
+  if (change.kind === 'leave')
     return { ...table, members: table.members.filter(({ nodeId }) => nodeId !== change.node_id) };
   if (change.kind !== 'operators') return table;
   const { add = [], remove = [], threshold = table.operatorThreshold ?? 1 } = change;
