@@ -84,6 +84,7 @@ describe('the determinism check of simulated code', () => {
       'core/consensus/src/membership/known-keys.ts',
       'testing/simulator/src/checkers/ticket-terms.ts',
       'testing/simulator/src/schedules/canary.ts',
+      'testing/simulator/src/checkers/clients/model.ts',
     ]);
   });
 });
