@@ -17,6 +17,7 @@ function must({ status, stderr, error }, what) {
 
 /**
  * Builds a release from its commit with the locally installed packages, unless it is already built.
+ * package.json therefore keeps `cli-table3`, which only the releases up to 0.3.0 import.
  *
  * @returns {string} the directory of the checkout, which contains `dist`
  */
