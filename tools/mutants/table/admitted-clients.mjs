@@ -9,6 +9,9 @@ const QUOTAS = `${CLIENTS}/quotas`;
 const SHARES = `${CLIENTS}/shares`;
 const FREE = `${CLIENTS}/free-client`;
 const ISOLATION = `${CLIENTS}/isolation`;
+const RETENTION = `${STATE}/tickets/retention`;
+const MACHINE = `${STATE}/shared-state`;
+const TICKETS = `${STATE}/tickets/ticket-handler`;
 const LEDGER = 'modules/shared-state/admitted-clients';
 
 /**
@@ -182,5 +185,25 @@ export const ADMITTED_CLIENTS = [
       'caller.account, callId: undefined',
       'lease.account, callId: undefined',
     ],
+  }),
+  ...killedBy(ISOLATION, 'only the cancelled lock calls of its own share are displaced by', {
+    'cancellations-shared': [`${STATE}/cancelled-calls`, 'accounts.partyOf(caller.account)', "'all'"],
+  }),
+  ...killedBy(RETENTION, 'gets the quota that old tickets used, but not before their retention time has passed', {
+    'old-tickets-kept': [MACHINE, 'this.tickets.dropExpired(time)', 'false'],
+    'tickets-dropped-early': [TICKETS, 'registry.drop(time,', 'registry.drop(time + 1,'],
+  }),
+  ...killedBy(RETENTION, 'frees the quota that expired uploads used', {
+    'expired-uploads-kept': [TICKETS, 'large.uploads.dropExpired(time);', ''],
+  }),
+  ...killedBy(RETENTION, 'drops at most 256 old tickets, while reads and later writes drop none', {
+    'every-write-drops': [MACHINE, 'this.batchHasWrite = true;', ''],
+  }),
+  ...killedBy(RETENTION, 'drops tickets at a new revision, from which unordered reads report them as absent', {
+    'drop-without-revision': [TICKETS, 'if (hasDropped) parts.store.revision++;', ''],
+    'drop-hidden-from-reads': [TICKETS, 'return hasDropped;', 'return false;'],
+  }),
+  ...killedBy(RETENTION, 'drops no ticket in protocol 3', {
+    'drop-in-protocol-3': [MACHINE, 'if (!hasAdmittedClients(this.basis.committee.table)) return;', ''],
   }),
 ];

@@ -77,7 +77,7 @@ export const UNORDERED_READS = [
   mutant(
     'read-range-ignores-locks',
     'The range of a lock or ticket list starts after its last change.',
-    [STATE, 'this.lastOtherChange = this.revision;', 'this.lastOtherChange = 0;'],
+    [STATE, '(request)) this.lastOtherChange = this.revision;', '(request)) this.lastOtherChange = 0;'],
     [EVALUATION, TRUE_RANGE],
   ),
   mutant(

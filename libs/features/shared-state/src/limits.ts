@@ -24,7 +24,7 @@ export const BOUNDS = {
   queue: 4096,
   /** The maximum number of holders, and of waiters, that a result lists. */
   queueShown: 100,
-  /** The number of cancelled `lock` requests that members remember. */
+  /** The number of cancelled `lock` requests that members remember for each party, and for the pool. */
   cancelledCalls: 4096,
   namespaces: 256,
   writers: 1000,

@@ -120,6 +120,7 @@ export class SharedState implements StateView {
   private readonly scopes: Scopes;
   private callers: Callers;
   private batchLimits = new BatchLimits();
+  private batchHasWrite = false;
   /** Only keys have changed after this revision. It is not part of the agreed state. */
   private lastOtherChange = 0;
 
@@ -269,6 +270,7 @@ export class SharedState implements StateView {
     return (value) => {
       const request = readStateRequest(value, protocol);
       if (isFailure(request)) return { revision: this.revision, ...this.signedForm(request) };
+      if (!this.batchHasWrite && !isRead(request)) this.beforeFirstWrite(time);
       const caller = this.callerOf(envelope, request, time);
       const ofBatch = this.batchLimits.of(isFailure(caller) ? undefined : this.clients.access.workAccount(caller));
       const outcome = this.within([workLimit, ...ofBatch], request, () =>
@@ -298,6 +300,7 @@ export class SharedState implements StateView {
     this.operatorChanges.endBatch();
     this.clients.endBatch();
     this.batchLimits = new BatchLimits();
+    this.batchHasWrite = false;
   }
 
   /**
@@ -319,6 +322,12 @@ export class SharedState implements StateView {
   write(writer: Writer): void {
     this.store.write(writer);
     this.history.write(writer);
+  }
+
+  private beforeFirstWrite(time: number): void {
+    this.batchHasWrite = true;
+    if (!hasAdmittedClients(this.basis.committee.table)) return;
+    if (this.tickets.dropExpired(time)) this.lastOtherChange = this.revision;
   }
 
   /** Returns an outcome as members sign it. The epoch of the execution decides, even if they sign in a later one. */

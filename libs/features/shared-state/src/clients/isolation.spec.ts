@@ -138,3 +138,20 @@ it('a party cannot free the items of a client whose key now belongs to an operat
   promoted.grant('eve');
   expect([promoted.ask('n0', FREE), promoted.state.leases.size]).toMatchObject([{ error: 'WRONG_STATE' }, 1]);
 });
+
+it.each([
+  ['a client', 'eve', [undefined, 'LEASE_ENDED', 'LEASE_ENDED']],
+  ['a key that nobody admitted', 'stranger', ['LEASE_ENDED', 'LEASE_ENDED', undefined]],
+])('only the cancelled lock calls of its own share are displaced by %s', (_, flooder, errors) => {
+  const locks = new Bench();
+  locks.ask('n0', admissionOf('n0', 'eve'));
+  locks.ask('n1', admissionOf('n1', 'dan'));
+  const callers = ['eve', 'dan', 'stranger'];
+  for (const name of callers) locks.ask(name, { op: 'cancel_lock', name, call_id: 'the-delayed-call' });
+  for (let serial = 0; serial < BOUNDS.cancelledCalls; serial++)
+    locks.ask(flooder, { op: 'cancel_lock', name: 'other', call_id: `${serial}`.padEnd(16, '-') });
+  const results = callers.map((name) =>
+    locks.ask(name, { op: 'lock', name, call_id: 'the-delayed-call', ttl_ms: 1000 }),
+  );
+  expect(results.map((result) => (isFailure(result) ? result.error : undefined))).toEqual(errors);
+});

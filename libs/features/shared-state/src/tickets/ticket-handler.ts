@@ -26,6 +26,8 @@ export interface TicketView {
 
 /** The work of finding one ticket, in tree steps. */
 const LOOK_UP_STEPS = 8;
+/** The maximum number of old tickets that are deleted before the first write of a batch. */
+const DROPPED_PER_BATCH = 256;
 
 type Request = Exclude<TicketOperation, { op: 'expire_tickets' }>;
 
@@ -58,6 +60,20 @@ export class TicketHandler implements TicketView {
   expire(node: string, tickets: readonly Renewal[], time: number): object {
     for (const each of tickets) this.lifecycle.expire(node, each, time);
     return {};
+  }
+
+  /**
+   * Deletes old tickets and expired uploads, which would otherwise use their clients' quotas until the next ticket
+   * request (Spec §15.6). Returns true if it deleted a ticket. Readers can observe that, so it takes a new revision.
+   */
+  dropExpired(time: number): boolean {
+    const { registry, large, parts } = this;
+    const { bytes } = parts.store;
+    registry.drop(time, (old) => large.stored.drop(old), DROPPED_PER_BATCH);
+    const hasDropped = parts.store.bytes < bytes;
+    if (hasDropped) parts.store.revision++;
+    large.uploads.dropExpired(time);
+    return hasDropped;
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { StateRequest } from '../requests';
 import { isFailure } from '../results';
-import { Bench, idOf } from '../testing/bench';
+import { basisIn, Bench, idOf } from '../testing/bench';
 import { ASK, outcomeOf, TERMS, TicketBench } from '../testing/ticket-bench';
 import { TICKET_BOUNDS } from './bounds';
 import type { TicketFilter, TicketOutcomes } from './requests';
@@ -87,7 +87,8 @@ describe('a ticket that has ended', () => {
     ]);
   });
 
-  it('is deleted lazily after its retention time: each new ticket request deletes at most two such tickets', () => {
+  it('is deleted lazily in protocol 3: each new ticket request deletes at most two old tickets', () => {
+    bench = new TicketBench({}, basisIn(3));
     const ids = (['unsure', 'revoked', 'refused', 'lapsed'] as const).map((state) => bench.ticketIn(state));
     bench.time += 60_000;
     bench.ticketIn('asked');
@@ -139,13 +140,17 @@ describe('ticket limits', () => {
     expect(steps.map(outcomeOf)).toEqual(['asked', 'asked', 'granted', 'started', 'done']);
   });
 
-  it('admit new tickets to a full store again once old tickets have passed their retention time and been deleted', () => {
+  it.each([
+    [3, 'STATE_FULL'],
+    [4, 'asked'],
+  ])('admit new tickets to a full store again once protocol %i has deleted the old ones', (protocol, first) => {
+    bench = new TicketBench({}, basisIn(protocol));
     const empty = bench.state.usage.bytes;
     for (let made = 0; made < 4; made++) bench.ticketIn('revoked');
     bench.run('operator', { op: 'set_limits', bytes: empty + 1500 });
     bench.time += 60_000;
     bench.refusalsMayDrop = true;
-    expect([bench.ask(), bench.ask()].map(outcomeOf)).toEqual(['STATE_FULL', 'asked']);
+    expect([bench.ask(), bench.ask()].map(outcomeOf)).toEqual([first, 'asked']);
   });
 
   it('do not block a request to suspend or expire tickets, even if earlier requests have used up the processing quota', () => {

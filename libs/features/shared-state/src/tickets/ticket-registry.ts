@@ -198,9 +198,9 @@ export class TicketRegistry {
   }
 
   /** Deletes the oldest ended tickets whose retention time has passed, and frees their ticket keys. */
-  drop(time: number, onDropped: (ticket: Ticket) => void): void {
+  drop(time: number, onDropped: (ticket: Ticket) => void, max = DROPPED_AT_ONCE): void {
     const { store } = this.parts;
-    for (let dropped = 0; dropped < DROPPED_AT_ONCE; dropped++) {
+    for (let dropped = 0; dropped < max; dropped++) {
       const [[storageKey] = []] = store.below(inSpace('dropping').bytes());
       if (storageKey === undefined) return;
       const reader = new Reader(storageKey.subarray(1));
