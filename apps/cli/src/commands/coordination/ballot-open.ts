@@ -1,11 +1,19 @@
-import { BALLOT_DURATION_MAX_MS, BALLOT_RULES, THRESHOLD_PERCENT_MIN, VOTER_TAGS } from '@concordat/ballots';
+import {
+  BALLOT_DURATION_MAX_MS,
+  BALLOT_RULES,
+  THRESHOLD_PERCENT_MIN,
+  VOTER_NAME_LENGTH_MAX,
+  VOTER_TAGS,
+} from '@concordat/ballots';
 import { notJsonMessage } from '@concordat/protocol';
 import { EXIT, readText, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { orDuration } from '../../arguments/duration';
 import { integer } from '../../arguments/options';
+import { ClientArguments, isFullName } from '../../clients/client-arguments';
 import { apiOf } from '../../member-api';
-import { serverOption, type ServerOptions, type Session } from '../../session';
+import { type Session } from '../../session';
+import { stateOptions, type StateOptions } from '../../state/connection';
 import { describeBallot } from './ballot-text';
 
 interface Cap {
@@ -13,7 +21,7 @@ interface Cap {
   readonly percent: number;
 }
 
-interface OpenOptions extends ServerOptions {
+interface OpenOptions extends StateOptions {
   readonly choice: readonly string[];
   readonly voter: readonly string[];
   readonly voters?: string;
@@ -39,7 +47,7 @@ function capOf(text: string, earlier: readonly Cap[]): readonly Cap[] {
 
 /** Registers `concordat ballot open`. */
 export function registerBallotOpen(ballot: Command, session: Session): void {
-  ballot
+  const command = ballot
     .command('open')
     .description(
       'Open a ballot: a question on which the listed voters choose an option. The ballot is secret unless you pass --open.',
@@ -51,10 +59,15 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
       several,
       [],
     )
-    .option('--voter <key>', 'public key of a voter, as printed by `concordat key`; repeat for each voter', several, [])
+    .option(
+      '--voter <key>',
+      'party/name of a voter, or its public key as printed by `concordat key`; repeat for each voter',
+      several,
+      [],
+    )
     .option(
       '--voters <file>',
-      'file of voters: one public key per line, or a JSON list with optional names, weights and tags',
+      'file of voters: one party/name or public key per line, or a JSON list with optional names, weights and tags',
     )
     .option(
       '--duration-ms <ms>',
@@ -83,9 +96,10 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
       'limit voters with the same value of this tag to a percentage of the total weight, such as provider=30; repeat for more tags',
       capOf,
       [],
-    )
-    .addOption(serverOption())
-    .action(session.action((question: string, options: OpenOptions) => open(question, options, session)));
+    );
+  stateOptions(command).action(
+    session.action((question: string, options: OpenOptions) => open(question, options, session)),
+  );
 }
 
 /**
@@ -102,9 +116,21 @@ function votersIn(file: string): readonly unknown[] {
   }
 }
 
+/** Replaces the name of an admitted client by its public key. The member validates everything else. */
+async function withKey(voter: unknown, clients: ClientArguments): Promise<unknown> {
+  const fields = typeof voter === 'string' ? { key: voter } : (voter as { readonly key?: unknown } | null);
+  const name = fields?.key;
+  if (typeof name !== 'string' || !isFullName(name)) return voter;
+  const { key } = await clients.named(name, 'grant');
+  return { ...(name.length <= VOTER_NAME_LENGTH_MAX && { name }), ...fields, key };
+}
+
 async function open(question: string, options: OpenOptions, session: Session): Promise<ExitCode> {
   const { choice, voter, voters, cap } = options;
-  const electorate = [...voter, ...(voters === undefined ? [] : votersIn(voters))];
+  const clients = new ClientArguments(options, session);
+  const electorate: unknown[] = [];
+  for (const each of [...voter, ...(voters === undefined ? [] : votersIn(voters))])
+    electorate.push(await withKey(each, clients));
   if (electorate.length === 0) throw usageError('specify the voters with --voter or --voters.');
   const state = await apiOf(options, session).call('open_ballot', {
     question,
