@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { admissionBytes, connect, type SwarmClient } from '@concordat/client';
 import { createKeyFile, nativeHash, signatureSuite } from '@concordat/crypto';
 import { clientId, genesisFromJson, swarmId, toBase64Url } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { LocalUp } from './testing/local-up';
 import { type Ended, Shell } from './testing/shell';
 
@@ -125,6 +126,26 @@ describe('the commands, with admitted clients and two operators', () => {
     expect(await (await fetched('/metrics')).text()).toMatch(/share_used_ratio{party="node-0",limit="leases".*} 1\n/);
     await byTwo('state quota node-0 --leases default');
     expect(await shown('status')).not.toContain('share');
+  });
+
+  it('report a client whose quota is nearly full, and name it only in the log', async () => {
+    const { key } = (await party.clients.get(alice))!;
+    await party.clients.admit({ party: 'node-0', name: 'alice', role: 'proposer', key, quota: { keys: 1 } });
+    await run('state put note text --key', at('alice'));
+    await until('the metric counts the client', async () =>
+      /state_clients_near_quota\S* 1\n/.test(await (await fetched('/metrics')).text()),
+    );
+    expect(await shown('status')).toContain('a client of the party node-0 uses more than 80 % of its quota');
+    expect(readFileSync(join(up.folder, 'node-0/member.log'), 'utf8')).toContain('["node-0/alice"]');
+  });
+
+  it('accept names for the voters of a ballot', async () => {
+    writeFileSync(at('voters'), JSON.stringify([{ key: 'node-0/alice', name: 'Alice' }]));
+    const opened = await run('ballot open Deploy? --open --json --voter node-0/agent --voters', at('voters'));
+    const { ballot } = JSON.parse(opened.out) as { ballot: string };
+    for (const voter of ['agent', 'alice']) await run(`ballot cast ${ballot} approve --open --key`, at(voter));
+    expect(await shown(`ballot tally ${ballot}`)).toMatch(/node-0\/agent +│ approve[^]*Alice +│ approve/);
+    expect((await run('ballot open Deploy? --voter node-0/bob')).err).toContain('no party has admitted');
   });
 
   it('do not mistake the new key of a reused name for the revoked approver', async () => {

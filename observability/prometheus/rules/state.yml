@@ -20,3 +20,13 @@ groups:
           summary: 'In swarm {{ $labels.swarm }}, {{ $labels.party }} uses {{ $value | humanizePercentage }} of its share of {{ $labels.limit }}'
           description: 'At the limit, members reject the requests of these clients that need more. Other parties are not affected.'
           runbook: https://concordat.example/docs/operating/alerts.md#sharenearlyfull
+      # Each member reports only its own party's clients.
+      - alert: QuotaNearlyFull
+        expr: max by (swarm, node) (state_clients_near_quota) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'In swarm {{ $labels.swarm }}, the quota of {{ $value }} of the clients of {{ $labels.node }} is nearly full'
+          description: 'At the limit, members reject the writes and ticket requests of that client. The log of this member names it.'
+          runbook: https://concordat.example/docs/operating/alerts.md#quotanearlyfull

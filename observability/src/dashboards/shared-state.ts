@@ -41,7 +41,10 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     title: 'Admitted clients',
     description: 'The clients of each party. A revoked client counts until it is freed.',
     unit: Count,
-    queries: [{ expr: `max by (party) (state_admitted_clients{${members}})`, legend: '{{party}}' }],
+    queries: [
+      { expr: `max by (party) (state_admitted_clients{${members}})`, legend: '{{party}}' },
+      { expr: `state_clients_near_quota{${members}}`, legend: '{{node}}: quota nearly full' },
+    ],
   }),
   lines({
     title: 'Size of the state',

@@ -3,7 +3,7 @@ import { POOL, sharesOfMembers, shareUse } from '@concordat/shared-state';
 import { type MemberPort } from './member-port';
 
 /** The alert ShareNearlyFull has the same threshold. */
-const NEARLY_FULL_PERCENT = 80;
+export const NEARLY_FULL_PERCENT = 80;
 
 /** Reports the shares that are nearly full. A message has no current figure, because each new message is logged. */
 export const shareProblems = ({ shared, committee }: Pick<MemberPort, 'shared' | 'committee'>): Problem[] =>

@@ -1,11 +1,13 @@
 import { heartbeatMaxMs } from '@concordat/consensus';
 import { NatsBus, NatsServiceStrategy } from '@concordat/nats';
-import { CONFIG, LOGGER, type Logger, Problems } from '@concordat/service';
+import { CONFIG, LOGGER, type Logger, METRICS, Problems } from '@concordat/service';
+import { type NodeMetrics } from '@concordat/telemetry';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
 import { ConsensusMember } from '../member/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
+import { QuotaWatch } from '../member/quota-watch';
 import { shareProblems } from '../member/share-problems';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
@@ -23,6 +25,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private stopWatchingServers: (() => void) | undefined;
   private takesPart = false;
   private readonly genesisWatch: GenesisWatch;
+  private readonly quotaWatch: QuotaWatch;
 
   constructor(
     @Inject(CONFIG) private readonly config: NodeConfig,
@@ -32,11 +35,15 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     private readonly strategy: NatsServiceStrategy,
     private readonly http: HttpAdapterHost,
     problems: Problems,
+    @Inject(METRICS) metrics: NodeMetrics,
   ) {
     this.genesisWatch = new GenesisWatch(member, bus);
     problems.add(() => this.genesisWatch.problems());
     problems.add(() => member.disk.problems());
     problems.add(() => shareProblems(member));
+    this.quotaWatch = new QuotaWatch(member, logger);
+    problems.add(() => this.quotaWatch.problems());
+    metrics.sampleBeforeScrape(() => metrics.shares.clientsNearQuota.set(this.quotaWatch.count));
   }
 
   onApplicationBootstrap(): void {
@@ -72,6 +79,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private check(): void {
     this.member.sweep();
     this.genesisWatch.check();
+    this.quotaWatch.check(performance.now());
     if ((absentBecause(this.member).length === 0) === this.takesPart) return;
     this.takesPart = !this.takesPart;
     void this.strategy.setReady(this.takesPart);

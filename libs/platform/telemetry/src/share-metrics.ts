@@ -17,6 +17,11 @@ export function createShareMetrics({ registry }: Pick<Meters, 'registry'>) {
     registers: [registry],
   });
   return {
+    clientsNearQuota: new Gauge({
+      name: 'state_clients_near_quota',
+      help: "Clients of this member's party that use more than 80 % of their quota of bytes or keys.",
+      registers: [registry],
+    }),
     /** Replaces all series, so that those of a party that has left disappear. */
     sample(shares: readonly QuotaReport[]): void {
       used.reset();

@@ -29,6 +29,7 @@ const PROBLEM_CODES = [
   'tokens_file_invalid',
   'client_change_failed',
   'share_nearly_full',
+  'quota_nearly_full',
 ] as const;
 /** The kinds of problem that a process reports. */
 export type ProblemCode = (typeof PROBLEM_CODES)[number];
