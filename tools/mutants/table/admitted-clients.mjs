@@ -186,7 +186,7 @@ export const ADMITTED_CLIENTS = [
       'lease.account, callId: undefined',
     ],
   }),
-  ...killedBy(ISOLATION, 'only the cancelled lock calls of its own share are displaced by', {
+  ...killedBy(ISOLATION, 'only the cancelled lock calls of its own share are displaced by a client', {
     'cancellations-shared': [`${STATE}/cancelled-calls`, 'accounts.partyOf(caller.account)', "'all'"],
   }),
   ...killedBy(RETENTION, 'gets the quota that old tickets used, but not before their retention time has passed', {

@@ -153,5 +153,5 @@ it.each([
   const results = callers.map((name) =>
     locks.ask(name, { op: 'lock', name, call_id: 'the-delayed-call', ttl_ms: 1000 }),
   );
-  expect(results.map((result) => (isFailure(result) ? result.error : undefined))).toEqual(errors);
+  expect(results.map((result) => (result && isFailure(result) ? result.error : undefined))).toEqual(errors);
 });

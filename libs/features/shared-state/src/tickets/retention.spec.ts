@@ -1,3 +1,4 @@
+import { ZERO_DIGEST } from '@concordat/protocol';
 import { basisIn, Bench } from '../testing/bench';
 import { ClientBench } from '../testing/client-bench';
 import { ASK, TERMS } from '../testing/ticket-bench';
@@ -9,7 +10,7 @@ const PUT = { op: 'put', key: 'a', value: 'x'.repeat(1500) } as const;
 function withOldTickets(count: number, protocol = 4) {
   const bench = new Bench(basisIn(protocol));
   bench.ask('operator', { op: 'set_policy', ...TERMS, budget: null });
-  const ids = Array.from({ length: count }, (_, serial) => bench.ask('agent', { ...ASK, key: `${serial}` }).revision);
+  const ids = Array.from({ length: count }, (_, serial) => bench.ask('agent', { ...ASK, key: `${serial}` })!.revision);
   for (const ticket of ids) bench.ask('agent', { op: 'revoke_ticket', ticket });
   bench.time += KEEP_MS;
   return { bench, stored: () => ids.filter((id) => bench.state.tickets.registry.get(id)).length };
@@ -51,9 +52,9 @@ describe('the first write of a batch', () => {
     const { bench } = withOldTickets(1);
     const { revision } = bench.state;
     bench.ask('other', PUT);
-    expect(bench.state.evaluate([{ nonce: '', reads: [{ op: 'find_ticket', kind: 'pay', key: '0' }] }])).toEqual([
-      { results: [{ ticket: null }], since: revision + 1 },
-    ]);
+    expect(
+      bench.state.evaluate([{ nonce: ZERO_DIGEST, reads: [{ op: 'find_ticket', kind: 'pay', key: '0' }] }]),
+    ).toEqual([{ results: [{ ticket: null }], since: revision + 1 }]);
   });
 
   it('drops no ticket in protocol 3', () => {
