@@ -74,6 +74,9 @@ describe('a restricted Python agent that has only CONCORDAT_CONTEXT, in a swarm 
 
   it('learns of its revocation in a waiting call and in each later call', async () => {
     const errors = await during('revoked', 'waiting', () => alpha.run('concordat party revoke agent'));
-    expect(errors).toEqual(Array(4).fill(expect.stringMatching(/^ACCESS_ENDED: .*revoked/)));
+    const ofRead: unknown = expect.stringMatching(/^ACCESS_ENDED: .*revoked/);
+    const ofWrite: unknown = expect.stringMatching(/^UNKNOWN_OUTCOME: .*ACCESS_ENDED: .*revoked/);
+    // The waiting call can be reading its ticket, or requesting it again.
+    expect(errors).toEqual([expect.stringMatching(/ACCESS_ENDED: .*revoked/), ofWrite, ofWrite, ofRead]);
   });
 });

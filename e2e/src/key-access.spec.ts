@@ -150,7 +150,9 @@ describe('a client that proves its key', () => {
     expect(await waiting).toMatch(/node-1\/leaving was revoked/);
     await expect(agent.state.get('k')).rejects.toMatchObject({ code: 'ACCESS_ENDED' });
     await expect(agent.decide(1)).rejects.toMatchObject({ code: 'ACCESS_ENDED' });
-    await expect(agent.state.put('k', 'v')).rejects.toThrow(/was revoked/);
+    const write = agent.state.put('k', 'v');
+    await expect(write).rejects.toThrow(/ACCESS_ENDED.*was revoked/);
+    await expect(write).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME', cause: { code: 'ACCESS_ENDED' } });
     await admin.state.lock('revoked');
     expect(String(lock.signal.reason)).toMatch(/was revoked/);
   });

@@ -43,6 +43,12 @@ def is_denial(failed: BaseException | None) -> bool:
     )
 
 
+def is_denied_write(failed: BaseException) -> bool:
+    """Returns whether a write has an unknown outcome because the client's access has ended, or its role forbids it."""
+    cause = failed.__cause__
+    return isinstance(cause, SwarmError) and is_denial(cause) and cause.code in ("ACCESS_ENDED", "FORBIDDEN")
+
+
 def was_not_accepted(failed: SwarmError) -> bool:
     """Returns whether the request was certainly not accepted, so that even a non-idempotent write may be resent."""
     return isinstance(failed, NotSent) or failed.code in NOT_ACCEPTED

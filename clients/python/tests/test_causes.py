@@ -5,8 +5,10 @@ from typing import Any
 from unittest import mock
 
 from concordat_client import Key, Swarm, SwarmError
+from concordat_client.actions.approval_loop import is_outage
 from concordat_client.causes import Causes
 from concordat_client.errors import NotSent
+from concordat_client.state.locks import _is_transient
 
 from .fakes import three_rounds
 from .party_fakes import Parties
@@ -48,7 +50,7 @@ class Failover(Parties):
         swarm = self.by_key()
         swarm.state.put("a", "1")
         self.deny(*[ENDED] * 4)
-        self.assertRaisesRegex(SwarmError, "^ACCESS_ENDED", swarm.state.put, "a", "2")
+        self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME.*ACCESS_ENDED", swarm.state.put, "a", "2")
         self.assertEqual([sum(bool(call.envelope) for call in each.received) for each in self.members], [2, 1, 1, 1])
         self.assertRaisesRegex(SwarmError, "^ACCESS_ENDED", next, swarm.state.watch(after=0))
 
@@ -59,6 +61,17 @@ class Failover(Parties):
             swarm.state.put("a", "1")
             self.deny(first, ENDED, ENDED, ENDED)
             self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME.*was revoked", swarm.state.put, "a", "2")
+
+    def test_locks_and_approvals_do_not_retry_a_write_whose_cause_is_a_revocation(self) -> None:
+        swarm = self.by_key()
+        swarm.state.put("a", "1")
+        for others, is_retried in (PENDING, True), (ENDED, False):
+            self.deny(ENDED, others, others, others)
+            with three_rounds(), self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME") as raised:
+                swarm.state.put("a", "2")
+            failed = raised.exception
+            self.assertRegex(str(failed.__cause__), f"^{others.code}")
+            self.assertEqual([is_outage(failed), _is_transient(failed, True, True)], [is_retried] * 2)
 
     def test_one_denial_during_an_outage_is_temporary(self) -> None:
         self.deny(ENDED)

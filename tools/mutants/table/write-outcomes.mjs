@@ -37,6 +37,15 @@ export const WRITE_OUTCOMES = [
     ],
   ),
   mutant(
+    'revoked-client-retries',
+    'A call that waits for a lock or an approval ends when members report that its client is revoked.',
+    ['client/swarm/links/access-refusals', "['ACCESS_ENDED', 'FORBIDDEN']", "['FORBIDDEN']"],
+    [
+      'client/swarm/links/create-http-link',
+      'ends the retries of locks and approvals after f + 1 members report a revocation, but not after one',
+    ],
+  ),
+  mutant(
     'proxy-error-is-refusal',
     "An HTTP error without a member's error code is not treated as a rejection.",
     [OUTCOME, "thrown.code !== '' &&", ''],

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from ..errors import SwarmError
+from ..outcomes import is_denied_write
 from ..scope import interruptible
 from ..state.errors import StateError
 from ..steps import Notify, Steps, Switch
@@ -38,7 +39,7 @@ class LoopOptions(NamedTuple):
 def is_outage(failed: BaseException | None) -> bool:
     """Returns whether the swarm did not respond or has no quorum, so that the same ticket call may succeed later."""
     return isinstance(failed, SwarmError) and (
-        failed.is_retryable or failed.code in ("UNKNOWN_OUTCOME", "ENVELOPE_FULL")
+        failed.is_retryable or (failed.code in ("UNKNOWN_OUTCOME", "ENVELOPE_FULL") and not is_denied_write(failed))
     )
 
 

@@ -12,7 +12,7 @@ from typing import Any, cast
 
 from ..answers import Json
 from ..errors import SwarmError, VerificationError
-from ..outcomes import is_disk_full
+from ..outcomes import is_denied_write, is_disk_full
 from ..steps import Pause, Steps
 from .errors import StateError, UnprovenError, refusal
 from .leases import TTL_SECONDS_MAX, TTL_SECONDS_MIN, Lease
@@ -131,7 +131,8 @@ def _is_transient(failed: BaseException, is_retry: bool, is_reachable: bool) -> 
         # STATE_FULL can be temporary on a retry: just after an outage, abandoned leases still count against the limits
         # until they expire.
         return is_retry
-    is_transient = (code == "UNKNOWN_OUTCOME" and not is_disk_full(failed)) or isinstance(failed, UnprovenError)
+    is_lasting = is_disk_full(failed) or is_denied_write(failed)
+    is_transient = (code == "UNKNOWN_OUTCOME" and not is_lasting) or isinstance(failed, UnprovenError)
     return (is_retry or is_reachable) and (is_transient or (isinstance(failed, SwarmError) and failed.is_retryable))
 
 

@@ -18,7 +18,6 @@ from ..epochs import swarm_id_of
 from ..errors import NotSent, SwarmError, VerificationError
 from ..members import Members
 from ..moment import now
-from ..outcomes import Tries, is_denial
 from ..proofs import Proofs
 from .attestation import check_attested, delegation
 from .canonical import canonical
@@ -52,7 +51,6 @@ class _Call:
         self.is_read, self.priority = op in READS, "high" if op == "renew" else "normal"
         self.data, self.lifetime = data, lifetime
         self.may_be_accepted = False
-        self.tries = Tries()
         self.created_at = now()
         self.nonce, self.signed_at, self.expires_at_ms, self.envelope = 0, self.created_at, 0, b""
 
@@ -130,26 +128,13 @@ class SignedRequests:
         try:
             result = self._turns.take(lambda server, seconds: self._ask(call, server, seconds), timeout, member_timeout)
         except (SwarmError, VerificationError) as failed:
-            if call.is_read or not call.may_be_accepted or self._is_denied(call, failed):
+            if call.is_read or not call.may_be_accepted:
                 raise
             # Rejections are not signed: a Byzantine member can forward a request that it claims to have rejected.
             raise unknown_outcome(request["op"], failed) from failed
         if result is None:
             raise unknown_outcome(request["op"], "members have no result for the request")
         return result
-
-    def _is_denied(self, call: _Call, failed: Exception) -> bool:
-        """Returns whether f + 1 members deny the signing key itself, and no attempt may have been accepted.
-
-        Execution refuses such a key too, also if a Byzantine member forwards the request. The exception is a request
-        that this member gets ordered just before the revocation or the change of role.
-        """
-        is_of_key = (
-            is_denial(failed) and isinstance(failed, SwarmError) and failed.code in ("ACCESS_ENDED", "FORBIDDEN")
-        )
-        is_signer = self.id in map(self._members.access.proven_id, self._members.servers)
-        tries = call.tries
-        return is_of_key and is_signer and not tries.may_be_accepted and tries.is_confirmed(failed, self._genesis["f"])
 
     def _encoded(self, request: Json) -> bytes:
         data = canonical({**request, **self._as})
@@ -212,9 +197,7 @@ class SignedRequests:
             response = self._members.call_at(server, name, fields, seconds, once=not call.is_read)
         except SwarmError as failed:
             call.may_be_accepted = was_accepted or not isinstance(failed, NotSent)
-            call.tries.note(server, failed)
             raise
-        call.tries.may_be_accepted = True
         question = {"envelope": H("envelope", call.envelope).hex()}
         own = OwnEnvelope(f"{client_name(call.key.public)}:{call.nonce}", call.envelope, call.created_at)
         results = [without_unsigned_message(each) for each in response["results"]]

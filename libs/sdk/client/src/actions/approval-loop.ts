@@ -2,6 +2,7 @@ import type { Policy, Ticket } from '@concordat/shared-state';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { isTemporary } from '../swarm/errors';
+import { isDeniedWrite } from '../swarm/links/access-refusals';
 import { pause, PAUSE_MS, setLongTimer, underAny } from '../swarm/waiting';
 import type { LoopClient, LoopParts } from './loop-client';
 import type { AwaitApprovalOptions } from '../tickets/types';
@@ -28,7 +29,9 @@ type WaitOptions = CallOptions & { readonly signal: AbortSignal };
 
 /** Returns true if the swarm did not respond, is overloaded or has no quorum, so that the same call may succeed later. */
 export const isOutage = (thrown: unknown): boolean =>
-  isTemporary(thrown) || hasCode(thrown, 'UNKNOWN_OUTCOME') || hasCode(thrown, 'ENVELOPE_FULL');
+  isTemporary(thrown) ||
+  (hasCode(thrown, 'UNKNOWN_OUTCOME') && !isDeniedWrite(thrown)) ||
+  hasCode(thrown, 'ENVELOPE_FULL');
 
 /** Returns the value of `performance.now()` at which a wait ends. Throws a RangeError for an invalid duration. */
 export function endOfWait(waitMs: unknown = Infinity): number {

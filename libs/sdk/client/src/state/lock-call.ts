@@ -1,6 +1,7 @@
 import { RefusedRequest } from '../ask-members';
 import { disposal } from '../swarm/disposal';
 import { isTemporary, UnprovenError } from '../swarm/errors';
+import { isDeniedWrite } from '../swarm/links/access-refusals';
 import { setLongTimer } from '../swarm/waiting';
 import { isDiskFull } from '../swarm/write-outcome';
 import { hasCode, StateError, type StateErrorCode } from './state-error';
@@ -30,6 +31,7 @@ export const timedOut = (name: string, waitMs: number): StateError =>
 /** Returns whether an outage or an overload may have caused the failure. */
 export const isTransient = (thrown: unknown): boolean =>
   !isDiskFull(thrown) &&
+  !isDeniedWrite(thrown) &&
   (isTemporary(thrown) ||
     thrown instanceof UnprovenError ||
     (thrown instanceof RefusedRequest && thrown.status >= 500) ||

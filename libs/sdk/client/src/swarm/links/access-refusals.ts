@@ -25,6 +25,12 @@ export class RefusedAccess extends RefusedRequest {
 export const isLockedOut = (thrown: unknown): boolean =>
   thrown instanceof UntrustedError || (thrown instanceof RefusedAccess && !isTemporary(thrown));
 
+/** Returns whether a write has an unknown outcome because the client's access has ended, or its role forbids writes. */
+export function isDeniedWrite(thrown: unknown): boolean {
+  const cause = thrown instanceof Error ? thrown.cause : undefined;
+  return cause instanceof RefusedAccess && ['ACCESS_ENDED', 'FORBIDDEN'].includes(cause.code);
+}
+
 /** Collects the access refusals of one call. A single one proves nothing, because the member may lag or lie. */
 export class AccessRefusals {
   private readonly byServer = new Map<string, RefusedRequest>();

@@ -1,7 +1,10 @@
 import { signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { createEpochTable, decodeAccessProof, type Genesis, nodeId, ZERO_DIGEST } from '@concordat/protocol';
+import { isOutage } from '../../actions/approval-loop';
 import { callLimitsOf } from '../../state/channel';
+import { isTransient } from '../../state/lock-call';
 import { Members } from '../../state/members';
+import { unknownOutcome } from '../../state/state-error';
 import { isTemporary, NotSentError, UnreachableError } from '../errors';
 import { trustOf } from '../trust-of';
 import { createHttpLink } from './create-http-link';
@@ -117,6 +120,12 @@ describe('a link that proves a key', () => {
     const failover = new Members(link, new AbortController().signal);
     await expect(failover.withFailover(callLimitsOf({}), () => put(link))).rejects.toThrow(cause);
     expect(sent).toHaveLength(requests);
+  });
+
+  it('ends the retries of locks and approvals after f + 1 members report a revocation, but not after one', async () => {
+    const confirmed = unknownOutcome(await failureOf(linkTo('revoked revoked down down')));
+    const claimed = unknownOutcome(await failureOf(linkTo('revoked down down down')));
+    for (const isRetried of [isTransient, isOutage]) expect([confirmed, claimed].map(isRetried)).toEqual([false, true]);
   });
 
   it('retries while members catch up, even if one of them reports that as a permanent refusal', async () => {
