@@ -114,10 +114,25 @@ export class Party {
 
   /** Calls the party's member over HTTPS. */
   call(path: string, body?: object, token = this.read('admin/token')): Promise<Record<string, unknown>> {
+    return this.callAt(this.ports.http, path, body, token);
+  }
+
+  /** Reads from one of the party's guards over HTTPS. */
+  callGuard(guard: string, path: string, token: string): Promise<Record<string, unknown>> {
+    const port = /^HTTP_PORT=(\d+)/m.exec(this.read(`${guard}/settings.env`))?.[1];
+    return this.callAt(Number(port), path, undefined, token);
+  }
+
+  private callAt(
+    port: number,
+    path: string,
+    body: object | undefined,
+    token: string,
+  ): Promise<Record<string, unknown>> {
     const headers = { authorization: `Bearer ${token.trim()}`, 'content-type': 'application/json' };
     const how = { method: body ? 'POST' : 'GET', ca: this.read('ca.pem'), signal: AbortSignal.timeout(60_000) };
     return new Promise((done, fail) => {
-      request(`https://127.0.0.1:${this.ports.http}/api/v1/${path}`, { ...how, headers, agent: false }, (response) =>
+      request(`https://127.0.0.1:${port}/api/v1/${path}`, { ...how, headers, agent: false }, (response) =>
         done(json(response) as Promise<Record<string, unknown>>),
       )
         .on('error', fail)
@@ -125,9 +140,10 @@ export class Party {
     });
   }
 
-  /** Connects to the party's NATS server with the nkey in a file. */
-  connect(nkeyFile: string): Promise<NatsConnection> {
-    const authenticator = nkeyAuthenticator(Buffer.from(readFileSync(nkeyFile, 'utf8').trim()));
+  /** Connects to the party's NATS server with the nkey in a file, or without credentials. */
+  connect(nkeyFile?: string): Promise<NatsConnection> {
+    const authenticator =
+      nkeyFile === undefined ? [] : nkeyAuthenticator(Buffer.from(readFileSync(nkeyFile, 'utf8').trim()));
     const tls = { ca: this.read('ca.pem') };
     return connect({ servers: `127.0.0.1:${this.ports.nats}`, authenticator, tls, reconnect: false });
   }

@@ -1,10 +1,9 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { until } from '@concordat/until';
 import { EmptyFolder } from '../installed/empty-folder';
 import { Party } from '../installed/party';
-import { CLI } from './testing/command-line';
+import { useBuiltCommand } from './testing/built-command';
 import { freePort, freePortRange } from './testing/free-port';
-import { GENEROUS_TIMEOUTS } from './testing/timeouts';
 
 const INIT = 'concordat party init name --host host --no-guards';
 const FOUND = 'concordat party found --swarm prod *.party.json';
@@ -14,11 +13,7 @@ const shell = new EmptyFolder();
 const parties: Party[] = [];
 const stopAll = (): Promise<unknown> => Promise.all(parties.splice(0).map((party) => party.stop()));
 
-beforeAll(() => {
-  Object.assign(shell.env, GENEROUS_TIMEOUTS);
-  mkdirSync(shell.file('bin'));
-  writeFileSync(shell.file('bin/concordat'), `#!/bin/sh\nexec node '${CLI}' "$@"\n`, { mode: 0o755 });
-});
+beforeAll(() => useBuiltCommand(shell));
 afterAll(() => EmptyFolder.removeAll());
 
 async function create(name: string, init = INIT): Promise<Party> {
