@@ -99,6 +99,36 @@ export const PARTIES = [
     'takes the token and nkey from a client that gets a limit, and keeps its other terms',
   ),
   mutant(
+    'token-after-revocation',
+    'A party withdraws the token and nkey of a client that the operators have revoked.',
+    ['clients/withdraw-credentials', 'revokeCredentials(folder, name);', ''],
+    'withdraws the credentials of a revoked or freed client, and releases its name',
+  ),
+  mutant(
+    'token-after-freeing',
+    'A party that learns of a revocation only after the client was freed also withdraws its credentials.',
+    ['clients/withdraw-credentials', "state !== 'admitted'", "state === 'revoked'"],
+    'withdraws the credentials of a revoked or freed client, and releases its name',
+  ),
+  mutant(
+    'token-after-expiry',
+    'A token and an nkey do not outlast the expiry of their client.',
+    ['clients/change-client', ' || expires_at !== null', ''],
+    'withdraws the credentials of a client with an expiry, a role or a quota, which stays admitted',
+  ),
+  mutant(
+    'withdrawal-for-foreign-limits',
+    "A departed party's limits do not end the credentials that another party has issued.",
+    ['clients/withdraw-credentials', 'client.party === party && ', ''],
+    "keeps the credentials of an active client, also while its key has a departed party's limits",
+  ),
+  mutant(
+    'withdrawal-by-name',
+    'A withdrawal does not affect a new client with the same name.',
+    ['clients/withdraw-credentials', 'holders.get(client.id)', 'folder.clients.record(client.name)'],
+    'waits for a running command, and keeps the credentials of the client to which that command gives the name',
+  ),
+  mutant(
     'request-for-another-name',
     'A party admits a key only under the name that the client has signed.',
     ['clients/admission', 'if (isSigned)', 'if (true)'],

@@ -11,6 +11,7 @@ export { provision, type ProvisionOptions } from './provision';
 export { idOf, requestAdmission } from './clients/admission';
 export { freeClient, revokeClient, updateClient, updatedTerms, type ClientUpdate } from './clients/change-client';
 export { openAccessWarning, poolWarning } from './clients/client-warnings';
+export { followRevocations } from './clients/follow-revocations';
 export { grantClient, refreshClient } from './clients/grant-client';
 export { accessOf, isPartyDir, isProvisionedDir, withSponsor } from './clients/open-sponsor';
 export type { ClientResult, Sponsor } from './clients/sponsor';

@@ -9,7 +9,7 @@ import {
   type ServiceSpec,
   startReaper,
 } from '@concordat/local-swarm';
-import { announceServices, PartyFolder, partyServices } from '@concordat/provisioning';
+import { announceServices, followRevocations, PartyFolder, partyServices } from '@concordat/provisioning';
 import { cliMain, type ExitCode, guardMain, memberMain, processLifetime, usageError } from '@concordat/tooling';
 import { Argument, type Command, Option } from 'commander';
 import { type Session } from '../../session';
@@ -49,8 +49,17 @@ function isWritable(dir: string): boolean {
 async function runAnnounced(names: readonly ServiceName[], options: RunOptions, session: Session): Promise<ExitCode> {
   const { dir, fromEnv } = options;
   const services = servicesOf(names, options);
-  if (fromEnv === true || !isWritable(dir)) return run(services, session);
-  const { owner } = PartyFolder.open(dir).files;
+  if (fromEnv === true) return run(services, session);
+  const runs = (service: ServiceName): boolean => services.some(({ name }) => name === service);
+  if (!isWritable(dir)) {
+    if (runs('member'))
+      session.output.warning(
+        `${dir} is read-only, so a client that the operators revoke keeps its token and nkey: remove them with \`concordat party revoke\`.`,
+      );
+    return run(services, session);
+  }
+  const folder = PartyFolder.open(dir);
+  const { owner } = folder.files;
   if (owner !== undefined)
     session.output.warning(
       `${dir} belongs to user ${owner.uid}, who cannot use the data that the services write as root: run this command as that user.`,
@@ -59,7 +68,18 @@ async function runAnnounced(names: readonly ServiceName[], options: RunOptions, 
     dir,
     services.map(({ name }) => name),
   );
-  return run(services, session).finally(end);
+  // The broker's command covers a member that runs with --from-env. Its systemd unit has no access to member/.
+  const follows = runs('member') || (runs('broker') && isWritable(folder.path('member')));
+  const stopped = new AbortController();
+  const following = follows ? followRevocations(dir, session.output, stopped.signal) : undefined;
+  try {
+    return await run(services, session);
+  } finally {
+    stopped.abort();
+    // A withdrawal waits for the NATS server for as long as that server is announced.
+    end();
+    await following;
+  }
 }
 
 function servicesOf(names: readonly ServiceName[], { dir, fromEnv }: RunOptions): ServiceSpec[] {

@@ -103,15 +103,12 @@ async function show(text: string, options: StateOptions, session: Session): Prom
 async function revoke(text: string, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
   const id = await new ClientArguments(options, session, 'operator').id(text, 'client', 'refer');
-  session.output.warning(
-    "if the client has a token and an nkey, its party's guards and NATS server accept them until that party runs `concordat party revoke`.",
-  );
   const client = await withWrite(options, session, ({ clients }) => clients.revoke(id, { timeoutMs }), 'operator');
   session.output.result(
     client,
     () =>
       `${fullName(client)} is revoked. \`concordat client free\` removes what it holds.\n` +
-      `If it has a token and an nkey, it keeps access to NATS and the guards until ${client.party} runs \`concordat party revoke ${client.name}\`.`,
+      `If \`concordat party grant\` gave it a token and an nkey, \`concordat run\` at ${client.party} withdraws them within seconds, or when that member is back.`,
   );
   return EXIT.done;
 }

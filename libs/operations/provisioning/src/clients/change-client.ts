@@ -26,6 +26,14 @@ const CLIENT_ID = /^[\w-]{43}$/;
 const unknownClient = ({ party }: Sponsor, name: string): CliError =>
   usageError(`${name} is not a client of ${party}: \`concordat client list\` lists the admitted clients.`);
 
+/** Returns true if a token or an nkey would let a client bypass its terms. */
+export const hasLimits = ({
+  role,
+  quota,
+  expires_at,
+}: Pick<AdmittedClient, 'role' | 'quota' | 'expires_at'>): boolean =>
+  role !== 'proposer' || Object.keys(quota).length > 0 || expires_at !== null;
+
 /** Returns the terms after an update. */
 export function updatedTerms(
   before: Pick<AdmittedClient, 'role' | 'quota' | 'expires_at'>,
@@ -104,7 +112,7 @@ export async function updateClient(
   store?.discard(id, 'admit_client');
   store?.enqueue(admission);
   store?.save(name, { ...store.record(name), swarm_id: swarmId(nativeHash, genesis), admission });
-  const isLimited = terms.role !== 'proposer' || (terms.quota ?? terms.expires_at) !== undefined;
+  const isLimited = hasLimits({ quota: {}, expires_at: null, ...terms });
   const hasLostToken = isLimited && hasCredentials(folder, name);
   if (folder !== undefined && isLimited) revokeCredentials(folder, name);
   return { id, hasLostToken };
@@ -115,7 +123,7 @@ export async function freeClient(sponsor: Sponsor, nameOrId: string): Promise<Fr
   const id = CLIENT_ID.test(nameOrId) ? nameOrId : (await currentClient(sponsor, nameOrId))?.id;
   if (id === undefined) throw unknownClient(sponsor, nameOrId);
   const freed = await sponsor.swarm.call((clients, limits) => clients.free(id, limits));
-  // A client that the operators have revoked still has its nkey.
+  // A client that the operators have revoked keeps its nkey while the party's member is down.
   const record = sponsor.store?.records().find(({ admission, revoked }) => revoked !== true && idOf(admission) === id);
   if (record !== undefined) await revokeLocally(sponsor, record.admission.name);
   return { id, ...freed };

@@ -8,7 +8,7 @@ import { grantCredentials, hasCredentials } from '../party/credentials';
 import { foundParty } from '../party/found-party';
 import { renewParty } from '../party/init-party';
 import { membersAt } from '../party/party-context';
-import { type PartyFolder } from '../party/party-folder';
+import { PartyFolder } from '../party/party-folder';
 import { announceServices, confirmBroker, confirmMember, withParty } from '../party/running-party';
 import { fileOf, newParty } from '../testing/parties';
 import { idOf, requestAdmission } from './admission';
@@ -17,6 +17,7 @@ import { ClientDirectory } from './client-directory';
 import { poolWarning } from './client-warnings';
 import { type Grant, grantClient, refreshClient } from './grant-client';
 import { type ClientResult, type Sponsor } from './sponsor';
+import { withdrawCredentials } from './withdraw-credentials';
 
 const clients = { admit: jest.fn(), revoke: jest.fn(), free: jest.fn(), get: jest.fn(), quotas: jest.fn() };
 let root: ReturnType<typeof temporaryFolder>;
@@ -226,5 +227,46 @@ describe('a party that manages its clients', () => {
     await expect(confirmMember(folder)).rejects.toThrow('remove API_TOKENS_FILE');
     rmSync(folder.path('member/local.env'));
     await confirmMember(folder);
+  });
+});
+
+describe('a party that follows the replicated state', () => {
+  async function withdrawAfter(change: Partial<AdmittedClient>): Promise<string[]> {
+    const names = await withdrawCredentials(folder.dir, () => Promise.resolve([{ ...executed('payer'), ...change }]));
+    folder = PartyFolder.open(folder.dir);
+    return names;
+  }
+
+  it('withdraws the credentials of a revoked or freed client, and releases its name', async () => {
+    for (const state of ['revoked', 'freed'] as const) {
+      await grant('payer', { out: at(state) });
+      expect([await withdrawAfter({ state }), filesThatName('payer')]).toEqual([['payer'], []]);
+    }
+  });
+
+  it('withdraws the credentials of a client with an expiry, a role or a quota, which stays admitted', async () => {
+    const { id } = await grant('payer');
+    for (const limit of [{ expires_at: 5 }, { role: 'reader' }, { quota: { keys: 1 } }] as const) {
+      grantCredentials(folder, 'payer', id, new ClientDirectory(at('payer')));
+      expect([await withdrawAfter(limit), filesThatName('payer')]).toEqual([['payer'], []]);
+    }
+    expect(folder.clients.record('payer')).not.toHaveProperty('revoked');
+  });
+
+  it("keeps the credentials of an active client, also while its key has a departed party's limits", async () => {
+    await grant('payer');
+    for (const change of [{}, { party: 'delta', expires_at: 5 }]) await withdrawAfter(change);
+    expect(filesThatName('payer')).toHaveLength(3);
+  });
+
+  it('waits for a running command, and keeps the credentials of the client to which that command gives the name', async () => {
+    await grant('payer');
+    const { withdrawing } = await withParty(folder.dir, async () => {
+      const started = withdrawAfter({ state: 'revoked' });
+      await revokeClient(sponsor(), 'payer');
+      await grant('payer', { out: at('new') });
+      return { withdrawing: started };
+    });
+    expect([await withdrawing, filesThatName('payer').length]).toEqual([[], 3]);
   });
 });

@@ -44,16 +44,20 @@ export function isUndecided(thrown: unknown): boolean {
   return thrown instanceof SwarmError || thrown instanceof RefusedRequest;
 }
 
+/** After a rotation, the member has two keys, of which the member table lists one. */
+export function memberKeyFiles(memberDir: string): string[] {
+  const next = join(memberDir, 'next-key.json');
+  return [...(existsSync(next) ? [next] : []), join(memberDir, 'key.json')];
+}
+
 /** Reaches the swarm at any member, so that a party can manage its clients while its own member is down. */
 export class MemberKeyAccess implements SwarmAccess {
   private client: Promise<SwarmClient> | undefined;
-  /** After a rotation, the member has two keys, of which the member table lists one. */
   private readonly keyFiles: string[];
   private readonly own: MemberAddress | undefined;
 
   constructor(private readonly options: Options) {
-    const next = join(options.memberDir, 'next-key.json');
-    this.keyFiles = [...(existsSync(next) ? [next] : []), join(options.memberDir, 'key.json')];
+    this.keyFiles = memberKeyFiles(options.memberDir);
     this.own = options.members.find(({ nodeId }) => nodeId === options.party);
   }
 
