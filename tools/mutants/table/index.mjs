@@ -47,6 +47,7 @@ import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { SIMULATED_CLIENTS } from './simulated-clients.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
+import { SIMULATED_PROOFS } from './simulated-proofs.mjs';
 import { SIMULATED_READS } from './simulated-reads.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
@@ -148,6 +149,7 @@ export const MUTANTS = [
   ...SIMULATED_OPERATORS,
   ...SIMULATED_READS,
   ...SIMULATED_CLIENTS,
+  ...SIMULATED_PROOFS,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,
   ...MIXED_SCHEDULES,
