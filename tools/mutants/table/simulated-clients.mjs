@@ -8,6 +8,11 @@ const TERMS = { clientFocus: 'terms' };
 const RECORDS = { clientFocus: 'records' };
 const FREEING = { clientFocus: 'freeing' };
 const WORK = { clientFocus: 'work' };
+const STEPS = { clientFocus: 'steps' };
+const RETENTION = { clientFocus: 'retention' };
+const CANCELLATIONS = { clientFocus: 'cancellations' };
+const UPGRADE = { clientFocus: 'upgrade', protocol: 3 };
+const SUCCESSOR = 'shared-state/successor-state';
 const SCOPE = 'shared-state/scopes/restricted-scope';
 
 /** @param {string} rule @param {object} [options] */
@@ -54,6 +59,12 @@ const COPIED = [
   ['work-unlimited', 'client-work', WORK],
   ['no-guaranteed-work', 'client-work', WORK],
   ['pool-work-per-key', 'client-work', WORK],
+  ['freed-by-one-operator', 'client-revocation', FREEING],
+  ['upgrade-sets-defaults', 'state-digest', UPGRADE],
+  ['old-tickets-kept', 'ticket-retention', RETENTION],
+  ['cancellations-shared', 'lock-cancellation', CANCELLATIONS],
+  ['successor-open', 'client-successor'],
+  ['successor-counts-leases', 'client-successor'],
 ];
 
 /** @type {[name: string, text: string, change: Parameters<typeof patch>, rule: string, options?: object][]} */
@@ -156,6 +167,87 @@ const OWN = [
     ['shared-state/clients/free-client', 'from ?? prefix', 'from ? Uint8Array.of(...from, 0) : prefix'],
     'client-free',
     FREEING,
+  ],
+  [
+    'free-needs-threshold-again',
+    'One operator may continue to free a client.',
+    ['shared-state/shared-state', ' && !this.clients.isContinuation(request)', ''],
+    'client-revocation',
+    FREEING,
+  ],
+  [
+    'watch-all-policies',
+    'A restricted client watches only the policies that list it.',
+    [SCOPE, 'this.hasPolicy(JSON.parse(change.value) as Policy)', 'true'],
+    'client-scope',
+    TERMS,
+  ],
+  [
+    'watch-all-budgets',
+    'A restricted client watches only the budgets of its policies.',
+    [SCOPE, 'this.hasBudget(first)', 'true'],
+    'client-scope',
+    TERMS,
+  ],
+  [
+    'watch-all-halts',
+    'A restricted client watches only the halts that concern it.',
+    [SCOPE, ' && this.hasHalt({ scope: first as HaltScope, name: second })', ''],
+    'client-scope',
+    TERMS,
+  ],
+  [
+    'steps-unlimited',
+    "An account may use a quarter of a batch's steps.",
+    ['shared-state/work-limit', 'BOUNDS.batchSteps / 4', 'BOUNDS.batchSteps'],
+    'client-work',
+    STEPS,
+  ],
+  [
+    'no-guaranteed-steps',
+    "Each party has a guaranteed part of a batch's steps.",
+    ['shared-state/work-limit', 'steps / parts', '0'],
+    'client-work',
+    STEPS,
+  ],
+  [
+    'successor-forgets-clients',
+    'A successor keeps the client records.',
+    [SUCCESSOR, "  'client',", ''],
+    'client-successor',
+  ],
+  [
+    'successor-counts-leased-keys',
+    'A successor does not count the keys that it drops.',
+    [SUCCESSOR, "store.accounts.add(account, 'keys', -1);", ''],
+    'client-successor',
+  ],
+  [
+    'successor-keeps-transient-bytes',
+    'A successor starts without transient bytes.',
+    ['shared-state/clients/accounts', "this.add(account, 'transient', -transient);", ''],
+    'client-successor',
+  ],
+  [
+    'successor-counts-uploads',
+    'A successor does not count uploaded parts.',
+    ['shared-state/clients/accounts', '  SPACES.upload,', ''],
+    'client-successor',
+    FREEING,
+  ],
+  [
+    'young-tickets-dropped',
+    'A write drops no ticket before its retention time has passed.',
+    ['shared-state/tickets/ticket-handler', 'registry.drop(time,', 'registry.drop(time + 250,'],
+    'ticket-retention',
+    RETENTION,
+  ],
+  [
+    'cancellations-per-account',
+    "A party's accounts share one record of cancelled lock calls.",
+    ['shared-state/cancelled-calls', 'accounts.partyOf(caller.account)', 'caller.account'],
+    'lock-cancellation',
+    CANCELLATIONS,
   ],
 ];
 

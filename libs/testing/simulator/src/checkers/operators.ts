@@ -214,7 +214,7 @@ export class OperatorsChecker {
     if (op === 'put') this.stateChecker.operatorsWrote({ revision, key: String(key), value: String(value) });
   }
 
-  /** No schedule has a system request from a quorum of members. One from an operator may fail, if a later one overtook it. */
+  /** In a schedule, all members sign a system request, or fewer than a quorum. It may fail if a later one overtook it. */
   private checkSystem(request: ExecutedRequest): void {
     const { operation, approvals } = JSON.parse(request.text) as {
       readonly operation: MemberChange;
@@ -222,8 +222,12 @@ export class OperatorsChecker {
     };
     const ofEpoch = this.now.committee.table.operators.map(toBase64Url);
     const isOperator = approvals.some(({ key }) => ofEpoch.includes(key) && this.approvals.roleOf(key) === 'operator');
-    const isValid = isOperator && thresholdIn(this.facts) === 1 && !this.systemRequests.has(request.text);
-    if (isOperator) this.systemRequests.add(request.text);
+    const isUnanimous = this.now.committee.table.members.every(({ publicKey }) =>
+      approvals.some(({ key }) => key === toBase64Url(publicKey)),
+    );
+    const hasRights = isUnanimous || (isOperator && thresholdIn(this.facts) === 1);
+    const isValid = hasRights && !this.systemRequests.has(request.text);
+    if (isOperator || isUnanimous) this.systemRequests.add(request.text);
     this.reached.add(request.status === 'ok' ? 'system_accepted' : 'system_rejected');
     if (request.status !== 'ok') return;
     this.expect(isValid, request, 'operator-alone');

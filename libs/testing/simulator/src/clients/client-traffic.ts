@@ -7,14 +7,18 @@ import { stubKey } from '../keys/stub-keys';
 import type { Authority } from '../operators/authority';
 import { Keyring } from '../operators/keyring';
 import { LONG_LIFE_MS } from '../operators/stage';
+import { MIXED_EVENTS } from '../workloads/reach';
 import type { Traffic, TrafficParts } from '../workloads/traffic';
 import { act, requestsOf } from './agents';
 import { ClientKeys } from './client-keys';
 import type { ClientLog } from './client-log';
+import { displaceCancellations } from './focus/cancellations';
 import { freeInSteps } from './focus/freeing';
 import { outliveRecords } from './focus/records';
+import { outliveTickets } from './focus/retention';
 import { changeTerms } from './focus/terms';
-import { exceedWorkLimits } from './focus/work';
+import { upgradeEmptyState } from './focus/upgrade';
+import { exceedByteLimits, exceedStepLimits } from './focus/work';
 import { departure, jobPolicy, protection, reopening, ruleChange, upgrades } from './governance';
 import { JOB } from './names';
 import { administer, admitGuest, misbehave } from './parties';
@@ -24,6 +28,8 @@ import type { Script, Stage } from './stage';
 
 const ROUND_MS = 70;
 const ROUNDS = 12;
+/** The rounds in which only an unfinished script continues. It may never finish, for example if its party has left. */
+const EXTRA_ROUNDS_MAX = 16;
 const AGENTS = 8;
 /** The round in which a party leaves, and the shared keys get a namespace. */
 const DEPARTURE_ROUND = 5;
@@ -41,6 +47,7 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
   private operators: Authority | undefined;
   private script: Script | undefined;
   private round = 0;
+  private extraRounds = 0;
   private waits = 0;
   private sequence = -1;
 
@@ -68,6 +75,11 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     return CLIENT_EVENTS.filter((event) => this.checker.reached.has(event));
   }
 
+  prepare(): void {
+    if (this.parts.cluster.options.clientFocus === 'upgrade' && upgradeEmptyState(this.shared, this.keyring))
+      this.checker.reach('restarted_after_empty_upgrade');
+  }
+
   beforeInterval(): void {
     const stage = this.newestStage();
     if (stage !== undefined && (this.log.sequence > this.sequence || ++this.waits > WAITS_MAX)) {
@@ -93,6 +105,7 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     if (stage?.cluster.options.clientFocus === 'records') outliveRecords(stage, parts.signer);
     checker.sample();
     checker.finish();
+    for (const event of MIXED_EVENTS) if (checker.reached.has(event)) parts.interactions.add(event);
     if ([...guests].some((id) => checker.holders.has(id))) parts.interactions.add('other_workload_under_quota');
     if (this.operators !== undefined && checker.reached.has('share_set')) parts.interactions.add('approved_set_share');
   }
@@ -107,6 +120,7 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
   private advance(stage: Stage): void {
     const { cluster, random, view, agents, govern } = stage;
     if (this.round === ROUNDS) {
+      if (this.extraRounds++ < EXTRA_ROUNDS_MAX && this.script?.next(stage).done === false) return;
       const changes = reopening(stage);
       this.isDone = changes.length === 0;
       govern(changes);
@@ -135,7 +149,10 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     const { clientFocus } = stage.cluster.options;
     if (clientFocus === 'terms') changeTerms(stage);
     if (clientFocus === 'freeing') this.script ??= freeInSteps(stage, this.log);
-    if (clientFocus === 'work') this.script ??= exceedWorkLimits(stage);
+    if (clientFocus === 'work') this.script ??= exceedByteLimits(stage);
+    if (clientFocus === 'steps') this.script ??= exceedStepLimits(stage);
+    if (clientFocus === 'retention') this.script ??= outliveTickets(stage);
+    if (clientFocus === 'cancellations') this.script ??= displaceCancellations(stage);
     this.script?.next(stage);
   }
 

@@ -22,7 +22,13 @@ const REPLICA_BY_FOCUS: Record<ClientFocus, Partial<ScheduleOptions['replica']>>
   records: { batchSize: 20, quietAfterMs: 1000 },
   freeing: {},
   work: { batchSize: 200, pipelineDepth: 1 },
+  steps: { batchSize: 500, pipelineDepth: 1, poolBytesMax: 8 << 20 },
+  retention: {},
+  cancellations: { batchSize: 500 },
+  upgrade: {},
 };
+
+const SPECIAL = (Object.keys(REPLICA_BY_FOCUS) as ClientFocus[]).filter((focus) => focus !== 'general');
 
 /** Draws the focus of a schedule with admitted clients, unless one is asked for. */
 export function focusOptions(
@@ -30,7 +36,10 @@ export function focusOptions(
   { replica }: ScheduleOptions,
   asked?: ClientFocus,
 ): Partial<ScheduleOptions> {
-  const clientFocus =
-    asked ?? (random.chance(0.6) ? 'general' : random.pick(['terms', 'records', 'freeing', 'work'] as const));
-  return { clientFocus, replica: { ...replica, ...REPLICA_BY_FOCUS[clientFocus] } };
+  const clientFocus = asked ?? (random.chance(0.5) ? 'general' : random.pick(SPECIAL));
+  return {
+    clientFocus,
+    replica: { ...replica, ...REPLICA_BY_FOCUS[clientFocus] },
+    ...(clientFocus === 'upgrade' && { protocol: 3 }),
+  };
 }

@@ -1,5 +1,5 @@
-import { PROTOCOL_VERSION } from '@concordat/protocol';
-import { POOL, type OperatorChange, type StateOperation } from '@concordat/shared-state';
+import { PROTOCOL_VERSION, type MemberChange } from '@concordat/protocol';
+import { POOL, TICKET_BOUNDS, type OperatorChange, type StateOperation } from '@concordat/shared-state';
 import { asChange } from '../operators/proposals';
 import { nodeName } from '../world/epoch-history';
 import { JOB, NAMESPACES, SHARED } from './names';
@@ -8,7 +8,7 @@ import { smallLimits, type Stage } from './stage';
 const DEFAULTS = { bytes: null, keys: null, leases: null, tickets: null, records: null, clients: null };
 
 /** Returns the policy of this workload's tickets. Half of the clients are executors, and so see all of them. */
-export function jobPolicy({ agents }: Stage): OperatorChange {
+export function jobPolicy({ agents, cluster }: Stage): OperatorChange {
   const executors = agents.filter((_, index) => index % 2 === 0).map(({ id }) => id);
   return asChange({
     op: 'set_policy',
@@ -18,11 +18,12 @@ export function jobPolicy({ agents }: Stage): OperatorChange {
     rule: 0,
     executors,
     life_ms: 1500,
+    ...(cluster.options.clientFocus === 'retention' && { keep_ms: TICKET_BOUNDS.timeMsMin }),
   });
 }
 
 /** Returns the changes that raise all members to the newest protocol. */
-export const upgrades = ({ cluster }: Stage): OperatorChange[] =>
+export const upgrades = ({ cluster }: Pick<Stage, 'cluster'>): Extract<MemberChange, { kind: 'upgrade' }>[] =>
   cluster.history.epochs.newest.table.members
     .filter(({ protocol }) => protocol < PROTOCOL_VERSION)
     .map(({ nodeId }) => ({ kind: 'upgrade', node_id: nodeId, protocol: PROTOCOL_VERSION }));

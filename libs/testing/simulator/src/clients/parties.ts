@@ -1,5 +1,5 @@
 import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
-import type { AdmitClient, StateRequest } from '@concordat/shared-state';
+import type { AdmitClient, Quota, StateRequest } from '@concordat/shared-state';
 import { nodeName, nodeNumber } from '../world/epoch-history';
 import type { Identity } from './client-keys';
 import { smallLimits, type Script, type Stage } from './stage';
@@ -59,12 +59,12 @@ export function admitGuest(stage: Stage, guest: Identity, number: number): void 
   send(stage, node, [{ ...admission(stage, guest, node, `guest-${number}`), role: 'proposer', quota }]);
 }
 
-/** Lets the second party admit clients with the default quota, and waits until they have records. */
-export function* admitProposers(first: Stage, clients: readonly Identity[]): Script<Stage> {
+/** Lets the second party admit clients, and waits until they have records. */
+export function* admitProposers(first: Stage, clients: readonly Identity[], quota: Quota = {}): Script<Stage> {
   const [, node] = first.parties;
   const requests = clients.map((client, index): AdmitClient => {
     const { expires_at: _, ...request } = admission(first, client, node, `proposer-${index}`);
-    return { ...request, role: 'proposer', quota: {} };
+    return { ...request, role: 'proposer', quota };
   });
   for (let stage = first; ; stage = yield) {
     if (clients.every(({ id }) => stage.view.clients.get(id) !== undefined)) return stage;

@@ -72,6 +72,13 @@ const GENERAL_EVENTS = [
   // A node's clients and quotas were compared after it had restored them in this way.
   'compared_after_restart',
   'compared_after_snapshot',
+  // A successor was built from a state that had this.
+  'successor_of_closed',
+  'successor_of_shares',
+  'successor_of_revoked',
+  'successor_of_leased_key',
+  'successor_of_lock',
+  'successor_of_open_ticket',
 ] as const;
 
 /** The cases that schedules with admitted clients should reach, by the focus that aims at them. */
@@ -84,6 +91,12 @@ export const EVENTS_BY_FOCUS = {
     'budget_hidden',
     'halt_shown',
     'halt_hidden',
+    'policy_change_shown',
+    'policy_change_hidden',
+    'budget_change_shown',
+    'budget_change_hidden',
+    'halt_change_shown',
+    'halt_change_hidden',
     'kind_hidden',
     'old_policy_differs',
     'policy_version_matched',
@@ -91,8 +104,12 @@ export const EVENTS_BY_FOCUS = {
     'policy_repeated',
   ],
   records: ['reserved_record_used', 'reserved_records', 'room_after_expiry'],
-  freeing: ['freed_upload', 'kept_upload', 'free_continued', 'free_begun_by_operators'],
-  work: ['account_work', 'pool_work', 'work_guaranteed', 'guaranteed_work_used'],
+  freeing: ['freed_upload', 'kept_upload', 'free_continued', 'free_begun_by_operators', 'successor_of_upload'],
+  work: ['account_work_bytes', 'pool_work_bytes', 'guaranteed_bytes', 'guaranteed_bytes_used'],
+  steps: ['account_work_steps', 'pool_work_steps', 'guaranteed_steps', 'guaranteed_steps_used'],
+  retention: ['old_ticket_dropped', 'old_ticket_kept_by_read', 'room_after_drop'],
+  cancellations: ['cancellation_kept', 'cancellation_displaced'],
+  upgrade: ['admitted_after_empty_upgrade', 'restarted_after_empty_upgrade'],
 } as const;
 export type ClientFocus = keyof typeof EVENTS_BY_FOCUS;
 

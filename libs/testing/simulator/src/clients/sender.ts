@@ -28,6 +28,11 @@ export class Sender {
     if (key !== undefined) this.waiting.push({ envelope: signer.sign(gateway, requests, key), tries: 0 });
   }
 
+  /** Queues an envelope again, if the sender has given up. */
+  repeat(envelope: Envelope): void {
+    if (!this.isWaiting(envelope)) this.waiting.push({ envelope, tries: 0 });
+  }
+
   /** Returns true until an envelope has an outcome, or the sender has given up. */
   isWaiting(envelope: Envelope): boolean {
     return this.waiting.some((each) => each.envelope === envelope) && !this.parts.cluster.requests.hasOutcome(envelope);

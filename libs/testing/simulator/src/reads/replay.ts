@@ -35,17 +35,21 @@ function withSigners(table: EpochTable, change: TableChange): EpochTable {
   };
 }
 
+/** A request, its result and tree steps in the replay, and the newest decided table before it. */
+export interface ReplayedRequest {
+  readonly request: OrderedRequest;
+  readonly result: Result | undefined;
+  readonly steps: number;
+  readonly newest: EpochTable;
+}
+
 /** A position in the replay of a log. */
 export interface Replayed {
   readonly state: SharedState;
   readonly time: number;
   readonly sequence: number;
-  /** The last request, its result in the replay, and the newest decided table before it. Absent between batches. */
-  readonly executed?: {
-    readonly request: OrderedRequest;
-    readonly result: Result | undefined;
-    readonly newest: EpochTable;
-  };
+  /** The last request. Absent between batches. */
+  readonly executed?: ReplayedRequest;
 }
 
 /**
@@ -64,6 +68,7 @@ export function* replay(cluster: Cluster, blocks: readonly CommittedBlock[]): Ge
     apply: (change) => (table = withSigners(table, change)),
   };
   const state = new SharedState({ ...basis, committee, tableAccess });
+  const { store } = state.clients.parts;
   yield { state, time: 0, sequence: 0 };
   for (const block of blocks) {
     const { sequence, batch, logTime: time } = block;
@@ -79,8 +84,9 @@ export function* replay(cluster: Cluster, blocks: readonly CommittedBlock[]): Ge
       if (request.isSystem && request.outcome === OUTCOMES.decided)
         tableAccess.apply((JSON.parse(utf8Text(value)) as { operation: TableChange }).operation);
       wasRefused = logged !== undefined && 'status' in logged && logged.status === 'failed';
+      const stepsBefore = store.steps;
       const result = logged && executors.get(envelope)?.(value);
-      yield { state, time, sequence, executed: { request, result, newest } };
+      yield { state, time, sequence, executed: { request, result, steps: store.steps - stepsBefore, newest } };
     }
     state.endBatch();
     yield { state, time, sequence };

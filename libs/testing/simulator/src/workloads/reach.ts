@@ -15,6 +15,9 @@ export const MIXED_EVENTS = [
   // Admitted clients overlapped with another workload.
   'approved_set_share',
   'other_workload_under_quota',
+  // One operator sent `free_client` under a threshold above 1, before or after the operators had begun.
+  'lone_free_refused',
+  'lone_free_continued',
 ] as const;
 export type MixedEvent = (typeof MIXED_EVENTS)[number];
 

@@ -30,6 +30,8 @@ export interface Traffic<Outcome = unknown> {
   readonly isDone: boolean;
   /** What the workload has reached. */
   readonly outcome: Outcome;
+  /** Runs the cluster before any workload has taken a step, while the state is empty. */
+  prepare?(): void;
   beforeInterval?(): void;
   afterInterval(): void;
   /** Reports the work that is unfinished after the last step. */
@@ -41,6 +43,7 @@ export interface Traffic<Outcome = unknown> {
 /** Runs the cluster with faults, and then without faults until all workloads are done or the time is over. */
 export function runTraffic(cluster: Cluster, all: readonly Traffic[]): void {
   const { durationMs, settleMs } = cluster.options;
+  for (const traffic of all) traffic.prepare?.();
   runPhase(cluster, all, durationMs, () => false);
   cluster.heal();
   runPhase(cluster, all, durationMs + settleMs, () => all.every(({ isDone }) => isDone));

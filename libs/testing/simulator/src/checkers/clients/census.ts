@@ -9,11 +9,22 @@ export type Held = (typeof HELD)[number];
 export const ENTRY_HEAD_BYTES = 32;
 /** The entries that always belong to the pool: namespaces, the terms of tickets, and the index of ended arguments. */
 const OF_POOL = 'nrpvbxfR';
+const CANCELLED_CALLS = 'X'.charCodeAt(0);
 
 const numberAt = (bytes: Uint8Array, offset: number): number => new Reader(bytes.subarray(offset)).u64();
 const ticketIdIn = (name: Uint8Array): number => Number.MAX_SAFE_INTEGER - numberAt(name, 0);
 const claimOf = (lease: Uint8Array, lock: Uint8Array): string => `${numberAt(lease, 0)} ${utf8Text(lock)}`;
 const jsonOf = (value: Uint8Array): unknown => JSON.parse(utf8Text(value));
+
+/** Skips the cancelled lock calls, which can be many and count against no account. */
+function* entriesOf(version: Version | undefined): Generator<readonly [Uint8Array, Uint8Array]> {
+  if (version === undefined) return;
+  for (const entry of version.entries()) {
+    if ((entry[0][0] ?? 0) >= CANCELLED_CALLS) break;
+    yield entry;
+  }
+  yield* version.entries(Uint8Array.of(CANCELLED_CALLS + 1));
+}
 
 function readLease(value: Uint8Array): { owner: string; renewer: string | undefined; account: string } {
   const reader = new Reader(value);
@@ -41,13 +52,18 @@ export class Census {
   private readonly uploadAccounts = new Map<string, string>();
   private readonly balances = new Map<string, Record<Held, number>>();
 
-  constructor(readonly version: Version | undefined) {
-    const entries = [...(version?.entries() ?? [])].map(([key, value]) => ({
+  /** The tickets in `dropped` count as absent. They must have no large arguments. */
+  constructor(
+    readonly version: Version | undefined,
+    dropped: readonly number[] = [],
+  ) {
+    const entries = [...entriesOf(version)].map(([key, value]) => ({
       space: String.fromCharCode(key[0] ?? 0),
       name: key.subarray(1),
       value,
     }));
     for (const { space, name, value } of entries) this.readItem(space, name, value);
+    for (const id of dropped) this.tickets.delete(id);
     for (const { space, name, value } of entries) {
       const account = this.accountOf(space, name, value);
       // The keys of large arguments always count against the pool.

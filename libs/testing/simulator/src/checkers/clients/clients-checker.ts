@@ -5,13 +5,17 @@ import type { ClientKeys } from '../../clients/client-keys';
 import type { ClientLog } from '../../clients/client-log';
 import type { ClientEvent } from '../../clients/reach';
 import { replay } from '../../reads/replay';
+import type { MixedEvent } from '../../workloads/reach';
 import type { Cluster } from '../../world/cluster';
 import { SWARM } from '../locks';
 import { ClientModel, type Findings } from './model';
 import { checkReports, reportsOf } from './reports';
 import { RequestChecker } from './request-checker';
+import { checkSuccessors } from './successors';
 
 const TEXT_SHOWN = 400;
+/** Few leases and locks remain in the final state, so successors also start from the state at this interval of sequences. */
+const SUCCESSOR_INTERVAL = 16;
 
 const textOf = (value: unknown): string =>
   typeof value === 'number' || value === undefined ? String(value) : canonicalJson(value);
@@ -28,7 +32,7 @@ interface Sample {
  * the log. The members' results and reports must equal those of the replay, which never restarts.
  */
 export class ClientsChecker implements Findings {
-  readonly reached = new Set<ClientEvent>();
+  readonly reached = new Set<ClientEvent | MixedEvent>();
   private readonly model: ClientModel;
   private readonly requests: RequestChecker;
   /** The samples by epoch and sequence. */
@@ -49,7 +53,7 @@ export class ClientsChecker implements Findings {
     return this.requests.quotas.holders;
   }
 
-  reach(event: ClientEvent): void {
+  reach(event: ClientEvent | MixedEvent): void {
     this.reached.add(event);
   }
 
@@ -79,27 +83,38 @@ export class ClientsChecker implements Findings {
   finish(): void {
     const { cluster, model, requests } = this;
     const wasActive = model.isActive;
+    let wasEmptyAtUpgrade = true;
     for (const { state, time, sequence, executed } of replay(cluster, this.log.blocks)) {
       if (cluster.failed) return;
       if (sequence === 0) continue;
-      model.table = cluster.history.epochs.at(sequence as Sequence).table;
+      const committee = cluster.history.epochs.at(sequence as Sequence);
+      model.table = committee.table;
       model.time = time;
+      if (!model.isActive) wasEmptyAtUpgrade = state.revision === 0;
       this.place = `sequence ${sequence}`;
       if (executed === undefined) {
         const next = this.log.blocks.find((block) => block.sequence > sequence)?.sequence ?? Infinity;
         const interval = model.table.checkpointInterval;
         requests.endBatch(Math.ceil(sequence / interval) * interval < next);
         this.checkBatch(state, sequence);
+        if (sequence % SUCCESSOR_INTERVAL === 0 || next === Infinity)
+          checkSuccessors(
+            model,
+            this,
+            { ...cluster.signatures.basis, committee },
+            { limits: state.limits, pages: state.commit() },
+          );
         continue;
       }
-      const { request, result, newest } = executed;
+      const { request, result } = executed;
       this.place += `: ${request.envelope.signerKey} ${utf8Text(request.value).slice(0, TEXT_SHOWN)}`;
       // The replay has no real member table, so its results of changes differ.
       if (result !== undefined && !('status' in result))
         this.expect('client-replay', "the members' result", request.result, result);
-      requests.check(request, newest, state);
+      requests.check(executed, state);
     }
-    if (!wasActive && model.clients.size > 0) this.reach('admitted_after_upgrade');
+    if (!wasActive && model.clients.size > 0)
+      this.reach(wasEmptyAtUpgrade ? 'admitted_after_empty_upgrade' : 'admitted_after_upgrade');
   }
 
   private checkBatch(state: StateView, sequence: number): void {

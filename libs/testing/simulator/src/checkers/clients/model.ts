@@ -11,6 +11,7 @@ import {
   type StateOperation,
 } from '@concordat/shared-state';
 import type { ClientEvent } from '../../clients/reach';
+import type { MixedEvent } from '../../workloads/reach';
 import type { Census } from './census';
 
 /** The caller of a request, as the reference model sees it. */
@@ -20,6 +21,8 @@ export interface Actor {
   /** The party by which the request is made. */
   readonly party: string | undefined;
   readonly isOperator: boolean;
+  /** Whether the caller is one operator under a threshold above 1. */
+  readonly isLoneOperator: boolean;
   readonly hasOperatorRights: boolean;
 }
 
@@ -36,7 +39,7 @@ export interface Step<Op extends StateOperation['op'] = StateOperation['op']> {
 
 /** Receives what the checks find. */
 export interface Findings {
-  reach(event: ClientEvent): void;
+  reach(event: ClientEvent | MixedEvent): void;
   /** Reports a violation of `rule` unless both values are equal as JSON. */
   expect(rule: string, subject: string, found: unknown, expected: unknown): void;
 }

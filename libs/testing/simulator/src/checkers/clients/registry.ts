@@ -74,6 +74,8 @@ export function checkRemoval(
   const { actor, request, status, result } = step;
   const client = model.clients.get(request.id);
   const expect = (expected: string): void => findings.expect('client-revocation', 'the result', status, expected);
+  if (actor.isLoneOperator && request.op === 'free_client' && client?.state === 'revoked')
+    findings.reach(actor.hasOperatorRights ? 'lone_free_continued' : 'lone_free_refused');
   if (actor.party === undefined && !actor.hasOperatorRights) expect('NOT_PERMITTED');
   else if (client === undefined) expect('UNKNOWN_CLIENT');
   else if (actor.party !== client.party && !actor.hasOperatorRights) {

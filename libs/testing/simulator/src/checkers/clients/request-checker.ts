@@ -8,25 +8,32 @@ import {
 } from '@concordat/shared-state';
 import type { ClientKeys } from '../../clients/client-keys';
 import { resultOfChange } from '../../operators/authority';
-import type { OrderedRequest } from '../../state/executed-requests';
+import type { ReplayedRequest } from '../../reads/replay';
+import { CancellationChecker } from './cancellations';
 import { Census } from './census';
 import { checkFree } from './free';
 import type { Actor, ClientModel, Findings, Step } from './model';
 import { QuotaChecker } from './quotas';
 import { RecordChecker } from './records';
 import { checkAdmission, checkRemoval } from './registry';
+import { RetentionChecker } from './retention';
 import { ScopeChecker } from './scope';
 import { checkRules } from './shares';
 import { checkPolicy } from './terms';
 import { WorkChecker } from './work';
 
-const BY_CHANGE: Actor = { id: '', party: undefined, isOperator: true, hasOperatorRights: true };
+const BY_CHANGE: Actor = { id: '', party: undefined, isOperator: true, isLoneOperator: false, hasOperatorRights: true };
 const SELF_SIGNED: readonly string[] = ['approve_change', 'withdraw_change'];
 const READ = /^(get|list|find|tick)(_|$)/;
 const OF_PROTOCOL_4 = /_clients?$|^set_(share|access)$/;
 
 const parsed = (request: Pick<Request, 'category' | 'value'> | undefined): StateRequest | undefined =>
   request?.category === 'state' ? (JSON.parse(utf8Text(request.value)) as StateRequest) : undefined;
+
+const requestInChange = (request: StateOperation): StateOperation | undefined =>
+  request.op === 'approve_change' && request.change.kind === 'state'
+    ? (request.change.request as StateOperation)
+    : undefined;
 
 const statusOf = (result: Result): string =>
   isFailure(result) ? result.error.replace('THRESHOLD_REQUIRED', 'NOT_PERMITTED') : 'ok';
@@ -38,6 +45,8 @@ export class RequestChecker {
   readonly quotas: QuotaChecker;
   private readonly records: RecordChecker;
   private readonly work: WorkChecker;
+  private readonly retention: RetentionChecker;
+  private readonly cancellations: CancellationChecker;
 
   constructor(
     private readonly model: ClientModel,
@@ -47,6 +56,8 @@ export class RequestChecker {
     this.quotas = new QuotaChecker(model, findings);
     this.records = new RecordChecker(model, findings);
     this.work = new WorkChecker(model, findings);
+    this.retention = new RetentionChecker(model, findings);
+    this.cancellations = new CancellationChecker(model, findings);
   }
 
   /** `hasCheckpoint` tells whether a checkpoint precedes the next batch. */
@@ -55,8 +66,8 @@ export class RequestChecker {
     this.work.endBatch();
   }
 
-  /** `newest` is the newest decided table before the request, and `state` is the state after it. */
-  check(ordered: OrderedRequest, newest: EpochTable, state: SharedState): void {
+  /** `state` is the state after the request. */
+  check({ request: ordered, newest, steps }: ReplayedRequest, state: SharedState): void {
     const { envelope, outcome, result, isSystem } = ordered;
     if (outcome === OUTCOMES.duplicate) return;
     this.model.reserved = this.reservedIn(newest);
@@ -70,14 +81,12 @@ export class RequestChecker {
       this.checkProposal(signer, outcome);
       return;
     }
-    const before = this.census;
-    const version = state.commit();
-    if (version?.digest !== before.version?.digest) this.census = new Census(version);
+    const before = this.recount(request, result, state);
     const { as, ...operation } = request;
     const id = this.keys.callerOf(signer, as);
     const status = statusOf(result);
     const actor = id === undefined ? undefined : this.actorOf(id, envelope, newest, request);
-    this.work.check(envelope, actor, request, result);
+    this.work.check(envelope, actor, request, { result, steps });
     if (status === 'ENVELOPE_FULL') return;
     if (!this.model.isActive && OF_PROTOCOL_4.test(request.op)) {
       this.findings.expect('client-access', 'the result before the upgrade', status, 'INVALID_FIELD');
@@ -89,6 +98,18 @@ export class RequestChecker {
       if (this.checkCaller(step)) this.checkStep(unwrapped(step), state);
       else if (as !== undefined) this.findings.reach('refused_session');
     }
+  }
+
+  /** Updates the census after a request, and returns the one on which the request executed. */
+  private recount(request: StateOperation, result: Result, state: SharedState): Census {
+    const before = this.retention.censusBefore(request, this.census);
+    // A census after each of thousands of cancellations would take too long. The next one shows any wrong change.
+    if (before === this.census && request.op === 'cancel_lock' && 'released' in result && !result.released)
+      return before;
+    const version = state.commit();
+    if (version?.digest !== before.version?.digest) this.census = new Census(version);
+    this.retention.check({ request: requestInChange(request) ?? request, before, after: this.census });
+    return before;
   }
 
   private reservedIn({ operators, members }: EpochTable): Set<string> {
@@ -105,7 +126,8 @@ export class RequestChecker {
     const party = signer.kind === 'gateway' ? signer.nodeId : members.find(({ publicKey }) => isOwn(publicKey))?.nodeId;
     const isOperator = operators.some(isOwn);
     const continues = request.op === 'free_client' && this.model.clients.get(request.id)?.freeing === true;
-    return { id, party, isOperator, hasOperatorRights: isOperator && (operatorThreshold === 1 || continues) };
+    const isLoneOperator = isOperator && operatorThreshold > 1;
+    return { id, party, isOperator, isLoneOperator, hasOperatorRights: isLoneOperator ? continues : isOperator };
   }
 
   private checkProposal(signer: string, outcome: number): void {
@@ -143,6 +165,7 @@ export class RequestChecker {
     const { model, findings } = this;
     const { actor, request, status } = step;
     this.quotas.check(step);
+    this.retention.noteRoom(step);
     if (model.clients.get(actor.id)?.role === 'restricted')
       new ScopeChecker(model, findings, state, actor.id).check(step);
     if (request.op === 'free_client' && status === 'ok') checkFree(model, findings, { ...step, request });
@@ -163,6 +186,10 @@ export class RequestChecker {
       case 'set_policy':
         checkPolicy(model, findings, { ...step, request });
         break;
+      case 'lock':
+      case 'cancel_lock':
+        this.cancellations.check({ ...step, request });
+        break;
       default:
     }
   }
@@ -170,14 +197,8 @@ export class RequestChecker {
 
 /** Returns the step of the request inside a change, if an approval has executed it. The operators' checker verifies that. */
 function unwrapped(step: Step): Step {
-  const { request } = step;
+  const request = requestInChange(step.request);
   const result = resultOfChange(step.result);
-  if (result === undefined || request.op !== 'approve_change' || request.change.kind !== 'state') return step;
-  return {
-    ...step,
-    actor: BY_CHANGE,
-    request: request.change.request as StateOperation,
-    result,
-    status: statusOf(result),
-  };
+  if (result === undefined || request === undefined) return step;
+  return { ...step, actor: BY_CHANGE, request, result, status: statusOf(result) };
 }

@@ -1,6 +1,7 @@
 import { ZERO_DIGEST } from '@concordat/protocol';
 import {
   isUnorderedRead,
+  type Change,
   type Outcomes,
   type StateOperation,
   type StateView,
@@ -9,11 +10,18 @@ import {
 import { JOB } from '../../clients/names';
 import type { ClientModel, Findings, Step } from './model';
 import { keyStepsOf } from './quotas';
-import { actsUnder, checkTermsScope } from './terms';
+import { actsUnder, checkTermsScope, watchesTerms } from './terms';
 
 const RULE = 'client-scope';
 /** How many revisions a restricted client's watch looks back. */
 const WATCHED_REVISIONS = 20;
+/** A watch of tickets with the prefix `~` has the changes of policies, budgets and halts. */
+const WATCHES = [
+  ['keys', ''],
+  ['locks', ''],
+  ['tickets', `${JOB}/`],
+  ['tickets', '~'],
+] as const;
 
 /** Returns the keys and locks that a request reads or writes by name. */
 function namesIn(request: StateOperation): { name: string; writes: boolean }[] {
@@ -113,18 +121,17 @@ export class ScopeChecker {
     }
   }
 
+  private watches(change: Change): boolean {
+    if (change.kind === 'terms') return watchesTerms(this.model, this.findings, this.id, change);
+    return change.kind === 'ticket' ? this.takesPart(JSON.parse(change.value) as Ticket) : this.mayRead(change.key);
+  }
+
   private checkWatch(): void {
     const { view, findings } = this;
-    for (const watched of ['keys', 'locks', 'tickets'] as const) {
-      const question = {
-        of: watched,
-        prefix: watched === 'tickets' ? `${JOB}/` : '',
-        after: Math.max(0, view.revision - WATCHED_REVISIONS),
-      };
+    for (const [watched, prefix] of WATCHES) {
+      const question = { of: watched, prefix, after: Math.max(0, view.revision - WATCHED_REVISIONS) };
       const all = view.changes(question)?.changes ?? [];
-      const visible = all.filter((change) =>
-        change.kind === 'ticket' ? this.takesPart(JSON.parse(change.value) as Ticket) : this.mayRead(change.key),
-      );
+      const visible = all.filter((change) => this.watches(change));
       findings.expect(
         RULE,
         `the watch of ${watched}`,

@@ -4,6 +4,7 @@ import {
   type Halt,
   type Policy,
   type StateView,
+  type TicketBudget,
   type TicketOutcomes,
 } from '@concordat/shared-state';
 import type { ClientModel, Findings, Step } from './model';
@@ -30,18 +31,42 @@ export function checkPolicy(model: ClientModel, findings: Findings, step: Step<'
   findings.expect('policy-version', 'the policy', 'policy' in result && result.policy, versions.at(-1));
 }
 
+function termsScopeOf(model: ClientModel, id: string) {
+  const hasPolicy = (policy: Policy | undefined): boolean =>
+    actsUnder(id, policy) || policy?.requesters === 'anybody' || policy?.requesters.includes(id) === true;
+  const hasBudget = ({ name }: { readonly name: string }): boolean =>
+    model.currentPolicies.some((policy) => policy.budget === name && hasPolicy(policy));
+  const hasHalt = ({ scope, name }: Pick<Halt, 'scope' | 'name'>): boolean =>
+    ({ all: true, agent: name === id, kind: hasPolicy(model.policyOf(name)) })[scope];
+  return { hasPolicy, hasBudget, hasHalt };
+}
+
+/** Returns whether a restricted client's watch must show a change of a policy, a budget or a halt (Spec §17.7). */
+export function watchesTerms(
+  model: ClientModel,
+  findings: Findings,
+  id: string,
+  { key, value }: { readonly key: string; readonly value: string },
+): boolean {
+  const { hasPolicy, hasBudget, hasHalt } = termsScopeOf(model, id);
+  const [kind, scope, name] = key.slice(1).split('/') as ['policy' | 'budget' | 'halt', Halt['scope'], string];
+  const isShown = {
+    policy: () => hasPolicy(JSON.parse(value) as Policy),
+    budget: () => hasBudget(JSON.parse(value) as TicketBudget),
+    // The change that ends a halt has no value.
+    halt: () => hasHalt({ scope, name }),
+  }[kind]();
+  findings.reach(`${kind}_change_${isShown ? 'shown' : 'hidden'}`);
+  return isShown;
+}
+
 /** Checks which policies, budgets and halts a restricted client sees (Spec §17.7). */
 export function checkTermsScope(model: ClientModel, findings: Findings, step: Step, { tickets }: StateView): void {
   const { actor, request, status } = step;
   const result = step.result as Partial<
     TicketOutcomes['list_policies'] & TicketOutcomes['list_budgets'] & TicketOutcomes['list_halts']
   >;
-  const hasPolicy = (policy: Policy | undefined): boolean =>
-    actsUnder(actor.id, policy) || policy?.requesters === 'anybody' || policy?.requesters.includes(actor.id) === true;
-  const hasBudget = ({ name }: { readonly name: string }): boolean =>
-    model.currentPolicies.some((policy) => policy.budget === name && hasPolicy(policy));
-  const hasHalt = ({ scope, name }: Halt): boolean =>
-    ({ all: true, agent: name === actor.id, kind: hasPolicy(model.policyOf(name)) })[scope];
+  const { hasPolicy, hasBudget, hasHalt } = termsScopeOf(model, actor.id);
   const checkList = <Item>(
     kind: 'policy' | 'budget' | 'halt',
     found: unknown,

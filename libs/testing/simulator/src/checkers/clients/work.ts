@@ -10,13 +10,18 @@ import {
 } from '@concordat/shared-state';
 import type { Actor, ClientModel, Findings } from './model';
 
-const ENVELOPE_BYTES = 128 * 1024;
-const BATCH_BYTES = 4 * 1024 * 1024;
+const RULE = 'client-work';
+const UNITS = ['bytes', 'steps'] as const;
+type Work = Readonly<Record<(typeof UNITS)[number], number>>;
 
-/** Checks the limits on the bytes of a batch's results (Spec §14.3, §17.3). No schedule reaches those on steps. */
+const OF_ENVELOPE: Work = { bytes: 128 * 1024, steps: 100_000 };
+const OF_BATCH: Work = { bytes: 4 * 1024 * 1024, steps: 500_000 };
+const RECORD_STEPS = 8;
+
+/** Checks the limits on the bytes of a batch's results, and on its steps in the tree (Spec §14.3, §17.3). */
 export class WorkChecker {
-  private readonly reads = new Map<string, number>();
-  private readonly writes = new Map<string, number>();
+  private readonly reads = new Map<string, Work>();
+  private readonly writes = new Map<string, Work>();
 
   constructor(
     private readonly model: ClientModel,
@@ -29,26 +34,37 @@ export class WorkChecker {
   }
 
   /** `actor` is undefined if the delegation is invalid. */
-  check({ id }: Envelope, actor: Actor | undefined, request: StateOperation, result: Result): void {
+  check(
+    { id }: Envelope,
+    actor: Actor | undefined,
+    request: StateOperation,
+    { result, steps }: { readonly result: Result; readonly steps: number },
+  ): void {
     if (operationEntry(request.op).unmetered) return;
     const { model, findings } = this;
     const spent = isRead(request) ? this.reads : this.writes;
     const account = this.accountOf(actor, request);
     const own = account && `account ${account}`;
     const shared = account && `holder ${model.partyOf(account) ?? account}`;
-    const isAbove = (name: string | undefined, max: number): boolean => (spent.get(name ?? '') ?? 0) > max;
-    const isBatchFull = isAbove('batch', BATCH_BYTES);
-    const isAccountFull = isAbove(own, BATCH_BYTES / 4);
-    const isGuaranteed = shared !== undefined && !isAbove(shared, BATCH_BYTES / (model.parties.length + 1));
-    const isRefused = isAbove(id, ENVELOPE_BYTES) || isAccountFull || (isBatchFull && !isGuaranteed);
+    const exceeded = (name: string | undefined, max: Work, parts = 1): keyof Work | undefined =>
+      UNITS.find((unit) => (spent.get(name ?? '')?.[unit] ?? 0) > max[unit] / parts);
+    const ofBatch = exceeded('batch', OF_BATCH);
+    const ofAccount = exceeded(own, OF_BATCH, 4);
+    const isGuaranteed = shared !== undefined && exceeded(shared, OF_BATCH, model.parties.length + 1) === undefined;
+    const isRefused = (exceeded(id, OF_ENVELOPE) ?? ofAccount ?? (isGuaranteed ? undefined : ofBatch)) !== undefined;
     const found = isFailure(result) && result.error === 'ENVELOPE_FULL';
-    findings.expect('client-work', 'whether the request exceeds a work limit', found, isRefused);
-    if (isBatchFull && !isAccountFull) findings.reach(isGuaranteed ? 'work_guaranteed' : 'guaranteed_work_used');
-    if (isAccountFull && !isBatchFull) findings.reach(account === POOL ? 'pool_work' : 'account_work');
+    findings.expect(RULE, 'whether the request exceeds a work limit', found, isRefused);
+    if (ofBatch && !ofAccount) findings.reach(`guaranteed_${ofBatch}${isGuaranteed ? '' : '_used'}`);
+    if (ofAccount && !ofBatch) findings.reach(`${account === POOL ? 'pool' : 'account'}_work_${ofAccount}`);
     if (isRefused) return;
+    if (request.op === 'get_clients' && !isFailure(result))
+      findings.expect(RULE, 'the number of steps', steps, RECORD_STEPS * request.clients.length);
     const bytes = answerBytes(result);
-    for (const name of [id, 'batch', own, shared])
-      if (name !== undefined) spent.set(name, (spent.get(name) ?? 0) + bytes);
+    for (const name of [id, 'batch', own, shared]) {
+      if (name === undefined) continue;
+      const before = spent.get(name) ?? { bytes: 0, steps: 0 };
+      spent.set(name, { bytes: before.bytes + bytes, steps: before.steps + steps });
+    }
   }
 
   private accountOf(actor: Actor | undefined, request: StateOperation): string | undefined {

@@ -22,6 +22,13 @@ const manyKeys = (id: string): StateOperation[] =>
     then: Array.from({ length: BOUNDS.txnSteps }, (_, at) => ({ op: 'put', key: `~${id}/${group}/${at}`, value: '' })),
   }));
 
+/** Sends a request for one operator. A session key signs it, because the operators' workload tracks their nonces. */
+function sendAsOneOperator({ cluster, random, keys, sender }: Stage, request: StateOperation): void {
+  const operator = keys.add(cluster.signatures.keyOf(random.pick(cluster.history.epochs.newest.table.operators)));
+  const session = keys.add();
+  sender.asClient(session, [{ ...request, as: keys.delegation(operator, session) }]);
+}
+
 /** Lets a client upload a part and write many keys. Its party or the operators then free it in several steps. */
 export function* freeInSteps(first: Stage, log: ClientLog): Script {
   const { keys, sender, random, parties } = first;
@@ -36,9 +43,10 @@ export function* freeInSteps(first: Stage, log: ClientLog): Script {
   while (stage.view.clients.get(id)?.state !== 'freed') {
     const after = log.cursorOf(id);
     const free = { op: 'free_client', id, ...(after !== undefined && { after }) } as const;
-    const requests = [{ op: 'revoke_client', id } as const, free];
-    if (random.chance(0.5)) stage.govern(requests.map(asChange));
-    else sender.asGateway(parties[1], requests);
+    const request = stage.view.clients.get(id)?.state === 'admitted' ? ({ op: 'revoke_client', id } as const) : free;
+    if (random.chance(0.7)) sendAsOneOperator(stage, free);
+    if (random.chance(0.6)) stage.govern([asChange(request)]);
+    else sender.asGateway(parties[1], [request]);
     stage = yield;
   }
 }
