@@ -124,7 +124,8 @@ export async function freeClient(sponsor: Sponsor, nameOrId: string): Promise<Fr
   if (id === undefined) throw unknownClient(sponsor, nameOrId);
   const freed = await sponsor.swarm.call((clients, limits) => clients.free(id, limits));
   // A client that the operators have revoked keeps its nkey while the party's member is down.
-  const record = sponsor.store?.records().find(({ admission, revoked }) => revoked !== true && idOf(admission) === id);
-  if (record !== undefined) await revokeLocally(sponsor, record.admission.name);
+  const record = sponsor.store?.records().find(({ admission }) => idOf(admission) === id);
+  if (record !== undefined && (record.revoked !== true || hasCredentials(sponsor.folder, record.admission.name)))
+    await revokeLocally(sponsor, record.admission.name);
   return { id, ...freed };
 }

@@ -14,6 +14,7 @@ import { fileOf, newParty } from '../testing/parties';
 import { idOf, requestAdmission } from './admission';
 import { freeClient, revokeClient, updateClient } from './change-client';
 import { ClientDirectory } from './client-directory';
+import { ClientStore } from './client-store';
 import { poolWarning } from './client-warnings';
 import { type Grant, grantClient, refreshClient } from './grant-client';
 import { type ClientResult, type Sponsor } from './sponsor';
@@ -242,6 +243,35 @@ describe('a party that follows the replicated state', () => {
       await grant('payer', { out: at(state) });
       expect([await withdrawAfter({ state }), filesThatName('payer')]).toEqual([['payer'], []]);
     }
+  });
+
+  it('withdraws the credentials even if it cannot save the record', async () => {
+    await grant('payer');
+    const save = jest.spyOn(ClientStore.prototype, 'save').mockImplementation(() => {
+      throw new Error('ENOSPC');
+    });
+    await expect(withdrawAfter({ state: 'revoked' }).finally(() => save.mockRestore())).rejects.toThrow('ENOSPC');
+    expect(filesThatName('payer')).toEqual([]);
+  });
+
+  it('releases the name even if it is interrupted just after it has removed the credentials', async () => {
+    await grant('payer');
+    const save = jest.spyOn(PartyFolder.prototype, 'save').mockImplementation((settings) => {
+      save.mockRestore();
+      folder.save(settings);
+      throw new Error('interrupted');
+    });
+    await expect(withdrawAfter({ state: 'revoked' })).rejects.toThrow('interrupted');
+    await withdrawAfter({ state: 'revoked' });
+    await expect(grant('payer', { out: at('new') })).resolves.toHaveProperty('id');
+  });
+
+  it('completes an interrupted withdrawal when it frees the client', async () => {
+    const { id } = await grant('payer');
+    folder.clients.save('payer', { ...folder.clients.record('payer')!, revoked: true });
+    clients.free.mockResolvedValue({});
+    await freeClient(sponsor(), id!);
+    expect(filesThatName('payer')).toEqual([]);
   });
 
   it('withdraws the credentials of a client with an expiry, a role or a quota, which stays admitted', async () => {

@@ -39,8 +39,12 @@ export async function withdrawCredentials(dir: string, lookUp: ClientLookup): Pr
       const record = holders.get(client.id);
       if (record === undefined) continue;
       const { name } = record.admission;
-      revokeCredentials(folder, name);
-      if (isRevoked(client)) folder.clients.save(name, { ...record, revoked: true });
+      // The record comes first, because a round after a crash finds only clients that still have credentials.
+      try {
+        if (isRevoked(client)) folder.clients.save(name, { ...record, revoked: true });
+      } finally {
+        revokeCredentials(folder, name);
+      }
       names.push(name);
     }
     await confirmMember(folder);
