@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .access import Access
-from .errors import FalseProof, KeyUnknown, NotSent, SwarmError, Untrusted
+from .errors import ConfirmedDenial, FalseProof, KeyUnknown, NotSent, SwarmError, Untrusted
 from .outcomes import DENIALS, REASON_LENGTH_MAX, REASONS_MAX, is_denial
 
 # The kinds of failure, from the least to the most informative.
@@ -67,7 +67,7 @@ class Causes:
         others = [each for each in rejections.values() if not is_denial(each)]
         is_of_token = any(not self._access.proven_id(server) for server in denials)
         if len(denials) >= max(len(others), 1 if is_of_token else self._needed):
-            return max(denials.values(), key=lambda each: DENIALS.index(_code(each)) if _code(each) in DENIALS else 0)
+            return self._most_specific(list(denials.values()))
         if others:
             codes = [_code(each) for each in others]
             return max(reversed(others), key=lambda each: codes.count(_code(each)))
@@ -80,6 +80,13 @@ class Causes:
     def _needed(self) -> int:
         abstentions = sum(_rank(each) == ABSTENTION for each in self._failures.values())
         return max(1, min(self._access.faulty_max + 1, self._count - abstentions))
+
+    def _most_specific(self, denials: Sequence[Exception]) -> Exception:
+        best = max(denials, key=lambda each: DENIALS.index(_code(each)) if _code(each) in DENIALS else 0)
+        by_record = sum(_code(each) in ("ACCESS_ENDED", "FORBIDDEN") for each in denials)
+        if isinstance(best, SwarmError) and by_record >= min(self._count, self._access.faulty_max + 1):
+            return ConfirmedDenial(best.status, best.code, best.message, best.details)
+        return best
 
     def _rejections(self) -> dict[str, Exception]:
         # While an admission waits at the client's own member, the others do not know the key.

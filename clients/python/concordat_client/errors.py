@@ -44,6 +44,10 @@ class KeyUnknown(NotSent):
     """Another party's member does not know the key of a client that has a token, as before protocol 4."""
 
 
+class ConfirmedDenial(SwarmError):
+    """f + 1 members, or all that the client knows, report that its access has ended or its role is too low."""
+
+
 class VerificationError(Exception):
     """Verification failed: a certificate, proof or response is invalid. The message gives the reason."""
 

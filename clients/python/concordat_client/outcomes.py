@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .errors import NotSent, SwarmError, VerificationError
+from .errors import ConfirmedDenial, NotSent, SwarmError, VerificationError
 
 # The codes with which a member rejects a caller's token, key or role, from the least to the most specific.
 DENIALS = ("OTHER_PARTY", "UNAUTHENTICATED", "FORBIDDEN", "INVALID_PROOF", "ACCESS_ENDED")
@@ -45,8 +45,7 @@ def is_denial(failed: BaseException | None) -> bool:
 
 def is_denied_write(failed: BaseException) -> bool:
     """Returns whether a write has an unknown outcome because the client's access has ended, or its role forbids it."""
-    cause = failed.__cause__
-    return isinstance(cause, SwarmError) and is_denial(cause) and cause.code in ("ACCESS_ENDED", "FORBIDDEN")
+    return isinstance(failed.__cause__, ConfirmedDenial)
 
 
 def was_not_accepted(failed: SwarmError) -> bool:

@@ -73,6 +73,18 @@ class Failover(Parties):
             self.assertRegex(str(failed.__cause__), f"^{others.code}")
             self.assertEqual([is_outage(failed), _is_transient(failed, True, True)], [is_retried] * 2)
 
+    def test_locks_and_approvals_retry_a_write_if_only_one_member_reports_a_revocation(self) -> None:
+        alone = SwarmError(503, "NO_QUORUM", "")
+        for second, swarm in (UNKNOWN, self.by_key()), (alone, self.with_token()):
+            with self.subTest(second.code):
+                self.deny(*[None] * 4)
+                swarm.state.put("a", "1")
+                self.deny(ENDED, second, alone, alone)
+                with three_rounds(), self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME") as raised:
+                    swarm.state.put("a", "2")
+                failed = raised.exception
+                self.assertEqual([is_outage(failed), _is_transient(failed, True, True)], [True, True])
+
     def test_one_denial_during_an_outage_is_temporary(self) -> None:
         self.deny(ENDED)
         for member in self.others:

@@ -37,6 +37,15 @@ export const WRITE_OUTCOMES = [
     ],
   ),
   mutant(
+    'one-denial-ends-retries',
+    "One member's claim of a revocation does not end the retries of a write for a lock or an approval.",
+    ['client/swarm/links/access-refusals', 'Math.min(this.size, this.f + 1)', '1'],
+    [
+      'client/swarm/links/create-http-link',
+      'keeps retrying locks and approvals if only one of the refusing members reports a revocation',
+    ],
+  ),
+  mutant(
     'revoked-client-retries',
     'A call that waits for a lock or an approval ends when members report that its client is revoked.',
     ['client/swarm/links/access-refusals', "['ACCESS_ENDED', 'FORBIDDEN']", "['FORBIDDEN']"],

@@ -3,6 +3,8 @@ import { isTemporary, UntrustedError } from '../errors';
 
 /** The refusals that do not depend on which party runs the member, most specific first. */
 const SWARM_WIDE: readonly string[] = ['ACCESS_ENDED', 'INVALID_PROOF', 'FORBIDDEN'];
+/** The refusals that follow from the client's record, so that a retry does not help. */
+const BY_RECORD: readonly string[] = ['ACCESS_ENDED', 'FORBIDDEN'];
 const CODES: readonly string[] = [...SWARM_WIDE, 'ACCESS_PENDING', 'UNAUTHENTICATED', 'FOREIGN_HOST', 'OTHER_PARTY'];
 
 /** Returns whether a member has refused the caller, without looking at the request. */
@@ -15,6 +17,8 @@ export class RefusedAccess extends RefusedRequest {
     { status, code, message, reason, details }: RefusedRequest,
     /** The addresses of all members that refused the call. */
     readonly servers: readonly string[],
+    /** True if f + 1 members, or all that the client knows, report that its access has ended or its role is too low. */
+    readonly isConfirmedDenial: boolean,
   ) {
     // A Byzantine member could send this code with the status of a permanent refusal.
     super(code === 'ACCESS_PENDING' ? 503 : status, code, message, reason, details);
@@ -28,7 +32,7 @@ export const isLockedOut = (thrown: unknown): boolean =>
 /** Returns whether a write has an unknown outcome because the client's access has ended, or its role forbids writes. */
 export function isDeniedWrite(thrown: unknown): boolean {
   const cause = thrown instanceof Error ? thrown.cause : undefined;
-  return cause instanceof RefusedAccess && ['ACCESS_ENDED', 'FORBIDDEN'].includes(cause.code);
+  return cause instanceof RefusedAccess && cause.isConfirmedDenial;
 }
 
 /** Collects the access refusals of one call. A single one proves nothing, because the member may lag or lie. */
@@ -68,7 +72,8 @@ export class AccessRefusals {
       [...SWARM_WIDE, 'ACCESS_PENDING'].map((code) => this.withCode([code])).find((same) => same.length > this.f) ?? [];
     const pending = this.withCode(SWARM_WIDE).length > this.f ? [] : this.withCode(['ACCESS_PENDING']);
     const [best] = [...confirmed, ...ofToken, ...pending, ...CODES.flatMap((code) => this.withCode([code]))];
-    return best && new RefusedAccess(best, [...this.byServer.keys()]);
+    const isConfirmedDenial = this.withCode(BY_RECORD).length >= Math.min(this.size, this.f + 1);
+    return best && new RefusedAccess(best, [...this.byServer.keys()], isConfirmedDenial);
   }
 
   private withCode(codes: readonly string[]): RefusedRequest[] {

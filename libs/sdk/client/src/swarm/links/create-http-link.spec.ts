@@ -128,6 +128,17 @@ describe('a link that proves a key', () => {
     for (const isRetried of [isTransient, isOutage]) expect([confirmed, claimed].map(isRetried)).toEqual([false, true]);
   });
 
+  it('keeps retrying locks and approvals if only one of the refusing members reports a revocation', async () => {
+    for (const link of [
+      linkTo('revoked unknown down down'),
+      linkTo('revoked clock down down'),
+      linkTo('revoked down down down', TOKEN),
+    ]) {
+      const claimed = unknownOutcome(await failureOf(link));
+      expect([isTransient(claimed), isOutage(claimed)]).toEqual([true, true]);
+    }
+  });
+
   it('retries while members catch up, even if one of them reports that as a permanent refusal', async () => {
     expect(isTemporary(await failureOf(linkTo('misreported pending pending pending')))).toBe(true);
   });
