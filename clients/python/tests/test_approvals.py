@@ -79,6 +79,19 @@ class TicketMember(Member):
         return any(wanted <= set(parse_qsl(urlsplit(call.path).query)) for call in self.calls[::-1])
 
 
+class DroppedTicket(unittest.TestCase):
+    def test_a_waiting_call_does_not_replace_a_ticket_that_may_have_run(self) -> None:
+        earlier = mock.Mock()
+        earlier.call.caller = None
+        earlier.tickets.find.return_value = None
+        choice = TicketChoice(earlier)
+        for state in "granted", "started":
+            seen: Any = {"id": 7, "state": state}
+            choice.current = seen
+            with mock.patch.object(choice, "_request"):
+                self.assertRaisesRegex(StateError, "^UNKNOWN_TICKET: ticket 7", choice.select)
+
+
 class AwaitApproval(unittest.TestCase):
     def setUp(self) -> None:
         self.member = TicketMember(self)

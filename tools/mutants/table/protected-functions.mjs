@@ -15,6 +15,18 @@ export const PROTECTED_FUNCTIONS = [
     ],
   },
   {
+    name: 'waiting-call-replaces-dropped-ticket',
+    section: '15',
+    rule: 'A call that waits for another run does not repeat the action when the members drop its ticket.',
+    patches: [patch('client/actions/ticket-choice', 'if (known === null) this.checkNotDropped();', '')],
+    killers: [
+      test(
+        'client/actions/run-action',
+        'does not run the action again if the members drop the ticket for which it waits',
+      ),
+    ],
+  },
+  {
     name: 'approved-call-gets-a-random-key',
     section: '15',
     rule: 'Identical calls of a protected function share one ticket.',

@@ -53,12 +53,25 @@ class TicketChoice:
         ticket = None
         while ticket is None:
             key, known = find_ticket(self._tickets, self._call, self._timeout)
+            if known is None:
+                self._check_not_dropped()
             if known is None or self._is_replaceable(known):
                 ticket = self._request(key, known)
             elif is_rejected(known) or self._examine(known):
                 ticket = known
         self.current = ticket
         return ticket
+
+    def _check_not_dropped(self) -> None:
+        """With a short `keep_ms`, another call's run can end and be forgotten between two reads of a waiting call."""
+        current = self.current
+        if current and (current["state"] == "granted" or is_unfinished(current)):
+            raise StateError(
+                404,
+                "UNKNOWN_TICKET",
+                f"ticket {current['id']} ended and was deleted while this call waited: "
+                "check whether the action has run before you retry, and raise the policy's keep_ms",
+            )
 
     def _is_replaceable(self, ticket: Ticket) -> bool:
         call = self._call

@@ -118,6 +118,20 @@ describe('an equal action under another key', () => {
 });
 
 describe('a retry', () => {
+  it('does not run the action again if the members drop the ticket for which it waits', async () => {
+    const { tickets, state } = scene.payer;
+    scene.policy({ keep_ms: 500 });
+    const { id } = await granted();
+    await tickets.start(id, { kind: 'pay', arguments: PAYMENT, store: 'other' });
+    const onBlocked = async () => {
+      await tickets.finish(id, { outcome: 'done' });
+      scene.link.aheadMs += 500;
+      await state.put('any', 'write');
+    };
+    await expect(pay({ onBlocked })).rejects.toMatchObject({ code: 'UNKNOWN_TICKET' });
+    expect(effect).not.toHaveBeenCalled();
+  });
+
   it('needs a new vote for a higher cost, unless the action has run', async () => {
     await granted();
     await expect(pay({ costMax: 91, ...NO_VOTE })).rejects.toMatchObject({ code: 'STILL_WAITING' });

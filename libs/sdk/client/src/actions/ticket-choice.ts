@@ -37,6 +37,7 @@ export class TicketChoice {
 
   async select(options: CallOptions): Promise<Ticket> {
     const { key, known } = await this.find(options);
+    if (known === null) this.checkNotDropped();
     const verdict = known === null ? 'replace' : await this.examine(known, options);
     const ticket = verdict === 'replace' ? await this.request(key, known, options) : verdict === 'use' ? known : null;
     if (ticket === null) return this.select(options);
@@ -58,6 +59,16 @@ export class TicketChoice {
       known,
       `which is ${known.state} and does not say for which caller. This call may be its retry, so it did not run: to run it, set the option \`key\``,
     );
+  }
+
+  /** With a short `keep_ms`, another call's run can end and be forgotten between two reads of a waiting call. */
+  private checkNotDropped(): void {
+    const { current } = this;
+    if (current !== undefined && (current.state === 'granted' || isUnfinished(current)))
+      throw new StateError(
+        'UNKNOWN_TICKET',
+        `ticket ${current.id} ended and was deleted while this call waited: check whether the action has run before you retry, and raise the policy's keep_ms`,
+      );
   }
 
   private hasOtherCaller(ticket: Ticket): boolean {
