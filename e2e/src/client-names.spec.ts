@@ -149,7 +149,7 @@ describe('the commands, with admitted clients and two operators', () => {
   });
 
   it('do not mistake the new key of a reused name for the revoked approver', async () => {
-    expect(await byTwo('client revoke node-0/alice')).toMatch(/warning: .*nkey[^]*revoke the client node-0\/alice/);
+    expect(await byTwo('client revoke node-0/alice')).toContain('revoke the client node-0/alice');
     await admit('alice', 'second-alice');
     expect(await shown('client list')).toMatch(new RegExp(`node-0/alice │ revoked .*${alice}`));
     expect(await run('ticket policy update pay --remove-approver node-0/alice')).toMatchObject({

@@ -9,6 +9,7 @@ import {
 import { genesisToJson } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { LyingProxy } from './testing/lying-proxy';
+import { metric } from './testing/metrics';
 import { Swarm } from './testing/swarm';
 
 const CHECKPOINT_INTERVAL = 8;
@@ -146,7 +147,6 @@ describe('the key-value and lock store of a running swarm', () => {
   it("has all keys after a member's state transfer, and after all members restart", async () => {
     const [state, away] = [await stateOf(), swarm.member(3)];
     await away.end('SIGKILL');
-    const missed = await swarm.member(0).decide('missed');
     const keys = Array.from({ length: 8 * SNAPSHOT_GAP }, (_, n) => `kept/${100 + n}`);
     const watched = first(keys.length + 1, state.watch('kept/', { after: (await state.list('kept/')).revision }));
     let atLeast = 0;
@@ -155,7 +155,7 @@ describe('the key-value and lock store of a running swarm', () => {
       (await (await stateOf({ servers: url })).list('kept/', { atLeast })).entries.map(({ value }) => value.slice(-8));
     away.start();
     expect(await keysAt(away.url)).toEqual(keys);
-    expect((await away.get(`/api/v1/consensus/${String(missed['proposal_id'])}`)).status).toBe(404);
+    expect(await metric(away, 'consensus_snapshots_installed_total')).toBeGreaterThan(0);
 
     await Promise.all(swarm.members.map((member) => member.end('SIGKILL')));
     for (const member of swarm.members) member.start();

@@ -1,4 +1,4 @@
-import { MIX, sweep, unreached, unusedFaultsAndSteps, type Report } from './simulate';
+import { MIX, simulate, sweep, unreached, unusedFaultsAndSteps, type Report } from './simulate';
 
 /** Runs one process per engine, because each process runs at half speed until its JIT compiler has warmed up. */
 const withBothEngines = (flags: readonly string[], pbft: number, hotstuff: number): Promise<Report[]> =>
@@ -27,6 +27,8 @@ describe('fault simulations of PBFT and HotStuff with fixed seeds', () => {
   });
 
   it('violate no invariant when clients use all features at once, and reach every feature interaction on the coverage checklist', async () => {
-    expect(unreached(await withBothEngines(MIX, 25, 15), 'mixed')).toEqual([]);
+    // In seed 116, one operator continues to free a client, which few schedules reach.
+    const rare = await simulate(['--protocol', 'hotstuff', ...MIX, '--seed', 116, '--count', 1]);
+    expect(unreached([rare, ...(await withBothEngines(MIX, 25, 15))], 'mixed')).toEqual([]);
   });
 });

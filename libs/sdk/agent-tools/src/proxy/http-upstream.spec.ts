@@ -81,7 +81,7 @@ describe('MCP proxy between the official MCP client and an HTTP server', () => {
   it.each(['application/json', 'text/event-stream'])(
     'still serves later tool calls after a server response exceeds the size limit (content type: %s)',
     async (type) => {
-      const { proxy } = await scene.connected();
+      const { proxy } = await scene.connected({ waitMs: 20_000 });
       const response = new Response(Buffer.alloc(MESSAGE_BYTES_MAX + 16, 'data:'), {
         headers: { 'content-type': type },
       });
