@@ -51,6 +51,7 @@ export { type ReadOperation, SharedState, type StateView, type Usage } from './s
 export { hasClientData, type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
 export { COST_RULE, TICKET_BOUNDS } from './tickets/bounds';
+export { amountText, ruleFor } from './tickets/cost-terms';
 export { fullestBudgets } from './tickets/fullest';
 export { splitArguments } from './tickets/split-arguments';
 export {
@@ -64,6 +65,9 @@ export { type TicketView } from './tickets/ticket-handler';
 export {
   type Approver,
   ENDS,
+  type CostTerms,
+  type CostTier,
+  type CostUnit,
   type End,
   type Halt,
   HALT_SCOPES,

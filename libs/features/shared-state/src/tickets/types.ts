@@ -21,8 +21,40 @@ export interface Approver {
   readonly tags?: Partial<Readonly<Record<VoterTag, string>>>;
 }
 
+/** The rule for tickets up to a certain cost. */
+export interface CostTier {
+  /** The highest cost that the tier covers. */
+  readonly up_to: number;
+  /** The approval that these tickets need, in the same form as a policy's `rule`. */
+  readonly rule: (typeof RULES)[number] | number;
+}
+
+/** How costs are displayed. With `{ name: 'EUR', decimals: 2 }`, the cost 1999 is shown as `19.99 EUR`. */
+export interface CostUnit {
+  /** The unit's name: 1 to 16 ASCII letters. */
+  readonly name: string;
+  /** The number of a cost's digits that follow the decimal point, from 0 to 15. */
+  readonly decimals: number;
+}
+
+/** A policy's optional terms for costs. They require protocol 4, and are absent from a policy that does not set them. */
+export interface CostTerms {
+  /**
+   * A JSON pointer (RFC 6901) to the amount in a ticket's arguments, such as `/cents`. Members use that amount as the
+   * ticket's cost, and ignore the cost that a requester or an executor claims.
+   */
+  readonly cost_from?: string;
+  /**
+   * Up to 8 tiers in ascending order of `up_to`. A ticket gets the rule of the first tier that covers its cost, or else
+   * the policy's `rule`. Requires `cost_from`.
+   */
+  readonly tiers?: readonly CostTier[];
+  /** The unit in which approvers see costs. It affects no decision. */
+  readonly unit?: CostUnit;
+}
+
 /** The rules that an operator sets for one or more kinds of tickets. */
-export interface PolicyTerms {
+export interface PolicyTerms extends CostTerms {
   /** The policy's name: 1 to 64 letters, digits or `_ . : -`. */
   readonly name: string;
   /**
@@ -76,7 +108,7 @@ export interface PolicyTerms {
 }
 
 /** One version of a policy, with all defaults filled in. */
-export interface Policy extends Required<PolicyTerms> {
+export interface Policy extends Required<Omit<PolicyTerms, keyof CostTerms>>, CostTerms {
   /** The version number. It starts at 1 and increases with each change of the policy. */
   readonly version: number;
 }
@@ -187,6 +219,8 @@ export interface Ticket {
   readonly purpose: string;
   /** The maximum cost of the action. A grant reserves this amount in the budget. */
   readonly cost_max: number;
+  /** The JSON pointer to `cost_max` in the arguments. Present only if members took the cost from there. */
+  readonly cost_from?: string;
   /** The name of the policy under which the ticket was requested. */
   readonly policy: string;
   /** The version of the policy at the time of the request. */
