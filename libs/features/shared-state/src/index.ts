@@ -124,7 +124,7 @@ export {
   verifyKeepAlive,
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
-export { tally } from './tickets/tally';
+export { electorateFor, tally } from './tickets/tally';
 export { admissionBytes, clientStatus, fullName } from './clients/client-record';
 export {
   type AccessRules,

@@ -16,6 +16,7 @@ import {
   prefix,
   text,
   type Check,
+  type Checks,
 } from '../checks';
 import { areCanonical } from '../tickets/canonical-form';
 import { TICKET_BOUNDS as BOUNDS } from '../tickets/bounds';
@@ -51,6 +52,14 @@ const rule: Check = (input) =>
     { words: RULES },
   );
 const scope = oneOf(HALT_SCOPES);
+
+const pointerSyntax = matching(/^\/(?:[^~\p{Cc}]|~[01])*$/u, 'not_pointer');
+const costTerms: Checks = {
+  cost_from: (input) => text(BOUNDS.pointerBytes)(input) ?? pointerSyntax(input),
+  tiers: list(BOUNDS.tiers, object({ up_to: cost, rule })),
+  // Digits or right-to-left letters in a unit's name could make an amount look different.
+  unit: object({ name: matching(/^[A-Za-z]{1,16}$/, 'not_unit'), decimals: integer(0, BOUNDS.unitDecimals) }),
+};
 
 const partData: Check = (input) => {
   const bytes = typeof input === 'string' ? (bytesOf(input)?.length ?? 0) : 0;
@@ -156,7 +165,7 @@ export const TICKET_OPERATIONS = {
         halt_after: count,
       },
     ],
-    added: { 4: { if_version: count } },
+    added: { 4: { if_version: count, ...costTerms } },
     permission: 'operator',
     affects: 'other',
     repeat: 'never',

@@ -45,6 +45,10 @@ export const TICKET_BOUNDS = {
   halts: 256,
   /** The maximum cost. It is small enough that sums of costs are exact as double-precision numbers. */
   cost: 10 ** 15,
+  /** The maximum size of a policy's `cost_from`, which each of its tickets repeats. */
+  pointerBytes: 128,
+  tiers: 8,
+  unitDecimals: 15,
   timeMsMin: 500,
   timeMsMax: 30 * DAY_MS,
   receiptMsMax: 15 * 60 * 1000,

@@ -1,7 +1,7 @@
 import { concatBytes, utf8Text, type Hash } from '@concordat/protocol';
 import type { Account } from '../clients/accounts';
 import { accountOf, type Payer, type Quotas } from '../clients/quotas';
-import { fail, type Failure } from '../results';
+import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
 import { argumentsDigest } from './arguments';
 import { ARGUMENT_SHARES, TICKET_BOUNDS } from './bounds';
@@ -10,8 +10,10 @@ import { StoredArguments } from './stored-arguments';
 import type { Ticket } from './types';
 import { chargeOf, partHash, Uploads, type UploadName } from './uploads';
 
-/** The bytes that count as one step of the work limits when a part is hashed, and when arguments are verified. */
-const BYTES_PER_STEP = { upload: 64, verify: 4 } as const;
+/** The bytes that count as one step of the work limits to hash a part, and to verify or search arguments. */
+const BYTES_PER_STEP = { upload: 64, verify: 4, search: 8 } as const;
+
+type UploadedAction = UploadName & Pick<Ticket, 'resource' | 'digest'>;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
@@ -55,23 +57,28 @@ export class LargeArguments {
     return refusal;
   }
 
+  /** Returns the verified text of the parts with these hashes, and counts the work of one search in it. */
+  read(action: UploadedAction, hashes: readonly string[]): string | Failure {
+    const found = this.partsOf(action, hashes);
+    if (isFailure(found)) return found;
+    this.store.steps += Math.ceil(found.size / BYTES_PER_STEP.search);
+    return this.verify(action, concatBytes(...found.parts));
+  }
+
   /**
    * Joins and verifies the parts with these hashes, and stores them as the arguments of a new ticket. Returns the ticket
    * with their size. A failure leaves the parts in place, because another caller may have uploaded them.
+   * `isVerified` means that `read` has accepted these parts for this ticket.
    */
-  attach(payer: Payer, ticket: Ticket, hashes: readonly string[]): Ticket | Failure {
-    const uploaded = new Map(hashes.map((part) => [part, this.uploads.get(ticket, part)]));
-    const missing = [...uploaded].flatMap(([part, data]) => (data === undefined ? [hashes.indexOf(part)] : []));
-    if (missing.length > 0)
-      return {
-        ...fail('PARTS_MISSING', 'parts_missing'),
-        missing,
-      };
-    const parts = hashes.flatMap((part) => uploaded.get(part) ?? []);
-    const size = sum(parts.map(({ length }) => length));
-    const { argumentBytes: least, largeArgumentBytes: most } = TICKET_BOUNDS;
-    if (size <= least || size > most)
-      return fail('INVALID_FIELD', 'wrong_upload_size', { field: 'arguments', bytes: size, min: least + 1, max: most });
+  attach(
+    payer: Payer,
+    ticket: Ticket,
+    hashes: readonly string[],
+    { isVerified }: { isVerified: boolean },
+  ): Ticket | Failure {
+    const found = this.partsOf(ticket, hashes);
+    if (isFailure(found)) return found;
+    const { parts, size } = found;
     // A part that occurs several times was uploaded once, so the arguments can need more room than their parts.
     const distinct = [...new Set(parts)];
     const noRoom =
@@ -79,9 +86,9 @@ export class LargeArguments {
       this.quotas.refusal(payer, { bytes: size - sum(distinct.map(({ length }) => length)), tickets: 0 });
     if (noRoom !== undefined) return noRoom;
     const bytes = concatBytes(...parts);
-    const invalid = this.verify(ticket, bytes);
-    if (invalid !== undefined) return invalid;
-    for (const part of uploaded.keys()) this.uploads.remove(ticket, part);
+    const verified = isVerified ? undefined : this.verify(ticket, bytes);
+    if (typeof verified === 'object') return verified;
+    for (const part of new Set(hashes)) this.uploads.remove(ticket, part);
     this.stored.write(ticket.id, bytes);
     this.store.accounts.add(accountOf(payer), 'bytes', size);
     this.charge(ticket.requester, size);
@@ -96,12 +103,29 @@ export class LargeArguments {
     this.stored.retain(ticket, ticket.arguments_bytes);
   }
 
-  private verify({ kind, resource, digest }: Ticket, bytes: Uint8Array): Failure | undefined {
+  private partsOf(name: UploadName, hashes: readonly string[]): { parts: Uint8Array[]; size: number } | Failure {
+    const uploaded = new Map(hashes.map((part) => [part, this.uploads.get(name, part)]));
+    const missing = [...uploaded].flatMap(([part, data]) => (data === undefined ? [hashes.indexOf(part)] : []));
+    if (missing.length > 0)
+      return {
+        ...fail('PARTS_MISSING', 'parts_missing'),
+        missing,
+      };
+    const parts = hashes.flatMap((part) => uploaded.get(part) ?? []);
+    const size = sum(parts.map(({ length }) => length));
+    const { argumentBytes: least, largeArgumentBytes: most } = TICKET_BOUNDS;
+    if (size <= least || size > most)
+      return fail('INVALID_FIELD', 'wrong_upload_size', { field: 'arguments', bytes: size, min: least + 1, max: most });
+    return { parts, size };
+  }
+
+  /** Returns the text of the arguments, if it is canonical and matches the digest. */
+  private verify({ kind, resource, digest }: UploadedAction, bytes: Uint8Array): string | Failure {
     this.store.steps += Math.ceil(bytes.length / BYTES_PER_STEP.verify);
     const text = textOf(bytes);
     if (text === undefined || argumentsDigest(this.hash, { kind, resource, arguments: text, salt: '' }) !== digest)
       return fail('ARGUMENTS_DIFFER', 'upload_differs');
-    if (areCanonical(text)) return undefined;
+    if (areCanonical(text)) return text;
     return fail('INVALID_FIELD', 'arguments_not_canonical', { field: 'arguments' });
   }
 

@@ -9,11 +9,12 @@ import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
 import { argumentsDigest } from './arguments';
 import type { Budgets } from './budgets';
+import { derivedCost, type DerivedCost } from './derived-cost';
 import type { Halts } from './halts';
 import type { LargeArguments } from './large-arguments';
 import type { Policies } from './policies';
 import type { Ask, Finish, Start, TicketOutcomes, UploadArguments, Vote } from './requests';
-import { keptReason, tally } from './tally';
+import { electorateFor, keptReason, tally } from './tally';
 import { ticketBytes, type TicketRegistry } from './ticket-registry';
 import { isFinal, type Policy, type Ticket, type TicketState } from './types';
 
@@ -72,7 +73,9 @@ export class Lifecycle {
     if (known === undefined || (known.id === request.again && WITHOUT_EFFECT.includes(known.state)))
       return this.open(caller, request, { policy, digest }, time);
     if (known.id === request.again) return wrongState(known);
-    const isSame = known.digest === digest && known.resource === resource && known.cost_max === costMax;
+    const ignoresClaim = known.cost_from !== undefined || policy.cost_from !== undefined;
+    const isSameCost = ignoresClaim || known.cost_max === costMax;
+    const isSame = known.digest === digest && known.resource === resource && isSameCost;
     return isSame
       ? { ticket: known, repeated: true }
       : refuse(known, fail('KEY_REUSED', 'ticket_key_used', { ticket: known.id }));
@@ -134,7 +137,7 @@ export class Lifecycle {
     // that is easy to approve, and supply the digest of an action whose kind has a stricter policy.
     if (kind !== ticket.kind || resource !== ticket.resource || digest !== ticket.digest)
       return refuse(ticket, fail('ARGUMENTS_DIFFER', 'action_differs', { ticket: ticket.id }));
-    if (cost > ticket.cost_max)
+    if (ticket.cost_from === undefined && cost > ticket.cost_max)
       return refuse(
         ticket,
         fail('ARGUMENTS_DIFFER', 'cost_exceeds_ticket', { ticket: ticket.id, max: ticket.cost_max, cost }),
@@ -157,7 +160,10 @@ export class Lifecycle {
   }
 
   finish(caller: Caller, ticket: Ticket, request: Finish, time: number): Step {
-    const { outcome: state, cost = state === 'no_effect' ? 0 : ticket.cost_max, result = null, reason = '' } = request;
+    const { outcome: state, result = null, reason = '' } = request;
+    const costMax = state === 'no_effect' ? 0 : ticket.cost_max;
+    // Another reported cost is replaced and not rejected, because the action has already run.
+    const cost = ticket.cost_from === undefined ? (request.cost ?? costMax) : costMax;
     const isExecutor = caller.id === ticket.executor;
     // A ticket that a successor inherited can be `unsure` without an executor (Spec §7.13).
     if (ticket.executor === null && ticket.state !== 'unsure') return wrongState(ticket);
@@ -167,7 +173,6 @@ export class Lifecycle {
     // then a resource may still accept the ticket's receipt.
     if (ticket.state !== 'unsure' && !(ticket.state === 'started' && isExecutor)) return wrongState(ticket);
     if (state === 'unsure') return this.move(ticket, { state, reason }, time);
-    const costMax = state === 'no_effect' ? 0 : ticket.cost_max;
     if (cost > costMax) return refuse(ticket, fail('INVALID_FIELD', 'cost_too_high', { field: 'cost', max: costMax }));
     const early = !isExecutor && time < (ticket.use_by ?? 0);
     if (early)
@@ -202,6 +207,15 @@ export class Lifecycle {
     return policy;
   }
 
+  /** Returns the cost in a request's arguments, or undefined if the policy lets the requester declare the cost. */
+  private deriveCost(caller: Caller, request: Ask, policy: Policy, digest: string): DerivedCost | Failure | undefined {
+    if (policy.cost_from === undefined) return undefined;
+    const { kind, key, resource = '', parts } = request;
+    if (parts === undefined) return derivedCost(request.arguments, policy.cost_from);
+    const text = this.parts.large.read({ requester: caller.id, kind, key, resource, digest }, parts);
+    return typeof text === 'string' ? derivedCost(text, policy.cost_from) : text;
+  }
+
   private open(
     caller: Caller,
     request: Ask,
@@ -214,12 +228,15 @@ export class Lifecycle {
     // resource, of any kind.
     if (policy.exclusive && resource === '')
       return fail('INVALID_FIELD', 'resource_required', { field: 'resource', policy: policy.name });
+    const derived = this.deriveCost(caller, request, policy, digest);
+    if (derived !== undefined && isFailure(derived)) return derived;
     const id = store.revision + 1;
     const ticket: Ticket = {
       ...{ id, revision: id, state: 'asked', kind, key, resource, requester: caller.id, digest, purpose },
       ...{
         arguments: request.arguments ?? null,
         cost_max: costMax,
+        ...derived,
         budget: policy.budget,
         exclusive: policy.exclusive,
       },
@@ -233,7 +250,7 @@ export class Lifecycle {
       ...NOT_STARTED,
       ...NOT_ENDED,
     };
-    if (tally(policy, [], ticket.waiting_for) === 'refused')
+    if (tally(electorateFor(policy, ticket.cost_max), [], ticket.waiting_for) === 'refused')
       return fail('NOT_PERMITTED', 'too_few_approvers', { policy: policy.name });
     const lack = budgets.lackOf(ticket, time);
     const refusal = halts.refusal(kind, [caller.id]) ?? lack;
@@ -246,7 +263,10 @@ export class Lifecycle {
     const held = this.parts.quotas.heldWithoutKey(caller)?.tickets;
     const full = registry.lackOfRoom(ticket, bytes, held) ?? this.parts.quotas.refusal(caller, { bytes, tickets: 1 });
     if (full !== undefined) return full;
-    const complete = request.parts === undefined ? ticket : large.attach(caller, ticket, request.parts);
+    const complete =
+      request.parts === undefined
+        ? ticket
+        : large.attach(caller, ticket, request.parts, { isVerified: derived !== undefined });
     if (isFailure(complete)) return complete;
     registry.claimKey(ticket, accountOf(caller));
     return { ...this.count(complete, time), repeated: false };
@@ -255,7 +275,7 @@ export class Lifecycle {
   /** Counts the votes of a requested ticket, and stores the ticket in the resulting state. */
   private count(ticket: Ticket, time: number): { readonly ticket: Ticket } {
     const { policies, budgets } = this.parts;
-    const state = tally(policies.recordedIn(ticket), ticket.votes, ticket.waiting_for);
+    const state = tally(electorateFor(policies.recordedIn(ticket), ticket.cost_max), ticket.votes, ticket.waiting_for);
     if (state !== 'granted')
       return this.move(ticket, { state, reason: state === 'refused' ? 'too few approve' : '' }, time);
     const lack = budgets.lackOf(ticket, time);

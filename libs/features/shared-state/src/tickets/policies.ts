@@ -16,6 +16,23 @@ import type { Policy, PolicyTerms, Ticket } from './types';
 const versionKey = (name: string, version: number): Uint8Array =>
   inSpace('version').raw(utf8Bytes(name)).u8(0).u64(version).bytes();
 
+/** Checks that the tiers ascend, and that the approvers with the ids `all` can satisfy each tier's rule. */
+function validateTiers(policy: Policy, all: readonly string[]): Failure | undefined {
+  if (policy.tiers === undefined) return undefined;
+  if (policy.cost_from === undefined) return fail('INVALID_FIELD', 'tiers_without_pointer', { field: 'tiers' });
+  let previous = -1;
+  for (const [index, { up_to: upTo, rule }] of policy.tiers.entries()) {
+    if (upTo <= previous)
+      return fail('INVALID_FIELD', 'tiers_not_ascending', { field: `tiers[${index}].up_to`, previous });
+    const field = `tiers[${index}].rule`;
+    // Without approvers, `unanimous` would grant every ticket.
+    if (all.length === 0 && rule !== 0) return fail('INVALID_FIELD', 'tier_without_approvers', { field });
+    if (!suffice({ ...policy, rule }, all)) return fail('INVALID_FIELD', 'rule_too_high', { field });
+    previous = upTo;
+  }
+  return undefined;
+}
+
 /**
  * Checks the constraints that involve several fields of a policy. Returns undefined if the policy
  * is valid.
@@ -36,7 +53,7 @@ function validatePolicy(policy: Policy): Failure | undefined {
       return fail('INVALID_FIELD', 'cap_too_low', { field: 'caps', groups, tag: cap.tag, percent: cap.percent });
   }
   const all = approvers.map(({ id }) => id);
-  return suffice(policy, all) ? undefined : fail('INVALID_FIELD', 'rule_too_high', { field: 'rule' });
+  return suffice(policy, all) ? validateTiers(policy, all) : fail('INVALID_FIELD', 'rule_too_high', { field: 'rule' });
 }
 
 /**

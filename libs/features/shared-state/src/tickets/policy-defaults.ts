@@ -22,5 +22,9 @@ export function policyWithDefaults(terms: PolicyTerms, version: number): Policy 
     receipt_ms: terms.receipt_ms ?? Math.min(POLICY_DEFAULTS.receipt_ms, settleMs),
     keep_ms: terms.keep_ms ?? POLICY_DEFAULTS.keep_ms,
     halt_after: terms.halt_after ?? 0,
+    // A policy without cost terms must have the same bytes as in protocols 2 and 3.
+    ...(terms.cost_from !== undefined && { cost_from: terms.cost_from }),
+    ...(terms.tiers !== undefined && terms.tiers.length > 0 && { tiers: terms.tiers }),
+    ...(terms.unit !== undefined && { unit: terms.unit }),
   };
 }

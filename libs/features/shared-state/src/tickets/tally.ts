@@ -1,9 +1,13 @@
 import { countedWeights, PARTS_PER_VOTE } from '@concordat/ballots';
 import { canonicalJson, sumOf, utf8Length } from '@concordat/protocol';
 import { TICKET_BOUNDS } from './bounds';
+import { ruleFor } from './cost-terms';
 import type { Policy, TicketVote } from './types';
 
 type Electorate = Pick<Policy, 'approvers' | 'caps' | 'rule'>;
+
+/** Returns the approvers and the rule that decide a ticket with this cost. */
+export const electorateFor = (policy: Policy, cost: number): Electorate => ({ ...policy, rule: ruleFor(policy, cost) });
 
 /**
  * Returns true if approval by the approvers in `ids` satisfies the policy's rule. Weights and caps work as in ballots

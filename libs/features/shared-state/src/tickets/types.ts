@@ -41,7 +41,7 @@ export interface CostUnit {
 export interface CostTerms {
   /**
    * A JSON pointer (RFC 6901) to the amount in a ticket's arguments, such as `/cents`. Members use that amount as the
-   * ticket's cost, and ignore the cost that a requester or an executor claims.
+   * ticket's cost, and ignore the costs that requests claim.
    */
   readonly cost_from?: string;
   /**

@@ -4,14 +4,15 @@
 interface Costed {
   readonly budget: string | null;
   readonly cost_max: number;
+  readonly cost_from?: string;
 }
 
 /** The remark that a client appends to a purpose (docs/actions.md). */
 const EQUAL_ACTION = /\[equal action: (ticket \d{1,16}, (?:asked|granted|started|unsure|done|failed))\]/g;
 
 /** Returns a warning if the ticket passes its budget whatever the action costs. */
-export const costWarning = ({ budget, cost_max: costMax }: Costed): string | undefined =>
-  budget === null || costMax > 0
+export const costWarning = ({ budget, cost_max: costMax, cost_from: pointer }: Costed): string | undefined =>
+  budget === null || costMax > 0 || pointer !== undefined
     ? undefined
     : `No cost was declared, so the budget "${budget}" does not limit this action.`;
 
