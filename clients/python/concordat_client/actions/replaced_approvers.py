@@ -14,10 +14,10 @@ if TYPE_CHECKING:
 PARTS_PER_VOTE = 1000
 
 
-def suffice(policy: Policy, ids: set[str]) -> bool:
-    """Returns whether the votes of these approvers satisfy the policy's rule."""
+def suffice(policy: Policy, ids: set[str], cost: int) -> bool:
+    """Returns whether the votes of these approvers satisfy the policy's rule for this cost."""
     approvers = policy["approvers"]
-    rule = policy["rule"]
+    rule = next((tier["rule"] for tier in policy.get("tiers", []) if cost <= tier["up_to"]), policy["rule"])
     if rule == "unanimous":
         return all(each["id"] in ids for each in approvers)
     weights = counted({"voters": approvers, "caps": policy["caps"]})
@@ -55,4 +55,5 @@ def has_replaced_approvers(tickets: Tickets, ticket: Ticket, timeout: float) -> 
     if not ticket["votes"] and voters > remaining:
         return True
     original = tickets.policy(ticket["policy"], version=ticket["policy_version"], timeout=timeout)
-    return not suffice(original, remaining | {vote["voter"] for vote in ticket["votes"] if vote["approve"]})
+    approving = {vote["voter"] for vote in ticket["votes"] if vote["approve"]}
+    return not suffice(original, remaining | approving, ticket["cost_max"])

@@ -83,7 +83,7 @@ class _ActionSteps:
                     raise
                 self._options.ensure_policy(call.kind, self._timeout)
                 ticket = self._choice.select()
-        if call.cost is None and ticket["budget"] and is_unstarted(ticket):
+        if call.cost is None and "cost_from" not in ticket and ticket["budget"] and is_unstarted(ticket):
             problem = f"the call of {call.kind} declares no cost, so the budget {ticket['budget']} does not limit it"
             self._options.warn(f"{problem}: set its cost")
         return ticket

@@ -9,7 +9,7 @@ from .action_call import ActionCall
 from .earlier_runs import EarlierRuns
 from .equal_tickets import parsed_arguments
 from .purpose import caller_id_of, purpose_of
-from .ticket_states import has_run, is_rejected, is_unfinished, is_unstarted, is_unused, ticket_error, withdraw
+from .ticket_states import effective_cost, has_run, is_rejected, is_unfinished, is_unstarted, is_unused, ticket_error, withdraw
 
 OTHER_ACTION = (
     "for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key"
@@ -77,7 +77,7 @@ class TicketChoice:
         call = self._call
         if not is_rejected(ticket):
             return is_unused(ticket)
-        is_corrected = not self._is_same(ticket) or (call.cost or 0) < ticket["cost_max"]
+        is_corrected = not self._is_same(ticket) or effective_cost(ticket, call.cost) < ticket["cost_max"]
         return (
             ticket["id"] == call.again
             or is_corrected
@@ -105,7 +105,7 @@ class TicketChoice:
                 f"which the client {ticket['requester']} requested, and this client cannot use its approval. "
                 f"If that client will not run it, run {self._earlier.advice.revoke(ticket)} and repeat this call",
             )
-        if is_same and (self._call.cost or 0) <= ticket["cost_max"]:
+        if is_same and effective_cost(ticket, self._call.cost) <= ticket["cost_max"]:
             return True
         if not self._may_withdraw(ticket):
             raise _key_reused(ticket, OTHER_ACTION)

@@ -45,6 +45,11 @@ def has_run(ticket: Ticket) -> bool:
     return ticket["state"] in ("done", "failed")
 
 
+def effective_cost(ticket: Ticket, declared: int | None) -> int:
+    """Returns the cost that counts for a call with this ticket's action. `cost_from` replaces the declared cost."""
+    return ticket["cost_max"] if "cost_from" in ticket else declared or 0
+
+
 def withdraw(tickets: Tickets, ticket: Ticket, why: str, timeout: float) -> Ticket:
     """Revokes a ticket so that the next call requests a new one. A ticket that has started or ended stays unchanged."""
     try:

@@ -20,17 +20,19 @@ class Vote(TypedDict):
     reason: str
 
 
-class _LargeArguments(TypedDict, total=False):
+class _OptionalTicketFields(TypedDict, total=False):
     arguments_bytes: int
+    cost_from: str
 
 
-class Ticket(_LargeArguments):
+class Ticket(_OptionalTicketFields):
     """A single-use approval for one action, from the request to the recorded outcome.
 
     `id` is the revision at which the ticket was requested, `fence` the revision at which it was started, and
     `revision` that of its last change. `arguments` is canonical JSON, or None if the requester kept the arguments
     out of the log with a salt. It is also None above 16 KiB: `arguments_bytes` then has the size, and
-    `tickets.arguments_of` returns the text. `result` is the digest of the result.
+    `tickets.arguments_of` returns the text. `result` is the digest of the result. `cost_from` is present if the
+    members took `cost_max` from the arguments, and is the JSON pointer to it.
     """
 
     id: int
@@ -98,7 +100,13 @@ class TicketReceipt(TypedDict):
     attestations: list[dict[str, str]]
 
 
-class Policy(TypedDict):
+class _CostTerms(TypedDict, total=False):
+    cost_from: str
+    tiers: list[dict[str, Any]]
+    unit: dict[str, Any]
+
+
+class Policy(_CostTerms):
     """One version of the rules for some kinds of tickets, with defaults filled in."""
 
     name: str

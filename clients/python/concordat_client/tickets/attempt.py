@@ -55,7 +55,7 @@ class EffectContext:
         """Reports the action's actual cost, an integer from 0 to the ticket's `cost_max`.
 
         A fraction is rounded up, and any other invalid value is charged as `cost_max`. In either case, the call's
-        result contains a `warning`.
+        result contains a `warning`. A ticket with `cost_from` is always charged in full.
         """
         self.cost = cost
 

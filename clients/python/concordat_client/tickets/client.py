@@ -102,6 +102,7 @@ class Tickets:
             resource: The object that the action affects, such as an account.
             purpose: An explanation for the approvers.
             cost_max: The most that the action may cost, as an integer in the budget's unit, such as cents.
+                A policy's `cost_from` replaces it.
             life: The seconds until the ticket lapses unless it is started. The policy sets the default.
             again: The key's earlier ticket, which ended without an effect. The key then gets a new ticket.
             salt: A secret of at least 16 characters that keeps the arguments out of the log. You must then send the

@@ -85,6 +85,8 @@ def _cost_of(amount: Any, ticket: Ticket) -> tuple[int, str | None]:
     with contextlib.suppress(ArithmeticError, ValueError):
         description = str(amount)[:40] if is_number else description
         if is_number and 0 <= amount <= cost_max:
+            if "cost_from" in ticket:
+                return cost_max, None
             cost = math.ceil(amount)
             if cost == amount:
                 return cost, None

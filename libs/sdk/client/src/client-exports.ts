@@ -31,6 +31,9 @@ export type {
 } from './state/types';
 export type {
   Approver,
+  CostTerms,
+  CostTier,
+  CostUnit,
   Halt,
   Policy,
   PolicyTerms,

@@ -56,4 +56,12 @@ export { equalTickets, LATEST_MAX } from './actions/equal-tickets';
 export { currentPolicy, hasReplacedApprovers } from './actions/replaced-approvers';
 export { runAction } from './actions/run-action';
 export { storeExecutor } from './actions/store-executor';
-export { hasRun, isOverBudget, isUnstarted, isUnused, isWithdrawn, withdraw } from './actions/ticket-states';
+export {
+  effectiveCost,
+  hasRun,
+  isOverBudget,
+  isUnstarted,
+  isUnused,
+  isWithdrawn,
+  withdraw,
+} from './actions/ticket-states';

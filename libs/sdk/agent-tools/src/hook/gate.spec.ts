@@ -163,6 +163,13 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     ['a new key', retryWithNewKey],
   ];
 
+  it("denies a call that has run with the cost from its input, after the rule's cost was removed", async () => {
+    await setPolicy({ rule: 0, cost_from: '/input/cents' });
+    const { ticket } = await before(callOf('Pay', { cents: 3 }));
+    await hook.tickets.finish(ticket!, { outcome: 'done' });
+    expect(await before(callOf('Pay', { cents: 3 }), costing(undefined))).toMatchObject({ decision: 'deny', ticket });
+  });
+
   it.each(RETRIES)('denies a call that has run in this session, although the hook now has %s', async (_, retry) => {
     await setPolicy({ rule: 0 });
     const { ticket } = await before(callOf('Pay'));

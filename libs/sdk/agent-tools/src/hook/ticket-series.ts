@@ -7,7 +7,15 @@ import {
   type TicketAction,
   type TicketRequest,
 } from '@concordat/client';
-import { type ActionCall, hasRun, isUnstarted, isUnused, LATEST_MAX, withdraw } from '@concordat/client/internal';
+import {
+  type ActionCall,
+  effectiveCost,
+  hasRun,
+  isUnstarted,
+  isUnused,
+  LATEST_MAX,
+  withdraw,
+} from '@concordat/client/internal';
 import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { pagesOf, sha256 } from '@concordat/tooling';
 import { type TicketTerms } from './rules';
@@ -46,6 +54,8 @@ const inAnyDirectory = (args: unknown): unknown => ({ ...(args as object), cwd: 
 
 /** What the swarm stores of a series. */
 interface Found {
+  /** The prefix of new tickets. */
+  readonly prefix: string;
   /** The ticket that determines what happens to the next call. */
   readonly ticket: Ticket | undefined;
   /** The last ticket with the current prefix, and the number in its key. */
@@ -59,7 +69,6 @@ interface Found {
 export class TicketSeries {
   private readonly actions: CallActions;
   private readonly digest: string;
-  private readonly prefix: string;
 
   /** Throws a RangeError if the call's input cannot be put into a ticket (see `actionsOf`). */
   constructor(
@@ -70,7 +79,6 @@ export class TicketSeries {
     this.actions = actionsOf(call, terms);
     // The digest of the preview also binds the whole input. With it, a call keeps its tickets across a protocol upgrade.
     this.digest = actionDigest(this.actions.preview ?? this.actions.whole);
-    this.prefix = this.prefixFor(tickets.id, terms.cost ?? 0);
   }
 
   /** Describes the call to `run`. A new ticket has the preview only if the swarm cannot store large arguments at all. */
@@ -101,10 +109,18 @@ export class TicketSeries {
     return `hook/${sha256(JSON.stringify([client, this.call.session_id, this.digest, cost]))}/`;
   }
 
+  /** With `cost_from`, no ticket records the rule's cost, so a prefix with it would be lost when the rule changes. */
+  private async currentPrefix(options: CallOptions): Promise<string> {
+    const { kind, cost = 0 } = this.terms;
+    const policies = cost === 0 ? [] : await this.tickets.policies(options);
+    const isDerived = policies.some((policy) => policy.kinds.includes(kind) && policy.cost_from !== undefined);
+    return this.prefixFor(this.tickets.id, isDerived ? 0 : cost);
+  }
+
   /** Returns the request of the series' current ticket if that ticket applies to this call, or else of the next one. */
   private async request(options: CallOptions): Promise<TicketRequest> {
     const { tickets, terms, actions } = this;
-    const { ticket, last } = await this.find(options);
+    const { prefix, ticket, last } = await this.find(options);
     if (ticket !== undefined && this.applies(ticket)) {
       // If the ticket is replaced, the cost must still match its key.
       const costMax = ticket.cost_max > 0 || terms.cost !== undefined ? ticket.cost_max : undefined;
@@ -113,11 +129,12 @@ export class TicketSeries {
     if (ticket !== undefined && ticket.requester === tickets.id && isUnstarted(ticket))
       await withdraw(tickets, ticket, 'its rule now has a higher cost', options);
     const turn = last.ticket !== null && hasRun(last.ticket) ? last.turn + 1 : last.turn;
-    return { ...actions.whole, key: `${this.prefix}${turn}`, costMax: terms.cost };
+    return { ...actions.whole, key: `${prefix}${turn}`, costMax: terms.cost };
   }
 
   private applies(ticket: Ticket): boolean {
-    const { repeat = false, cost = 0 } = this.terms;
+    const { repeat = false } = this.terms;
+    const cost = effectiveCost(ticket, this.terms.cost);
     if (hasRun(ticket)) return !repeat || ticket.store?.startsWith(attemptOf(this.call)) === true;
     if (isUnused(ticket) || ticket.requester !== this.tickets.id) return false;
     if (isUnstarted(ticket)) return cost <= ticket.cost_max;
@@ -127,21 +144,22 @@ export class TicketSeries {
 
   /** The kind's latest tickets show the series also under another prefix, and after its oldest tickets were deleted. */
   private async find(options: CallOptions): Promise<Found> {
-    const { prefix, terms } = this;
+    const { terms } = this;
+    const prefix = await this.currentPrefix(options);
     const latest = await this.tickets.list({ kind: terms.kind, limit: LATEST_MAX }, options);
     const listed = latest.tickets.filter(({ key, requester, cost_max: cost }) =>
-      key.startsWith(this.prefixFor(requester, cost)),
+      [...new Set([cost, terms.cost ?? 0, 0])].some((each) => key.startsWith(this.prefixFor(requester, each))),
     );
     const turns = listed.filter(({ key }) => key.startsWith(prefix)).map(({ key }) => Number(key.slice(prefix.length)));
-    const last = await this.lastFrom(Math.max(0, ...turns), options);
+    const last = await this.lastFrom(prefix, Math.max(0, ...turns), options);
     const known = [...(last.ticket === null ? [] : [last.ticket]), ...listed].sort((a, b) => b.id - a.id);
-    return { ticket: (terms.repeat === true ? undefined : known.find(hasRun)) ?? known[0], last };
+    return { prefix, ticket: (terms.repeat === true ? undefined : known.find(hasRun)) ?? known[0], last };
   }
 
   /** A session may repeat a call a thousand times, so this is an exponential search. */
-  private async lastFrom(first: number, options: CallOptions): Promise<Found['last']> {
+  private async lastFrom(prefix: string, first: number, options: CallOptions): Promise<Found['last']> {
     const find = (turn: number): Promise<Ticket | null> =>
-      this.tickets.find(this.terms.kind, `${this.prefix}${turn}`, options);
+      this.tickets.find(this.terms.kind, `${prefix}${turn}`, options);
     let found = { ticket: await find(first), turn: first };
     for (let step = 1; found.ticket !== null && step > 0;) {
       const ticket = await find(found.turn + step);

@@ -20,6 +20,7 @@ function wholeTicket(ticket: Ticket): Answer {
   const { id, state, kind, key, resource, requester, purpose, digest, cost_max, cost, votes, waiting_for } = ticket;
   return {
     ...{ id, kind, idempotency_key: key, resource, requester, purpose, digest, cost_max },
+    ...(ticket.cost_from !== undefined && { cost_from: ticket.cost_from }),
     ...warningsOf(ticket),
     ...(ticket.arguments === null
       ? { [ticket.arguments_bytes === undefined ? 'arguments_are_hidden' : 'arguments_are_deleted']: true }

@@ -87,7 +87,7 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       cost_max: costField
         .optional()
         .describe(
-          "The maximum cost of the action, in the budget's unit, such as cents. Without it, no budget limits the action.",
+          "The maximum cost of the action, in the budget's unit, such as cents. Without it, no budget limits the action, unless the policy takes the cost from the arguments.",
         ),
       again: id
         .optional()

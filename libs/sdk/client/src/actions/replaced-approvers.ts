@@ -1,4 +1,4 @@
-import { type Policy, tally, type Ticket } from '@concordat/shared-state';
+import { electorateFor, type Policy, tally, type Ticket } from '@concordat/shared-state';
 import { hasCode } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { LoopClient } from './loop-client';
@@ -36,5 +36,6 @@ export async function hasReplacedApprovers(
   const remaining = awaited.filter((id) => voters.includes(id));
   if (remaining.length === awaited.length) return false;
   if (votes.length === 0 && voters.length > remaining.length) return true;
-  return tally(await tickets.policy(name, { ...options, version }), votes, remaining) === 'refused';
+  const recorded = await tickets.policy(name, { ...options, version });
+  return tally(electorateFor(recorded, ticket.cost_max), votes, remaining) === 'refused';
 }

@@ -185,3 +185,25 @@ describe('a waiting call', () => {
     expect(scene.now(await asked({ keyedBy: 'call' }))?.state).toBe('revoked');
   });
 });
+
+describe('a call under a policy that takes the cost from the arguments', () => {
+  beforeEach(() => scene.policy({ cost_from: '/amount' }));
+
+  it('keeps its approval with a higher declared cost', async () => {
+    const { id } = await granted();
+    await expect(pay({ ...NO_VOTE, costMax: 500 })).resolves.toMatchObject({ ticket: { id, cost: 90 } });
+  });
+
+  it('stays rejected with a lower declared cost', async () => {
+    await scene.reject(await asked());
+    await expect(pay({ ...NO_VOTE, costMax: 1 })).rejects.toMatchObject({ code: 'REJECTED' });
+  });
+
+  it("keeps its ticket while the remaining approvers satisfy its tier's rule", async () => {
+    const approvers = [scene.agent, scene.link.client()].map(({ tickets }) => ({ id: tickets.id! }));
+    scene.policy({ cost_from: '/amount', tiers: [{ up_to: 90, rule: 1 }], rule: 2, approvers });
+    const { id } = await asked();
+    scene.policy();
+    await expect(pay()).resolves.toMatchObject({ ticket: { id } });
+  });
+});

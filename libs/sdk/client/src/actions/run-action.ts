@@ -71,7 +71,8 @@ class ActionSteps {
       return this.choice.select(limits);
     });
     onTicket?.(ticket);
-    if (costMax === undefined && ticket.budget !== null && isUnstarted(ticket) && !this.hasWarned) {
+    const lacksCost = costMax === undefined && ticket.cost_from === undefined;
+    if (lacksCost && ticket.budget !== null && isUnstarted(ticket) && !this.hasWarned) {
       this.hasWarned = true;
       warn(`the call of ${kind} declares no cost, so the budget ${ticket.budget} does not limit it: set its cost`);
     }

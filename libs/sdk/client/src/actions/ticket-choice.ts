@@ -6,7 +6,7 @@ import type { ActionCall, CommandOf } from './action-call';
 import { revokeCommand } from './advice';
 import type { EarlierRuns } from './earlier-runs';
 import { callerIdOf, purposeOf } from './purpose';
-import { hasRun, isRejected, isUnfinished, isUnstarted, isUnused, withdraw } from './ticket-states';
+import { effectiveCost, hasRun, isRejected, isUnfinished, isUnstarted, isUnused, withdraw } from './ticket-states';
 
 const OTHER_ACTION =
   'for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key';
@@ -83,7 +83,7 @@ export class TicketChoice {
 
   /** Decides whether the call uses or replaces the key's ticket, or has changed it. Throws if the ticket blocks the call. */
   private async examine(ticket: Ticket, options: CallOptions): Promise<'use' | 'replace' | 'changed'> {
-    const { resource = '', costMax = 0 } = this.call.request;
+    const { resource = '', costMax } = this.call.request;
     const isSame = ticket.digest === this.digest && ticket.resource === resource;
     if (isUnused(ticket) || isRejected(ticket)) return this.examineEnded(ticket, isSame, options);
     if (!isSame) throw keyReused(ticket, OTHER_ACTION);
@@ -94,7 +94,7 @@ export class TicketChoice {
         ticket,
         `which the client ${ticket.requester} requested, and this client cannot use its approval. If that client will not run it, run ${this.revoke(ticket)} and repeat this call`,
       );
-    if (costMax <= ticket.cost_max) return 'use';
+    if (effectiveCost(ticket, costMax) <= ticket.cost_max) return 'use';
     if (!this.mayWithdraw(ticket)) throw keyReused(ticket, OTHER_ACTION);
     await withdraw(this.tickets, ticket, 'the same call now declares a higher cost', options);
     return 'changed';
@@ -106,7 +106,7 @@ export class TicketChoice {
     if (!asksAgain && !isSame) throw keyReused(ticket, OTHER_ACTION);
     if (!asksAgain && (ticket.state === 'lapsed' || ticket.state === 'no_effect'))
       throw new StateError('WRONG_STATE', `ticket ${ticket.id} is ${ticket.state}`, { ticket });
-    const isCorrected = !isSame || (request.costMax ?? 0) < ticket.cost_max;
+    const isCorrected = !isSame || effectiveCost(ticket, request.costMax) < ticket.cost_max;
     if (isUnused(ticket) || (asksAgain && isCorrected) || this.hasOtherCaller(ticket)) return 'replace';
     return (await this.isOfOtherClient(ticket, options)) ? 'replace' : 'use';
   }

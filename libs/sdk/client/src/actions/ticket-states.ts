@@ -60,3 +60,7 @@ export function stillWaiting(ticket: Ticket): StateError {
   const message = `ticket ${ticket.id} is waiting for approval, and the action has not run: repeat the same call to keep waiting`;
   return new StateError('STILL_WAITING', message, { ticket });
 }
+
+/** Returns the cost that counts for a call with this ticket's action. A cost from the arguments replaces the declared one. */
+export const effectiveCost = (ticket: Ticket, declared = 0): number =>
+  ticket.cost_from === undefined ? declared : ticket.cost_max;

@@ -81,9 +81,14 @@ function storedResult(value: unknown): { readonly result?: string; readonly rema
  * Returns the cost to record. The effect has already happened, so an invalid amount is corrected instead of rejected. A
  * fraction is rounded up, and any other invalid amount becomes the ticket's `cost_max`.
  */
-function costOf(amount: unknown, { cost_max: costMax }: Ticket): { readonly cost: number; readonly remark?: string } {
+function costOf(
+  amount: unknown,
+  { cost_max: costMax, cost_from: pointer }: Ticket,
+): { readonly cost: number; readonly remark?: string } {
   const number = typeof amount === 'bigint' ? Number(amount) : amount;
   const isInRange = typeof number === 'number' && number >= 0 && number <= costMax;
+  // Members charge a cost from the arguments in full.
+  if (isInRange && pointer !== undefined) return { cost: costMax };
   if (isInRange && Number.isInteger(number)) return { cost: Math.abs(number) };
   const cost = isInRange ? Math.ceil(number) : costMax;
   const description = typeof number === 'number' ? String(number) : `of type ${typeof amount}`;

@@ -401,8 +401,11 @@ export class SwarmTickets {
    */
   async setPolicy(terms: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
-    if (condition !== undefined) {
-      const requirement = 'changing a policy without replacing concurrent changes requires protocol 4';
+    const hasCostTerms = (terms.cost_from ?? terms.tiers ?? terms.unit) !== undefined;
+    if (condition !== undefined || hasCostTerms) {
+      const requirement = hasCostTerms
+        ? 'a policy with cost_from, tiers or a unit requires protocol 4'
+        : 'changing a policy without replacing concurrent changes requires protocol 4';
       await checkProtocol(this.parts, { isIn: (table) => protocolOf(table) >= 4, requirement }, options);
     }
     return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))

@@ -25,7 +25,7 @@ export interface TicketRequest extends TicketAction {
   readonly key: string;
   /** An explanation for the approvers. */
   readonly purpose?: string | undefined;
-  /** The most that the action may cost, as an integer in the budget's units. Default: 0. */
+  /** The most that the action may cost, in the budget's units. Default: 0. A policy's `cost_from` replaces it. */
   readonly costMax?: number | undefined;
   /** The ticket's lifetime in milliseconds. Default and maximum: the policy's `life_ms`. */
   readonly lifeMs?: number | undefined;
@@ -43,7 +43,7 @@ export interface TicketStart extends TicketAction {
    * further effect.
    */
   readonly store: string;
-  /** The expected cost. The start is rejected if it exceeds the ticket's `cost_max`. */
+  /** The expected cost. The start is rejected if it exceeds the `cost_max` of a ticket without `cost_from`. */
   readonly cost?: number | undefined;
 }
 
@@ -51,7 +51,7 @@ export interface TicketStart extends TicketAction {
 export interface TicketEnd {
   /** Whether the action succeeded (`done`), `failed`, had `no_effect`, or has an unknown outcome (`unsure`). */
   readonly outcome: End | 'unsure';
-  /** The actual cost. Default: the ticket's `cost_max`, or 0 for `no_effect`. */
+  /** The actual cost. Default: the ticket's `cost_max`, or 0 for `no_effect`. Ignored with `cost_from`. */
   readonly cost?: number | undefined;
   /** The result as a string. The ticket stores only its digest. */
   readonly result?: string | undefined;

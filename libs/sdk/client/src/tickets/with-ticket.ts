@@ -26,7 +26,7 @@ export interface WithTicketOptions<Arguments, Transaction> {
   /** The ticket's resource, or a function that computes it from the arguments. Default: an empty string. */
   readonly resource?: string | ((args: Arguments) => string);
   /**
-   * Computes the cost from the arguments. A ticket with a lower `cost_max` does not start. Default: the ticket's
+   * Computes the cost from the arguments. A ticket with a lower `cost_max` does not run. Default: the ticket's
    * `cost_max`.
    */
   readonly cost?: (args: Arguments) => number;
@@ -44,7 +44,8 @@ export interface EffectContext<Transaction> {
   readonly transaction: Transaction;
   /**
    * Reports the action's actual cost, an integer from 0 to the ticket's `cost_max`. A fraction is rounded up, and any
-   * other invalid value is charged as `cost_max`. In either case, the call's result contains a `warning`.
+   * other invalid value is charged as `cost_max`. In either case, the call's result contains a `warning`. A ticket
+   * with `cost_from` is always charged in full.
    */
   readonly charge: (cost: number) => void;
 }

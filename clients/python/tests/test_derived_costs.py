@@ -1,0 +1,19 @@
+"""Tickets whose cost the members took from the arguments."""
+
+import unittest
+from typing import Any
+
+from concordat_client.actions.replaced_approvers import suffice
+from concordat_client.tickets.outcomes import done
+
+
+class DerivedCostTest(unittest.TestCase):
+    def test_votes_are_counted_with_the_rule_of_the_tier(self) -> None:
+        approvers = [{"id": "ann"}, {"id": "bob"}]
+        policy: Any = {"approvers": approvers, "caps": [], "rule": 2, "tiers": [{"up_to": 50, "rule": 1}]}
+        self.assertEqual([suffice(policy, {"ann"}, cost) for cost in (50, 51)], [True, False])
+
+    def test_the_store_records_the_full_amount(self) -> None:
+        ticket: Any = {"cost_max": 90, "cost_from": "/cents"}
+        stored = done(None, 0.5, ticket)
+        self.assertEqual((stored["cost"], stored.get("reason")), (90, None))
