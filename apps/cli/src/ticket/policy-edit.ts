@@ -1,6 +1,7 @@
 import { type Approver, type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
 import { canonicalJson } from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
+import { type CostEdit, withCosts } from './cost-flags';
 
 interface ListEdit<Item = string> {
   readonly add: readonly Item[];
@@ -14,6 +15,7 @@ export interface PolicyEdit {
   readonly approvers: ListEdit<Approver>;
   readonly executors: ListEdit;
   readonly settings: Partial<Policy>;
+  readonly costs?: CostEdit;
 }
 
 /** Each conflict means that another update succeeded, so this many updates can run at the same time. */
@@ -53,7 +55,7 @@ function editedApprovers({ approvers }: Policy, { add, remove }: ListEdit<Approv
 }
 
 const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
-  ...policy,
+  ...withCosts(policy, edit.costs),
   ...edit.settings,
   kinds: editedList('kind', policy.kinds, edit.kinds),
   requesters: editedRequesters(policy, edit.requesters),

@@ -1,5 +1,6 @@
 import { type Approver, type Policy } from '@concordat/client';
 import { canonicalJson } from '@concordat/protocol';
+import { amountText } from '@concordat/shared-state';
 import { type ClientNames } from '@concordat/shared-state/display-names';
 import { cellText, renderFields } from '@concordat/tooling';
 import { durationText } from '../arguments/duration';
@@ -12,8 +13,20 @@ const requesterTexts = ({ requesters }: Policy, names: ClientNames): string[] =>
 const weightedText = ({ id, name, weight = 1, tags }: Approver, names: ClientNames): string =>
   `${approverText(id, names, name)}, weight ${weight}${tags === undefined ? '' : `, ${visible(canonicalJson(tags))}`}`;
 
-export const ruleText = ({ rule }: Policy): string =>
+const ruleText = ({ rule }: Pick<Policy, 'rule'>): string =>
   rule === 0 ? 'no approval required' : typeof rule === 'number' ? `approvals with a total weight of ${rule}` : rule;
+
+const tierTexts = ({ tiers = [], unit }: Policy): string[] =>
+  tiers.map((tier) => `up to ${amountText(tier.up_to, unit)}: ${ruleText(tier)}`);
+
+/** Describes the rule of each tier, and then the policy's own rule. */
+export function ruleTexts(policy: Policy): string[] {
+  const highest = policy.tiers?.at(-1)?.up_to;
+  const range = highest === undefined ? '' : `above ${amountText(highest, policy.unit)}: `;
+  return [...tierTexts(policy), `${range}${ruleText(policy)}`];
+}
+
+const unitText = ({ unit }: Policy): string | undefined => unit && `${unit.name} with ${unit.decimals} decimals`;
 
 export const policyText = (policy: Policy, names: ClientNames): string =>
   renderFields([
@@ -25,7 +38,9 @@ export const policyText = (policy: Policy, names: ClientNames): string =>
       ({ tag, percent }) =>
         ['cap', `approvers with the same "${tag}" tag count for at most ${percent} % of the total weight`] as const,
     ),
-    ['rule', ruleText(policy)],
+    ['cost', policy.cost_from && `the argument at ${visible(policy.cost_from)}`],
+    ['unit', unitText(policy)],
+    ...ruleTexts(policy).map((text) => ['rule', text] as const),
     ['executors', clientTexts(policy.executors, names)],
     ['budget', policy.budget ?? undefined],
     ['concurrent actions', policy.exclusive ? 'one per resource (exclusive)' : 'not limited'],
@@ -51,14 +66,17 @@ export function policyDifferences(before: Policy, after: Policy, names: ClientNa
       ...onlyIn(after, before).map((text) => `adds the ${item} ${text}`),
     ];
   };
-  const { name: _name, version: _version, ...terms } = after;
+  const { name: _name, version: _version, ...terms } = { ...after, ...before };
   return (Object.keys(terms) as (keyof typeof terms)[]).flatMap((field) => {
     if (field === 'kinds') return ofList('kind', ({ kinds }) => kinds);
     if (field === 'requesters') return ofList('requester', (policy) => requesterTexts(policy, names));
     if (field === 'executors') return ofList('executor', ({ executors }) => clientTexts(executors, names));
     if (field === 'approvers')
       return ofList('approver', ({ approvers }) => approvers.map((each) => weightedText(each, names)));
-    if (canonicalJson(before[field]) === canonicalJson(after[field])) return [];
+    if (canonicalJson(before[field] ?? null) === canonicalJson(after[field] ?? null)) return [];
+    // Both sides use one unit. Otherwise a new unit could hide that a tier's amount grows.
+    if (field === 'tiers') return ofList('tier', ({ tiers = [] }) => tierTexts({ ...after, ...before, tiers }));
+    if (field === 'unit') return `changes unit from ${unitText(before) ?? 'none'} to ${unitText(after) ?? 'none'}`;
     return `changes ${field} from ${cellText(before[field] ?? 'none')} to ${cellText(after[field] ?? 'none')}`;
   });
 }

@@ -1,4 +1,5 @@
 import { type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
+import { amountText } from '@concordat/shared-state';
 import { markedText, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { cellText } from '@concordat/tooling';
@@ -43,15 +44,17 @@ export const voteText = ({ voter, name, approve, reason }: TicketVote, names: Cl
   `${approverText(voter, names, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
 
 /**
- * Fetches the ticket's policy, to show the names of the awaited approvers. Resolves with undefined on failure, and
- * their ids are then shown instead.
+ * Fetches the ticket's policy, to show its unit and the names of the awaited approvers. Resolves with undefined on
+ * failure, and plain numbers and ids are then shown instead.
  */
 export const namingPolicy = async (
   tickets: Pick<SwarmTickets, 'policy'>,
-  { policy, policy_version: version, waiting_for: awaited }: Ticket,
+  { policy, policy_version: version, waiting_for: awaited, cost_max: costMax }: Ticket,
   timeoutMs: number,
 ): Promise<Policy | undefined> =>
-  awaited.length === 0 ? undefined : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
+  awaited.length === 0 && costMax === 0
+    ? undefined
+    : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
 
 /** Returns a ticket's arguments, or says why the ticket does not contain them. */
 export const argumentsSummary = ({ arguments: text, arguments_bytes: bytes }: Ticket, whenPrivate: string): string =>
@@ -83,6 +86,8 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
   const { json, blocks } = splitTextBlocks(ticket.arguments ?? checked ?? '');
   const shown = ticket.arguments === null && checked !== undefined ? `${json} (private)` : json;
   const purposeBlocks = purpose.includes('\n') ? [{ title: 'purpose', text: markedText(purpose) }] : [];
+  const unit = more.policy?.unit;
+  const source = ticket.cost_from === undefined ? '' : ` (the argument at ${visible(ticket.cost_from)})`;
   const fields: (readonly [name: string, value: unknown])[] = [
     ['ticket', ticket.id],
     ['state', state],
@@ -92,9 +97,12 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
     ['arguments', shown || argumentsSummary(ticket, 'private: not in the log')],
     ['digest', ticket.digest],
     ['purpose', purposeBlocks.length === 0 ? stated(purpose) : undefined],
-    ['maximum cost', `${ticket.cost_max}${budget === null ? '' : `, charged to the budget "${budget}"`}`],
+    [
+      source === '' ? 'maximum cost' : 'amount',
+      `${amountText(ticket.cost_max, unit)}${source}${budget === null ? '' : `, charged to the budget "${budget}"`}`,
+    ],
     ...ticketWarnings(ticket).map((warning) => ['warning', warning] as const),
-    ['cost', ticket.cost ?? undefined],
+    ['cost', ticket.cost === null ? undefined : amountText(ticket.cost, unit)],
     ['ticket key', visible(ticket.key)],
     ['requester', clientText(requester, names)],
     ['policy', `${ticket.policy}, version ${ticket.policy_version}`],

@@ -1,7 +1,18 @@
+import { amountText } from '@concordat/shared-state/cost-terms';
 import { type ClientNames, withLabel } from '@concordat/shared-state/display-names';
 import type { AskedTicket, Budget, Halt, Ticket } from './answers';
 import { ownerText, type Share, shareOf, timeText, visible } from './state-text';
 import { grouped } from './format';
+
+/** Formats a cost. The plain number stays visible, because a vote covers that number and not the unit. */
+export const costText = (cost: number, { unit }: Ticket): string =>
+  unit === undefined ? grouped(cost) : `${visible(amountText(cost, unit))} (${grouped(cost)})`;
+
+/** Describes the cost that a vote on a ticket approves. */
+export const approvedCostText = (ticket: Ticket): string =>
+  ticket.cost_from === undefined
+    ? `at most ${costText(ticket.cost_max, ticket)}`
+    : `${costText(ticket.cost_max, ticket)}, the argument at ${visible(ticket.cost_from)}`;
 
 /** Formats a client, with the label that a policy gives it. */
 export function partyText(id: string, label: string, ownId: string | undefined, names?: ClientNames): string {

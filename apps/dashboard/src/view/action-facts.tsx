@@ -5,7 +5,6 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import { fetchArguments } from '../feed/large-arguments';
 import { ask, Refused } from '../feed/requests';
 import type { Ticket } from '../model/answers';
-import { grouped } from '../model/format';
 import { RUNS_MAX } from '../model/letter-runs';
 import {
   isPrivate,
@@ -16,10 +15,12 @@ import {
   withLineEnds,
 } from '../model/shown-action';
 import { bytesText, visible } from '../model/state-text';
+import { approvedCostText } from '../model/ticket-text';
 import { Fact, Readable, Whole } from './parts';
 
 interface ActionProps {
   readonly action: ShownAction;
+  readonly cost: string;
   /** Says where the arguments are, or how they were checked. */
   readonly note: ComponentChildren;
 }
@@ -61,7 +62,7 @@ export function useAction(ticket: Ticket, isOpened: boolean, pasted?: Pasted): A
       </span>
     );
   }
-  return { action, note: note() };
+  return { action, cost: approvedCostText(ticket), note: note() };
 }
 
 /** Renders the result of `markedText` in a frame, which the text cannot leave. */
@@ -109,7 +110,7 @@ function argumentsView(value: unknown): ComponentChildren {
 }
 
 /** Shows everything that a vote covers, in full. The arguments come last, because they can be very long. */
-export function ActionFacts({ action, note }: ActionProps) {
+export function ActionFacts({ action, cost, note }: ActionProps) {
   const view = useMemo(() => argumentsView(action.arguments), [action]);
   return (
     <>
@@ -121,7 +122,7 @@ export function ActionFacts({ action, note }: ActionProps) {
           <Whole text={action.resource} />
         </Fact>
       )}
-      <Fact name="Cost">at most {grouped(action.costMax)}</Fact>
+      <Fact name="Cost">{cost}</Fact>
       <dt>Arguments</dt>
       {note !== undefined && <dd class="quiet">{note}</dd>}
       {view}

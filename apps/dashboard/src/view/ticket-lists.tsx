@@ -2,8 +2,8 @@ import type { ClientNames } from '@concordat/shared-state/display-names';
 import type { ComponentChildren } from 'preact';
 import type { AskedTicket, Ticket } from '../model/answers';
 import { visible } from '../model/state-text';
-import { awaitedText, leftText, mayVote, partyText, ruleText } from '../model/ticket-text';
-import { agoText, grouped } from '../model/format';
+import { awaitedText, costText, leftText, mayVote, partyText, ruleText } from '../model/ticket-text';
+import { agoText } from '../model/format';
 import { ActionFacts, PurposeFacts, useAction } from './action-facts';
 import { Fact, Readable, Whole } from './parts';
 
@@ -113,7 +113,7 @@ export function DecidedItem(props: ItemProps<Ticket>) {
             , {agoText(now - (startedAt ?? now))}, with fence {fence} for the store {visible(store ?? '')}
           </Fact>
         )}
-        {cost !== null && <Fact name="Charged">{grouped(cost)}</Fact>}
+        {cost !== null && <Fact name="Charged">{costText(cost, ticket)}</Fact>}
         {reason !== '' && (
           <Fact name="Reason">
             <Whole text={reason} />

@@ -57,7 +57,7 @@ export function Voting({ ticket, voter, onClose }: VotingProps) {
   const [{ step, text = '' }, setProgress] = useState<Progress>({ step: 'reading' });
   useEffect(() => dialog.current?.showModal(), []);
 
-  const { action, note } = useAction(ticket, true, pasted);
+  const { action, cost, note } = useAction(ticket, true, pasted);
   const problem = useMemo(() => voter.faultOf(action, ticket.digest), [voter, action, ticket]);
   const isAwaitingArguments = ticket.arguments === null && pasted.text === '';
   const vote = (approve: boolean): void => {
@@ -88,7 +88,7 @@ export function Voting({ ticket, voter, onClose }: VotingProps) {
       </header>
       <dl class="action-facts">
         <PurposeFacts ticket={ticket} />
-        <ActionFacts action={action} note={note} />
+        <ActionFacts action={action} cost={cost} note={note} />
       </dl>
       {step !== 'counted' && (
         <form onSubmit={(event) => event.preventDefault()}>

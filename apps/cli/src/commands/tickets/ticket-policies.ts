@@ -13,15 +13,16 @@ import {
   withWrite,
 } from '../../state/connection';
 import { count } from '../../state/user-input';
+import { COST_FLAGS, costEditOf, type CostFlags, costOptions, warnOfSplitting } from '../../ticket/cost-flags';
 import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input';
 import { approversOf, readTerms, ruleOf } from '../../ticket/policy-input';
 import { existingPolicy, type PolicySwarm, printPolicy } from '../../ticket/policy-reads';
-import { policyDifferences, ruleText } from '../../ticket/policy-text';
+import { policyDifferences, ruleTexts } from '../../ticket/policy-text';
 import { CLIENT_FORMS, ClientArguments, ownKey } from '../../clients/client-arguments';
 import { namesIn } from '../../clients/shown-names';
 import { registerPolicyUpdate } from './ticket-policy-update';
 
-interface PolicyFlags {
+interface PolicyFlags extends CostFlags {
   readonly kind?: readonly string[];
   readonly requester?: readonly string[];
   readonly approver?: readonly string[];
@@ -43,6 +44,7 @@ interface ShowOptions extends StateOptions {
 const FLAGS: readonly (keyof PolicyFlags)[] = [
   ...(['kind', 'requester', 'approver', 'executor', 'rule'] as const),
   ...(['budget', 'exclusive', 'life', 'unsureAfter', 'haltAfter'] as const),
+  ...COST_FLAGS,
 ];
 
 const HELP = `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\nThis command replaces the whole policy, so omitted settings return to their defaults. \`concordat ticket policy update\` keeps them.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
@@ -81,7 +83,7 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
       count,
     )
     .addHelpText('after', HELP);
-  operatorOptions(keyOption(setting)).action(
+  operatorOptions(keyOption(costOptions(setting))).action(
     session.action((text: string, options: SetOptions) => set(text, options, session)),
   );
   registerPolicyUpdate(policy, session);
@@ -110,6 +112,7 @@ async function termsOf(name: string, options: PolicyFlags, clients: ClientArgume
     approvers: approver && (await approversOf(approver, '--approver', clients)),
     executors: executor && (await clients.ids(executor, '--executor', 'grant')),
     ...{ name, kinds, rule, budget, exclusive, life_ms: life, settle_ms: unsureAfter, halt_after: haltAfter },
+    ...costEditOf(options),
   });
 }
 
@@ -152,6 +155,7 @@ async function set(text: string, options: SetOptions, session: Session): Promise
   const given = await (hasFlags ? termsOf(text, options, clients) : readTerms(text, clients));
   const terms = { ...(hasFlags && flagDefaults(text, options, session)), ...given } as PolicyTerms;
   checkInput({ ...terms, version: undefined, op: 'set_policy' });
+  warnOfSplitting(terms, session.output);
   return withWrite(
     options,
     session,
@@ -168,7 +172,7 @@ async function list(options: StateOptions, session: Session): Promise<ExitCode> 
   const policies = await withRead(options, session, ({ tickets }) => tickets.policies({ timeoutMs }));
   const rows = policies.map((policy) => {
     const { name, version, kinds, approvers, budget } = policy;
-    return [name, version, kinds, approvers.length, ruleText(policy), budget];
+    return [name, version, kinds, approvers.length, ruleTexts(policy).join('; '), budget];
   });
   session.output.result({ policies }, () =>
     rows.length === 0

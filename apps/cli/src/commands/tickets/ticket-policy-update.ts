@@ -7,6 +7,7 @@ import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { type Session } from '../../session';
 import { keyOption, type OfflineOptions, operatorOptions, withWrite } from '../../state/connection';
 import { count } from '../../state/user-input';
+import { costEditOf, type CostFlags, costUpdateOptions, warnOfSplitting } from '../../ticket/cost-flags';
 import { type PolicyEdit, updatePolicy } from '../../ticket/policy-edit';
 import { approversOf, ruleOf } from '../../ticket/policy-input';
 import { printPolicy } from '../../ticket/policy-reads';
@@ -14,7 +15,7 @@ import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input'
 
 type ListFlag = `${'add' | 'remove'}${'Kind' | 'Requester' | 'Approver' | 'Executor'}`;
 
-interface UpdateOptions extends OfflineOptions, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
+interface UpdateOptions extends OfflineOptions, CostFlags, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
   readonly rule?: PolicyTerms['rule'];
   readonly budget?: string | false;
   readonly exclusive?: boolean;
@@ -46,7 +47,7 @@ export function registerPolicyUpdate(policy: Command, session: Session): void {
     .option('--unsure-after <time>', 'time after which a started ticket without an outcome becomes unsure', lifeTime)
     .option('--halt-after <n>', 'halt a kind after this many failures in a row; 0 means never', count)
     .addHelpText('after', `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.`);
-  operatorOptions(keyOption(command)).action(
+  operatorOptions(keyOption(costUpdateOptions(command))).action(
     session.action((name: string, options: UpdateOptions) => update(name, options, session)),
   );
 }
@@ -79,12 +80,13 @@ async function editOf(options: UpdateOptions, clients: ClientArguments): Promise
     ...{ rule, budget: budget === false ? null : budget, exclusive },
     ...{ life_ms: life, settle_ms: unsureAfter, halt_after: haltAfter },
   });
+  const costs = costEditOf(options);
   if (
-    Object.keys(settings).length === 0 &&
+    Object.keys({ ...settings, ...costs }).length === 0 &&
     Object.values(lists).every(({ add, remove }) => add.length + remove.length === 0)
   )
     throw usageError('specify a change, such as --add-approver acme/alice or --rule 2.');
-  return { ...lists, settings };
+  return { ...lists, settings, costs };
 }
 
 async function update(name: string, options: UpdateOptions, session: Session): Promise<ExitCode> {

@@ -21,7 +21,7 @@ import {
   readSalt,
   ticketArgument,
 } from '../../ticket/user-input';
-import { stateText, ticketText } from '../../ticket/text';
+import { namingPolicy, stateText, ticketText } from '../../ticket/text';
 import { checkShown } from '../../ticket/voting';
 import { ticketLinks } from '../../ticket/links';
 import { namesIn } from '../../clients/shown-names';
@@ -116,8 +116,9 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
     });
     const ticket = { ...voted, arguments: asked.arguments };
     const names = await namesIn(swarm, ticket, session.output);
+    const policy = session.output.json ? undefined : await namingPolicy(tickets, ticket, timeoutMs);
     const message = `Your vote to ${approve ? 'approve' : 'reject'} was recorded. Now ${stateText(ticket)}.`;
-    session.output.result(ticket, () => `${ticketText(ticket, { names, checked, link, columns })}\n${message}`);
+    session.output.result(ticket, () => `${ticketText(ticket, { names, policy, checked, link, columns })}\n${message}`);
     return EXIT.done;
   });
 }
@@ -169,6 +170,10 @@ async function settle(id: number, outcome: End, options: SettleOptions, session:
     },
     signerOf(options),
   );
+  if (end.cost !== undefined && end.cost !== ticket.cost)
+    session.output.warning(
+      `--cost was ignored and ${String(ticket.cost)} was charged, because the policy takes the cost from the arguments.`,
+    );
   session.output.result(ticket, () => stateText(ticket));
   return EXIT.done;
 }

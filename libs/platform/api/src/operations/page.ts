@@ -30,9 +30,15 @@ const shownEntry = entry.extend({
   bytes: whole.describe('The size of the whole value, in bytes.'),
 });
 const { party, before } = TICKETS.list_tickets.request.shape;
+const shownTicket = ticket.extend({
+  unit: z
+    .object({ name: text, decimals: whole })
+    .exactOptional()
+    .describe("The unit of costs, if the ticket's policy has one."),
+});
 const ticketPage = TICKETS.list_tickets.answer.omit({ revision: true });
-const askedTicket = ticket.extend({
-  rule: z.union([openEnum(RULES), whole]).describe("The approval rule of the ticket's policy."),
+const askedTicket = shownTicket.extend({
+  rule: z.union([openEnum(RULES), whole]).describe("The approval rule for the ticket's cost."),
   awaited: z.array(
     z.object({ id: text, name: text, may_vote: yesNo.describe('Whether the policy still lists this approver.') }),
   ),
@@ -118,7 +124,7 @@ export const PAGE = topic('The live page', ['page'], {
     request: fields({ party, asked_before: before, unsure_before: before }),
     answer: z.object({
       asked: ticketPage.extend({ tickets: z.array(askedTicket) }),
-      unsure: ticketPage,
+      unsure: ticketPage.extend({ tickets: z.array(shownTicket) }),
       budgets: z.array(budget).describe('The budgets that are closest to their limits.'),
       budgets_in_all: whole,
       halts: z.array(halt),
@@ -132,7 +138,7 @@ export const PAGE = topic('The live page', ['page'], {
     role: 'reader',
     http: 'GET /api/v1/page/ticket',
     request: TICKETS.get_ticket.request.pick({ ticket: true }),
-    answer: z.object({ ticket: z.union([askedTicket, ticket]), names }),
+    answer: z.object({ ticket: z.union([askedTicket, shownTicket]), names }),
     errors: ['UNKNOWN_TICKET', 'NOT_SUPPORTED', 'NO_POLICY', 'NO_MEMBER'],
   },
   get_page_arguments: {

@@ -31,6 +31,11 @@ export const ticket = named(
       ),
     purpose: text,
     cost_max: whole,
+    cost_from: text
+      .exactOptional()
+      .describe(
+        'The JSON pointer to `cost_max` in the arguments, present only if the members took the cost from there.',
+      ),
     policy: text,
     policy_version: whole,
     budget: text.nullable(),

@@ -48,7 +48,9 @@ export const TICKETS = topic('Tickets', ['member'], {
           'The SHA-256 hashes of the parts from `upload_arguments`, in order. Send them with `digest`, instead of `arguments`.',
         ),
       purpose: anyText.optional().describe('An explanation for the approvers.'),
-      cost_max: costField.optional().describe("The action's maximum cost in the budget's unit, such as cents."),
+      cost_max: costField
+        .optional()
+        .describe("The action's maximum cost in the budget's unit, such as cents. A policy's `cost_from` replaces it."),
       life_ms: integer(TICKET_BOUNDS.timeMsMin, TICKET_BOUNDS.timeMsMax)
         .optional()
         .describe("The ticket's lifetime in milliseconds. The policy's lifetime is the upper limit."),

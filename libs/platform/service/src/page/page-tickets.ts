@@ -8,7 +8,7 @@ import {
   toBase64Url,
   wireLimits,
 } from '@concordat/protocol';
-import { fullestBudgets, isFailure, type Policy, readStateRequest } from '@concordat/shared-state';
+import { fullestBudgets, isFailure, type Policy, readStateRequest, ruleFor } from '@concordat/shared-state';
 import { type PageAnswers } from './page-answers';
 
 type Members = Pick<PageAnswers, 'ofMembers'>;
@@ -34,6 +34,15 @@ function policiesOf(members: Members): (name: string, version?: number) => Promi
   };
 }
 
+/** Adds the unit of the policy under which a ticket was requested. */
+async function withUnit(
+  ticket: Ticket,
+  policy: ReturnType<typeof policiesOf>,
+): Promise<Answer['unsure']['tickets'][number]> {
+  const { unit } = await policy(ticket.policy, ticket.policy_version);
+  return unit === undefined ? ticket : { ...ticket, unit };
+}
+
 /**
  * Adds to a ticket the list of approvers whose votes are still awaited. An approver that an operator removed from the
  * policy after the ticket was requested is still listed, but cannot vote (Spec §15.4).
@@ -48,7 +57,7 @@ async function withVoters(
   const awaited = recorded.approvers
     .filter(({ id }) => ticket.waiting_for.includes(id))
     .map(({ id, name = '' }) => ({ id, name, may_vote: isNamed(id) }));
-  return { ...ticket, rule: recorded.rule, awaited };
+  return { ...(await withUnit(ticket, policy)), rule: ruleFor(recorded, ticket.cost_max), awaited };
 }
 
 /**
@@ -69,7 +78,7 @@ export async function pageTickets(
   const tickets = await Promise.all(asked.tickets.map((ticket) => withVoters(ticket, policy)));
   return {
     asked: { tickets, next: asked.next },
-    unsure: { tickets: unsure.tickets, next: unsure.next },
+    unsure: { tickets: await Promise.all(unsure.tickets.map((ticket) => withUnit(ticket, policy))), next: unsure.next },
     budgets: fullestBudgets(budgets, LISTED.budgets),
     budgets_in_all: budgets.length,
     halts,
@@ -79,7 +88,8 @@ export async function pageTickets(
 /** Returns the ticket that a link names. Rejects with an ApiError. */
 export async function pageTicket(members: Members, id: number): Promise<AnswerOf<'get_page_ticket'>> {
   const { ticket } = await members.ofMembers('get_ticket', { ticket: id, wait_ms: 0 });
-  return { ticket: ticket.state === 'asked' ? await withVoters(ticket, policiesOf(members)) : ticket };
+  const complete = ticket.state === 'asked' ? withVoters : withUnit;
+  return { ticket: await complete(ticket, policiesOf(members)) };
 }
 
 function isVote({ category, value }: Request): boolean {
