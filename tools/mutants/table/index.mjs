@@ -68,6 +68,7 @@ import { TICKET_COMMANDS } from './ticket-commands.mjs';
 import { TICKET_CLIENT } from './ticket-client.mjs';
 import { TICKET_EXECUTORS } from './ticket-executors.mjs';
 import { TICKET_RULES } from './ticket-rules.mjs';
+import { DERIVED_COSTS } from './derived-costs.mjs';
 import { TICKET_TERMS } from './ticket-terms.mjs';
 import { TICKET_LOG } from './ticket-log.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -106,6 +107,7 @@ export const MUTANTS = [
   ...THREATS,
   ...STATE_RULES,
   ...TICKET_RULES,
+  ...DERIVED_COSTS,
   ...TICKET_TERMS,
   ...TICKET_CLIENT,
   ...TICKET_EXECUTORS,

@@ -5,6 +5,8 @@ export interface Settings {
   /** The action's only argument. */
   readonly value: string;
   readonly cost: number | undefined;
+  /** An amount among the arguments of a function, or of a tool behind the proxy or the hook. */
+  readonly cents?: number;
   /** The option `key`, or `--once`. */
   readonly key?: string;
   /** Makes each call a new action: `repeat: true`, or no `--once`. */

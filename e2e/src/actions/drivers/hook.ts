@@ -15,8 +15,13 @@ export class HookDriver extends CommandDriver<string> {
       const hook = this.start(call, installation, ['hook', '--rules', rules, '--port', '0']);
       return ((await hook.receive()) as { url: string }).url;
     });
-    const { session, value, bankUrl } = call;
-    const use = { session_id: session, tool_use_id: `use-${++this.uses}`, tool_name: 'pay', tool_input: { value } };
+    const { session, value, cents, bankUrl } = call;
+    const use = {
+      session_id: session,
+      tool_use_id: `use-${++this.uses}`,
+      tool_name: 'pay',
+      tool_input: { value, cents },
+    };
     const send = async (event: object): Promise<Answer> => {
       const body = JSON.stringify({ ...use, cwd: '/project', ...event });
       const response = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body });

@@ -22,7 +22,10 @@ export class ProxyDriver extends CommandDriver<Program> {
       started.send({ jsonrpc: '2.0', method: 'notifications/initialized' });
       return started;
     });
-    const { id, result } = await this.request(proxy, 'tools/call', { name: 'pay', arguments: { value: call.value } });
+    const { id, result } = await this.request(proxy, 'tools/call', {
+      name: 'pay',
+      arguments: { value: call.value, cents: call.cents },
+    });
     if (call.losesResponse)
       proxy.send({ jsonrpc: '2.0', method: 'notifications/cancelled', params: { requestId: id } });
     // The response to this request shows that the proxy has read the cancellation.

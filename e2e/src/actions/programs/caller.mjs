@@ -17,7 +17,7 @@ function effectOf({ kind, code, bankUrl, token }) {
 
 async function callFunction(call, options) {
   const pay = requireApproval(effectOf(call), { ...options, ...(call.repeats && { repeat: true }) });
-  return { text: String(await pay({ value: call.value })) };
+  return { text: String(await pay({ value: call.value, ...('cents' in call && { cents: call.cents }) })) };
 }
 
 async function runAgent(call, options) {

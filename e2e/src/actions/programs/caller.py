@@ -34,8 +34,16 @@ def effect_of(call):
     async def async_changed(value: str):
         return await asyncio.to_thread(post, value.strip())
 
+    def priced(value: str, cents: int):
+        return post(value)
+
+    async def async_priced(value: str, cents: int):
+        return await asyncio.to_thread(post, value)
+
     versions = (async_original, async_changed) if MODE == "async" else (original, changed)
     effect = versions[call["code"] == "changed"]
+    if "cents" in call:
+        effect = async_priced if MODE == "async" else priced
     effect.__name__ = effect.__qualname__ = call["kind"]
     effect.__doc__ = "Calls the bank."
     return effect
@@ -44,7 +52,8 @@ def effect_of(call):
 def call_function(call, options):
     if call.get("repeats"):
         options["repeat"] = True
-    result = require_approval(**options)(effect_of(call))(call["value"])
+    arguments = [call[name] for name in ("value", "cents") if name in call]
+    result = require_approval(**options)(effect_of(call))(*arguments)
     report(text=str(asyncio.run(result) if MODE == "async" else result))
 
 

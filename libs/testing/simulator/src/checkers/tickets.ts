@@ -11,6 +11,7 @@ import { largeArgumentsOf } from '../tickets/large-arguments';
 import type { Step } from '../tickets/ticket-log';
 import type { Blame } from '../watch';
 import { SWARM } from './locks';
+import { atCost, costViolation, isWrongRefusal } from './ticket-costs';
 import { areEnough, TermsChecker } from './ticket-terms';
 
 type Moves = Readonly<Partial<Record<TicketState, Step['operation']['op'][]>>>;
@@ -77,6 +78,8 @@ export class TicketsChecker {
       result.ticket.arguments !== (operation.arguments ?? null)
     )
       this.broken('ticket-key', result.ticket, 'was returned for a request with different arguments');
+    if (isWrongRefusal(step, this.terms.policies))
+      this.blame('ticket-cost', SWARM, `${JSON.stringify(operation)} is refused for its cost`);
     for (const ticket of step.tickets) this.changed(ticket, step);
     this.terms.check(step);
     this.last = { revision: result.revision, time };
@@ -137,9 +140,12 @@ export class TicketsChecker {
     if (known === undefined) return;
     const { policy, requester, approvers, start } = known;
     const accounts = this.terms.budgets.get(policy.budget ?? '');
+    const wrongCost = costViolation(ticket, policy);
+    if (wrongCost !== undefined) this.broken('ticket-cost', ticket, wrongCost);
+    const isApproved = areEnough(atCost(policy, ticket.cost_max), approvers);
+    if (state === 'asked' && isApproved) this.broken('ticket-votes', ticket, 'waits although its rule is satisfied');
     if (state === 'granted') {
-      if (!areEnough(policy, approvers))
-        this.broken('ticket-votes', ticket, `is granted by ${approvers.size} approvers`);
+      if (!isApproved) this.broken('ticket-votes', ticket, `is granted by ${approvers.size} approvers`);
       accounts?.reservations.set(id, ticket.cost_max);
     }
     if (state === 'started') this.checkResource(ticket, policy);

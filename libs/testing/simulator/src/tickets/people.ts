@@ -1,6 +1,7 @@
 import { isFailure, isFinal, type Ticket, type TicketOperation } from '@concordat/shared-state';
 import { JOB } from '../clients/names';
 import type { Acting } from '../state/state-handler';
+import { argumentsOf, costTermsOf } from './costs';
 import { BUDGET, KINDS, policyOf } from './draws';
 import type { Resource } from './resource';
 import { OTHER_DIGEST, type Stage } from './stage';
@@ -19,7 +20,7 @@ export function* request(stage: Stage, number: number, afterMs: number): Acting 
   const [kind, requester] = [random.pick(KINDS), random.pick(roles.requesters)];
   const ask: Ask = {
     ...{ op: 'ask', kind, key: `deed-${number}`, resource: kind === 'deploy' ? 'web' : random.pick(['web', 'bank']) },
-    ...{ arguments: `{"deed":${number}}`, cost_max: random.between(10, 40) },
+    ...{ arguments: argumentsOf(stage, number), cost_max: random.between(10, 40) },
   };
   yield* calls.wait(afterMs);
   if (random.chance(0.2))
@@ -28,6 +29,7 @@ export function* request(stage: Stage, number: number, afterMs: number): Acting 
   if (asked === undefined || isFailure(asked)) return;
   const { id } = asked.ticket;
   yield* calls.wait(random.below(200));
+  if (stage.derivesCosts && random.chance(0.4)) calls.post(requester, { ...ask, cost_max: 0 });
   if (random.chance(0.2)) yield* calls.call(requester, { op: 'revoke_ticket', ticket: id });
   const state = calls.sampleTickets()?.registry.get(id)?.state;
   if (random.chance(state !== undefined && isFinal(state) ? 0.5 : 0.1)) calls.post(requester, { ...ask, again: id });
@@ -49,11 +51,12 @@ export function* vote({ calls, random, roles }: Stage, { id, digest, cost_max: c
 }
 
 /** Makes the operator set the initial budget and policies. */
-export function* setTerms({ calls, random, roles }: Stage): Acting {
+export function* setTerms(stage: Stage): Acting {
+  const { calls, random, roles } = stage;
   const [limit, windowMs] = [random.between(60, 140), random.pick([0, 0, 500])];
   const terms: TicketOperation[] = [
     { op: 'set_budget', name: BUDGET, limit, window_ms: windowMs },
-    ...KINDS.map((kind) => ({ op: 'set_policy', ...policyOf(random, kind, roles) }) as const),
+    ...KINDS.map((kind) => ({ op: 'set_policy', ...policyOf(random, kind, roles), ...costTermsOf(stage) }) as const),
   ];
   while (calls.sampleTickets()?.policies.get('pay') === undefined) {
     const posted = terms.map((each) => calls.post(roles.operator, each));
@@ -70,14 +73,15 @@ export function* setTerms({ calls, random, roles }: Stage): Acting {
  * Makes the operator halt tickets for a while, revoke a ticket, or change a policy or budget. Occasionally a requester
  * tries this instead.
  */
-export function* intervene({ calls, random, roles }: Stage, afterMs: number): Acting {
+export function* intervene(stage: Stage, afterMs: number): Acting {
+  const { calls, random, roles } = stage;
   yield* calls.wait(afterMs);
   const party = random.chance(0.1) ? random.pick(roles.requesters) : roles.operator;
   const kind = random.pick(KINDS);
   const open = [...(calls.sampleTickets()?.registry.open.values() ?? [])].filter((ticket) => ticket.kind !== JOB);
   switch (random.pick(['halt', 'halt', 'policy', 'policy', 'budget', 'revoke'] as const)) {
     case 'policy':
-      calls.post(party, { op: 'set_policy', ...policyOf(random, kind, roles) });
+      calls.post(party, { op: 'set_policy', ...policyOf(random, kind, roles), ...costTermsOf(stage) });
       break;
     case 'budget':
       calls.post(party, { op: 'set_budget', name: BUDGET, limit: random.between(20, 160) });

@@ -8,6 +8,8 @@ const RACES = [
   'ask_again',
   'large_arguments',
   'parts_missing',
+  'cost_derived',
+  'amount_refused',
   'over_budget',
   'own_vote',
   'grant_under_old_policy',
@@ -52,6 +54,7 @@ export function raceOf({ operation, caller, result, tickets }: Step, before?: Ti
   const error = isFailure(result) ? result.error : undefined;
   const hasChanged = tickets.length > 0;
   if (operation.op === 'ask') {
+    if (isFailure(result) && result.reason?.startsWith('amount_') === true) return 'amount_refused';
     if (error === 'OVER_BUDGET') return 'over_budget';
     if (error !== undefined) return error === 'KEY_REUSED' ? 'ask_for_other_arguments' : undefined;
     if (!hasChanged) return 'ask_repeated';

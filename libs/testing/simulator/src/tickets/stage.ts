@@ -11,6 +11,8 @@ export interface Stage {
   readonly calls: TicketCalls;
   readonly random: Random;
   readonly roles: Roles;
+  /** True if policies can take the cost from the arguments. */
+  readonly derivesCosts: boolean;
   readonly reached: Set<TicketEvent>;
   /** Starts a concurrent client. The schedule waits for it to finish. */
   readonly spawn: (acting: Acting) => void;

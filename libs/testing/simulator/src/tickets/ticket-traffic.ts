@@ -75,7 +75,8 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
     const roles = { requesters: [both, party()], approvers, executors: [first, second], operator };
     const calls = new TicketCalls(cluster, random, signer, publicKeys);
     const spawn = (acting: Acting): void => void this.actors.add(acting);
-    const stage = (this.stage = { calls, random, roles, reached: new Set<TicketEvent>(), spawn });
+    const derivesCosts = cluster.options.protocol >= 4 && seed % 4 === 3;
+    const stage = (this.stage = { calls, random, roles, derivesCosts, reached: new Set<TicketEvent>(), spawn });
     const behindMs = random.pick([0, 0, 0, 2000]);
     this.counters = new TicketCounters(cluster, signer);
     this.tickets = new TicketsChecker(
@@ -191,8 +192,9 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
     if (race !== undefined) reached.add(race);
     if (this.times.isLie(step)) reached.add('word_of_liar');
     if (halts.some(({ by }) => by === '')) reached.add('halt_by_failures');
-    for (const { id, kind, state } of tickets) {
+    for (const { id, kind, state, cost_from: pointer } of tickets) {
       reached.add(state);
+      if (pointer !== undefined) reached.add('cost_derived');
       if (state === 'granted' && followed.get(id)?.policy !== terms.policies.get(kind))
         reached.add('grant_under_old_policy');
     }

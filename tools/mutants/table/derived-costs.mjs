@@ -1,0 +1,153 @@
+import { patch, seeds, test } from './build.mjs';
+
+const LIFECYCLE = 'shared-state/tickets/lifecycle';
+const DERIVED = 'shared-state/tickets/derived-cost';
+const POLICIES = 'shared-state/tickets/policies';
+const LARGE = 'shared-state/tickets/large-arguments';
+const CHOICE = 'client/actions/ticket-choice';
+const ACTIONS = 'client/actions/run-action';
+
+const BY_TIER = test(DERIVED, 'needs the votes of the tier that covers its amount, whatever cost is claimed');
+const WHOLE_NUMBER = test(DERIVED, 'must be a whole number within the bound');
+
+/** @param {string} rule */
+const simulated = (rule) => seeds(60, [rule], { protocol: 4, tickets: true });
+
+/** Mutants of the rules for costs that members take from a ticket's arguments. */
+export const DERIVED_COSTS = [
+  {
+    name: 'cost-claim-counts',
+    section: '15',
+    rule: 'The amount in the arguments replaces the claimed cost.',
+    patches: [patch(LIFECYCLE, '...derived,', '...derived, cost_max: costMax,')],
+    killers: [BY_TIER, simulated('ticket-cost')],
+  },
+  {
+    name: 'cost-lowest-tier',
+    section: '15',
+    rule: "A ticket's cost selects its rule.",
+    patches: [patch(LIFECYCLE, 'policies.recordedIn(ticket), ticket.cost_max)', 'policies.recordedIn(ticket), 0)')],
+    killers: [BY_TIER, simulated('ticket-votes')],
+  },
+  {
+    name: 'cost-tier-excludes-limit',
+    section: '15',
+    rule: 'A tier includes its limit.',
+    patches: [patch('shared-state/tickets/cost-terms', 'cost <= tier', 'cost < tier')],
+    killers: [BY_TIER, simulated('ticket-votes')],
+  },
+  {
+    name: 'cost-current-tiers',
+    section: '15',
+    rule: 'A ticket keeps the tiers of its policy version.',
+    patches: [
+      patch(LIFECYCLE, 'electorateFor(policies.recordedIn(ticket),', 'electorateFor(policies.of(ticket.kind),'),
+    ],
+    killers: [test(DERIVED, 'does not replace a ticket from before the policy had tiers')],
+  },
+  {
+    name: 'cost-private-is-free',
+    section: '15',
+    rule: 'Private arguments are refused.',
+    patches: [patch(DERIVED, "fail('INVALID_FIELD', 'amount_private', params)", '{ cost_max: 0, cost_from: pointer }')],
+    killers: [test(DERIVED, 'is not created for a private, missing or invalid amount')],
+  },
+  {
+    name: 'cost-missing-is-free',
+    section: '15',
+    rule: 'A missing amount is refused.',
+    patches: [patch(DERIVED, "fail('INVALID_FIELD', 'amount_missing', params)", '{ cost_max: 0, cost_from: pointer }')],
+    killers: [test(DERIVED, 'is not created for a private, missing or invalid amount')],
+  },
+  {
+    name: 'cost-any-number',
+    section: '15',
+    rule: 'A negative or fractional amount is refused.',
+    patches: [patch(DERIVED, '!/^\\d+$/.test(value)', 'Number.isNaN(Number(value))')],
+    killers: [WHOLE_NUMBER],
+  },
+  {
+    name: 'cost-unbounded',
+    section: '15',
+    rule: 'An amount is at most 10^15.',
+    patches: [patch(DERIVED, ' || Number(value) > TICKET_BOUNDS.cost', '')],
+    killers: [WHOLE_NUMBER],
+  },
+  {
+    name: 'cost-ambiguous-name',
+    section: '15',
+    rule: 'A second name that differs only in case is refused.',
+    patches: [patch(DERIVED, 'if (isAmbiguous)', 'if (false)')],
+    killers: [test(DERIVED, 'is ambiguous beside a name that differs only in case')],
+  },
+  {
+    name: 'cost-retry-compares-claim',
+    section: '15',
+    rule: "A retry's claimed cost is ignored.",
+    patches: [patch(LIFECYCLE, 'ignoresClaim || known', 'known')],
+    killers: [
+      test(DERIVED, 'is returned to a retry with another claimed cost, and keeps its terms after a policy change'),
+      simulated('ticket-cost'),
+    ],
+  },
+  {
+    name: 'cost-reported-charge',
+    section: '15',
+    rule: '`done` and `failed` charge the whole amount.',
+    patches: [
+      patch(
+        LIFECYCLE,
+        'ticket.cost_from === undefined ? (request.cost ?? costMax) : costMax',
+        'request.cost ?? costMax',
+      ),
+    ],
+    killers: [test(DERIVED, 'is charged in full when an operator settles it in a successor'), simulated('ticket-cost')],
+  },
+  {
+    name: 'cost-unverified-upload',
+    section: '15',
+    rule: 'The amount comes from the arguments that the digest covers.',
+    patches: [patch(LARGE, 'this.verify(action, concatBytes(...found.parts))', 'textOf(concatBytes(...found.parts))')],
+    killers: [test(DERIVED, 'is not taken from parts that differ from the digest')],
+  },
+  {
+    name: 'cost-tiers-on-claims',
+    section: '15',
+    rule: 'Tiers require `cost_from`.',
+    patches: [patch(POLICIES, 'policy.cost_from === undefined', 'false')],
+    killers: [test(DERIVED, 'are rejected with "tiers: require cost_from"')],
+  },
+  {
+    name: 'cost-tiers-unordered',
+    section: '15',
+    rule: 'Tiers ascend.',
+    patches: [patch(POLICIES, 'upTo <= previous', 'false')],
+    killers: [test(DERIVED, 'are rejected with "tiers[1].up_to: must be higher"')],
+  },
+  {
+    name: 'cost-tier-without-approvers',
+    section: '15',
+    rule: 'A tier with votes requires approvers.',
+    patches: [patch(POLICIES, 'all.length === 0 && rule !== 0', 'false')],
+    killers: [test(DERIVED, 'are rejected with "has no approvers"')],
+  },
+  {
+    name: 'cost-claim-evades-rejection',
+    section: '15',
+    rule: 'A lower claimed cost does not replace a rejected ticket.',
+    patches: [patch(CHOICE, 'effectiveCost(ticket, request.costMax)', 'request.costMax')],
+    killers: [test(ACTIONS, 'stays rejected with a lower declared cost')],
+  },
+  {
+    name: 'cost-hook-loses-series',
+    section: '15',
+    rule: "The hook finds a finished call after its rule's cost has changed.",
+    patches: [patch('agent-tools/hook/ticket-series', 'isDerived ? 0 : cost', 'cost')],
+    killers: [
+      test(
+        'agent-tools/hook/gate',
+        "denies a call that has run with the cost from its input, after the rule's cost was removed",
+      ),
+    ],
+  },
+];
