@@ -63,6 +63,7 @@ import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
+import { PASSKEY_RULES } from './passkey-rules.mjs';
 import { TICKET_PAGE } from './ticket-page.mjs';
 import { TICKET_COMMANDS } from './ticket-commands.mjs';
 import { TICKET_CLIENT } from './ticket-client.mjs';
@@ -140,6 +141,7 @@ export const MUTANTS = [
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
+  ...PASSKEY_RULES,
   ...APPROVER_VIEWS,
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,

@@ -70,6 +70,7 @@ STATE_OPERATIONS = {
     "get_quotas": Operation("anybody", read="ordered", view="get_quotas"),
     "set_share": Operation("operator", repeat="never"),
     "set_access": Operation("operator", repeat="never"),
+    "passkey_vote": Operation("anybody", repeat="never"),
 }
 # end of operations
 

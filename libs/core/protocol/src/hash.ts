@@ -27,6 +27,8 @@ export type HashPurpose =
   | 'state-page'
   | 'initial-state'
   | 'state-answer'
+  | 'passkey'
+  | 'passkey-vote'
   | 'read-answer'
   | 'read-statement'
   | 'keep-alive'

@@ -121,7 +121,7 @@ export {
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
 export { tally } from './tickets/tally';
-export { admissionBytes, clientStatus, fullName } from './clients/client-record';
+export { admissionBytes, admittedId, clientStatus, fullName } from './clients/client-record';
 export {
   type AccessRules,
   type AdmitClient,
@@ -146,3 +146,16 @@ export {
 } from './clients/types';
 export { shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults } from './tickets/policy-defaults';
+export { assertionProblem, type AssertionProblem } from './passkeys/assertion';
+export { voteChallenge } from './passkeys/challenge';
+export { enrolmentCode, isPasskeyOrigin, matchesEnrolmentCode, passkeyId, relyingPartyOf } from './passkeys/identity';
+export {
+  type Passkey,
+  PASSKEY_ALGORITHMS,
+  type PasskeyAlgorithm,
+  type PasskeyAssertion,
+  type PasskeyCredential,
+  type PasskeyVote,
+  type SignedVote,
+} from './passkeys/types';
+export { approverWithKey, belongsTo, keysOf } from './tickets/approver-keys';

@@ -1,6 +1,7 @@
 import { canonicalJson, utf8Bytes } from '@concordat/protocol';
 import type { ChangeOperation } from './changes/types';
 import type { ClientOperation } from './clients/types';
+import type { PasskeyVote } from './passkeys/types';
 import type { Renewal } from './expiry';
 import type { Limits } from './limits';
 import type { TicketOperation } from './tickets/requests';
@@ -148,7 +149,8 @@ export type StateOperation =
   | { readonly op: 'tick' }
   | TicketOperation
   | ChangeOperation
-  | ClientOperation;
+  | ClientOperation
+  | PasskeyVote;
 
 export type OperationName = StateOperation['op'];
 

@@ -32,6 +32,7 @@ import { Locks } from './locks';
 import { Namespaces, type Caller, type Namespace } from './namespaces';
 import { permissionRefusal } from './operations/permission';
 import { isMemberOperation, isRead, type MemberOperation, type OperationWith } from './operations/table';
+import { passkeyVoter } from './passkeys/voter';
 import { readStateRequest, validateRequest } from './read-request';
 import { unchangedSince, writesOnlyKeys, type Evaluation } from './reads/evaluation';
 import { isUnorderedRead, type ReadQuestion, type UnorderedRead } from './reads/question';
@@ -166,7 +167,6 @@ export class SharedState implements StateView {
     state.store.revision = revision;
     state.keys.lastDeletion = revision;
     state.lastOtherChange = revision;
-    state.clients.lastChange = revision;
     state.scopes.lastRuleChange = revision;
     state.store.read(reader);
     state.history.read(reader);
@@ -458,6 +458,10 @@ export class SharedState implements StateView {
       case 'set_share':
       case 'set_access':
         return this.clients.run(caller, request, time);
+      case 'passkey_vote': {
+        const voter = passkeyVoter(this.clients, request, time);
+        return isFailure(voter) ? voter : this.run(voter, { ...request, op: 'vote' }, time);
+      }
       default:
         return this.tickets.run(caller, request, time, scope);
     }

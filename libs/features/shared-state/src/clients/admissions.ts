@@ -1,10 +1,11 @@
-import { canonicalJson, clientId, toBase64Url } from '@concordat/protocol';
+import { canonicalJson, toBase64Url } from '@concordat/protocol';
 import { bytesOf } from '../callers';
 import type { Caller } from '../namespaces';
+import { passkeyScheme } from '../passkeys/signatures';
 import { fail, isFailure, type Failure } from '../results';
 import { admissionsAccount } from './accounts';
 import type { ClientParts } from './client-parts';
-import { admissionBytes, fullName } from './client-record';
+import { admissionBytes, admittedId, fullName } from './client-record';
 import { recordBytes } from './client-registry';
 import type { AdmitClient, AdmittedClient } from './types';
 
@@ -21,19 +22,26 @@ export class Admissions {
 
   admit(caller: Caller, request: AdmitClient): Outcome {
     const { registry, rules, store, basis, signers } = this.parts;
-    const { party, name, role, quota = {}, expires_at: expiresAt = null } = request;
+    const { party, name, role, passkey, quota = {}, expires_at: expiresAt = null } = request;
     if (caller.party !== party) return fail('NOT_PERMITTED', 'not_admitting_party', { party });
     const publicKey = bytesOf(request.key);
     if (publicKey === undefined) return fail('INVALID_FIELD', 'not_base64url', { field: 'key' });
-    const id = clientId(basis().hash, publicKey);
+    if (passkey !== undefined && role !== 'restricted') return fail('INVALID_FIELD', 'passkey_role', { field: 'role' });
+    const id = admittedId(basis().hash, request);
     if (signers().operatorIds.has(id) || signers().memberNames.has(id))
       return fail('INVALID_FIELD', 'key_in_member_table', { field: 'key' });
     const terms = { id, party, name, key: toBase64Url(publicKey), role, quota, expires_at: expiresAt };
-    const client: AdmittedClient = { ...terms, state: 'admitted', revision: store.revision + 1 };
+    const client: AdmittedClient = {
+      ...terms,
+      ...(passkey && { passkey }),
+      state: 'admitted',
+      revision: store.revision + 1,
+    };
     const before = registry.byId(id);
     if (before !== undefined && canonicalJson(before) === canonicalJson({ ...client, revision: before.revision }))
       return { client: before };
     const refusal =
+      this.usedInvitation(request) ??
       this.conflict(client, before, request.if_revision) ??
       (before?.party === party ? undefined : (this.proofRefusal(publicKey, request) ?? this.lackOfRoom(client)));
     if (refusal !== undefined) return refusal;
@@ -57,6 +65,12 @@ export class Admissions {
     return fail('NOT_PERMITTED', 'not_managing_party', { party: client.party, client: fullName(client) });
   }
 
+  private usedInvitation(request: AdmitClient): Failure | undefined {
+    const name = fullName(request);
+    const isUsed = (this.parts.registry.byName(name)?.revision ?? 0) > (request.invited_at ?? Infinity);
+    return isUsed ? fail('CONFLICT', 'invitation_used', { client: name }) : undefined;
+  }
+
   private conflict(client: AdmittedClient, before?: AdmittedClient, revision?: number): Failure | undefined {
     const { registry, shares } = this.parts;
     const name = fullName(client);
@@ -72,10 +86,15 @@ export class Admissions {
     return fail('CONFLICT', 'client_changed', { client: name });
   }
 
-  /** Without the proof, a party could admit somebody else's key, and then revoke it. */
-  private proofRefusal(publicKey: Uint8Array, { party, name, proof }: AdmitClient): Failure | undefined {
+  /** Without the proof, a party could admit somebody else's key, and then revoke it. A passkey's id prevents that. */
+  private proofRefusal(publicKey: Uint8Array, { party, name, proof, passkey }: AdmitClient): Failure | undefined {
     const { swarmId, verify } = this.parts.basis();
     this.parts.store.steps += VERIFY_STEPS;
+    if (passkey !== undefined) {
+      const { algorithm } = passkey;
+      const isKey = passkeyScheme(algorithm).isKey(publicKey);
+      return isKey ? undefined : fail('INVALID_FIELD', 'invalid_passkey', { field: 'key', algorithm });
+    }
     const signature = proof === undefined ? undefined : bytesOf(proof);
     if (signature !== undefined && verify(publicKey, admissionBytes(swarmId, party, name), signature)) return undefined;
     return fail('INVALID_FIELD', 'invalid_admission_proof', { field: 'proof' });

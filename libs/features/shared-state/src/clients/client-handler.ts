@@ -29,7 +29,6 @@ type RequestOf<Op> = Extract<ClientOperation, { op: Op }>;
 export class ClientHandler implements ClientsView {
   readonly parts: ClientParts;
   readonly access: ClientAccess;
-  lastChange = 0;
   private readonly admissions: Admissions;
 
   /** `holders` is a function, because those components are created later: they need the quotas. */
@@ -80,14 +79,6 @@ export class ClientHandler implements ClientsView {
     return [...new Set([...members, ...store.accounts.parties, POOL])].map((holder) => quotas.reportOfShare(holder));
   }
 
-  run(caller: Caller, request: ClientOperation, time: number): object {
-    const { store } = this.parts;
-    const { revision } = store;
-    const outcome = this.dispatch(caller, request, time);
-    if (store.revision > revision) this.lastChange = store.revision;
-    return outcome;
-  }
-
   /** Returns true if the request continues one that the operators have approved. */
   isContinuation(request: StateOperation): boolean {
     return request.op === 'free_client' && this.get(request.id)?.freeing === true;
@@ -98,7 +89,7 @@ export class ClientHandler implements ClientsView {
     this.parts.store.accounts.flush();
   }
 
-  private dispatch(caller: Caller, request: ClientOperation, time: number): object {
+  run(caller: Caller, request: ClientOperation, time: number): object {
     switch (request.op) {
       case 'admit_client':
         return this.admissions.admit(caller, request);

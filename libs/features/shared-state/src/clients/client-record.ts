@@ -1,12 +1,25 @@
 import type { PageTree } from '@concordat/page-tree';
-import { asciiBytes, concatBytes, digestBytes, type Digest } from '@concordat/protocol';
+import {
+  asciiBytes,
+  clientId,
+  concatBytes,
+  digestBytes,
+  fromBase64Url,
+  type Digest,
+  type Hash,
+} from '@concordat/protocol';
 import { decodeJson, storageKeyOf } from '../layout';
-import type { AdmittedClient, ClientStatus } from './types';
+import { passkeyId } from '../passkeys/identity';
+import type { AdmitClient, AdmittedClient, ClientStatus } from './types';
 
 const ADMISSION_DOMAIN = asciiBytes('concordat/1 admit client\n');
 
 /** Returns `party/name`. Neither part can contain a slash, so no party can form the name of another party's client. */
 export const fullName = ({ party, name }: Pick<AdmittedClient, 'party' | 'name'>): string => `${party}/${name}`;
+
+/** Returns the id of the client that a request admits. Throws a RangeError if the key is not base64url. */
+export const admittedId = (hash: Hash, { party, key, passkey }: AdmitClient): string =>
+  passkey === undefined ? clientId(hash, fromBase64Url(key)) : passkeyId(hash, { party, key, passkey });
 
 /** Returns the bytes that a client signs to agree to its admission (Spec §17.1). */
 export const admissionBytes = (swarmId: Digest, party: string, name: string): Uint8Array =>

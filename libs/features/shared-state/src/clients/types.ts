@@ -1,3 +1,5 @@
+import type { Passkey } from '../passkeys/types';
+
 /** Fixed limits of admitted clients, which are part of the protocol (Spec §17). */
 export const CLIENT_BOUNDS = {
   /** The maximum number of clients that are admitted and not yet freed. */
@@ -39,6 +41,8 @@ export interface AdmittedClient {
   readonly name: string;
   /** The public key in base64url. */
   readonly key: string;
+  /** Present if the key is a WebAuthn credential, which only votes on tickets. `id` then also covers these fields. */
+  readonly passkey?: Passkey;
   /** What the client may read and write. */
   readonly role: ClientRole;
   /** The limits that the party has set. The others are a quarter of the party's share. */
@@ -49,7 +53,7 @@ export interface AdmittedClient {
   readonly state: 'admitted' | 'revoked' | 'freed';
   /** Present if the operators have begun to free the client. One operator can then continue alone. */
   readonly freeing?: true;
-  /** The revision of the last change to this record. */
+  /** The revision of the last change to this record, or of a passkey's last vote. */
   readonly revision: number;
 }
 
@@ -57,14 +61,16 @@ export interface AdmittedClient {
 export type ClientStatus = 'active' | 'expired' | 'revoked' | 'departed';
 
 /** Admits a client, or replaces the role, quota and expiry of one that the same party admitted under the same name. */
-export interface AdmitClient extends Pick<AdmittedClient, 'party' | 'name' | 'key' | 'role'> {
+export interface AdmitClient extends Pick<AdmittedClient, 'party' | 'name' | 'key' | 'role' | 'passkey'> {
   readonly op: 'admit_client';
-  /** The client's signature over `admissionBytes`, in base64url. Only a change of an existing client may omit it. */
+  /** The client's signature over `admissionBytes`, in base64url. A passkey or an existing client needs none. */
   readonly proof?: string;
   readonly quota?: Quota;
   readonly expires_at?: number;
   /** Makes a change only if the record has this revision. 0 means only if there is no record. */
   readonly if_revision?: number;
+  /** Makes a change only if no record under this name has changed after this revision, so an invitation works once. */
+  readonly invited_at?: number;
 }
 
 /** Changes the listed limits of a party's share, or of `POOL`. Null restores the default. */
@@ -124,8 +130,6 @@ export interface ClientOutcomes {
 /** Read-only access to one member's current copy of the admitted clients. */
 export interface ClientsView {
   readonly rules: AccessRules;
-  /** No client or rule has changed after this revision. It is not part of the agreed state. */
-  readonly lastChange: number;
   /** True while a client that is not revoked has the role `restricted`. */
   readonly hasRestricted: boolean;
   /** Looks up a client by its id or full name. A name refers to the client that took it last. */

@@ -49,6 +49,7 @@ export const FAILURE_MESSAGES = {
     key_revoked: 'the key was revoked as {client}: admit a new key',
     key_admitted: 'the key is already admitted as {client}',
     name_taken: '{client} has another key: revoke that client first, or choose another name',
+    invitation_used: 'the invitation for {client} has already been used: ask for a new one',
     client_changed: 'the record of {client} has changed: read it again',
   },
   ENVELOPE_FULL: {
@@ -65,6 +66,7 @@ export const FAILURE_MESSAGES = {
     voter_halted: "the agent '{voter}' is halted, so it may not vote until an operator resumes it",
   },
   HAS_VOTED: {
+    voted_as_other_approver: "a key of this approver has already voted on this ticket, for the approver '{voter}'",
     opposite_vote:
       "the approver '{voter}' has already cast the opposite vote on this ticket, and a vote cannot be changed",
   },
@@ -116,6 +118,11 @@ export const FAILURE_MESSAGES = {
     no_such_part: '{field}: the arguments of ticket {ticket} have no part {part}',
     key_in_member_table: "{field}: must not be an operator's or a member's key",
     invalid_admission_proof: "{field}: must be the client's signature over this swarm, party and name",
+    not_passkey_origin:
+      '{field}: must be an origin with a host name, such as https://approve.example.com or http://localhost:8002',
+    invalid_passkey: '{field}: must be a public key for {algorithm}',
+    passkey_role: "{field}: must be 'restricted' for a passkey",
+    key_of_two_approvers: '{field}: the key {key} must not belong to two approvers',
     not_party: '{field}: {party} is not a member',
     pool_has_no_clients: '{field}: the pool has no admitted clients',
     shares_exceed_limit: '{field}: the shares would add up to {total}, but the limit is {max}',
@@ -174,6 +181,14 @@ export const FAILURE_MESSAGES = {
     not_admitting_party: 'only the member {party} admits clients of {party}',
     not_managing_party: 'only the member {party} or the operators manage {client}',
     reader_cannot_write: 'the client {client} has the role reader, so it cannot write',
+    not_passkey: 'the client {id} is not an admitted passkey',
+    assertion_malformed: "the passkey's response is not a WebAuthn assertion",
+    assertion_for_other_vote: 'the passkey signed another swarm, ticket, cost, verdict or reason: vote again',
+    assertion_for_other_origin:
+      'the passkey was used at another origin, or inside a frame: open the page at which it was created',
+    user_not_verified:
+      "the passkey did not verify its user: vote again, and confirm with the device's screen lock or PIN",
+    invalid_assertion_signature: "the passkey's signature is not valid",
     not_party_key: "only a party's member key manages its clients",
   },
   NO_POLICY: {
@@ -196,6 +211,8 @@ export const FAILURE_MESSAGES = {
     resource_in_use: 'the resource is in use until ticket {ticket} ends',
   },
   STALE_APPROVAL: {
+    assertion_stale:
+      "the passkey's assertion was already used, or does not name a current revision: read the ticket, and vote again",
     approval_expired: 'the approval has expired: prepare and sign it again',
     withdrawal_used: 'the withdrawal has already been used: prepare and sign it again',
     item_changed:

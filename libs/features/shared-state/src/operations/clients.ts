@@ -1,11 +1,15 @@
-import { base64Url, clientIdText, count, flag, list, matching, object, oneOf, text, type Check } from '../checks';
+import { base64Url, clientIdText, count, flag, list, matching, must, object, oneOf, text, type Check } from '../checks';
 import { CLIENT_BOUNDS, CLIENT_ROLES, POOL, QUOTA_NAMES, SHARE_NAMES } from '../clients/types';
+import { isPasskeyOrigin } from '../passkeys/identity';
+import { PASSKEY_ALGORITHMS } from '../passkeys/types';
 import type { OperationTable } from './entry';
 
 const party = matching(/^[\w-]{1,63}$/, 'not_node_id');
 const name = matching(/^[a-z][a-z0-9-]{0,39}$/, 'not_client_name');
 const idOrName = matching(/^([\w-]{43}|[\w-]{1,63}\/[a-z0-9-]{1,40})$/, 'not_client');
 const quota = object({}, Object.fromEntries(QUOTA_NAMES.map((resource) => [resource, count])));
+const origin: Check = (value) => must(typeof value === 'string' && isPasskeyOrigin(value), 'not_passkey_origin');
+const passkey = object({ origin, algorithm: oneOf(PASSKEY_ALGORITHMS) });
 const countOrNull: Check = (value) => (value === null ? undefined : count(value));
 
 const BY_PARTY = { since: 4, permission: 'party', affects: 'all', repeat: 'idempotent' } as const;
@@ -25,7 +29,7 @@ export const CLIENT_OPERATIONS = {
     ...BY_PARTY,
     shape: [
       { party, name, key: base64Url, role: oneOf(CLIENT_ROLES) },
-      { proof: base64Url, quota, expires_at: count, if_revision: count },
+      { proof: base64Url, quota, expires_at: count, if_revision: count, passkey, invited_at: count },
     ],
     onFullDisk: 'refuse',
   },

@@ -13,7 +13,7 @@ interface CommonColumns {
   readonly since: number;
   /** The fields in that protocol. A function receives the check for a request inside an operators' change. */
   readonly shape: Shape | ((requestInChange: Check) => Shape);
-  /** The optional fields that later protocols add, by protocol. */
+  /** The optional fields that later protocols add or extend, by protocol. */
   readonly added?: Readonly<Record<number, Checks>>;
   readonly permission: Permission;
   /**

@@ -5,6 +5,7 @@ import type { OperationEntry, OperationTable } from './entry';
 import { KEY_OPERATIONS } from './keys';
 import { LEASE_OPERATIONS, LOCK_CALL_OPERATIONS } from './leases';
 import { MAINTENANCE_OPERATIONS } from './maintenance';
+import { PASSKEY_OPERATIONS } from './passkeys';
 import { ARGUMENT_OPERATIONS, TICKET_OPERATIONS } from './tickets';
 
 /**
@@ -20,6 +21,7 @@ export const STATE_OPERATIONS = {
   ...ARGUMENT_OPERATIONS,
   ...LOCK_CALL_OPERATIONS,
   ...CLIENT_OPERATIONS,
+  ...PASSKEY_OPERATIONS,
 } as const satisfies OperationTable;
 
 /** The names of the operations whose entries have these columns. */

@@ -42,7 +42,11 @@ const distinct =
 
 const parties = distinct(BOUNDS.parties, clientIdText);
 const tags = object({}, Object.fromEntries(VOTER_TAGS.map((tag) => [tag, label])));
-const approver = object({ id: clientIdText }, { name: label, weight: integer(1, VOTER_WEIGHT_MAX), tags });
+const approverKeys: Check = (input) =>
+  distinct(BOUNDS.approverKeys, clientIdText)(input) ?? must((input as unknown[]).length > 0, 'empty_text');
+const approverFields = { name: label, weight: integer(1, VOTER_WEIGHT_MAX), tags };
+const approver = object({ id: clientIdText }, approverFields);
+const approverWithKeys = object({ id: clientIdText }, { ...approverFields, keys: approverKeys });
 const cap = object({ tag: oneOf(VOTER_TAGS), percent: integer(1, 99) });
 const rule: Check = (input) =>
   must(
@@ -156,7 +160,7 @@ export const TICKET_OPERATIONS = {
         halt_after: count,
       },
     ],
-    added: { 4: { if_version: count } },
+    added: { 4: { if_version: count, approvers: distinct(BOUNDS.approvers, approverWithKeys, 'id') } },
     permission: 'operator',
     affects: 'other',
     repeat: 'never',

@@ -1,6 +1,7 @@
 import type { Namespaces } from '../namespaces';
 import type { Change } from '../results';
 import type { Store } from '../store';
+import { approverWithKey } from '../tickets/approver-keys';
 import type { Policies } from '../tickets/policies';
 import type { Halt, HaltScope, Policy, Ticket } from '../tickets/types';
 import { rangeOf, within, type KeyRange } from './key-ranges';
@@ -10,7 +11,7 @@ import type { Scope } from './scope';
 export interface ScopeParts {
   readonly store: Pick<Store, 'steps'>;
   readonly namespaces: Pick<Namespaces, 'isReader' | 'rangesOf'>;
-  readonly policies: Pick<Policies, 'of' | 'recordedIn' | 'all'>;
+  readonly policies: Pick<Policies, 'of' | 'get' | 'recordedIn' | 'all'>;
 }
 
 /** Clients read these keys to learn the current revision. */
@@ -28,6 +29,7 @@ export class RestrictedScope implements Scope {
   constructor(
     readonly client: string,
     private readonly parts: ScopeParts,
+    private readonly isPasskey: boolean,
   ) {
     this.ownPrefix = `~${client}/`;
   }
@@ -47,7 +49,7 @@ export class RestrictedScope implements Scope {
   hasTicket(ticket: Ticket): boolean {
     const { client } = this;
     if (ticket.requester === client || ticket.executor === client) return true;
-    if (ticket.votes.some(({ voter }) => voter === client)) return true;
+    if (ticket.votes.some(({ voter, key = voter }) => key === client)) return true;
     const terms = `${ticket.kind} ${ticket.policy} ${ticket.policy_version}`;
     const mayAct = this.duties.get(terms) ?? this.mayActOn(ticket);
     this.duties.set(terms, mayAct);
@@ -55,7 +57,9 @@ export class RestrictedScope implements Scope {
   }
 
   hasPolicy(policy: Policy): boolean {
-    return this.actsUnder(policy) || policy.requesters === 'anybody' || policy.requesters.includes(this.client);
+    if (this.actsUnder(policy, this.parts.policies.get(policy.name))) return true;
+    // A passkey cannot request tickets, and anybody who obtains an invitation can create one.
+    return !this.isPasskey && (policy.requesters === 'anybody' || policy.requesters.includes(this.client));
   }
 
   hasBudget(name: string): boolean {
@@ -85,11 +89,14 @@ export class RestrictedScope implements Scope {
     if (current === undefined || !this.actsUnder(current)) return false;
     if (current.name === ticket.policy && current.version === ticket.policy_version) return true;
     store.steps += STEPS.oldPolicy;
-    return this.actsUnder(policies.recordedIn(ticket));
+    return this.actsUnder(policies.recordedIn(ticket), current);
   }
 
-  private actsUnder({ approvers, executors }: Policy): boolean {
+  /** An older version also lists a key that the `current` policy has added to one of its approvers. */
+  private actsUnder(policy: Policy, current = policy): boolean {
     this.parts.store.steps += STEPS.policy;
-    return executors.includes(this.client) || approvers.some(({ id }) => id === this.client);
+    if (policy.executors.includes(this.client) || approverWithKey(policy, this.client) !== undefined) return true;
+    const approver = current === policy ? undefined : approverWithKey(current, this.client);
+    return approver !== undefined && policy.approvers.some(({ id }) => id === approver.id);
   }
 }

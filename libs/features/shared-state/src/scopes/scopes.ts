@@ -12,7 +12,8 @@ export class Scopes {
   constructor(private readonly parts: ScopeParts & { readonly clients: Pick<ClientsView, 'get'> }) {}
 
   of({ id, isRestricted }: Caller): Scope {
-    return isRestricted === true ? new RestrictedScope(id, this.parts) : UNRESTRICTED;
+    if (isRestricted !== true) return UNRESTRICTED;
+    return new RestrictedScope(id, this.parts, this.parts.clients.get(id)?.passkey !== undefined);
   }
 
   /** Returns the caller for which a question is answered. */

@@ -38,6 +38,8 @@ export const TICKET_BOUNDS = {
   policies: 256,
   kinds: 64,
   approvers: 64,
+  /** The maximum number of keys of one approver. */
+  approverKeys: 8,
   /** The maximum number of requesters, and of executors, in a policy. */
   parties: 256,
   budgets: 1000,

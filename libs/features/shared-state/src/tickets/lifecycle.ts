@@ -7,6 +7,7 @@ import { encodeJson } from '../layout';
 import type { Caller } from '../namespaces';
 import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
+import { belongsTo } from './approver-keys';
 import { argumentsDigest } from './arguments';
 import type { Budgets } from './budgets';
 import type { Halts } from './halts';
@@ -16,6 +17,7 @@ import type { Ask, Finish, Start, TicketOutcomes, UploadArguments, Vote } from '
 import { keptReason, tally } from './tally';
 import { ticketBytes, type TicketRegistry } from './ticket-registry';
 import { isFinal, type Policy, type Ticket, type TicketState } from './types';
+import { approverOf } from './voter';
 
 /** The components that the ticket state machine reads and writes. */
 export interface LifecycleParts extends Pick<Basis, 'hash' | 'committee'> {
@@ -94,22 +96,23 @@ export class Lifecycle {
 
   vote(caller: Caller, ticket: Ticket, { digest, cost_max: costMax, approve, reason = '' }: Vote, time: number): Step {
     const { policies, halts } = this.parts;
-    const { id: voter } = caller;
-    if (voter === ticket.requester) return refuse(ticket, fail('NOT_PERMITTED', 'own_ticket'));
     const policy = policies.recordedIn(ticket);
-    const approver = policy.approvers.find(({ id }) => id === voter);
-    if (approver === undefined || policies.of(ticket.kind)?.approvers.some(({ id }) => id === voter) !== true)
-      return refuse(ticket, fail('NOT_PERMITTED', 'not_approver', { caller: caller.id, policy: ticket.policy }));
+    const approver = approverOf(policies, policy, ticket, caller.id);
+    if (isFailure(approver)) return refuse(ticket, approver);
+    const { id: voter, name = '' } = approver;
     if (digest !== ticket.digest || costMax !== ticket.cost_max)
       return refuse(ticket, fail('ARGUMENTS_DIFFER', 'vote_differs', { ticket: ticket.id }));
     const cast = ticket.votes.find((vote) => vote.voter === voter);
     if (cast !== undefined)
       return cast.approve === approve ? { ticket } : refuse(ticket, fail('HAS_VOTED', 'opposite_vote', { voter }));
     if (ticket.state !== 'asked') return wrongState(ticket);
-    if (halts.has({ scope: 'agent', name: voter })) return refuse(ticket, fail('HALTED', 'voter_halted', { voter }));
+    const halted = [voter, caller.id].find((id) => halts.has({ scope: 'agent', name: id }));
+    if (halted !== undefined) return refuse(ticket, fail('HALTED', 'voter_halted', { voter: halted }));
     const late = tooLate(ticket, ticket.expires_at, time);
     if (late !== undefined) return late;
-    const votes = [...ticket.votes, { voter, name: approver.name ?? '', approve, reason: keptReason(policy, reason) }];
+    const hasKey = caller.id !== voter;
+    const vote = { voter, name, approve, reason: keptReason(policy, reason, hasKey) };
+    const votes = [...ticket.votes, hasKey ? { ...vote, key: caller.id } : vote];
     return this.count({ ...ticket, votes, waiting_for: ticket.waiting_for.filter((id) => id !== voter) }, time);
   }
 
@@ -229,7 +232,7 @@ export class Lifecycle {
         asked_at: time,
         expires_at: time + Math.min(lifeMs, policy.life_ms),
       },
-      ...{ votes: [], waiting_for: policy.approvers.map((each) => each.id).filter((each) => each !== caller.id) },
+      ...{ votes: [], waiting_for: policy.approvers.flatMap((each) => (belongsTo(each, caller.id) ? [] : [each.id])) },
       ...NOT_STARTED,
       ...NOT_ENDED,
     };

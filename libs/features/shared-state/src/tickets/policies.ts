@@ -5,6 +5,7 @@ import { decodeJson, encodeJson, inSpace } from '../layout';
 import { BOUNDS } from '../limits';
 import { fail, full, type Failure } from '../results';
 import { UNRESTRICTED } from '../scopes/scope';
+import { sharedKey } from './approver-keys';
 import { TICKET_BOUNDS } from './bounds';
 import type { Budgets } from './budgets';
 import type { TicketOutcomes } from './requests';
@@ -30,6 +31,8 @@ function validatePolicy(policy: Policy): Failure | undefined {
   if (policy.receipt_ms > policy.settle_ms)
     return fail('INVALID_FIELD', 'receipt_outlives_ticket', { field: 'receipt_ms' });
   if (rule !== 0 && approvers.length === 0) return fail('INVALID_FIELD', 'no_approvers', { field: 'approvers' });
+  const shared = sharedKey(approvers);
+  if (shared !== undefined) return fail('INVALID_FIELD', 'key_of_two_approvers', { field: 'approvers', key: shared });
   for (const cap of caps) {
     const groups = tooFewGroups(cap, approvers);
     if (groups !== undefined)

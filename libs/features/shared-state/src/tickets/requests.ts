@@ -131,6 +131,7 @@ export interface TicketOutcomes {
   /** `text` is null if the arguments are private. */
   get_arguments: { readonly text: string | null; readonly more: boolean };
   vote: OneTicket;
+  passkey_vote: OneTicket;
   revoke_ticket: OneTicket;
   start: OneTicket;
   finish: OneTicket;

@@ -33,14 +33,16 @@ export function tally(
 }
 
 const CUT = '…';
+/** The size of a vote's field `key` as JSON. It counts against the share, so that the largest ticket does not grow. */
+const KEY_FIELD_BYTES = 52;
 const writtenBytes = (text: string): number => utf8Length(canonicalJson(text)) - 2;
 
 /**
  * Truncates a vote's reason to the approver's share of `voteReasonsBytes`. All shares are equal, so no approver can use
  * up another's space, and no vote fails for lack of space.
  */
-export function keptReason({ approvers }: Electorate, reason: string): string {
-  const share = Math.floor(TICKET_BOUNDS.voteReasonsBytes / approvers.length);
+export function keptReason({ approvers }: Electorate, reason: string, hasKey: boolean): string {
+  const share = Math.floor(TICKET_BOUNDS.voteReasonsBytes / approvers.length) - (hasKey ? KEY_FIELD_BYTES : 0);
   if (writtenBytes(reason) <= share) return reason;
   let [kept, bytes] = ['', writtenBytes(CUT)];
   for (const character of reason) {

@@ -13,6 +13,11 @@ export const RULES = ['majority', 'two_thirds', 'unanimous'] as const;
 export interface Approver {
   /** The approver's client id. */
   readonly id: string;
+  /**
+   * The 1 to 8 client ids that vote for this approver, who still has one vote. `id` then only identifies the approver,
+   * and need not be in the list. Default: `[id]`. Requires protocol 4.
+   */
+  readonly keys?: readonly string[];
   /** A display name. */
   readonly name?: string;
   /** The weight of the approver's vote. Default: 1. */
@@ -150,6 +155,8 @@ export const isFinal = (state: TicketState): boolean => !OPEN_STATES.some((open)
 export interface TicketVote {
   /** The approver's client id. */
   readonly voter: string;
+  /** The client id of the key that signed the vote, present only if it differs from `voter`. */
+  readonly key?: string;
   /** The approver's display name from the policy; empty if the policy has none. */
   readonly name: string;
   /** True for an approval, false for a rejection. */

@@ -1,0 +1,1 @@
+export { type AssertionChanges, type PasskeySigner, seededSigner, SoftwarePasskey } from './software-passkey';
