@@ -497,7 +497,7 @@ export const TICKET_RULES = [
     name: 'ticket-outgrows-entry',
     section: '15',
     rule: 'A vote cannot make a ticket too large for the page tree.',
-    patches: [patch('shared-state/tickets/lifecycle', 'keptReason(policy, reason)', 'reason')],
+    patches: [patch('shared-state/tickets/lifecycle', 'keptReason(policy, reason, hasKey)', 'reason')],
     killers: [
       test(
         'shared-state/tickets/bounds',

@@ -44,7 +44,7 @@ export const TICKET_TERMS = [
     name: 'halt-spares-approver',
     section: '15',
     rule: 'A halted approver cannot vote.',
-    patches: [patch('shared-state/tickets/lifecycle', "halts.has({ scope: 'agent', name: voter })", 'false')],
+    patches: [patch('shared-state/tickets/lifecycle', "halts.has({ scope: 'agent', name: id })", 'false')],
     killers: [
       test(
         'shared-state/tickets/halts',
@@ -261,7 +261,10 @@ export const TICKET_TERMS = [
     name: 'requester-votes',
     section: '15',
     rule: 'A requester cannot vote on its own ticket.',
-    patches: [patch('shared-state/tickets/lifecycle', 'if (voter === ticket.requester)', 'if (false)')],
+    patches: [
+      patch('shared-state/tickets/voter', 'if (key === ticket.requester)', 'if (false)'),
+      patch('shared-state/tickets/voter', 'if (isOwn(ticket.requester))', 'if (false)'),
+    ],
     killers: [test('shared-state/tickets/lifecycle', 'is rejected for the requester')],
   },
   {
@@ -290,13 +293,7 @@ export const TICKET_TERMS = [
     name: 'struck-approver-votes',
     section: '15',
     rule: 'An approver that was removed from the policy can no longer vote.',
-    patches: [
-      patch(
-        'shared-state/tickets/lifecycle',
-        ' || policies.of(ticket.kind)?.approvers.some(({ id }) => id === voter) !== true',
-        '',
-      ),
-    ],
+    patches: [patch('shared-state/tickets/voter', 'policies.of(ticket.kind)', 'recorded')],
     killers: [
       test('shared-state/tickets/policies', 'accepts votes only from approvers that are in both policy versions'),
     ],

@@ -44,11 +44,13 @@ function clientDataProblem(bytes: Uint8Array, origin: string, challenge: Uint8Ar
   return data['origin'] !== origin || isFramed ? 'assertion_for_other_origin' : undefined;
 }
 
-/** Ignores the signature counter, which is always 0 for synchronized passkeys, and the content of extensions. */
+/** Ignores the signature counter, which is always 0 for synchronized passkeys, and the data after it. */
 function authenticatorDataProblem(hash: Hash, bytes: Uint8Array, origin: string): AssertionProblem | undefined {
   const has = (flag: keyof typeof FLAGS): boolean => ((bytes[FLAGS_OFFSET] ?? 0) & FLAGS[flag]) !== 0;
-  const hasValidLength = has('extensions') ? bytes.length > HEADER_BYTES : bytes.length === HEADER_BYTES;
-  if (!hasValidLength || has('credential') || (has('backedUp') && !has('mayBackUp'))) return 'assertion_malformed';
+  // Some authenticators also include their credential in an assertion.
+  const hasValidLength =
+    has('extensions') || has('credential') ? bytes.length > HEADER_BYTES : bytes.length === HEADER_BYTES;
+  if (!hasValidLength || (has('backedUp') && !has('mayBackUp'))) return 'assertion_malformed';
   const relyingParty = hash(asciiBytes(relyingPartyOf(origin)));
   if (!equalBytes(bytes.subarray(0, FLAGS_OFFSET), relyingParty)) return 'assertion_for_other_origin';
   return has('present') && has('verified') ? undefined : 'user_not_verified';

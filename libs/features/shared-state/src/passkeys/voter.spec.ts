@@ -46,7 +46,7 @@ describe('a vote by a passkey', () => {
     ['no user verification', { flags: 0x01 }, 'user_not_verified'],
     ['no user presence', { flags: 0x04 }, 'user_not_verified'],
     ['the type of a registration', { clientData: { type: 'webauthn.create' } }, 'assertion_malformed'],
-    ['credential data', { flags: 0x45 }, 'assertion_malformed'],
+    ['missing credential data', { flags: 0x45 }, 'assertion_malformed'],
   ])('is rejected with %s', (_, changes, reason) => {
     const bench = new PasskeyBench();
     expect(bench.run('n0', bench.signed({}, changes))).toEqual({
@@ -55,6 +55,12 @@ describe('a vote by a passkey', () => {
       reason,
       params: {},
     });
+  });
+
+  it('counts if the authenticator includes its credential', () => {
+    const bench = new PasskeyBench();
+    const vote = bench.signed({}, { flags: 0x45, extensions: new Uint8Array(200) });
+    expect(bench.run('n0', vote).ticket?.votes).toHaveLength(1);
   });
 
   it('is rejected if another key signed it', () => {
