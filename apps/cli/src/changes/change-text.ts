@@ -62,18 +62,20 @@ export interface ChangeDetails {
   readonly names: ClientNames;
   /** One phrase for each effect that the summary omits. */
   readonly effects: readonly string[];
+  readonly warnings?: readonly string[];
 }
 
 /** Describes a pending change and its approvals. */
 export const pendingText = (
   { id, change, threshold, approvals, missing }: PendingChange,
   operators: readonly NamedKey[],
-  { names, effects }: ChangeDetails,
+  { names, effects, warnings = [] }: ChangeDetails,
 ): string =>
   renderFields([
     ['change', id],
     ['summary', summaryOf(change, operators, names)],
     ...effects.map((effect) => ['effect', effect] as const),
+    ...warnings.map((warning) => ['warning', warning] as const),
     ['operators needed', threshold],
     ...approvals.map(
       ({ name, role, expires_at: at }) => ['approved by', `${role} ${name}, expires ${timeText(at)}`] as const,

@@ -1,7 +1,7 @@
 import { type AdmittedClient, StateError } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { CLIENT_BOUNDS } from '@concordat/shared-state';
-import { clientIdsIn, type ClientNames, namesOf } from '@concordat/shared-state/display-names';
+import { clientIdsIn, type ClientNames, displayName, namesOf } from '@concordat/shared-state/display-names';
 import { type HttpApi } from '@concordat/tooling';
 import { type Output } from '../output/output';
 
@@ -27,8 +27,9 @@ export async function namesIn(
   { clients }: Pick<StateClient, 'clients'>,
   value: unknown,
   { json }: Format,
+  nameOf = displayName,
 ): Promise<ClientNames> {
-  return json ? {} : namesOf(await clients.getMany(clientIdsIn(value), LOOKUP).catch(() => []));
+  return json ? {} : namesOf(await clients.getMany(clientIdsIn(value), LOOKUP).catch(() => []), nameOf);
 }
 
 /** Like `namesIn`, for the commands that show one member's unverified responses. */

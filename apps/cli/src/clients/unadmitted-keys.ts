@@ -2,6 +2,7 @@ import { type CallOptions } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { clientId, fromBase64Url } from '@concordat/protocol';
+import { keysOf } from '@concordat/shared-state';
 import { cellText } from '@concordat/tooling';
 
 /** A key that has rights, but that a closed swarm refuses. */
@@ -30,10 +31,7 @@ export async function unadmittedKeys(swarm: StateClient, options: CallOptions): 
   };
   for (const { name, requesters, approvers, executors } of policies) {
     add(requesters === 'anybody' ? [] : requesters, `requester in the policy ${name}`);
-    add(
-      approvers.map(({ id }) => id),
-      `approver in the policy ${name}`,
-    );
+    add(approvers.flatMap(keysOf), `approver in the policy ${name}`);
     add(executors, `executor in the policy ${name}`);
   }
   for (const { prefix, writers, readers = [] } of namespaces) {

@@ -1,6 +1,7 @@
 import { type Approver, type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
 import { canonicalJson } from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
+import { editedKeys, type KeyEdit, mergedApprover, ownerOf } from './approver-edit';
 
 interface ListEdit<Item = string> {
   readonly add: readonly Item[];
@@ -12,6 +13,7 @@ export interface PolicyEdit {
   readonly kinds: ListEdit;
   readonly requesters: ListEdit;
   readonly approvers: ListEdit<Approver>;
+  readonly keys?: KeyEdit;
   readonly executors: ListEdit;
   readonly settings: Partial<Policy>;
 }
@@ -42,14 +44,15 @@ function editedRequesters({ requesters }: Policy, edit: ListEdit): Policy['reque
   return 'anybody';
 }
 
-/** An approver that is added again keeps its weight and tags. */
-function editedApprovers({ approvers }: Policy, { add, remove }: ListEdit<Approver>): Approver[] {
+/** Any key of an approver stands for that approver. An approver that is added again keeps its weight, tags and keys. */
+function editedApprovers({ approvers }: Policy, { approvers: { add, remove }, keys }: PolicyEdit): Approver[] {
   const idsOf = (list: readonly Approver[]): string[] => list.map(({ id }) => id);
-  return editedList('approver', idsOf(approvers), { add: idsOf(add), remove }).map((id) => ({
-    id,
-    ...approvers.find((each) => each.id === id),
-    ...add.find((each) => each.id === id),
-  }));
+  const removed = remove.map((client) => ownerOf(approvers, client)?.id ?? client);
+  const current = keys === undefined ? approvers : editedKeys(approvers, keys);
+  const added = add.map((each) => mergedApprover(current, each));
+  return editedList('approver', idsOf(current), { add: idsOf(added), remove: removed }).flatMap(
+    (id) => [...added, ...current].find((each) => each.id === id) ?? [],
+  );
 }
 
 const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
@@ -57,7 +60,7 @@ const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
   ...edit.settings,
   kinds: editedList('kind', policy.kinds, edit.kinds),
   requesters: editedRequesters(policy, edit.requesters),
-  approvers: editedApprovers(policy, edit.approvers),
+  approvers: editedApprovers(policy, edit),
   executors: editedList('executor', policy.executors, edit.executors),
   // Members reject a receipt that is valid for longer than the time to report an outcome.
   receipt_ms: Math.min(policy.receipt_ms, edit.settings.settle_ms ?? Infinity),
@@ -66,17 +69,20 @@ const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
 /**
  * Applies an edit to the newest version of a policy, and resolves with the result. If the policy changes meanwhile, the
  * edit is applied to the new version. An edit without effect writes nothing, so that it starts no pending change.
+ * `review` runs before each write, and can reject it.
  */
 export async function updatePolicy(
   tickets: Pick<SwarmTickets, 'policy' | 'setPolicy'>,
   name: string,
   edit: PolicyEdit,
   options: CallOptions,
+  review?: (before: Policy, after: Policy) => Promise<void>,
 ): Promise<Policy> {
   let before = await tickets.policy(name, options);
   for (let attempt = 1; ; attempt++) {
     const after = edited(before, edit);
     if (canonicalJson(after) === canonicalJson(before)) return before;
+    await review?.(before, after);
     try {
       return await tickets.setPolicy(after, { ...options, ifVersion: before.version });
     } catch (thrown) {

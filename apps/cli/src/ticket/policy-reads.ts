@@ -1,5 +1,6 @@
-import { type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
+import { type AdmittedClient, type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
+import { clientIdsIn, keyName } from '@concordat/shared-state/display-names';
 import { EXIT, type ExitCode } from '@concordat/tooling';
 import { namesIn } from '../clients/shown-names';
 import { type Session } from '../session';
@@ -18,9 +19,25 @@ export const existingPolicy = (
     throw thrown;
   });
 
+/** The records of admitted clients, by client id. */
+export type ClientRecords = ReadonlyMap<string, AdmittedClient>;
+
+/** Reads the records of the clients whose ids occur in `value`. There are none before protocol 4. */
+export async function recordsIn(
+  { clients }: PolicySwarm,
+  value: unknown,
+  options: CallOptions,
+): Promise<ClientRecords> {
+  const found = await clients.getMany(clientIdsIn(value), options).catch((thrown: unknown) => {
+    if (thrown instanceof StateError && thrown.code === 'CHANGE_REFUSED') return [];
+    throw thrown;
+  });
+  return new Map(found.flatMap((client) => (client === null ? [] : [[client.id, client]])));
+}
+
 /** Prints a policy with the names of its clients. */
 export async function printPolicy(swarm: PolicySwarm, policy: Policy, { output }: Session): Promise<ExitCode> {
-  const names = await namesIn(swarm, policy, output);
+  const names = await namesIn(swarm, policy, output, keyName);
   output.result(policy, () => policyText(policy, names));
   return EXIT.done;
 }

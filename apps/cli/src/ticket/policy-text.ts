@@ -1,16 +1,44 @@
 import { type Approver, type Policy } from '@concordat/client';
 import { canonicalJson } from '@concordat/protocol';
-import { type ClientNames } from '@concordat/shared-state/display-names';
+import { keysOf } from '@concordat/shared-state';
+import { type ClientNames, shownKey } from '@concordat/shared-state/display-names';
 import { cellText, renderFields } from '@concordat/tooling';
 import { durationText } from '../arguments/duration';
-import { clientTexts } from '../clients/shown-names';
+import { clientText, clientTexts } from '../clients/shown-names';
 import { approverText, visible } from './text';
 
 const requesterTexts = ({ requesters }: Policy, names: ClientNames): string[] =>
   requesters === 'anybody' ? [requesters] : clientTexts(requesters, names);
 
-const weightedText = ({ id, name, weight = 1, tags }: Approver, names: ClientNames): string =>
-  `${approverText(id, names, name)}, weight ${weight}${tags === undefined ? '' : `, ${visible(canonicalJson(tags))}`}`;
+const nameText = (approver: Approver, names: ClientNames): string =>
+  approverText(shownKey(approver, names), names, approver.name);
+
+const weightText = ({ weight = 1, tags }: Approver): string =>
+  `weight ${weight}${tags === undefined ? '' : `, ${visible(canonicalJson(tags))}`}`;
+
+function weightedText(approver: Approver, names: ClientNames): string {
+  const others = keysOf(approver).filter((key) => key !== shownKey(approver, names));
+  const keys = others.length === 0 ? '' : `, other keys: ${clientTexts(others, names).join(', ')}`;
+  return `${nameText(approver, names)}, ${weightText(approver)}${keys}`;
+}
+
+/** Compares approvers by id, because a key that takes over another id can vote on that approver's waiting tickets. */
+function approverDifferences(before: Policy, after: Policy, names: ClientNames): string[] {
+  const onlyIn = (one: Policy, other: Policy, verb: string, preposition: string): string[] =>
+    one.approvers.flatMap((approver) => {
+      const same = other.approvers.find(({ id }) => id === approver.id);
+      const whole = `${verb} the approver ${weightedText(approver, names)}`;
+      if (same === undefined)
+        return keysOf(approver).includes(approver.id) ? whole : `${whole}, voting as ${clientText(approver.id, names)}`;
+      const owner = nameText(one === before ? approver : same, names);
+      const keys = keysOf(approver).filter((key) => !keysOf(same).includes(key));
+      return [
+        ...(same.name === approver.name && weightText(same) === weightText(approver) ? [] : [whole]),
+        ...clientTexts(keys, names).map((key) => `${verb} the key ${key} ${preposition} the approver ${owner}`),
+      ];
+    });
+  return [...onlyIn(before, after, 'removes', 'from'), ...onlyIn(after, before, 'adds', 'to')];
+}
 
 export const ruleText = ({ rule }: Policy): string =>
   rule === 0 ? 'no approval required' : typeof rule === 'number' ? `approvals with a total weight of ${rule}` : rule;
@@ -56,8 +84,7 @@ export function policyDifferences(before: Policy, after: Policy, names: ClientNa
     if (field === 'kinds') return ofList('kind', ({ kinds }) => kinds);
     if (field === 'requesters') return ofList('requester', (policy) => requesterTexts(policy, names));
     if (field === 'executors') return ofList('executor', ({ executors }) => clientTexts(executors, names));
-    if (field === 'approvers')
-      return ofList('approver', ({ approvers }) => approvers.map((each) => weightedText(each, names)));
+    if (field === 'approvers') return approverDifferences(before, after, names);
     if (canonicalJson(before[field]) === canonicalJson(after[field])) return [];
     return `changes ${field} from ${cellText(before[field] ?? 'none')} to ${cellText(after[field] ?? 'none')}`;
   });

@@ -1,6 +1,6 @@
 import { type CallOptions, StateError, type SwarmTickets, type Ticket } from '@concordat/client';
 import { type CommandOf, currentPolicy } from '@concordat/client/internal';
-import { isFinal } from '@concordat/shared-state';
+import { approverWithKey, isFinal } from '@concordat/shared-state';
 
 // Adds the next step to the errors with which members refuse a vote, a revocation or a settlement.
 
@@ -15,9 +15,9 @@ export async function withVoteAdvice(
 ): Promise<unknown> {
   if (!(thrown instanceof StateError) || thrown.code !== 'NOT_PERMITTED') return thrown;
   const { ticket } = thrown;
-  if (ticket === undefined || ticket.requester === tickets.id) return thrown;
+  if (ticket === undefined || ticket.requester === tickets.id || thrown.reason === 'own_ticket') return thrown;
   const policy = await currentPolicy(tickets, ticket, options).catch(() => undefined);
-  if (policy?.approvers.some(({ id }) => id === tickets.id) !== true) return thrown;
+  if (policy === undefined || approverWithKey(policy, tickets.id ?? '') === undefined) return thrown;
   const list = command(['ticket', 'list', '--mine', '--state', 'asked'], 'client');
   const message =
     `ticket ${ticket.id} was requested before you became an approver, so only its earlier approvers can vote on it. ` +

@@ -1,8 +1,10 @@
-import { type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
+import { type Approver, type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
+import { currentPolicy } from '@concordat/client/internal';
+import { keysOf } from '@concordat/shared-state';
 import { markedText, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { cellText } from '@concordat/tooling';
-import { type ClientNames, withLabel } from '@concordat/shared-state/display-names';
+import { type ClientNames, shownKey, withLabel } from '@concordat/shared-state/display-names';
 import { clientText } from '../clients/shown-names';
 import { blockLines, fieldLines } from './layout';
 
@@ -37,10 +39,13 @@ export const stateText = ({ id, state, reason }: Ticket): string =>
 
 /** Lists the approvers that a ticket is waiting for, with their names from the policy. */
 export const awaitedText = ({ waiting_for: ids }: Ticket, names: ClientNames, policy?: Policy): string =>
-  ids.map((id) => approverText(id, names, policy?.approvers.find((each) => each.id === id)?.name)).join(', ');
+  ids
+    .map((id): Approver => policy?.approvers.find((each) => each.id === id) ?? { id })
+    .map((approver) => approverText(shownKey(approver, names), names, approver.name))
+    .join(', ');
 
-export const voteText = ({ voter, name, approve, reason }: TicketVote, names: ClientNames): string =>
-  `${approverText(voter, names, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
+export const voteText = ({ voter, key = voter, name, approve, reason }: TicketVote, names: ClientNames): string =>
+  `${approverText(key, names, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
 
 /**
  * Fetches the ticket's policy, to show the names of the awaited approvers. Resolves with undefined on failure, and
@@ -52,6 +57,22 @@ export const namingPolicy = async (
   timeoutMs: number,
 ): Promise<Policy | undefined> =>
   awaited.length === 0 ? undefined : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
+
+/** Gives the approvers of a ticket's policy the keys that they have now, if these can be read. */
+export async function withCurrentKeys(
+  tickets: SwarmTickets,
+  ticket: Ticket,
+  policy: Policy | undefined,
+  timeoutMs: number,
+): Promise<Policy | undefined> {
+  if (policy === undefined || ticket.waiting_for.length === 0) return policy;
+  const current = await currentPolicy(tickets, ticket, { timeoutMs }).catch(() => undefined);
+  const approvers = policy.approvers.map((approver) => ({
+    ...approver,
+    keys: keysOf(current?.approvers.find(({ id }) => id === approver.id) ?? approver),
+  }));
+  return { ...policy, approvers };
+}
 
 /** Returns a ticket's arguments, or says why the ticket does not contain them. */
 export const argumentsSummary = ({ arguments: text, arguments_bytes: bytes }: Ticket, whenPrivate: string): string =>

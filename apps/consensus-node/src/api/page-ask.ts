@@ -49,6 +49,8 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
       tickets.arguments(parsed(OPERATIONS.get_arguments.request, question), UNFILTERED),
     'tickets.policy': (question) =>
       readLocally(member, UNFILTERED, 'get_policy', parsed(OPERATIONS.get_policy.request, question)),
+    'tickets.policies': (question) =>
+      readLocally(member, UNFILTERED, 'list_policies', parsed(OPERATIONS.list_policies.request, question)),
     'tickets.budgets': () => readLocally(member, UNFILTERED, 'list_budgets'),
     'tickets.halts': () => readLocally(member, UNFILTERED, 'list_halts'),
   };

@@ -55,3 +55,11 @@ describe("the dashboard's display of approval tickets", () => {
     expect(budgetShare({ ...budget, ...changed }, 15_000)).toMatchObject(share);
   });
 });
+
+it('an approver whose first key was replaced is shown by a current key, and votes only with those', () => {
+  const ticket = { awaited: [{ id: 'lost', keys: ['old', 'browser', 'phone'], name: '', may_vote: true }] };
+  const names = { old: 'old (revoked, was acme/ada)', phone: 'acme/ada' };
+  expect(awaitedText(ticket, undefined, names)).toBe('acme/ada');
+  expect(awaitedText(ticket, 'browser', names)).toBe('browser (you)');
+  expect(['lost', 'browser'].filter((key) => mayVote(ticket, key))).toEqual(['browser']);
+});

@@ -1,4 +1,4 @@
-import { type ClientNames, withLabel } from '@concordat/shared-state/display-names';
+import { type ClientNames, shownKey, withLabel } from '@concordat/shared-state/display-names';
 import type { AskedTicket, Budget, Halt, Ticket } from './answers';
 import { ownerText, type Share, shareOf, timeText, visible } from './state-text';
 import { grouped } from './format';
@@ -13,7 +13,7 @@ export function partyText(id: string, label: string, ownId: string | undefined, 
  * Returns true if the ticket is waiting for this client's vote and the policy still lists the client as an approver.
  */
 export const mayVote = ({ awaited }: Pick<AskedTicket, 'awaited'>, ownId: string | undefined): boolean =>
-  awaited.some(({ id, may_vote: isNamed }) => isNamed && id === ownId);
+  awaited.some(({ id, keys = [id], may_vote: isNamed }) => isNamed && keys.some((key) => key === ownId));
 
 export const awaitedText = (
   { awaited }: Pick<AskedTicket, 'awaited'>,
@@ -21,10 +21,10 @@ export const awaitedText = (
   names?: ClientNames,
 ): string =>
   awaited
-    .map(
-      ({ id, name, may_vote: isNamed }) =>
-        `${partyText(id, name, ownId, names)}${isNamed ? '' : ' (no longer an approver)'}`,
-    )
+    .map(({ id, keys = [id], name, may_vote: isNamed }) => {
+      const key = keys.find((each) => each === ownId) ?? shownKey({ id, keys }, names);
+      return `${partyText(key, name, ownId, names)}${isNamed ? '' : ' (no longer an approver)'}`;
+    })
     .join(', ');
 
 const SHARES = { majority: 'a majority', two_thirds: 'two thirds', unanimous: 'all' } as const;

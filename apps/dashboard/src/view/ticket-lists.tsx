@@ -49,10 +49,10 @@ function Facts({
       {votes.length > 0 && (
         <Fact name="Votes">
           <ul>
-            {votes.map(({ voter, name, approve, reason }) => (
+            {votes.map(({ voter, key: signer = voter, name, approve, reason }) => (
               <li key={voter}>
-                <span class="client" title={voter}>
-                  <Readable text={partyText(voter, name, ownId, names)} />
+                <span class="client" title={signer}>
+                  <Readable text={partyText(signer, name, ownId, names)} />
                 </span>{' '}
                 <strong class={approve ? 'approves' : 'rejects'}>{approve ? 'approves' : 'rejects'}</strong>
                 <span class="quiet">

@@ -25,7 +25,7 @@ function noteOf(change: Change): TicketNote {
   const ticket = value as Ticket;
   const { id, state, kind, digest, policy, requester, executor, cost, fence } = ticket;
   const voters = (approve: boolean): string[] =>
-    ticket.votes.filter((vote) => vote.approve === approve).map(({ voter }) => voter);
+    ticket.votes.filter((vote) => vote.approve === approve).map(({ voter, key = voter }) => key);
   return {
     ...{ about: 'ticket', revision, id, state, kind, digest, policy, policy_version: ticket.policy_version },
     ...{ requester, approved_by: voters(true), rejected_by: voters(false), executor, ended_by: ticket.ended_by },

@@ -48,7 +48,9 @@ def has_replaced_approvers(tickets: Tickets, ticket: Ticket, timeout: float) -> 
     current = _current_policy(tickets, ticket, timeout) if ticket["requester"] == tickets.id else None
     if current is None or (current["name"] == ticket["policy"] and current["version"] <= ticket["policy_version"]):
         return False
-    voters = {each["id"] for each in current["approvers"]} - {ticket["requester"]}
+    # An approver cannot vote after receiving a key that has requested the ticket or voted on it.
+    used = {ticket["requester"], *(each for vote in ticket["votes"] for each in (vote["voter"], vote.get("key")))}
+    voters = {each["id"] for each in current["approvers"] if used.isdisjoint([each["id"], *each.get("keys", [])])}
     remaining = voters.intersection(ticket["waiting_for"])
     if len(remaining) == len(ticket["waiting_for"]):
         return False

@@ -5,8 +5,15 @@ from __future__ import annotations
 from typing import Literal, TypedDict
 
 
-class AdmittedClient(TypedDict):
-    """A client that a party has admitted. Its full name is `party/name`, and `expires_at` is in ms since 1970."""
+class _Passkey(TypedDict, total=False):
+    passkey: dict[Literal["origin", "algorithm"], str]
+
+
+class AdmittedClient(_Passkey):
+    """A client that a party has admitted. Its full name is `party/name`, and `expires_at` is in ms since 1970.
+
+    `passkey` is present if the key is a WebAuthn credential, which only votes on tickets.
+    """
 
     id: str
     party: str

@@ -11,8 +11,15 @@ OPEN_STATES: tuple[str, ...] = get_args(OpenState)
 TICKET_STATES: tuple[str, ...] = get_args(TicketState)
 
 
-class Vote(TypedDict):
-    """One approver's vote on a ticket. `voter` is the approver's client id, and `name` is their name in the policy."""
+class _SigningKey(TypedDict, total=False):
+    key: str
+
+
+class Vote(_SigningKey):
+    """One approver's vote on a ticket. `voter` is the approver's client id, and `name` is their name in the policy.
+
+    `key` is the client id of the key that signed the vote, present only if it differs from `voter`.
+    """
 
     voter: str
     name: str

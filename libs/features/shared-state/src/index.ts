@@ -124,7 +124,7 @@ export {
   verifyKeepAlive,
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
-export { tally } from './tickets/tally';
+export { suffice, tally } from './tickets/tally';
 export { admissionBytes, clientStatus, fullName } from './clients/client-record';
 export {
   type AccessRules,
@@ -148,5 +148,6 @@ export {
   type Share,
   SHARE_NAMES,
 } from './clients/types';
+export { TicketsOfKey } from './tickets/tickets-of-key';
 export { shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults } from './tickets/policy-defaults';

@@ -35,6 +35,7 @@ export { retryAfterMs } from './retry-after';
 export { sha256 } from './sha256';
 export { checkSnapshotStart, keepSnapshot, type SnapshotStart } from './snapshot-start';
 export { cellText, oneLine, renderFields, shortened } from './table';
+export { FollowedVoter } from './followed-voter';
 export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from './user-cache';
 export { makeFile, replaceFile, type FileOwner } from './whole-file';

@@ -1,5 +1,6 @@
 import { StateError, type SwarmTickets, type Ticket, type TicketChange } from '@concordat/client';
 import { partyId, streamOf, ticketOf } from './testing/tickets';
+import { FollowedVoter } from './followed-voter';
 import { follow, waitingFor } from './ticket-following';
 
 const [a, b] = [partyId('a'), partyId('b')];
@@ -60,5 +61,7 @@ it("a stream of the tickets that need a client's attention yields each such tick
     ticketOf({ id: 4, state: 'started', executor: a }),
     ticketOf({ id: 4, state: 'unsure', executor: a }),
   ]);
-  expect(await idsOf(waitingFor(a, all))).toEqual([1, 4]);
+  expect(await idsOf(waitingFor(new FollowedVoter({ id: a, policies: () => Promise.resolve([]) }), all))).toEqual([
+    1, 4,
+  ]);
 });

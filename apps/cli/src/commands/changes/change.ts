@@ -1,4 +1,4 @@
-import type { CallOptions, ChangeList, PendingChange } from '@concordat/client';
+import type { ChangeList, PendingChange } from '@concordat/client';
 import type { StateClient } from '@concordat/client/internal';
 import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, type Command } from 'commander';
@@ -61,12 +61,12 @@ export function registerChange(program: Command, session: Session): void {
 function describe(
   swarm: StateClient,
   { changes, operators }: Pick<ChangeList, 'changes' | 'operators'>,
-  limits: CallOptions,
+  { genesis, timeoutMs }: StateOptions,
   { output }: Session,
 ): Promise<string[]> {
   return Promise.all(
     (output.json ? [] : changes).map(async (each) =>
-      pendingText(each, operators, await detailsOf(swarm, each.change, limits)),
+      pendingText(each, operators, await detailsOf(swarm, each.change, { genesis, timeoutMs })),
     ),
   );
 }
@@ -75,7 +75,7 @@ function list(options: StateOptions, session: Session): Promise<ExitCode> {
   const limits = { timeoutMs: options.timeoutMs };
   return withRead(options, session, async (swarm) => {
     const found = await swarm.changes.list(limits);
-    const texts = await describe(swarm, found, limits, session);
+    const texts = await describe(swarm, found, options, session);
     session.output.result(found, () => texts.join('\n\n') || 'no pending changes');
     return EXIT.done;
   });
@@ -92,7 +92,7 @@ function show(id: string, options: StateOptions, session: Session): Promise<Exit
     const texts = [
       ...(pending === null
         ? []
-        : [...(await describe(swarm, { changes: [pending], operators }, limits, session)), fullText(pending.change)]),
+        : [...(await describe(swarm, { changes: [pending], operators }, options, session)), fullText(pending.change)]),
       ...(applied === null ? [] : [appliedText(applied)]),
     ];
     session.output.result({ pending, applied }, () => texts.join('\n'));

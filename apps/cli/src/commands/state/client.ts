@@ -53,12 +53,16 @@ const statusOf = (swarm: StateClient, client: AdmittedClient): ClientStatus =>
 
 const expiryText = ({ expires_at: at }: AdmittedClient): string => (at === null ? 'never' : timeText(at));
 
+/** All passkeys have the same role. */
+const roleText = ({ role, passkey }: AdmittedClient): string =>
+  passkey === undefined ? role : `passkey at ${passkey.origin}`;
+
 function list(options: ListOptions, session: Session): Promise<ExitCode> {
   const { party, timeoutMs } = options;
   return withRead(options, session, async (swarm) => {
     const found = await swarm.clients.list({ party }, { timeoutMs });
     const clients = found.map((client) => ({ ...client, status: statusOf(swarm, client) }));
-    const rows = clients.map((each) => [fullName(each), each.status, each.role, expiryText(each), each.id]);
+    const rows = clients.map((each) => [fullName(each), each.status, roleText(each), expiryText(each), each.id]);
     session.output.result({ clients }, () =>
       rows.length === 0 ? 'no clients' : renderTable(['client', 'status', 'role', 'expires', 'id'], rows),
     );
@@ -89,10 +93,11 @@ async function show(text: string, options: StateOptions, session: Session): Prom
         ['client', fullName(client)],
         ['status', client.state === 'freed' ? 'revoked and freed' : status],
         ['role', client.role],
+        ['passkey', client.passkey && `${client.passkey.algorithm}, at ${client.passkey.origin}`],
         ['expires', expiryText(client)],
         ['id', id],
         ['public key', client.key],
-        ['own prefix', `~${id}/`],
+        ['own prefix', client.passkey === undefined ? `~${id}/` : undefined],
         ...QUOTA_NAMES.map((name) => [name, report && useText(report, name)] as const),
       ]),
     );

@@ -1,5 +1,5 @@
-import { type PolicyTerms } from '@concordat/client';
-import { policyWithDefaults, RULES } from '@concordat/shared-state';
+import { type Policy, type PolicyTerms } from '@concordat/client';
+import { keysOf, policyWithDefaults, RULES } from '@concordat/shared-state';
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer, repeated } from '../../arguments/options';
@@ -14,7 +14,10 @@ import {
 } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input';
-import { approversOf, readTerms, ruleOf } from '../../ticket/policy-input';
+import { ApproverArguments, KEYS_HELP } from '../../ticket/approver-arguments';
+import { mergedApprover, withEarlierIds } from '../../ticket/approver-edit';
+import { reviewKeys } from '../../ticket/key-review';
+import { readTerms, ruleOf } from '../../ticket/policy-input';
 import { existingPolicy, type PolicySwarm, printPolicy } from '../../ticket/policy-reads';
 import { policyDifferences, ruleText } from '../../ticket/policy-text';
 import { CLIENT_FORMS, ClientArguments, ownKey } from '../../clients/client-arguments';
@@ -45,7 +48,7 @@ const FLAGS: readonly (keyof PolicyFlags)[] = [
   ...(['budget', 'exclusive', 'life', 'unsureAfter', 'haltAfter'] as const),
 ];
 
-const HELP = `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\nThis command replaces the whole policy, so omitted settings return to their defaults. \`concordat ticket policy update\` keeps them.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
+const HELP = `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\n${KEYS_HELP}\nThis command replaces the whole policy, so omitted settings return to their defaults. \`concordat ticket policy update\` keeps them.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
 
 /** Registers `concordat ticket policy set`, `update`, `list` and `show`. */
 export function registerTicketPolicies(ticket: Command, session: Session): void {
@@ -97,7 +100,8 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
 }
 
 /** Returns the terms that the flags specify. Rejects with a CliError if the flags are invalid. */
-async function termsOf(name: string, options: PolicyFlags, clients: ClientArguments): Promise<object> {
+async function termsOf(name: string, options: PolicyFlags, keys: ApproverArguments): Promise<object> {
+  const { clients } = keys;
   const { kind: kinds, requester, approver, executor, rule, budget, exclusive, life, unsureAfter, haltAfter } = options;
   if (approver === undefined && rule !== 0)
     throw usageError(
@@ -107,7 +111,7 @@ async function termsOf(name: string, options: PolicyFlags, clients: ClientArgume
   if (isOpen && requester.length > 1) throw usageError('--requester anybody cannot be combined with other requesters.');
   return withoutUndefined({
     requesters: isOpen ? 'anybody' : requester && (await clients.ids(requester, '--requester', 'grant')),
-    approvers: approver && (await approversOf(approver, '--approver', clients)),
+    approvers: approver && (await keys.approvers(approver, '--approver')),
     executors: executor && (await clients.ids(executor, '--executor', 'grant')),
     ...{ name, kinds, rule, budget, exclusive, life_ms: life, settle_ms: unsureAfter, halt_after: haltAfter },
   });
@@ -124,17 +128,18 @@ async function warnOfResets(
   swarm: PolicySwarm,
   terms: PolicyTerms,
   given: object,
-  { timeoutMs }: StateOptions,
+  before: Policy | undefined,
   { output }: Session,
 ): Promise<void> {
-  const before = await existingPolicy(swarm.tickets, terms.name, { timeoutMs });
   if (before === undefined) return;
   const after = policyWithDefaults(terms, before.version);
-  // A flag cannot state an approver's weight or tags, so they count as omitted.
-  const approvers = ('approvers' in given ? after : before).approvers.map((approver) => ({
-    ...before.approvers.find(({ id }) => id === approver.id),
-    ...approver,
-  }));
+  // A flag cannot state an approver's weight or tags, so they count as omitted, as do its other keys.
+  const approvers = ('approvers' in given ? after : before).approvers.map((approver) =>
+    mergedApprover(
+      before.approvers.filter(({ id }) => id === approver.id),
+      { ...approver, keys: keysOf(approver) },
+    ),
+  );
   const resets = policyDifferences(
     { ...before, ...given, approvers },
     after,
@@ -147,17 +152,22 @@ async function warnOfResets(
 }
 
 async function set(text: string, options: SetOptions, session: Session): Promise<ExitCode> {
-  const clients = new ClientArguments(options, session, 'operator');
+  const keys = new ApproverArguments(new ClientArguments(options, session, 'operator'));
   const hasFlags = FLAGS.some((flag) => options[flag] !== undefined);
-  const given = await (hasFlags ? termsOf(text, options, clients) : readTerms(text, clients));
+  const given = await (hasFlags ? termsOf(text, options, keys) : readTerms(text, keys));
   const terms = { ...(hasFlags && flagDefaults(text, options, session)), ...given } as PolicyTerms;
   checkInput({ ...terms, version: undefined, op: 'set_policy' });
   return withWrite(
     options,
     session,
     async (swarm) => {
-      await warnOfResets(swarm, terms, given, options, session);
-      return printPolicy(swarm, await swarm.tickets.setPolicy(terms, { timeoutMs: options.timeoutMs }), session);
+      const limits = { timeoutMs: options.timeoutMs };
+      const before = await existingPolicy(swarm.tickets, terms.name, limits);
+      const approvers = terms.approvers && withEarlierIds(terms.approvers, before?.approvers ?? []);
+      const signed = { ...terms, ...(approvers && { approvers }) };
+      await reviewKeys(swarm, { before, after: policyWithDefaults(signed, 0) }, keys, options, session.output);
+      await warnOfResets(swarm, signed, given, before, session);
+      return printPolicy(swarm, await swarm.tickets.setPolicy(signed, limits), session);
     },
     'operator',
   );

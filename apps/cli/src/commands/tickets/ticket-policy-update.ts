@@ -7,14 +7,17 @@ import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { type Session } from '../../session';
 import { keyOption, type OfflineOptions, operatorOptions, withWrite } from '../../state/connection';
 import { count } from '../../state/user-input';
+import { ApproverArguments, KEYS_HELP } from '../../ticket/approver-arguments';
+import { keyEditOf, type KeyFlags } from '../../ticket/key-flags';
+import { reviewKeys } from '../../ticket/key-review';
 import { type PolicyEdit, updatePolicy } from '../../ticket/policy-edit';
-import { approversOf, ruleOf } from '../../ticket/policy-input';
+import { ruleOf } from '../../ticket/policy-input';
 import { printPolicy } from '../../ticket/policy-reads';
 import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input';
 
 type ListFlag = `${'add' | 'remove'}${'Kind' | 'Requester' | 'Approver' | 'Executor'}`;
 
-interface UpdateOptions extends OfflineOptions, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
+interface UpdateOptions extends OfflineOptions, KeyFlags, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
   readonly rule?: PolicyTerms['rule'];
   readonly budget?: string | false;
   readonly exclusive?: boolean;
@@ -30,7 +33,9 @@ export function registerPolicyUpdate(policy: Command, session: Session): void {
     .description("Change single settings of a policy, and keep all others. Requires an operator's key and protocol 4.")
     .argument('<name>', 'name of the policy')
     .option('--add-approver <[label=]client>', 'add an approver, or change its label', repeated)
-    .option('--remove-approver <client>', 'remove an approver', repeated)
+    .option('--remove-approver <client>', 'remove an approver with all its keys', repeated)
+    .option('--add-key <approver=client>', 'give another key to the approver with this label or key', repeated)
+    .option('--remove-key <client>', 'remove one key of an approver', repeated)
     .option('--add-requester <client>', 'add a requester; "anybody" replaces all requesters', repeated)
     .option('--remove-requester <client>', 'remove a requester, or "anybody"', repeated)
     .option('--add-executor <client>', 'add an executor', repeated)
@@ -45,13 +50,14 @@ export function registerPolicyUpdate(policy: Command, session: Session): void {
     .option('--life <time>', 'time after which a ticket expires if it has not started', lifeTime)
     .option('--unsure-after <time>', 'time after which a started ticket without an outcome becomes unsure', lifeTime)
     .option('--halt-after <n>', 'halt a kind after this many failures in a row; 0 means never', count)
-    .addHelpText('after', `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.`);
+    .addHelpText('after', `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\n${KEYS_HELP}`);
   operatorOptions(keyOption(command)).action(
     session.action((name: string, options: UpdateOptions) => update(name, options, session)),
   );
 }
 
-async function editOf(options: UpdateOptions, clients: ClientArguments): Promise<PolicyEdit> {
+async function editOf(options: UpdateOptions, given: ApproverArguments): Promise<PolicyEdit> {
+  const { clients } = given;
   const { rule, budget, exclusive, life, unsureAfter, haltAfter } = options;
   const requesters: ClientArguments['ids'] = async (texts, ...rest) => [
     ...texts.filter((text) => text === 'anybody'),
@@ -67,7 +73,7 @@ async function editOf(options: UpdateOptions, clients: ClientArguments): Promise
       remove: await requesters(options.removeRequester ?? [], '--remove-requester', 'refer'),
     },
     approvers: {
-      add: await approversOf(options.addApprover ?? [], '--add-approver', clients),
+      add: await given.approvers(options.addApprover ?? [], '--add-approver'),
       remove: await clients.ids(options.removeApprover ?? [], '--remove-approver', 'refer'),
     },
     executors: {
@@ -81,6 +87,7 @@ async function editOf(options: UpdateOptions, clients: ClientArguments): Promise
   });
   if (
     Object.keys(settings).length === 0 &&
+    (options.addKey ?? options.removeKey) === undefined &&
     Object.values(lists).every(({ add, remove }) => add.length + remove.length === 0)
   )
     throw usageError('specify a change, such as --add-approver acme/alice or --rule 2.');
@@ -89,12 +96,17 @@ async function editOf(options: UpdateOptions, clients: ClientArguments): Promise
 
 async function update(name: string, options: UpdateOptions, session: Session): Promise<ExitCode> {
   checkInput({ op: 'get_policy', name });
-  const edit = await editOf(options, new ClientArguments(options, session, 'operator'));
+  const given = new ApproverArguments(new ClientArguments(options, session, 'operator'));
+  const edit = await editOf(options, given);
+  const limits = { timeoutMs: options.timeoutMs };
   return withWrite(
     options,
     session,
     async (swarm) => {
-      const policy = await updatePolicy(swarm.tickets, name, edit, { timeoutMs: options.timeoutMs });
+      const keys = await keyEditOf(swarm, name, options, given, limits);
+      const policy = await updatePolicy(swarm.tickets, name, { ...edit, keys }, limits, (before, after) =>
+        reviewKeys(swarm, { before, after }, given, options, session.output),
+      );
       // With `--out`, a write ends the command before this point.
       if (options.out !== undefined)
         throw new CliError(

@@ -1,7 +1,7 @@
 import { type Ticket, type TicketFilter } from '@concordat/client';
-import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
+import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
 import { costWarning } from '@concordat/shared-state/warnings';
-import { EXIT, pagesOf, renderTable, shortened, withArguments, type ExitCode } from '@concordat/tooling';
+import { EXIT, renderTable, shortened, withArguments, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
@@ -66,7 +66,7 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
         `concordat: ticket ${id} has ended, and its arguments are no longer stored`,
       );
     const policy = output.json ? undefined : await namingPolicy(tickets, ticket, timeoutMs);
-    const names = await namesIn(swarm, ticket, output);
+    const names = await namesIn(swarm, [ticket, policy?.approvers], output);
     output.result({ ...ticket, link }, () =>
       ticketText(ticket, { names, policy, link, columns: session.surroundings.columns }),
     );
@@ -76,9 +76,9 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
 
 const cell = (text: string): string => shortened(visible(text), CELL_LENGTH_MAX);
 
-function rowOf(ticket: Ticket, me: string): unknown[] {
+function rowOf(ticket: Ticket, own: TicketsOfKey): unknown[] {
   const { id, state, kind, resource, key, cost, cost_max: costMax, waiting_for: awaited } = ticket;
-  const others = awaited.filter((each) => each !== me).length;
+  const others = awaited.length - Number(own.awaitsVote(ticket));
   const who = [...(others < awaited.length ? ['you'] : []), ...(others > 0 ? [`${others} more`] : [])];
   const argumentsCell = cell(argumentsSummary(ticket, 'private'));
   const costCell = costWarning(ticket) === undefined ? (cost ?? costMax) : 'not declared';
@@ -100,16 +100,24 @@ async function list(options: ListOptions, session: Session): Promise<ExitCode> {
   const linkOf = ticketLinks(options, session);
   return withSwarm(options, session, async ({ tickets }) => {
     const { id: me = '' } = tickets;
-    const party = mine ? me : client;
+    const policies = await tickets.policies({ timeoutMs });
+    const own = new TicketsOfKey(me, policies);
+    const concerned = mine ? own : client === undefined ? undefined : new TicketsOfKey(client, policies);
     // Fetch one extra ticket to find out whether more exist.
     const pageLimit = Math.min(limit + 1, TICKET_BOUNDS.listed);
-    const filter = { limit: pageLimit, ...(state && { state }), ...(kind && { kind }), ...(party && { party }) };
+    const filter = { limit: pageLimit, ...(state && { state }), ...(kind && { kind }) };
     const found: Ticket[] = [];
-    for await (const page of pagesOf(tickets, filter, { timeoutMs })) if (found.push(...page.tickets) > limit) break;
+    for (let before: number | null | undefined; before !== null && found.length <= limit;) {
+      const asked: TicketFilter = { ...filter, ...(before !== undefined && { before }) };
+      const page = await (concerned?.page(pageLimit, (party) => tickets.list({ ...asked, party }, { timeoutMs })) ??
+        tickets.list(asked, { timeoutMs }));
+      found.push(...page.tickets);
+      before = page.next;
+    }
     const [shown, more] = [found.slice(0, limit), found.length > limit];
     session.output.result({ tickets: shown.map((each) => ({ ...each, link: linkOf(each.id) })), more }, () => {
       const head = ['ticket', 'state', 'kind', 'resource', 'ticket key', 'arguments', 'cost', 'waits for'];
-      const rows = shown.map((each) => rowOf(each, me));
+      const rows = shown.map((each) => rowOf(each, own));
       const rest = more ? '\nThere are older tickets: increase --limit to see them.' : '';
       return rows.length === 0 ? 'no tickets' : `${renderTable(head, rows)}${shown.map(noteLine).join('')}${rest}`;
     });

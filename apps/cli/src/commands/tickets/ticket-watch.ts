@@ -1,7 +1,7 @@
 import { type SwarmTickets, type Ticket, type TicketChange } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { type ClientNames, isClientId } from '@concordat/shared-state/display-names';
-import { EXIT, follow, readText, usageError, waitingFor, type ExitCode } from '@concordat/tooling';
+import { EXIT, follow, FollowedVoter, readText, usageError, waitingFor, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { clientText, namesIn } from '../../clients/shown-names';
@@ -116,15 +116,16 @@ async function print(
 }
 
 function webhookOf(address: WebhookAddress, tickets: SwarmTickets, options: WatchOptions, session: Session): Webhook {
-  const [{ kind, mine = false, timeoutMs }, { id = '', swarmId = '' }] = [options, tickets];
+  const [{ kind, mine = false, timeoutMs }, { swarmId = '' }] = [options, tickets];
   if (address.signingKey === undefined)
     session.output.warning(`webhook requests are not signed: pass --webhook-secret-file, or set ${SECRET_SETTING}.`);
+  const voter = mine ? new FollowedVoter(tickets) : undefined;
   return new Webhook({
     address,
     swarmId,
     linkOf: ticketLinks(options, session),
-    follow: (signal) => follow(tickets, { kind, timeoutMs, signal }),
-    isDue: ({ waiting_for: awaited }) => (mine ? awaited.includes(id) : awaited.length > 0),
+    follow: (signal) => follow(tickets, { kind, voter, timeoutMs, signal }),
+    isDue: (ticket) => voter?.awaitsVote(ticket) ?? ticket.waiting_for.length > 0,
     output: session.output,
   });
 }
@@ -144,12 +145,13 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
     const { revision } = await tickets.list({ state: 'open', limit: 1 }, { timeoutMs });
     const after = options.after ?? revision;
     session.output.event({ event: 'watching', after }, `watching after revision ${after}`);
-    const followed = follow(tickets, { kind, timeoutMs, signal });
+    const voter = mine ? new FollowedVoter(tickets) : undefined;
+    const followed = follow(tickets, { kind, voter, timeoutMs, signal });
     // With a webhook, use `follow`, which recovers if the members have already discarded changes that it needs.
     // `tickets.watch` would fail in that case, and the webhook would stop with it.
     const changes =
       mine || address !== undefined
-        ? asChanges(mine ? waitingFor(tickets.id ?? '', followed) : followed)
+        ? asChanges(voter === undefined ? followed : waitingFor(voter, followed))
         : tickets.watch({ kind, after, signal });
     const served = address === undefined ? [] : [webhookOf(address, tickets, options, session).serve(signal)];
     await Promise.all([print(swarm, changes, options.count ?? Infinity, linkOf, session), ...served]).finally(() =>

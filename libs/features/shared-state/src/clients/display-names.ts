@@ -21,8 +21,21 @@ export function clientIdsIn(value: unknown): string[] {
 export const displayName = ({ id, party, name, state }: AdmittedClient): string =>
   state === 'admitted' ? `${party}/${name}` : `${id} (revoked, was ${party}/${name})`;
 
-export const namesOf = (clients: readonly (AdmittedClient | null)[]): ClientNames =>
-  Object.fromEntries(clients.flatMap((client) => (client === null ? [] : [[client.id, displayName(client)]])));
+/** Like `displayName`, with the origin of a passkey, for the operators who give a key its rights. */
+export const keyName = (client: AdmittedClient): string =>
+  client.passkey === undefined ? displayName(client) : `${displayName(client)} [passkey at ${client.passkey.origin}]`;
+
+export const namesOf = (clients: readonly (AdmittedClient | null)[], nameOf = displayName): ClientNames =>
+  Object.fromEntries(clients.flatMap((client) => (client === null ? [] : [[client.id, nameOf(client)]])));
+
+/** Returns the key by which an approver is shown: the first that is not revoked, and one with a name if possible. */
+export function shownKey(
+  { id, keys = [id] }: { readonly id: string; readonly keys?: readonly string[] | undefined },
+  names: ClientNames = {},
+): string {
+  const usable = keys.filter((key) => names[key]?.startsWith(`${key} `) !== true);
+  return usable.find((key) => key in names) ?? usable[0] ?? keys[0] ?? id;
+}
 
 /** Returns true if free text could be mistaken for a client's name or id. Many characters look like a slash. */
 export const resemblesClient = (text: string): boolean => /[^ -~À-ſ]|\/|[\w-]{43}/.test(text);

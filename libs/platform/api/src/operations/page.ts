@@ -34,7 +34,12 @@ const ticketPage = TICKETS.list_tickets.answer.omit({ revision: true });
 const askedTicket = ticket.extend({
   rule: z.union([openEnum(RULES), whole]).describe("The approval rule of the ticket's policy."),
   awaited: z.array(
-    z.object({ id: text, name: text, may_vote: yesNo.describe('Whether the policy still lists this approver.') }),
+    z.object({
+      id: text,
+      name: text,
+      keys: added('0.4.0', texts, 'The clients that now vote for this approver. The default is `id` alone.'),
+      may_vote: yesNo.describe('Whether the policy still lists this approver.'),
+    }),
   ),
 });
 const yes = z.literal(true);

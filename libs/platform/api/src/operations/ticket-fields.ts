@@ -37,7 +37,15 @@ export const ticket = named(
     exclusive: yesNo,
     asked_at: time('When the ticket was requested.'),
     expires_at: time('The ticket cannot be started after this time.'),
-    votes: z.array(z.object({ voter: text, name: text, approve: yesNo, reason: text })),
+    votes: z.array(
+      z.object({
+        voter: text,
+        key: text.exactOptional().describe('The client that signed the vote, present only if it differs from `voter`.'),
+        name: text,
+        approve: yesNo,
+        reason: text,
+      }),
+    ),
     waiting_for: texts.describe('The approvers whose votes are still awaited.'),
     executor: text.nullable(),
     store: text.nullable().describe("The id of the executor's store that records this ticket's outcome."),

@@ -1,7 +1,7 @@
 import { type AnswerOf, ApiError, OPERATIONS, type RequestOf } from '@concordat/api';
 import { writeJson } from '@concordat/protocol';
 import { CLIENT_BOUNDS } from '@concordat/shared-state';
-import { clientIdsIn, type ClientNames, namesOf } from '@concordat/shared-state/display-names';
+import { clientIdsIn, type ClientNames, displayName, namesOf } from '@concordat/shared-state/display-names';
 import { z } from 'zod';
 import { FreshAnswer } from './fresh-answer';
 import { type PageSource } from './page-source';
@@ -77,12 +77,15 @@ export class PageAnswers {
    * Adds the names of the first clients that occur in a response. An older protocol, member or broker configuration has no
    * names, and the page then shows ids.
    */
-  async withNames<T extends object>(answering: Promise<T>): Promise<T & { readonly names?: ClientNames }> {
+  async withNames<T extends object>(
+    answering: Promise<T>,
+    nameOf = displayName,
+  ): Promise<T & { readonly names?: ClientNames }> {
     const answer = await answering;
     const clients = clientIdsIn(answer).slice(0, CLIENT_BOUNDS.listed);
     if (clients.length === 0) return answer;
     return this.ofMembers('get_clients', { clients }, { timeoutMs: ANSWER_TIMEOUT_MS })
-      .then((found) => ({ ...answer, names: namesOf(found.clients) }))
+      .then((found) => ({ ...answer, names: namesOf(found.clients, nameOf) }))
       .catch(() => answer);
   }
 

@@ -1,4 +1,5 @@
 import { ApiError, OPERATIONS, type ServedBy } from '@concordat/api';
+import { keyName } from '@concordat/shared-state/display-names';
 import { genesisToJson } from '@concordat/protocol';
 import { type Handlers, type HttpRequest } from '../api/handlers';
 import { parsed } from '../parsed';
@@ -41,7 +42,7 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     get_page_tickets: (request) => answers.withNames(pageTickets(answers, request)),
     get_page_ticket: ({ ticket }) => answers.withNames(pageTicket(answers, ticket)),
     get_page_arguments: (request) => answers.ofMembers('get_arguments', request),
-    get_page_changes: (request) => answers.withNames(answers.ofMembers('list_changes', request)),
+    get_page_changes: (request) => answers.withNames(answers.ofMembers('list_changes', request), keyName),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {
       const { control } = source;

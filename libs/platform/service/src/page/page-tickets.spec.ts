@@ -31,12 +31,12 @@ describe("the web dashboard's ticket list", () => {
     kinds: ['pay', 'moved'],
     approvers: [{ id: 'a', name: 'Ada' }, { id: 'b' }, { id: 'c' }],
   };
-  const newest = { rule: 1, kinds: ['pay'], approvers: [{ id: 'a' }, { id: 'd' }] };
+  const newest = { rule: 1, kinds: ['pay'], approvers: [{ id: 'a', keys: ['a', 'k'] }, { id: 'd' }] };
   const budgets = Array.from({ length: 30 }, (_, n) => ({ name: `b${n}`, limit: 100, spent: 0, reserved: n }));
-  const answer = (name: string, { state, version }: Fields): object => {
+  const answer = (name: string, { state, version, party }: Fields): object => {
     if (name === 'get_policy') return { policy: version === 1 ? recorded : newest };
-    if (name !== 'list_tickets') return { budgets, halts: [] };
-    return state === 'asked'
+    if (name !== 'list_tickets') return { budgets, halts: [], policies: [newest], more: false };
+    return state === 'asked' && party !== 'k'
       ? { tickets: [ticket(7, 'pay'), ticket(6, 'moved')], next: 6 }
       : { tickets: [], next: null };
   };
@@ -53,15 +53,21 @@ describe("the web dashboard's ticket list", () => {
     });
   });
 
+  it("lists the tickets that wait for an approver's second key", async () => {
+    const { asked } = await pageTickets(membersThat(answer).members, { party: 'k' });
+    expect(asked.tickets).toMatchObject([{ id: 7, awaited: [{ id: 'a', keys: ['a', 'k'] }, { id: 'b' }] }]);
+  });
+
   it('loads one page of tickets and the most used spending budgets, without fetching any approval policy version twice', async () => {
     const { asked, members } = membersThat(answer);
     const told = await pageTickets(members, { party: 'a', asked_before: 9, unsure_before: 3 });
     expect(told).toMatchObject({ budgets: budgets.slice(6), budgets_in_all: 30 });
     expect(asked).toEqual([
-      ['list_tickets', { state: 'asked', party: 'a', before: 9, limit: 10 }],
+      ['list_policies', {}],
       ['list_tickets', { state: 'unsure', before: 3, limit: 5 }],
       ['list_budgets', {}],
       ['list_halts', {}],
+      ['list_tickets', { state: 'asked', party: 'a', before: 9, limit: 10 }],
       ['get_policy', { name: 'p', version: 1 }],
       ['get_policy', { name: 'p' }],
     ]);

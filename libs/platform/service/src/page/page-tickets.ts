@@ -8,7 +8,14 @@ import {
   toBase64Url,
   wireLimits,
 } from '@concordat/protocol';
-import { fullestBudgets, isFailure, type Policy, readStateRequest } from '@concordat/shared-state';
+import {
+  fullestBudgets,
+  isFailure,
+  type Policy,
+  readStateRequest,
+  TICKET_BOUNDS,
+  TicketsOfKey,
+} from '@concordat/shared-state';
 import { type PageAnswers } from './page-answers';
 
 type Members = Pick<PageAnswers, 'ofMembers'>;
@@ -22,6 +29,28 @@ const LISTED = { asked: 10, unsure: 5, budgets: 24 } as const;
  * same vote.
  */
 const VOTE_TIMEOUT_MS = 5_000;
+
+async function currentPolicies(members: Members): Promise<Policy[]> {
+  const all: Policy[] = [];
+  for (;;) {
+    const { policies, more } = await members.ofMembers('list_policies', { after: all.at(-1)?.name });
+    all.push(...policies);
+    if (!more || policies.length === 0 || all.length >= TICKET_BOUNDS.policies) return all;
+  }
+}
+
+/** Returns a page of the tickets that wait for votes: all of them, or those that concern a key. */
+async function askedTickets(
+  members: Members,
+  key: string | undefined,
+  before: number | undefined,
+): Promise<{ readonly tickets: readonly Ticket[]; readonly next: number | null }> {
+  const listOf = (party?: string): Promise<AnswerOf<'list_tickets'>> =>
+    members.ofMembers('list_tickets', { state: 'asked', party, before, limit: LISTED.asked });
+  return key === undefined
+    ? listOf()
+    : new TicketsOfKey(key, await currentPolicies(members)).page(LISTED.asked, listOf);
+}
 
 /** Returns a policy lookup that fetches each version only once. */
 function policiesOf(members: Members): (name: string, version?: number) => Promise<Policy> {
@@ -43,11 +72,13 @@ async function withVoters(
   policy: ReturnType<typeof policiesOf>,
 ): Promise<Answer['asked']['tickets'][number]> {
   const [recorded, newest] = await Promise.all([policy(ticket.policy, ticket.policy_version), policy(ticket.policy)]);
-  const isNamed = (id: string): boolean =>
-    !newest.kinds.includes(ticket.kind) || newest.approvers.some((approver) => approver.id === id);
+  const { approvers } = newest.kinds.includes(ticket.kind) ? newest : recorded;
   const awaited = recorded.approvers
     .filter(({ id }) => ticket.waiting_for.includes(id))
-    .map(({ id, name = '' }) => ({ id, name, may_vote: isNamed(id) }));
+    .map(({ id, name = '' }) => {
+      const current = approvers.find((each) => each.id === id);
+      return { id, name, ...(current?.keys && { keys: [...current.keys] }), may_vote: current !== undefined };
+    });
   return { ...ticket, rule: recorded.rule, awaited };
 }
 
@@ -60,7 +91,7 @@ export async function pageTickets(
   { party, asked_before: askedBefore, unsure_before: unsureBefore }: InputOf<'get_page_tickets'>,
 ): Promise<Answer> {
   const [asked, unsure, { budgets }, { halts }] = await Promise.all([
-    members.ofMembers('list_tickets', { state: 'asked', party, before: askedBefore, limit: LISTED.asked }),
+    askedTickets(members, party, askedBefore),
     members.ofMembers('list_tickets', { state: 'unsure', before: unsureBefore, limit: LISTED.unsure }),
     members.ofMembers('list_budgets', {}),
     members.ofMembers('list_halts', {}),

@@ -1,7 +1,7 @@
 import { costField } from '@concordat/api';
 import { type Ticket, type TicketState } from '@concordat/client';
 import { isOverBudget } from '@concordat/client/internal';
-import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
+import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
 import { needsNewRequest, requestTicket } from '@concordat/tooling';
 import { z } from 'zod';
 import { type Answer } from './answer';
@@ -157,14 +157,23 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       const you = tickets.id ?? '';
       const filter = {
         ...(state !== 'any' && { state }),
-        ...(mine && { party: you }),
+        limit: LISTED,
         ...(kind !== undefined && { kind }),
         ...(before !== undefined && { before }),
       };
-      const page = await tickets.list({ ...filter, limit: LISTED }, limits);
+      const own = new TicketsOfKey(you, await tickets.policies(limits));
+      const page = await (mine
+        ? own.page(LISTED, (party) => tickets.list({ ...filter, party }, limits))
+        : tickets.list(filter, limits));
       const shown = fittingTickets(page.tickets, linkOf);
       const isCut = shown.length < page.tickets.length;
-      return { you, tickets: shown, before: isCut ? page.tickets[shown.length - 1]?.id : page.next };
+      const approvers = [...new Set(page.tickets.flatMap((each) => own.approvers.get(each.kind) ?? []))];
+      return {
+        you,
+        ...(approvers.length > 0 && { you_vote_as: approvers }),
+        tickets: shown,
+        before: isCut ? page.tickets[shown.length - 1]?.id : page.next,
+      };
     },
   }),
   tool({
@@ -183,7 +192,7 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       const current = approve ? await tickets.get(ticket, limits) : undefined;
       // Skip the check if this client has already voted. A repeated vote changes nothing, and must succeed even if this
       // server has restarted and forgotten which parts of the ticket the model has read.
-      if (current?.votes.some(({ voter }) => voter === tickets.id) === false) checkShown(current, reader);
+      if (current?.votes.some(({ voter, key = voter }) => key === tickets.id) === false) checkShown(current, reader);
       return {
         ticket: shownTicket(await tickets.vote({ id: ticket, digest, cost_max }, approve, { ...limits, reason })),
       };

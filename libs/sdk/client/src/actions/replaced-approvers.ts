@@ -1,4 +1,4 @@
-import { type Policy, tally, type Ticket } from '@concordat/shared-state';
+import { belongsTo, type Policy, tally, type Ticket } from '@concordat/shared-state';
 import { hasCode } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { LoopClient } from './loop-client';
@@ -32,7 +32,9 @@ export async function hasReplacedApprovers(
   const { policy: name, policy_version: version, waiting_for: awaited, requester, votes } = ticket;
   if (current === undefined || requester !== (tickets.id ?? '')) return false;
   if (current.name === name && current.version <= version) return false;
-  const voters = current.approvers.map(({ id }) => id).filter((id) => id !== requester);
+  // An approver cannot vote after receiving a key that has requested the ticket or voted on it.
+  const used = [requester, ...votes.flatMap(({ voter, key = voter }) => [voter, key])];
+  const voters = current.approvers.filter((each) => !used.some((id) => belongsTo(each, id))).map(({ id }) => id);
   const remaining = awaited.filter((id) => voters.includes(id));
   if (remaining.length === awaited.length) return false;
   if (votes.length === 0 && voters.length > remaining.length) return true;
