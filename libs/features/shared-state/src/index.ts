@@ -126,6 +126,8 @@ export {
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
 export { suffice, tally } from './tickets/tally';
 export { admissionBytes, clientStatus, fullName } from './clients/client-record';
+export { tally } from './tickets/tally';
+export { admissionBytes, admittedId, clientStatus, fullName } from './clients/client-record';
 export {
   type AccessRules,
   type AdmitClient,
@@ -151,3 +153,16 @@ export {
 export { TicketsOfKey } from './tickets/tickets-of-key';
 export { shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults } from './tickets/policy-defaults';
+export { assertionProblem, type AssertionProblem } from './passkeys/assertion';
+export { voteChallenge } from './passkeys/challenge';
+export { enrolmentCode, isPasskeyOrigin, matchesEnrolmentCode, passkeyId, relyingPartyOf } from './passkeys/identity';
+export {
+  type Passkey,
+  PASSKEY_ALGORITHMS,
+  type PasskeyAlgorithm,
+  type PasskeyAssertion,
+  type PasskeyCredential,
+  type PasskeyVote,
+  type SignedVote,
+} from './passkeys/types';
+export { approverWithKey, belongsTo, keysOf } from './tickets/approver-keys';
