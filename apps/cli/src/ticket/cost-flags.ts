@@ -2,7 +2,6 @@ import { type CostTerms, type CostTier, type CostUnit, type Policy, type PolicyT
 import { amountText } from '@concordat/shared-state';
 import { usageError } from '@concordat/tooling';
 import { type Command, InvalidArgumentError } from 'commander';
-import { type Output } from '../output/output';
 import { ruleOf } from './policy-input';
 import { cost, withoutUndefined } from './user-input';
 
@@ -68,14 +67,11 @@ export function costEditOf({ costFrom, upTo, unit }: CostFlags): CostEdit {
 export const withCosts = (policy: Policy, edit: CostEdit = {}): Policy =>
   withoutUndefined({ ...policy, ...edit }) as Policy;
 
-/** Warns if nothing limits the sum of the amounts that pass without a vote. */
-export function warnOfSplitting(
-  { name, tiers = [], budget = null, unit }: PolicyTerms,
-  output: Pick<Output, 'warning'>,
-): void {
+/** Returns a warning if nothing limits the sum of the amounts that pass without a vote. */
+export function splittingWarnings({ name, tiers = [], budget = null, unit }: PolicyTerms): string[] {
   const free = tiers.filter(({ up_to: upTo, rule }) => rule === 0 && upTo > 0).at(-1);
-  if (free !== undefined && budget === null)
-    output.warning(
-      `the tier up to ${amountText(free.up_to, unit)} needs no vote and the policy has no budget, so an agent can split a large amount into small ones. Create a budget with \`concordat ticket budget set NAME LIMIT --window 24h\`, and run \`concordat ticket policy update ${name} --budget NAME\`.`,
-    );
+  if (free === undefined || budget !== null) return [];
+  return [
+    `the tier up to ${amountText(free.up_to, unit)} needs no vote and the policy has no budget, so an agent can split a large amount into small ones. Create a budget with \`concordat ticket budget set NAME LIMIT --window 24h\`, and run \`concordat ticket policy update ${name} --budget NAME\`.`,
+  ];
 }
