@@ -89,7 +89,11 @@ describe('the commands, with admitted clients and two operators', () => {
   });
 
   it('show the other operators which tiers a change adds, and that they have no budget', async () => {
-    const pending = await run('ticket policy set refund --approver node-0/alice --cost-from /cents --up-to 50=0');
+    const pending = await run(
+      'ticket policy set refund --approver node-0/alice --cost-from /cents --up-to 50=0',
+      '--requester=node-0/agent',
+      '--executor=node-0/agent',
+    );
     expect((await asAgent('change list')).out).toMatch(/adds the tier up to 50: no approval[^]*has no budget/);
     expect(await approve(pending)).toMatchObject({ exitCode: 0 });
   });
