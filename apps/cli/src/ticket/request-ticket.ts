@@ -1,7 +1,7 @@
 import { type SwarmTickets, type Ticket, type TicketRequest, type TicketState } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { type Output } from '../output/output';
-import { awaitedText, actionText, namingPolicy } from './text';
+import { awaitedText, actionText, shownPolicy } from './text';
 import { namesIn } from '../clients/shown-names';
 
 const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
@@ -29,10 +29,8 @@ export async function printAwaited(
   timeoutMs: number,
   link: string | undefined,
 ): Promise<void> {
-  const [names, policy] = await Promise.all([
-    namesIn(swarm, ticket.waiting_for, output),
-    namingPolicy(swarm.tickets, ticket, timeoutMs),
-  ]);
+  const policy = await shownPolicy(swarm.tickets, ticket, timeoutMs);
+  const names = await namesIn(swarm, [ticket.waiting_for, policy?.approvers], output);
   const who = awaitedText(ticket, names, policy);
   output.event(
     { event: 'waiting', ticket: ticket.id, waiting_for: ticket.waiting_for, link },

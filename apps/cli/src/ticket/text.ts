@@ -51,20 +51,16 @@ export const voteText = ({ voter, key = voter, name, approve, reason }: TicketVo
  * Fetches the ticket's policy, to show the names of the awaited approvers. Resolves with undefined on failure, and
  * their ids are then shown instead.
  */
-export const namingPolicy = async (
+const namingPolicy = async (
   tickets: Pick<SwarmTickets, 'policy'>,
   { policy, policy_version: version, waiting_for: awaited }: Ticket,
   timeoutMs: number,
 ): Promise<Policy | undefined> =>
   awaited.length === 0 ? undefined : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
 
-/** Gives the approvers of a ticket's policy the keys that they have now, if these can be read. */
-export async function withCurrentKeys(
-  tickets: SwarmTickets,
-  ticket: Ticket,
-  policy: Policy | undefined,
-  timeoutMs: number,
-): Promise<Policy | undefined> {
+/** Like `namingPolicy`, but the approvers have the keys that they have now, if these can be read. */
+export async function shownPolicy(tickets: SwarmTickets, ticket: Ticket, timeoutMs: number): Promise<Policy | undefined> {
+  const policy = await namingPolicy(tickets, ticket, timeoutMs);
   if (policy === undefined || ticket.waiting_for.length === 0) return policy;
   const current = await currentPolicy(tickets, ticket, { timeoutMs }).catch(() => undefined);
   const approvers = policy.approvers.map((approver) => ({

@@ -8,7 +8,7 @@ import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { writeOut } from '../../state/user-input';
 import { checkInput, ticketArgument } from '../../ticket/user-input';
-import { approverNotes, argumentsSummary, namingPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
+import { approverNotes, argumentsSummary, shownPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
 import { ticketLinks } from '../../ticket/links';
 import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { namesIn } from '../../clients/shown-names';
@@ -65,7 +65,7 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
         { event: 'arguments_dropped', ticket: id },
         `concordat: ticket ${id} has ended, and its arguments are no longer stored`,
       );
-    const policy = output.json ? undefined : await namingPolicy(tickets, ticket, timeoutMs);
+    const policy = output.json ? undefined : await shownPolicy(tickets, ticket, timeoutMs);
     const names = await namesIn(swarm, [ticket, policy?.approvers], output);
     output.result({ ...ticket, link }, () =>
       ticketText(ticket, { names, policy, link, columns: session.surroundings.columns }),

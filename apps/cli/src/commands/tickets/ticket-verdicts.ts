@@ -21,7 +21,7 @@ import {
   readSalt,
   ticketArgument,
 } from '../../ticket/user-input';
-import { stateText, ticketText } from '../../ticket/text';
+import { shownPolicy, stateText, ticketText } from '../../ticket/text';
 import { checkShown } from '../../ticket/voting';
 import { ticketLinks } from '../../ticket/links';
 import { namesIn } from '../../clients/shown-names';
@@ -115,9 +115,10 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
       throw await withVoteAdvice(thrown, tickets, sameSwarmCommand(options, session), { timeoutMs });
     });
     const ticket = { ...voted, arguments: asked.arguments };
-    const names = await namesIn(swarm, ticket, session.output);
+    const policy = session.output.json ? undefined : await shownPolicy(tickets, ticket, timeoutMs);
+    const names = await namesIn(swarm, [ticket, policy?.approvers], session.output);
     const message = `Your vote to ${approve ? 'approve' : 'reject'} was recorded. Now ${stateText(ticket)}.`;
-    session.output.result(ticket, () => `${ticketText(ticket, { names, checked, link, columns })}\n${message}`);
+    session.output.result(ticket, () => `${ticketText(ticket, { names, policy, checked, link, columns })}\n${message}`);
     return EXIT.done;
   });
 }
