@@ -22,9 +22,9 @@ const ENGINES = ['pbft', 'hotstuff'];
 async function allRuns() {
   // Imported lazily, because a fresh clone has no node_modules.
   const { bundled } = await import('./bundled.mjs');
-  const { WORKLOADS } = await bundled('libs/testing/simulator', 'src/index.ts');
-  const mix = WORKLOADS.map(({ flag }) => flag);
-  const singles = [[], ...mix.map((flag) => [flag])];
+  const { MIXABLE_WORKLOADS, WORKLOADS } = await bundled('libs/testing/simulator', 'src/index.ts');
+  const mix = MIXABLE_WORKLOADS.map(({ flag }) => flag);
+  const singles = [[], ...WORKLOADS.map(({ flag }) => [flag])];
   return [{ flags: mix, share: 0.5 }, ...singles.map((flags) => ({ flags, share: 0.5 / singles.length }))].flatMap(
     ({ flags, share }) =>
       ENGINES.map((engine) => ({ options: ['--protocol', engine, ...flags], share: share / ENGINES.length })),

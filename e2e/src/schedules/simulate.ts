@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { WORKLOADS } from '@concordat/simulator';
+import { MIXABLE_WORKLOADS, type WORKLOADS } from '@concordat/simulator';
 import { CLI } from '../testing/command-line';
 
 type Counts = Readonly<Record<string, number>>;
@@ -18,8 +18,8 @@ export interface Report extends Partial<Record<EventField, Counts>> {
   readonly violations: readonly { readonly replay: string; readonly rule: string; readonly text: string }[];
 }
 
-/** The options that enable all workloads in one schedule. */
-export const MIX: readonly string[] = WORKLOADS.map(({ flag }) => flag);
+/** The options that enable all mixable workloads in one schedule. */
+export const MIX: readonly string[] = MIXABLE_WORKLOADS.map(({ flag }) => flag);
 /** The timeout of a test that runs thousands of schedules. */
 export const SEARCH_TIMEOUT_MS = 7_200_000;
 const EXTRA_ROUNDS_MAX = 60;

@@ -73,6 +73,8 @@ async function simulate(options: SimulateOptions, session: Session): Promise<Exi
   const workloads = workloadsOf(options);
   if (options.messages === true && workloads[0] !== undefined)
     throw usageError(`pass ${workloads[0].flag} or --messages, not both.`);
+  if (options.passkeys === true && workloads.length > 1)
+    throw usageError('--passkeys cannot be combined with another workload: run it alone.');
   if (options.messages === true) return measure(options.members ?? MESSAGE_SIZES, session);
   if (options.members !== undefined) throw usageError('--members requires --messages.');
   const engine = options.protocol;

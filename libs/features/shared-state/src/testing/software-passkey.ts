@@ -1,4 +1,4 @@
-import { concatBytes, portableHash as hash, toBase64Url, utf8Bytes, type Digest } from '@concordat/protocol';
+import { concatBytes, portableHash, toBase64Url, utf8Bytes, type Digest, type Hash } from '@concordat/protocol';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { p256 } from '@noble/curves/nist.js';
 import type { AdmitClient } from '../clients/types';
@@ -15,7 +15,7 @@ export interface PasskeySigner {
 
 /** Returns the key pair that a seed determines. */
 export function seededSigner(seed: string, algorithm: 'ES256' | 'EdDSA' = 'ES256'): PasskeySigner {
-  const secret = hash(utf8Bytes(seed));
+  const secret = portableHash(utf8Bytes(seed));
   if (algorithm === 'EdDSA')
     return { algorithm, publicKey: ed25519.getPublicKey(secret), sign: (message) => ed25519.sign(message, secret) };
   const sign = (message: Uint8Array): Uint8Array => p256.sign(message, secret, { format: 'der', lowS: false });
@@ -41,6 +41,7 @@ export class SoftwarePasskey {
     readonly party: string,
     origin: string,
     readonly signer: PasskeySigner,
+    private readonly hash: Hash = portableHash,
   ) {
     this.key = toBase64Url(signer.publicKey);
     this.passkey = { origin, algorithm: signer.algorithm };
@@ -52,6 +53,7 @@ export class SoftwarePasskey {
   }
 
   assert(challenge: Uint8Array, changes: AssertionChanges = {}): PasskeyAssertion {
+    const { hash } = this;
     const { origin } = this.passkey;
     const { relyingParty = relyingPartyOf(origin), flags = 0x05, counter = 0, extensions = new Uint8Array() } = changes;
     const fields = { type: 'webauthn.get', challenge: toBase64Url(challenge), origin, crossOrigin: false };
@@ -66,6 +68,6 @@ export class SoftwarePasskey {
 
   vote(swarmId: Digest, fields: Omit<SignedVote, 'voter'>, changes?: AssertionChanges): PasskeyVote {
     const vote = { voter: this.id, ...fields };
-    return { op: 'passkey_vote', ...vote, assertion: this.assert(voteChallenge(hash, swarmId, vote), changes) };
+    return { op: 'passkey_vote', ...vote, assertion: this.assert(voteChallenge(this.hash, swarmId, vote), changes) };
   }
 }

@@ -1,8 +1,8 @@
 import { runSchedule } from '../schedules/run-schedule';
-import { WORKLOADS } from '../workloads/table';
+import { MIXABLE_WORKLOADS } from '../workloads/table';
 import { EVENTS_BY_FOCUS, type ClientEvent, type ClientFocus } from './reach';
 
-const ALL = Object.fromEntries(WORKLOADS.map(({ option }) => [option, true]));
+const ALL = Object.fromEntries(MIXABLE_WORKLOADS.map(({ option }) => [option, true]));
 /** Any seed would do. From these, few schedules reach all cases. */
 const firstSeedOf = (focus: ClientFocus): number => (focus === 'freeing' ? 22 : 18);
 const SEEDS_MAX = 200;

@@ -1,8 +1,8 @@
 import { optionsOf } from '../schedules/options';
 import { runSchedule } from '../schedules/run-schedule';
-import { WORKLOADS, type Clients } from './table';
+import { MIXABLE_WORKLOADS, type Clients } from './table';
 
-const ALL: Clients = Object.fromEntries(WORKLOADS.map(({ option }) => [option, true]));
+const ALL: Clients = Object.fromEntries(MIXABLE_WORKLOADS.map(({ option }) => [option, true]));
 /** The workloads for which the fixed seeds below were chosen. */
 const WITHOUT_ADMISSIONS: Clients = { ...ALL, admittedClients: false };
 const TIMEOUT_MS = 120_000;

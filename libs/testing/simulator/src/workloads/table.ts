@@ -6,6 +6,8 @@ import { operatorOptions } from '../operators/draws';
 import { OperatorLog } from '../operators/operator-log';
 import { OperatorTraffic } from '../operators/operator-traffic';
 import { OPERATOR_EVENTS, type OperatorEvent } from '../operators/reach';
+import { PasskeyTraffic } from '../passkeys/passkey-traffic';
+import { PASSKEY_EVENTS, type PasskeyEvent } from '../passkeys/reach';
 import { readOptions } from '../reads/draws';
 import { noReads, type ReadCounts } from '../reads/reach';
 import { ReadLog } from '../reads/read-log';
@@ -47,7 +49,7 @@ export interface WorkloadEntry {
 }
 
 /** The workloads that can run in a schedule, in any combination that has a writer. */
-export const WORKLOADS = [
+export const MIXABLE_WORKLOADS = [
   {
     name: 'state',
     option: 'sharedState',
@@ -117,6 +119,25 @@ export const WORKLOADS = [
     createLog: () => new ReadLog(),
     createTraffic: (parts: TrafficParts, log: ReadLog) => new ReadTraffic(parts, log),
     count: (counts: ReadCounts = noReads()) => counts,
+  },
+] as const satisfies readonly WorkloadEntry[];
+
+/** All workloads. Passkeys run alone, because the models of tickets and clients assume one key file per approver. */
+export const WORKLOADS = [
+  ...MIXABLE_WORKLOADS,
+  {
+    name: 'passkeys',
+    option: 'passkeys',
+    flag: '--passkeys',
+    help: 'add f Byzantine members, and approvers with passkeys and several keys; it excludes the other workloads',
+    field: 'passkeys',
+    unit: 'schedules',
+    writes: true,
+    salt: 0x9a55e,
+    drawOptions: readOptions,
+    createLog: () => new ReadLog(),
+    createTraffic: (parts: TrafficParts, log: ReadLog) => new PasskeyTraffic(parts, log),
+    count: (reached?: readonly PasskeyEvent[]) => countReached(PASSKEY_EVENTS, reached),
   },
 ] as const satisfies readonly WorkloadEntry[];
 
