@@ -2,6 +2,7 @@ import { type Approver, type CallOptions, type Policy, StateError, type SwarmTic
 import { canonicalJson } from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
 import { editedKeys, type KeyEdit, mergedApprover, ownerOf } from './approver-edit';
+import { type CostEdit, withCosts } from './cost-flags';
 
 interface ListEdit<Item = string> {
   readonly add: readonly Item[];
@@ -16,6 +17,7 @@ export interface PolicyEdit {
   readonly keys?: KeyEdit;
   readonly executors: ListEdit;
   readonly settings: Partial<Policy>;
+  readonly costs?: CostEdit;
 }
 
 /** Each conflict means that another update succeeded, so this many updates can run at the same time. */
@@ -56,7 +58,7 @@ function editedApprovers({ approvers }: Policy, { approvers: { add, remove }, ke
 }
 
 const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
-  ...policy,
+  ...withCosts(policy, edit.costs),
   ...edit.settings,
   kinds: editedList('kind', policy.kinds, edit.kinds),
   requesters: editedRequesters(policy, edit.requesters),

@@ -170,6 +170,10 @@ async function settle(id: number, outcome: End, options: SettleOptions, session:
     },
     signerOf(options),
   );
+  if (end.cost !== undefined && end.cost !== ticket.cost)
+    session.output.warning(
+      `--cost was ignored and ${String(ticket.cost)} was charged, because the policy takes the cost from the arguments.`,
+    );
   session.output.result(ticket, () => stateText(ticket));
   return EXIT.done;
 }

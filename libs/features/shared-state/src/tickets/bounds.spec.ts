@@ -18,8 +18,19 @@ describe('ticket storage', () => {
     const bench = new Bench();
     bench.time = 2 ** 50;
     bench.ask('operator', { op: 'set_budget', name, limit: cost });
-    bench.ask('operator', { op: 'set_policy', ...TERMS, name, kinds: [name], budget: name, approvers, rule: count });
-    const text = JSON.stringify(quotes(TICKET_BOUNDS.argumentBytes / 2 - 1));
+    const field = quotes(TICKET_BOUNDS.pointerBytes - 1);
+    bench.ask('operator', {
+      op: 'set_policy',
+      ...TERMS,
+      name,
+      kinds: [name],
+      budget: name,
+      approvers,
+      rule: count,
+      cost_from: `/${field}`,
+    });
+    const room = TICKET_BOUNDS.argumentBytes - JSON.stringify({ '': '', [field]: cost }).length;
+    const text = JSON.stringify({ '': quotes(room >> 1), [field]: cost });
     bench.ask('agent', {
       op: 'ask',
       kind: name,
