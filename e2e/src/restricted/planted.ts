@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import type { SwarmClient, Ticket } from '@concordat/client';
 import { createKeyFile } from '@concordat/crypto';
 import { toBase64Url } from '@concordat/protocol';
-import type { StateRequest } from '@concordat/shared-state';
+import type { PasskeyVote, StateRequest } from '@concordat/shared-state';
+import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { type Agent, envelopeOf, type PartySwarm } from './party-swarm';
 
 /** No probe contains this text, so a response cannot merely repeat it. */
@@ -31,6 +32,8 @@ export interface Planted {
   readonly lease: number;
   readonly ticket: Ticket;
   readonly largeTicket: Ticket;
+  /** A valid vote by a passkey that may read a ticket with the secret. */
+  readonly passkeyVote: PasskeyVote;
   readonly proposal: string;
   readonly ballot: string;
   readonly change: string;
@@ -52,6 +55,16 @@ async function plantTickets(operator: SwarmClient, owner: Agent): Promise<Pick<P
   const request = (key: string, note: string): Promise<Ticket> =>
     owner.client.tickets.request({ kind: 'pay', key, arguments: { note } });
   return { ticket: await request('small', SECRET), largeTicket: await request('large', SECRET.repeat(1000)) };
+}
+
+async function plantPasskeyVote(parties: PartySwarm, { tickets }: SwarmClient): Promise<PasskeyVote> {
+  const passkey = new SoftwarePasskey('node-0', 'https://approve.example.com', seededSigner('planted'));
+  const { clients } = await parties.connect(join(parties.swarm.folder, 'node-0', 'key.json'));
+  await clients.admit(passkey.admission('phone'));
+  const roles = { requesters: [tickets.id!], approvers: [{ id: passkey.id }], executors: [] };
+  await tickets.setPolicy({ name: 'sign', kinds: ['sign'], rule: 1, ...roles });
+  const { id, digest, revision } = await tickets.request({ kind: 'sign', key: 'k', arguments: SECRET });
+  return passkey.vote(parties.id, { revision, ticket: id, digest, cost_max: 0, approve: true });
 }
 
 /** Leaves one change applied and one pending, and returns the id of the pending one. */
@@ -82,6 +95,7 @@ export async function plant(parties: PartySwarm, owner: Agent, agent: Agent): Pr
   return {
     ...{ keys, neighbour, lock, lease },
     ...(await plantTickets(operator, owner)),
+    passkeyVote: await plantPasskeyVote(parties, operator),
     proposal: (await owner.client.call('propose', { value: SECRET, wait: true })).proposal_id,
     ballot: (await owner.client.call('open_ballot', { question: SECRET, voters, duration_ms: 600_000 })).ballot,
     client: (await parties.admit('node-0', SECRET)).id,

@@ -140,7 +140,8 @@ describe("another party's restricted agent does not find the planted secret", ()
     for (const fields of requests(planted)) {
       const request = { op, ...fields } as StateRequest;
       expect(validateRequest(request)).toBeUndefined();
-      for (const caller of reveals ? [control, agent] : [agent]) {
+      // The agent goes first, because a passkey's assertion works only once.
+      for (const caller of reveals ? [agent, control] : [agent]) {
         const proof = caller.proofFor(member.name);
         const calls = [() => send(member, proof, OPERATIONS.submit_state, envelopeOf(caller.signer, request))];
         if (operationEntry(op).read === 'unordered')

@@ -54,6 +54,7 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
   ]),
   upload_arguments: revealing(() => [{ kind: 'sell', key: 'k', data: 'AA' }]),
   vote: revealing(({ ticket: { id, digest } }) => [{ ticket: id, digest, cost_max: 0, approve: true }]),
+  passkey_vote: revealing(({ passkeyVote }) => [passkeyVote]),
   revoke_ticket: revealing(({ ticket }) => [{ ticket: ticket.id }]),
   start: revealing(({ ticket: { id, kind, resource, digest } }) => [
     { ticket: id, kind, resource, digest, store: 's' },

@@ -61,6 +61,7 @@ import { STATE_WAITING } from './state-waiting.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
+import { APPROVER_KEYS } from './approver-keys.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
 import { PASSKEY_RULES } from './passkey-rules.mjs';
@@ -144,6 +145,7 @@ export const MUTANTS = [
   ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
   ...PASSKEY_RULES,
+  ...APPROVER_KEYS,
   ...APPROVER_VIEWS,
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,

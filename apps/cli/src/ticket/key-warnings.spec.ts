@@ -1,6 +1,16 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type AdmittedClient, type PolicyTerms } from '@concordat/client';
 import { policyWithDefaults } from '@concordat/shared-state';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { run } from '../testing/captured';
+import { keyWarnings } from './key-review';
 import { originWarnings } from './key-warnings';
+import { type PolicySwarm } from './policy-reads';
+
+const folder = temporaryFolder();
+const policy = policyWithDefaults({ name: 'pay', kinds: [], requesters: [], executors: [], rule: 2 }, 1);
+afterAll(folder.remove);
 
 const passkey = (id: string, party: string, host: string, state = 'admitted'): [string, AdmittedClient] => [
   id,
@@ -34,8 +44,18 @@ it.each<[string, Partial<PolicyTerms>, ...string[]]>([
   ['a revoked passkey and a key file', of('ann', 'old', 'file')],
   ['rules of at most one vote', { ...of('ann', 'abe'), rule: 1, tiers: [{ up_to: 9, rule: 0 }] }],
 ])('the warning about one origin accounts for %s', (_, terms, ...expected) => {
-  const policy = policyWithDefaults({ name: 'pay', kinds: [], requesters: [], executors: [], rule: 2 }, 1);
   expect(originWarnings({ ...policy, ...terms }, RECORDS)).toEqual(
     expected.map((text) => expect.stringContaining(text) as string),
   );
+});
+
+it('the warning about one origin appears only in a swarm of parties', async () => {
+  const genesis = join(folder.path, 'genesis.json');
+  await run(['genesis', '--nodes', '2', '--keys', join(folder.path, 'keys'), '--out', genesis]);
+  const swarm = { clients: { parties: ['node-0', 'node-1'] } } as PolicySwarm;
+  const after = { ...policy, ...of('ann', 'abe') };
+  const warnings = (): string[] => keyWarnings(swarm, { before: after, after }, RECORDS, { genesis });
+  expect(warnings()).toEqual([]);
+  writeFileSync(genesis, readFileSync(genesis, 'utf8').replace('"operators"', '"operator_names":["node-0"],$&'));
+  expect(warnings()).toHaveLength(1);
 });

@@ -48,21 +48,12 @@ export const voteText = ({ voter, key = voter, name, approve, reason }: TicketVo
   `${approverText(key, names, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
 
 /**
- * Fetches the ticket's policy, to show its unit and the names of the awaited approvers. Resolves with undefined on
- * failure, and plain numbers and ids are then shown instead.
+ * Fetches the ticket's policy, to show its unit and the awaited approvers, with the keys that they have now. Resolves
+ * with undefined on failure, and plain numbers and ids are then shown instead.
  */
-const namingPolicy = async (
-  tickets: Pick<SwarmTickets, 'policy'>,
-  { policy, policy_version: version, waiting_for: awaited, cost_max: costMax }: Ticket,
-  timeoutMs: number,
-): Promise<Policy | undefined> =>
-  awaited.length === 0 && costMax === 0
-    ? undefined
-    : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
-
-/** Like `namingPolicy`, but the approvers have the keys that they have now, if these can be read. */
 export async function shownPolicy(tickets: SwarmTickets, ticket: Ticket, timeoutMs: number): Promise<Policy | undefined> {
-  const policy = await namingPolicy(tickets, ticket, timeoutMs);
+  if (ticket.waiting_for.length === 0 && ticket.cost_max === 0) return undefined;
+  const policy = await tickets.policy(ticket.policy, { version: ticket.policy_version, timeoutMs }).catch(() => undefined);
   if (policy === undefined || ticket.waiting_for.length === 0) return policy;
   const current = await currentPolicy(tickets, ticket, { timeoutMs }).catch(() => undefined);
   const approvers = policy.approvers.map((approver) => ({

@@ -15,7 +15,7 @@ const TICKET = {
   ...{ requester: 'agent', executor: 'payer', ended_by: 'payer', cost_max: 100, cost: 90, fence: 4 },
 };
 const SECRETS = { arguments: '{"iban":"secret"}', key: 'secret', resource: 'secret', purpose: 'secret' };
-const votes = [true, false].map((approve) => ({ voter: String(approve), approve, reason: 'secret' }));
+const votes = [{ voter: 'ann', key: 'phone', approve: true, reason: 'secret' }, { voter: 'bob', approve: false, reason: 'secret' }];
 const changeAt = (revision: number): Change => ({
   ...{ kind: 'ticket', key: 'pay/2', revision },
   value: JSON.stringify({ ...TICKET, ...SECRETS, votes, reason: 'secret' }),
@@ -97,7 +97,7 @@ it("the audit logger logs a ticket's participants and outcome, but not its argum
   swarm.changes = [changeAt(2), { kind: 'terms', key: '~halt/all/', revision: 3, value: 'null' }];
   await feed.pull();
   expect(notes).toEqual([
-    { about: 'ticket', revision: 2, ...TICKET, approved_by: ['true'], rejected_by: ['false'] },
+    { about: 'ticket', revision: 2, ...TICKET, approved_by: ['phone'], rejected_by: ['bob'] },
     { about: 'terms', revision: 3, name: 'halt/all/', terms: null },
   ]);
 });

@@ -1,4 +1,5 @@
 import { LoneMember } from '@concordat/tooling/testing';
+import { withNames } from './client-names';
 import { ticketTools } from './ticket-tools';
 import { errorResultOf } from './tool';
 
@@ -39,4 +40,23 @@ it('the MCP ticket tools warn of a missing cost, and lead to a new ticket after 
   const ticket = (await agent.tickets.find('pay', 'k'))?.id;
   expect((await call('ticket_wait', { ticket, wait_ms: 0, offset: 0 }))['next']).toContain('ticket_ask');
   expect(await ask()).toHaveProperty('ticket.waiting_for', [approvers[0]?.id]);
+});
+
+it("the MCP list of tickets serves an approver's second key, and names the approver by a current key", async () => {
+  const member = new LoneMember();
+  const { tickets, clients } = member.operator;
+  const swarm = member.client();
+  const { id } = await member.admit('alice');
+  await clients.revoke(id);
+  const approvers = [{ id, keys: [swarm.tickets.id!, (await member.admit('alice')).id] }];
+  await tickets.setPolicy({ name: 'pay', kinds: ['pay'], rule: 1, requesters: 'anybody', executors: [], approvers });
+  await tickets.request({ kind: 'pay', key: 'k', arguments: {} });
+  const { signal } = new AbortController();
+  const list = ticketTools().find(({ name }) => name === 'ticket_list')!;
+  const answer = await list.run({ state: 'asked', mine: true }, { timeoutMs: 60_000, signal }, swarm);
+  expect(await withNames(answer, swarm, signal)).toMatchObject({
+    you_vote_as: [id],
+    tickets: [{ waiting_for: [id] }],
+    names: { [id]: 'n0/alice' },
+  });
 });

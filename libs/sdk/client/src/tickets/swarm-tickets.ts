@@ -401,11 +401,9 @@ export class SwarmTickets {
    */
   async setPolicy(terms: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
-    const hasCostTerms = (terms.cost_from ?? terms.tiers ?? terms.unit) !== undefined;
-    if (condition !== undefined || hasCostTerms) {
-      const requirement = hasCostTerms
-        ? 'a policy with cost_from, tiers or a unit requires protocol 4'
-        : 'changing a policy without replacing concurrent changes requires protocol 4';
+    const feature = featureOfProtocol4(terms, condition !== undefined);
+    if (feature !== undefined) {
+      const requirement = `${feature} requires protocol 4`;
       await checkProtocol(this.parts, { isIn: (table) => protocolOf(table) >= 4, requirement }, options);
     }
     return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))
@@ -485,4 +483,11 @@ export class SwarmTickets {
     if (verdict.epoch !== proofs.epochs.newest.epoch || verdict.ticket.id !== id || verdict.ticket.revision < revision)
       throw new UnprovenError(`the receipt is outdated, or is not for ticket ${id}`);
   }
+}
+
+/** Names a feature that a change of a policy uses, and that older protocols lack. The terms are not validated yet. */
+function featureOfProtocol4(terms: PolicyTerms, isConditional: boolean): string | undefined {
+  if ((terms.cost_from ?? terms.tiers ?? terms.unit) !== undefined) return 'a policy with cost_from, tiers or a unit';
+  if ([terms.approvers].flat().some((each) => each?.keys !== undefined)) return 'an approver with other keys';
+  return isConditional ? 'changing a policy without replacing concurrent changes' : undefined;
 }

@@ -81,7 +81,7 @@ export class PasskeyTraffic implements Traffic<readonly PasskeyEvent[]> {
     const hasPolicy = view.tickets.policies.get(KIND) !== undefined;
     if (!hasPolicy || random.chance(0.4)) sender.asClient(cluster.operator, [this.drawPolicy()]);
     for (const [index, passkey] of authenticators.passkeys.entries())
-      if (view.clients.byId(passkey.id) === undefined) sender.asGateway(index, [passkey.admission('phone')]);
+      if (view.clients.get(passkey.id) === undefined) sender.asGateway(index, [passkey.admission('phone')]);
     const waiting = [...view.tickets.registry.open.values()].filter(({ state }) => state === 'asked');
     if (waiting.length < 2) {
       const requester = random.chance(0.3) ? random.pick(this.keyFiles) : this.agent;
