@@ -51,9 +51,15 @@ export const voteText = ({ voter, key = voter, name, approve, reason }: TicketVo
  * Fetches the ticket's policy, to show its unit and the awaited approvers, with the keys that they have now. Resolves
  * with undefined on failure, and plain numbers and ids are then shown instead.
  */
-export async function shownPolicy(tickets: SwarmTickets, ticket: Ticket, timeoutMs: number): Promise<Policy | undefined> {
+export async function shownPolicy(
+  tickets: SwarmTickets,
+  ticket: Ticket,
+  timeoutMs: number,
+): Promise<Policy | undefined> {
   if (ticket.waiting_for.length === 0 && ticket.cost_max === 0) return undefined;
-  const policy = await tickets.policy(ticket.policy, { version: ticket.policy_version, timeoutMs }).catch(() => undefined);
+  const policy = await tickets
+    .policy(ticket.policy, { version: ticket.policy_version, timeoutMs })
+    .catch(() => undefined);
   if (policy === undefined || ticket.waiting_for.length === 0) return policy;
   const current = await currentPolicy(tickets, ticket, { timeoutMs }).catch(() => undefined);
   const approvers = policy.approvers.map((approver) => ({

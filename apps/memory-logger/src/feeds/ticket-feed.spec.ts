@@ -15,7 +15,10 @@ const TICKET = {
   ...{ requester: 'agent', executor: 'payer', ended_by: 'payer', cost_max: 100, cost: 90, fence: 4 },
 };
 const SECRETS = { arguments: '{"iban":"secret"}', key: 'secret', resource: 'secret', purpose: 'secret' };
-const votes = [{ voter: 'ann', key: 'phone', approve: true, reason: 'secret' }, { voter: 'bob', approve: false, reason: 'secret' }];
+const votes = [
+  { voter: 'ann', key: 'phone', approve: true, reason: 'secret' },
+  { voter: 'bob', approve: false, reason: 'secret' },
+];
 const changeAt = (revision: number): Change => ({
   ...{ kind: 'ticket', key: 'pay/2', revision },
   value: JSON.stringify({ ...TICKET, ...SECRETS, votes, reason: 'secret' }),

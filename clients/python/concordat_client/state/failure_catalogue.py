@@ -176,6 +176,29 @@ FAILURE_MESSAGES = {
         "arguments_or_digest": "{field}: pass either 'arguments' or 'digest', but not both",
         "arguments_uploaded": "{field}: must be omitted if they were uploaded",
         "cost_too_high": "{field}: must be at most {max}",
+        "not_pointer": (
+            "{field}: must be a JSON pointer, such as /cents or /input/cents; in a name, write ~ as ~0 and / as ~1"
+        ),
+        "not_unit": "{field}: must be 1 to 16 ASCII letters, such as EUR",
+        "tiers_without_pointer": (
+            "{field}: require cost_from (--cost-from on the command line), because a requester could "
+            "otherwise choose its own rule"
+        ),
+        "tiers_not_ascending": "{field}: must be higher than the previous tier's amount, which is {previous}",
+        "amount_private": (
+            "{field}: must not be private, because the policy takes the cost from {pointer}: request "
+            "the ticket without a salt"
+        ),
+        "amount_missing": "{field}: must have an amount at {pointer}, from which the policy takes the cost",
+        "amount_ambiguous": (
+            "{field}: the amount at {pointer} is ambiguous, because another field's name differs only "
+            "in case: remove that field"
+        ),
+        "amount_invalid": (
+            "{field}: the amount at {pointer} must be a whole number from 0 to {max}, without quotes: "
+            "count money in cents, such as 1999 for 19.99"
+        ),
+        "tier_without_approvers": "{field}: must be 0, because the policy has no approvers",
         "resource_required": (
             "{field}: is required, because the policy '{policy}' is exclusive (it runs one ticket at a "
             "time for each resource)"

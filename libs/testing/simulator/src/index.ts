@@ -38,6 +38,14 @@ export { READ_EVENTS } from './reads/reach';
 export { TICKET_EVENTS } from './tickets/reach';
 export { type StateSwept } from './state/reach';
 export { MIXED_EVENTS } from './workloads/reach';
-export { isMixed, MIXABLE_WORKLOADS, withWriter, WORKLOADS, workloadsOf, type Clients, type WorkloadCounts } from './workloads/table';
+export {
+  isMixed,
+  MIXABLE_WORKLOADS,
+  withWriter,
+  WORKLOADS,
+  workloadsOf,
+  type Clients,
+  type WorkloadCounts,
+} from './workloads/table';
 export { type Fit } from './messages/fit';
 export { MESSAGE_SIZES, measureMessages, messageFit, type MessageCost } from './messages/measure';

@@ -19,6 +19,7 @@ type PassedOn =
   | 'list_tickets'
   | 'get_arguments'
   | 'get_policy'
+  | 'list_policies'
   | 'list_budgets'
   | 'get_ticket'
   | 'list_halts'

@@ -1,6 +1,16 @@
 import { sharedStateModule } from '@concordat/modules';
 import { canonicalJson, utf8Text, type EpochTable } from '@concordat/protocol';
-import { isFailure, type Approver, type PasskeyVote, type PolicyTerms, type Result, type SignedVote, type StateOperation, type Ticket, type TicketVote } from '@concordat/shared-state';
+import {
+  isFailure,
+  type Approver,
+  type PasskeyVote,
+  type PolicyTerms,
+  type Result,
+  type SignedVote,
+  type StateOperation,
+  type Ticket,
+  type TicketVote,
+} from '@concordat/shared-state';
 import type { Authenticators } from '../passkeys/authenticators';
 import type { PasskeyEvent } from '../passkeys/reach';
 import type { ReadLog } from '../reads/read-log';
@@ -104,7 +114,10 @@ export class PasskeysChecker {
       this.blame('passkey-progress', `a valid assertion fails with ${canonicalJson(result)}`);
   }
 
-  private checkVote({ voter: key, ticket: id, approve, reason = '' }: Omit<SignedVote, 'revision'>, result: Result): void {
+  private checkVote(
+    { voter: key, ticket: id, approve, reason = '' }: Omit<SignedVote, 'revision'>,
+    result: Result,
+  ): void {
     const ticket = this.tickets.get(id);
     if (ticket === undefined) return;
     const voter = stateOf(ticket) === 'asked' ? this.voterOf(key, ticket) : undefined;

@@ -32,7 +32,8 @@ export function foundingTable(
     protocol: options.protocol,
     weightedVoting: weights.length > 0,
     operators:
-      operator !== undefined && (observers > 0 || changes.length > 0 || options.tickets || options.admittedClients || options.passkeys === true)
+      operator !== undefined &&
+      (observers > 0 || changes.length > 0 || options.tickets || options.admittedClients || options.passkeys === true)
         ? [operator.publicKey]
         : [],
     ...(options.clientFocus === 'records' && { clientsMax: SMALL_CLIENT_TABLE }),
