@@ -12,21 +12,14 @@ import type { Step } from './steps';
 /** The steps of each scenario, by its title. */
 export type Table = Readonly<Record<string, readonly Step[]>>;
 
-/** The version that the swarm runs. */
-type SwarmVersion = 'first' | 'current';
-
-async function setUp(
-  entryPoints: readonly EntryPoint[],
-  releaseRoot: string | undefined,
-  version: SwarmVersion,
-): Promise<Shared> {
+async function setUp(entryPoints: readonly EntryPoint[], releaseRoot: string | undefined): Promise<Shared> {
   const folder = mkdtempSync(join(tmpdir(), 'concordat actions '));
   const hasAdapters = entryPoints.some(({ family }) => family === 'adapter');
   if (hasAdapters) symlinkSync(ensuredFrameworks(), join(folder, 'node_modules'));
   const python = hasAdapters ? ensuredLangGraphPython() : ensuredPython().command;
   const current = new Installation(ROOT, join(folder, 'current'), python);
   const first = releaseRoot === undefined ? current : new Installation(releaseRoot, join(folder, 'released'), python);
-  return { folder, first, current, swarm: await ScenarioSwarm.start(folder, { first, current }[version].cli) };
+  return { folder, first, current, swarm: await ScenarioSwarm.start(folder, first.cli) };
 }
 
 async function runSteps(cell: Cell, steps: readonly Step[]): Promise<void> {
@@ -45,22 +38,17 @@ async function runSteps(cell: Cell, steps: readonly Step[]): Promise<void> {
 }
 
 /**
- * Defines one test for each scenario and entry point, on one swarm. With `buildRelease`, each scenario runs that
- * release until its step `upgrade`, and by default so does the swarm.
+ * Defines one test for each scenario and entry point, on one swarm. With `buildRelease`, the swarm runs that release,
+ * and so does each scenario until its step `upgrade`.
  */
-export function runTable(
-  table: Table,
-  entryPoints: readonly EntryPoint[],
-  buildRelease?: () => string,
-  swarmVersion: SwarmVersion = 'first',
-): void {
+export function runTable(table: Table, entryPoints: readonly EntryPoint[], buildRelease?: () => string): void {
   // A swarm has at most 256 policies, so a scenario takes over the policy of one that has ended.
   const freePolicies: string[] = [];
   let shared: Shared;
   let cells = 0;
 
   beforeAll(async () => {
-    shared = await setUp(entryPoints, buildRelease?.(), swarmVersion);
+    shared = await setUp(entryPoints, buildRelease?.());
   });
   afterAll(async () => {
     for (const part of [shared.first, shared.current, shared.swarm]) await part.stop();

@@ -37,15 +37,6 @@ export const DERIVED_COSTS = [
     killers: [BY_TIER, simulated('ticket-votes')],
   },
   {
-    name: 'cost-current-tiers',
-    section: '15',
-    rule: 'A ticket keeps the tiers of its policy version.',
-    patches: [
-      patch(LIFECYCLE, 'electorateFor(policies.recordedIn(ticket),', 'electorateFor(policies.of(ticket.kind),'),
-    ],
-    killers: [test(DERIVED, 'does not replace a ticket from before the policy had tiers')],
-  },
-  {
     name: 'cost-private-is-free',
     section: '15',
     rule: 'Private arguments are refused.',

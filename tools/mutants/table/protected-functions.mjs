@@ -179,7 +179,7 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-above-approved-cost',
     section: '15',
     rule: 'A higher cost needs a new vote.',
-    patches: [patch('client/actions/ticket-choice', 'costMax <= ticket.cost_max', 'true')],
+    patches: [patch('client/actions/ticket-choice', 'effectiveCost(ticket, costMax) <= ticket.cost_max', 'true')],
     killers: [test('client/actions/run-action', 'needs a new vote for a higher cost, unless the action has run')],
   },
   {

@@ -281,8 +281,8 @@ export const TICKET_TERMS = [
     patches: [
       patch(
         'shared-state/tickets/lifecycle',
-        'tally(policies.recordedIn(ticket), ',
-        'tally(policies.of(ticket.kind) ?? policies.recordedIn(ticket), ',
+        'electorateFor(policies.recordedIn(ticket), ',
+        'electorateFor(policies.of(ticket.kind) ?? policies.recordedIn(ticket), ',
       ),
     ],
     killers: [

@@ -108,7 +108,7 @@ def with_ticket(
         kind: The kind of tickets that the function accepts.
         store: Records which tickets have run: `file_store`, `sqlite_store`, `postgres_store` or `transaction_store`.
         resource: The ticket's resource, or a function that computes it from the arguments.
-        cost: Computes the cost from the arguments. A ticket with a lower `cost_max` does not run.
+        cost: Computes the cost from the arguments. A ticket with a lower `cost_max` does not start.
         clock_error: The seconds by which this machine's clock may be behind.
 
     The decorated function raises StateError, with the effect's exception as `__cause__`. The code is that of a

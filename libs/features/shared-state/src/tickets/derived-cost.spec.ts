@@ -105,9 +105,9 @@ describe('a ticket whose cost comes from its arguments', () => {
     ['done', 90],
     ['failed', 90],
     ['no_effect', 0],
-  ] as const)('ignores the costs that its executor reports (%s)', (outcome, cost) => {
+  ] as const)('starts at no higher cost, and ignores the cost in its outcome (%s)', (outcome, cost) => {
     const id = bench.ticketIn('granted');
-    expect(outcomeOf(bench.start(id, { cost: 100 }))).toBe('started');
+    expect([91, 1].map((each) => outcomeOf(bench.start(id, { cost: each })))).toEqual(['ARGUMENTS_DIFFER', 'started']);
     for (const reported of [1, 100, cost])
       expect(outcomeOf(bench.finish(id, outcome, { cost: reported }))).toBe(outcome);
     expect([bench.get(id).cost, bench.budget]).toMatchObject([cost, { spent: cost, reserved: 0 }]);

@@ -140,7 +140,7 @@ export class Lifecycle {
     // that is easy to approve, and supply the digest of an action whose kind has a stricter policy.
     if (kind !== ticket.kind || resource !== ticket.resource || digest !== ticket.digest)
       return refuse(ticket, fail('ARGUMENTS_DIFFER', 'action_differs', { ticket: ticket.id }));
-    if (ticket.cost_from === undefined && cost > ticket.cost_max)
+    if (cost > ticket.cost_max)
       return refuse(
         ticket,
         fail('ARGUMENTS_DIFFER', 'cost_exceeds_ticket', { ticket: ticket.id, max: ticket.cost_max, cost }),

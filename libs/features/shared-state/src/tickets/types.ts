@@ -46,7 +46,7 @@ export interface CostUnit {
 export interface CostTerms {
   /**
    * A JSON pointer (RFC 6901) to the amount in a ticket's arguments, such as `/cents`. Members use that amount as the
-   * ticket's cost, and ignore the costs that requests claim.
+   * ticket's cost, and ignore the cost that a requester declares or an executor reports.
    */
   readonly cost_from?: string;
   /**

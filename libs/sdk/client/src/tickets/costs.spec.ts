@@ -26,7 +26,7 @@ describe('a policy that takes the cost from the arguments', () => {
 
   it('runs no effect for which the executor computes a higher cost', async () => {
     const effect = jest.fn();
-    await expect(pay(91, effect)).rejects.toMatchObject({ code: 'NO_EFFECT' });
+    await expect(pay(91, effect)).rejects.toMatchObject({ code: 'ARGUMENTS_DIFFER' });
     expect(effect).not.toHaveBeenCalled();
   });
 

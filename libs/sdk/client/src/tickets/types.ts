@@ -43,7 +43,7 @@ export interface TicketStart extends TicketAction {
    * further effect.
    */
   readonly store: string;
-  /** The expected cost. The start is rejected if it exceeds the `cost_max` of a ticket without `cost_from`. */
+  /** The expected cost. The start is rejected if it exceeds the ticket's `cost_max`. */
   readonly cost?: number | undefined;
 }
 

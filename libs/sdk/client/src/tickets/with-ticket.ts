@@ -26,7 +26,7 @@ export interface WithTicketOptions<Arguments, Transaction> {
   /** The ticket's resource, or a function that computes it from the arguments. Default: an empty string. */
   readonly resource?: string | ((args: Arguments) => string);
   /**
-   * Computes the cost from the arguments. A ticket with a lower `cost_max` does not run. Default: the ticket's
+   * Computes the cost from the arguments. A ticket with a lower `cost_max` does not start. Default: the ticket's
    * `cost_max`.
    */
   readonly cost?: (args: Arguments) => number;

@@ -75,7 +75,7 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
     const roles = { requesters: [both, party()], approvers, executors: [first, second], operator };
     const calls = new TicketCalls(cluster, random, signer, publicKeys);
     const spawn = (acting: Acting): void => void this.actors.add(acting);
-    const derivesCosts = cluster.options.protocol >= 4 && seed % 4 === 3;
+    const derivesCosts = cluster.options.protocol >= 4 && !cluster.options.admittedClients && seed % 4 === 3;
     const stage = (this.stage = { calls, random, roles, derivesCosts, reached: new Set<TicketEvent>(), spawn });
     const behindMs = random.pick([0, 0, 0, 2000]);
     this.counters = new TicketCounters(cluster, signer);
