@@ -9,7 +9,16 @@ from .action_call import ActionCall
 from .earlier_runs import EarlierRuns
 from .equal_tickets import parsed_arguments
 from .purpose import caller_id_of, purpose_of
-from .ticket_states import effective_cost, has_run, is_rejected, is_unfinished, is_unstarted, is_unused, ticket_error, withdraw
+from .ticket_states import (
+    effective_cost,
+    has_run,
+    is_rejected,
+    is_unfinished,
+    is_unstarted,
+    is_unused,
+    ticket_error,
+    withdraw,
+)
 
 OTHER_ACTION = (
     "for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key"
