@@ -31,6 +31,9 @@ const idsOf = (approver: Approver | undefined): string[] =>
 /** Returns the ticket in a result. A vote's failure has one only if members have authenticated the voter. */
 const ticketIn = (result: Result): Ticket | undefined => (result as { readonly ticket?: Ticket }).ticket;
 
+/** An authenticated passkey that no policy lists may not read the ticket (Spec §17.7). */
+const isHidden = (result: Result): boolean => isFailure(result) && result.error === 'UNKNOWN_TICKET';
+
 function stateOf({ approvers = [], rule, requester, votes }: ModelTicket): Ticket['state'] {
   const approvals = votes.filter(({ approve }) => approve).length;
   const awaited = approvers.filter((each) => !idsOf(each).includes(requester)).length - votes.length;
@@ -101,7 +104,7 @@ export class PasskeysChecker {
   private checkAssertion(vote: PasskeyVote, result: Result, { members }: EpochTable): void {
     const passkey = this.passkeys.get(vote.voter);
     const isAdmitted = passkey !== undefined && members.some(({ nodeId }) => nodeId === passkey.party);
-    const isAccepted = ticketIn(result) !== undefined;
+    const isAccepted = ticketIn(result) !== undefined || isHidden(result);
     const defect = this.defectOf(vote);
     if (defect !== undefined) this.reached.add(defect);
     if (defect !== undefined || !isAdmitted) {
@@ -127,7 +130,7 @@ export class PasskeysChecker {
       if (ticket.approvers?.flatMap(idsOf).includes(key) === false) this.reached.add('later_key_counted');
       if (stateOf(ticket) === 'granted') this.reached.add('granted');
     }
-    this.compare(ticketIn(result), ticket);
+    if (voter !== undefined || !isHidden(result)) this.compare(ticketIn(result), ticket);
   }
 
   /** Returns the approver for which a key's vote must count, if there is one. */
