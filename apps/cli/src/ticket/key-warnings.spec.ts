@@ -1,7 +1,10 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AdmittedClient, type PolicyTerms } from '@concordat/client';
+import { signatureSuite } from '@concordat/crypto';
+import { genesisToJson } from '@concordat/protocol';
 import { policyWithDefaults } from '@concordat/shared-state';
+import { readGenesisFile } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../testing/captured';
 import { keyWarnings } from './key-review';
@@ -56,6 +59,12 @@ it('the warning about one origin appears only in a swarm of parties', async () =
   const after = { ...policy, ...of('ann', 'abe') };
   const warnings = (): string[] => keyWarnings(swarm, { before: after, after }, RECORDS, { genesis });
   expect(warnings()).toEqual([]);
-  writeFileSync(genesis, readFileSync(genesis, 'utf8').replace('"operators"', '"operator_names":["node-0"],$&'));
+  const founded = readGenesisFile(genesis);
+  const table = {
+    ...founded.table,
+    operators: [signatureSuite('ed25519').generate().publicKey],
+    operatorNames: ['node-0'],
+  };
+  writeFileSync(genesis, JSON.stringify(genesisToJson({ ...founded, table })));
   expect(warnings()).toHaveLength(1);
 });
