@@ -100,7 +100,9 @@ export class PasskeyTraffic implements Traffic<readonly PasskeyEvent[]> {
     const passkey = random.pick(authenticators.passkeys);
     const vote = authenticators.vote(passkey, { ...fields, revision });
     sent.push(vote);
-    const relayed = [authenticators.altered(random, passkey, { ...fields, revision }), vote, random.pick(sent)];
+    // With equal fields, an incomplete challenge would make the altered vote identical to the intended one.
+    const altered = authenticators.altered(random, passkey, { ...fields, revision, reason: 'altered' });
+    const relayed = [altered, vote, random.pick(sent)];
     if (random.chance(0.5)) sender.asGateway(random.pick(this.parties), relayed);
     else sender.asClient(this.agent, relayed);
     sender.asClient(random.pick(this.keyFiles), [{ op: 'vote', ...fields }]);
