@@ -12,13 +12,17 @@ interface PolicyChange {
   readonly after: Policy;
 }
 
+interface Parties {
+  readonly clients: Pick<PolicySwarm['clients'], 'parties'>;
+}
+
 export interface ReviewOptions extends Pick<CallOptions, 'timeoutMs'> {
   /** The path of the genesis file. */
   readonly genesis: string;
 }
 
 /** `concordat party` gives a party's member and its operator the same name. In other swarms, one owner runs all members. */
-function hasSeveralParties({ clients }: PolicySwarm, genesisFile: string): boolean {
+function hasSeveralParties({ clients }: Parties, genesisFile: string): boolean {
   if ((clients.parties?.length ?? 0) < 2) return false;
   const { members, operatorNames } = readGenesisFile(genesisFile).table;
   return members.some(({ nodeId }) => operatorNames?.includes(nodeId));
@@ -50,7 +54,7 @@ function refuseSharedKeys({ approvers }: Policy, records: ClientRecords): void {
 
 /** Returns the warnings about the keys of a policy that an operator sets or approves. */
 export const keyWarnings = (
-  swarm: PolicySwarm,
+  swarm: Parties,
   { before, after }: PolicyChange,
   records: ClientRecords,
   { genesis }: ReviewOptions,

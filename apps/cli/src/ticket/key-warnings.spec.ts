@@ -9,7 +9,6 @@ import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../testing/captured';
 import { keyWarnings } from './key-review';
 import { originWarnings } from './key-warnings';
-import { type PolicySwarm } from './policy-reads';
 
 const folder = temporaryFolder();
 const policy = policyWithDefaults({ name: 'pay', kinds: [], requesters: [], executors: [], rule: 2 }, 1);
@@ -55,7 +54,7 @@ it.each<[string, Partial<PolicyTerms>, ...string[]]>([
 it('the warning about one origin appears only in a swarm of parties', async () => {
   const genesis = join(folder.path, 'genesis.json');
   await run(['genesis', '--nodes', '2', '--keys', join(folder.path, 'keys'), '--out', genesis]);
-  const swarm = { clients: { parties: ['node-0', 'node-1'] } } as PolicySwarm;
+  const swarm = { clients: { parties: ['node-0', 'node-1'] } };
   const after = { ...policy, ...of('ann', 'abe') };
   const warnings = (): string[] => keyWarnings(swarm, { before: after, after }, RECORDS, { genesis });
   expect(warnings()).toEqual([]);

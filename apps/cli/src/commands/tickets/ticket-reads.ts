@@ -109,8 +109,8 @@ async function list(options: ListOptions, session: Session): Promise<ExitCode> {
     const found: Ticket[] = [];
     for (let before: number | null | undefined; before !== null && found.length <= limit;) {
       const asked: TicketFilter = { ...filter, ...(before !== undefined && { before }) };
-      const page = await (concerned?.page(pageLimit, (party) => tickets.list({ ...asked, party }, { timeoutMs })) ??
-        tickets.list(asked, { timeoutMs }));
+      const pages = (concerned?.parties ?? []).map((party) => tickets.list({ ...asked, party }, { timeoutMs }));
+      const page = concerned?.merge(pageLimit, await Promise.all(pages)) ?? (await tickets.list(asked, { timeoutMs }));
       found.push(...page.tickets);
       before = page.next;
     }

@@ -25,16 +25,18 @@ const TICKETS = (
   ] as const
 ).map(([id, kind, requester, awaited]) => ({ id, kind, requester, executor: null, waiting_for: awaited }));
 
-it.each([1, 2, 3, 5, 10])("lists each of a key's tickets once and in order, in pages of %i", async (limit) => {
+it.each([1, 2, 3, 5, 10])("lists each of a key's tickets once and in order, in pages of %i", (limit) => {
+  const own = new TicketsOfKey('phone', POLICIES);
   const ids: number[] = [];
   for (let cursor: number | null = Infinity; cursor !== null;) {
     const before: number = cursor;
-    const page = await new TicketsOfKey('phone', POLICIES).page(limit, (party) => {
+    const pages = own.parties.map((party) => {
       const all = TICKETS.filter(
         (each) => each.id < before && [each.requester, ...each.waiting_for].some((id) => id === party),
       );
-      return Promise.resolve({ tickets: all.slice(0, limit), next: all.length > limit ? all[limit - 1]!.id : null });
+      return { tickets: all.slice(0, limit), next: all.length > limit ? all[limit - 1]!.id : null };
     });
+    const page = own.merge(limit, pages);
     expect(page.tickets.length).toBeLessThanOrEqual(limit);
     ids.push(...page.tickets.map(({ id }) => id));
     cursor = page.next;

@@ -29,14 +29,14 @@ export class TicketsOfKey {
     return awaited.includes(this.approvers.get(kind) ?? this.key);
   }
 
-  /**
-   * Returns one page of the tickets that the key requested or started, or that await its vote. `listOf` returns the same
-   * page of `list_tickets` for each `party`.
-   */
-  async page<Item extends Listed>(limit: number, listOf: (party: string) => Promise<Page<Item>>): Promise<Page<Item>> {
-    const { key, approvers } = this;
-    if (approvers.size === 0) return listOf(key);
-    const pages = await Promise.all([key, ...new Set(approvers.values())].map(listOf));
+  /** The values of `party` with which `list_tickets` finds all tickets of the key. */
+  get parties(): string[] {
+    return [this.key, ...new Set(this.approvers.values())];
+  }
+
+  /** Merges the same page for each of `parties` into the tickets that the key requested, started or must vote on. */
+  merge<Item extends Listed>(limit: number, pages: readonly Page<Item>[]): Page<Item> {
+    const { key } = this;
     // Below the highest cursor, one of the lists may have tickets that it has not returned yet.
     const cursor = Math.max(...pages.map(({ next }) => next ?? 0));
     const byId = new Map(pages.flatMap(({ tickets }) => tickets.map((ticket) => [ticket.id, ticket] as const)));

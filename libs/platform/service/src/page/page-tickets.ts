@@ -48,9 +48,9 @@ async function askedTickets(
 ): Promise<{ readonly tickets: readonly Ticket[]; readonly next: number | null }> {
   const listOf = (party?: string): Promise<AnswerOf<'list_tickets'>> =>
     members.ofMembers('list_tickets', { state: 'asked', party, before, limit: LISTED.asked });
-  return key === undefined
-    ? listOf()
-    : new TicketsOfKey(key, await currentPolicies(members)).page(LISTED.asked, listOf);
+  if (key === undefined) return listOf();
+  const own = new TicketsOfKey(key, await currentPolicies(members));
+  return own.merge(LISTED.asked, await Promise.all(own.parties.map(listOf)));
 }
 
 /** Returns a policy lookup that fetches each version only once. */

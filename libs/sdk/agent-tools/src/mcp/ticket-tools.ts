@@ -162,9 +162,9 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         ...(before !== undefined && { before }),
       };
       const own = new TicketsOfKey(you, await tickets.policies(limits));
-      const page = await (mine
-        ? own.page(LISTED, (party) => tickets.list({ ...filter, party }, limits))
-        : tickets.list(filter, limits));
+      const page = mine
+        ? own.merge(LISTED, await Promise.all(own.parties.map((party) => tickets.list({ ...filter, party }, limits))))
+        : await tickets.list(filter, limits);
       const shown = fittingTickets(page.tickets, linkOf);
       const isCut = shown.length < page.tickets.length;
       const approvers = [...new Set(page.tickets.flatMap((each) => own.approvers.get(each.kind) ?? []))];
