@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ALL_OPERATIONS, type CallName, type NamedOperation } from '@concordat/api';
+import { ALL_OPERATIONS, isInternal, type CallName, type NamedOperation } from '@concordat/api';
 import { connect, type ConnectOptions, RefusedRequest } from '@concordat/client';
 import { writeJson } from '@concordat/protocol';
 import { until } from '@concordat/until';
@@ -55,7 +55,7 @@ const REFUSED: Readonly<Record<string, string>> = {
 };
 
 const callable = ALL_OPERATIONS.filter(
-  ({ answer, servedBy }) => typeof answer !== 'string' && !servedBy.includes('page'),
+  ({ answer, servedBy }) => typeof answer !== 'string' && !isInternal({ servedBy }),
 );
 
 describe('API operations through the TypeScript and Python clients', () => {

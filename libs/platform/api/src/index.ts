@@ -4,6 +4,7 @@ export { type ErrorCode, ERRORS } from './errors';
 export { fromText, httpParts } from './http-parts';
 export {
   type CallPriority,
+  isInternal,
   type Operation,
   type Role,
   restrictedAccess,

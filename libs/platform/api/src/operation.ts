@@ -6,10 +6,14 @@ export const SERVICES = ['member', 'validator', 'security-monitor', 'memory-logg
 /** One of SERVICES. */
 export type Service = (typeof SERVICES)[number];
 /**
- * A kind of process that serves an operation. `page` stands for every process that serves the live page. Operations
- * served by `page` exist only for the live page, and are not a stable API.
+ * A kind of process that serves an operation. `page` stands for every process that serves the live page, and
+ * `approver-page` for a member. Their operations exist only for those pages, and are not a stable API.
  */
-export type Server = Service | 'page';
+export type Server = Service | 'page' | 'approver-page';
+
+/** Returns whether an operation exists only for one of our pages. */
+export const isInternal = ({ servedBy }: Pick<Operation, 'servedBy'>): boolean =>
+  servedBy.includes('page') || servedBy.includes('approver-page');
 
 /** The roles of callers. Each role includes the permissions of the roles before it. */
 export const ROLES = ['reader', 'proposer', 'operator'] as const;
@@ -50,6 +54,8 @@ export interface Operation {
    * closed to restricted clients and to the clients of other parties.
    */
   readonly gatewaySigns?: true;
+  /** Marks an operation that accepts only the session of a passkey. No other operation accepts a session. */
+  readonly session?: true;
 
   /**
    * The HTTP method and path. Fields in braces are path parameters. The other fields are in the query of a GET or in
@@ -108,8 +114,8 @@ export interface Operation {
 }
 
 /** Returns how an operation treats a client with the role `restricted`, which can use only HTTP. */
-export function restrictedAccess({ http, role, restricted }: Operation): 'open' | 'filtered' | 'closed' {
-  if (http === undefined) return 'closed';
+export function restrictedAccess({ http, role, restricted, session }: Operation): 'open' | 'filtered' | 'closed' {
+  if (http === undefined || session === true) return 'closed';
   return restricted ?? (role === 'anybody' ? 'open' : 'closed');
 }
 

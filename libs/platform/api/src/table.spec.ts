@@ -42,7 +42,7 @@ describe('the table of API operations', () => {
   });
 
   it.each(SERVICES)('has no duplicate route or schema title for the %s service', (service) => {
-    const served = [...operationsOf(service), ...operationsOf('page')];
+    const served = [...operationsOf(service), ...operationsOf('page'), ...operationsOf('approver-page')];
     expect(twice(served.flatMap(({ http }) => http?.replaceAll(/\{\w+\}/g, '*') ?? []))).toEqual([]);
     const forms = new Set(served.flatMap(({ request, document, answer }) => [request, document, answer]));
     expect(twice([...forms].flatMap((form) => (form instanceof z.ZodType ? (form.meta()?.title ?? []) : [])))).toEqual(
@@ -69,7 +69,15 @@ describe('the table of API operations', () => {
   it('exempts only a fixed list of signed or read-only POST operations from needing an access token with write permission', () => {
     const posts = (role: string) =>
       ALL_OPERATIONS.filter((each) => each.role === role && each.http?.startsWith('POST')).map(({ name }) => name);
-    expect(posts('anybody')).toEqual(['relay_vote', 'command_member', 'witness_log_head']);
+    expect(posts('anybody')).toEqual([
+      'relay_vote',
+      'command_member',
+      'witness_log_head',
+      'check_invitation',
+      'enrol_passkey',
+      'begin_sign_in',
+      'sign_in',
+    ]);
     expect(posts('reader').filter((name) => !name.includes('validat'))).toEqual([
       'submit_state_reads',
       'attest_state',
@@ -78,6 +86,8 @@ describe('the table of API operations', () => {
       'attest_renewals',
       'get_clients',
       'override_protection',
+      'read_as_approver',
+      'get_approver_names',
     ]);
   });
 

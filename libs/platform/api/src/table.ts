@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { Operation, Server } from './operation';
+import { APPROVER } from './operations/approver';
 import { BALLOTS } from './operations/ballots';
 import { CHANGES } from './operations/changes';
 import { CLIENTS } from './operations/clients';
@@ -46,6 +47,7 @@ export const OPERATIONS = {
   ...GUARD,
   ...PROCESS,
   ...PAGE,
+  ...APPROVER,
 };
 type Table = typeof OPERATIONS;
 
@@ -54,10 +56,10 @@ export type OperationName = keyof Table;
 export type ServedBy<S extends Server> = {
   [N in OperationName]: S extends Table[N]['servedBy'][number] ? N : never;
 }[OperationName];
-/** The names of the operations that clients can call: all that return JSON, except those of the live page. */
+/** The names of the operations that clients can call: all that return JSON, except those of the pages. */
 export type CallName = Exclude<
   { [N in OperationName]: Table[N]['answer'] extends string ? never : N }[OperationName],
-  ServedBy<'page'>
+  ServedBy<'page'> | ServedBy<'approver-page'>
 >;
 /** The name of a NATS request/reply endpoint. */
 export type ApiEndpoint = Extract<Table[OperationName], { verb: string }>['verb'];

@@ -5,6 +5,7 @@ import {
   PLAIN_MESSAGES,
   type StateOperationName,
 } from '@concordat/shared-state';
+import { isInternal } from '../operation';
 import type { Route } from '../routes';
 import { ALL_OPERATIONS, type NamedOperation, type OperationName } from '../table';
 import { callTables, errorTable, fieldsOf } from './markdown';
@@ -23,7 +24,7 @@ function routeLine({ name, servedBy: [by], http, query, verb, raw, idempotent, w
 }
 
 function pythonLines({ name, servedBy, http, query = [], idempotent, waits }: NamedOperation): string[] {
-  if (http === undefined || servedBy.includes('page')) return [];
+  if (http === undefined || isInternal({ servedBy })) return [];
   const inQuery = query.length > 0 ? [`query=["${query.join('", "')}"]`] : [];
   const flags = Object.entries({ idempotent, waits }).flatMap(([key, isSet]) => (isSet ? `${key}=True` : []));
   return [`    "${name}": Route(${[`"${http}"`, ...inQuery, ...flags].join(', ')}),`];

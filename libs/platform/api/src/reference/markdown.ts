@@ -1,5 +1,5 @@
 import { ERRORS } from '../errors';
-import { restrictedAccess, SERVICES } from '../operation';
+import { isInternal, restrictedAccess, SERVICES } from '../operation';
 import { ALL_OPERATIONS, type NamedOperation } from '../table';
 import { schemaOf } from './openapi';
 
@@ -81,7 +81,7 @@ export function callTables(operations = ALL_OPERATIONS): string {
   const tables = new Map<string, string[][]>();
   for (const operation of operations) {
     const { name, topic, servedBy, http, verb, role, since, summary, deprecated } = operation;
-    if (servedBy.includes('page')) continue;
+    if (isInternal(operation)) continue;
     const title = `### ${topic} (${servedBy.length === SERVICES.length ? 'every service' : servedBy.join(', ')})`;
     const note = deprecated ? ` Deprecated since ${deprecated.since}: use ${code(deprecated.use)}.` : '';
     const access = [http === undefined ? '' : role, restrictedAccess(operation)];
