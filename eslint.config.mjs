@@ -140,6 +140,7 @@ const MEMBER_LAYERS = [
   ['member'],
   ['api'],
   ['live', 'access'],
+  ['approvers'],
   ['start'],
   ['testing'],
 ];
@@ -200,7 +201,7 @@ const TIME_STAMPS = [
   'libs/operations/local-swarm/src/local-guards.ts',
   'libs/operations/provisioning/src/{authority,provision}.ts',
   'libs/operations/provisioning/src/{party/peers,clients/client-store}.ts',
-  'apps/cli/src/commands/party/client-options.ts',
+  'apps/cli/src/commands/party/{client-options,party-invite}.ts',
   'libs/testing/lab/src/{attack/attack-observer,bench/load-clients}.ts',
   'tools/bench/{swarm/reaction.ts,validator/swarm.mjs}',
   'e2e/src/testing/set-clock.cjs',

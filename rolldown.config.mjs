@@ -130,6 +130,18 @@ const forNode = (input, tsconfig, dir) =>
     },
   });
 
+/** The WebAuthn library and its dependencies. They stay in `webauthn.cjs`, which a member loads for its first approver. */
+const WEBAUTHN = [
+  '@simplewebauthn',
+  '@hexagon',
+  '@levischuck',
+  '@peculiar',
+  'asn1js',
+  'pvtsutils',
+  'pvutils',
+  'tsyringe',
+];
+
 /**
  * The files beside a service's `main.cjs`, with the modules that each contains. V8 needs about four bytes of memory per
  * character to parse a file, and the allocator keeps much of that memory, so several small files cost less than one
@@ -143,7 +155,7 @@ const SERVICE_CHUNKS = {
   fastify: /\/node_modules\/fastify\//,
   rxjs: /\/node_modules\/rxjs\//,
   nest: /\/node_modules\/@nestjs\//,
-  packages: /\/node_modules\/(?!@opentelemetry\/)/,
+  packages: new RegExp(`^(?!.*/node_modules/(${WEBAUTHN.join('|')})/).*/node_modules/(?!@opentelemetry/)`),
   tracing: /\/node_modules\/@opentelemetry\//,
 };
 

@@ -27,9 +27,9 @@ describe.each(SERVICES)('the JavaScript bundle of the service %s', (service) => 
     expect(filesOf(service, '.cjs').filter((file) => !isAscii(read(service, file)))).toEqual([]);
   });
 
-  it('loads all of its files at startup, except any for tracing or worker threads', () => {
+  it('loads all of its files at startup, except any for tracing, passkeys or worker threads', () => {
     const loaded = filesLoadedBy(service);
-    const optional = service === 'consensus-node' ? ['demo.cjs', 'tracing.cjs', 'worker.cjs'] : [];
+    const optional = service === 'consensus-node' ? ['demo.cjs', 'tracing.cjs', 'webauthn.cjs', 'worker.cjs'] : [];
     expect(filesOf(service, '.cjs').filter((file) => !loaded.includes(file))).toEqual(optional);
   });
 });

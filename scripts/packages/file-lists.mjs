@@ -28,7 +28,7 @@ const EXPECTED = {
     ...SERVICES.flatMap((app) => SERVICE_FILES.map((name) => `dist/apps/${app}/${name}.cjs`)),
     'dist/apps/cli/main.cjs',
     'dist/apps/cli/mcp.cjs',
-    ...below('dist/apps/consensus-node', ['demo.cjs', 'tracing.cjs', 'worker.cjs']),
+    ...below('dist/apps/consensus-node', ['demo.cjs', 'tracing.cjs', 'webauthn.cjs', 'worker.cjs']),
     ...below('dist/apps/dashboard', [
       'icon.svg',
       'index.html',

@@ -1,7 +1,11 @@
+import { join } from 'node:path';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,
   ApiModule,
+  APPROVER_PAGE,
+  approverController,
+  type ApproverPage,
   BusModule,
   CONFIG,
   DRAIN,
@@ -52,7 +56,7 @@ import { WebSockets } from './start/web-sockets';
     // A low limit on the calls of an endpoint would let one caller exclude the others before the fair queues see them.
     ApiModule.forRoot({ name: 'concordat', ready: false, inFlightMax: WAITING_CALLS_MAX }),
   ],
-  controllers: [apiController('member'), ...pageControllers()],
+  controllers: [apiController('member'), ...pageControllers(), approverController()],
   providers: [
     tracesProvider,
     memberProvider,
@@ -66,6 +70,14 @@ import { WebSockets } from './start/web-sockets';
       inject: [ConsensusMember, CONFIG, NatsBus],
       useFactory: (member: ConsensusMember, { identity, settings }: NodeConfig, bus: NatsBus) =>
         pageSource({ ...identity, settings: settings.local, ask: askFor(member, bus), bundleFolder: __dirname }),
+    },
+    {
+      provide: APPROVER_PAGE,
+      inject: [ClientAccess],
+      useFactory: ({ approverHandlers }: ClientAccess): ApproverPage => ({
+        handlers: approverHandlers,
+        folder: join(__dirname, '..', 'dashboard', 'approve'),
+      }),
     },
     { provide: HTTP_OPTIONS, inject: [ConsensusMember], useFactory: memberHttpOptions },
     {

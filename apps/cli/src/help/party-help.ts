@@ -41,6 +41,13 @@ export const PARTY_HELP: Readonly<Record<string, CommandHelp>> = {
               'concordat party grant payer --role restricted --expires 30d',
           },
         },
+        invite: {
+          summary: 'Invite an approver to create a passkey',
+          examples: {
+            'Invite an approver to a local swarm.': 'concordat party invite alice',
+            'Invite an approver who uses a phone.': 'concordat party invite alice --url https://approve.example.com',
+          },
+        },
         request: {
           summary: 'Ask for admission without revealing your key',
           examples: {

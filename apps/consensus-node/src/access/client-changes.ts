@@ -2,9 +2,9 @@ import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { CLIENT_CHANGE_FILE, type ErrorBody, REFUSED_CHANGE_FILE } from '@concordat/api';
 import { fileJson, nativeHash } from '@concordat/crypto';
-import { clientId, errorMessage, fromBase64Url } from '@concordat/protocol';
+import { errorMessage } from '@concordat/protocol';
 import { type Problem, reloader } from '@concordat/service';
-import { type ClientOperation } from '@concordat/shared-state';
+import { admittedId, type ClientOperation } from '@concordat/shared-state';
 import { checkedRequest } from '../api/state-refusals';
 
 /** An admission or revocation that this member's party has made, and that is not executed yet. */
@@ -25,7 +25,7 @@ function parseChange(file: string, bytes: Buffer): ClientChange {
   if (request?.op !== 'admit_client' && request?.op !== 'revoke_client')
     throw new Error('it contains no admit_client or revoke_client request');
   checkedRequest(request);
-  const id = request.op === 'revoke_client' ? request.id : clientId(nativeHash, fromBase64Url(request.key));
+  const id = request.op === 'revoke_client' ? request.id : admittedId(nativeHash, request);
   return { file, bytes, id, request };
 }
 

@@ -10,6 +10,7 @@ export interface KnownKey {
   /** The public key in base64url. */
   readonly key: string;
   readonly caller: Caller;
+  readonly isPasskey?: boolean;
   /** `pending` means that execution would not apply the client's new role yet. */
   readonly status: ClientStatus | 'pending';
   /** True if the member knows the key without its log: it is its own key, or its admission waits to be ordered. */
@@ -63,7 +64,7 @@ export class KnownKeys {
       admitted: { id, party },
       isForeign: party !== member.nodeId,
     };
-    return { key, caller, status: isPending ? 'pending' : status, isLocal };
+    return { key, caller, status: isPending ? 'pending' : status, isLocal, isPasskey: client.passkey !== undefined };
   }
 
   /** Applies a change, unless the record shows that execution will refuse it. */

@@ -18,6 +18,9 @@ const ENDED = {
 
 const pending = (reason: string): ApiError => new ApiError(503, 'ACCESS_PENDING', `${reason}: retry later`);
 
+const onlySignIn = (): ApiError =>
+  new ApiError(401, 'UNAUTHENTICATED', 'a passkey has no proof or token: sign in on the page /approve');
+
 function refusalOf({ status, caller: { name } }: KnownKey): ApiError | undefined {
   if (status === 'active') return undefined;
   if (status === 'pending')
@@ -66,6 +69,17 @@ export class MemberAccess implements Access {
     return token === undefined || id === undefined ? token : tracked(() => this.byToken(token, id), token);
   }
 
+  /** Returns the caller for a passkey whose owner is authenticated. Throws an ApiError if it has no access. */
+  byPasskey(id: string): Caller {
+    this.checkCaughtUp();
+    return this.byId(id);
+  }
+
+  /** Throws an ApiError if this member may have missed an admission or a revocation. */
+  checkCaughtUp(): void {
+    if (!this.catchUp.isComplete()) throw pending(`${this.member.nodeId} has not caught up with a quorum yet`);
+  }
+
   problems(): readonly Problem[] {
     return [...(this.tokens.problems?.() ?? []), ...this.changes.problems()];
   }
@@ -74,6 +88,7 @@ export class MemberAccess implements Access {
   private byToken(token: Caller, id: string): Caller | ApiError {
     const known = this.keys.get(id);
     if (known === undefined) return token;
+    if (known.isPasskey === true) return onlySignIn();
     const refusal = known.status === 'departed' ? undefined : refusalOf(known);
     const { caller } = known;
     // With the client's name and party, the token and the key have one share of this member.
@@ -85,8 +100,13 @@ export class MemberAccess implements Access {
     this.verifier.checkClaim(proof);
     const known = this.reliable(id) ?? (await this.afterLag(id));
     if (known === undefined) throw this.unknown(id);
+    if (known.isPasskey === true) throw onlySignIn();
     // Only the holder of the key may learn its name and status.
     await this.verifier.checkSignature(bearer, proof, known.key, address);
+    return this.byId(id);
+  }
+
+  private byId(id: string): Caller {
     return tracked(() => {
       const now = this.keys.get(id);
       return now === undefined ? this.unknown(id) : (refusalOf(now) ?? now.caller);

@@ -7,7 +7,7 @@ import { type MemberPort } from '../member/member-port';
 /** The number of valid proofs that a member remembers. */
 const VERIFIED_MAX = 16_384;
 /** All unverified callers together get one party's share of a busy member. */
-const UNVERIFIED = '~unverified';
+export const UNVERIFIED = '~unverified';
 
 /** Returns the error for a proof. It never quotes the proof, which is a credential. */
 const invalidProof = (reason: string): ApiError => new ApiError(401, 'INVALID_PROOF', `the proof of the key ${reason}`);

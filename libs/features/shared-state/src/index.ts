@@ -148,6 +148,7 @@ export { shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults } from './tickets/policy-defaults';
 export { assertionProblem, type AssertionProblem } from './passkeys/assertion';
 export { voteChallenge } from './passkeys/challenge';
+export { passkeyScheme } from './passkeys/signatures';
 export { enrolmentCode, isPasskeyOrigin, matchesEnrolmentCode, passkeyId, relyingPartyOf } from './passkeys/identity';
 export {
   type Passkey,

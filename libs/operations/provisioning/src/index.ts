@@ -13,6 +13,7 @@ export { freeClient, revokeClient, updateClient, updatedTerms, type ClientUpdate
 export { openAccessWarning, poolWarning } from './clients/client-warnings';
 export { followRevocations } from './clients/follow-revocations';
 export { grantClient, refreshClient } from './clients/grant-client';
+export { inviteApprover } from './clients/invite-approver';
 export { accessOf, isPartyDir, isProvisionedDir, withSponsor } from './clients/open-sponsor';
 export type { ClientResult, Sponsor } from './clients/sponsor';
 export { adminName } from './party/admin-client';

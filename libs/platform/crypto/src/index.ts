@@ -25,3 +25,5 @@ export { loadBlsCommittee } from './bls/committee';
 export { isBlsRefusal } from './bls/refusal';
 export { configFolder, ensureKeyFile, userKeyFile } from './user-key';
 export { RecentCache } from './recent-cache';
+export { createInvitation, type Invitation, type InvitationScope, verifyInvitation } from './invitation';
+export { TaggedTokens } from './tagged-token';

@@ -18,7 +18,7 @@ export interface HttpOptions {
   /** Parses a body as JSON. It must not throw, however deeply the body is nested. */
   readonly readBody: (body: Uint8Array) => BodyReading;
   readonly bodyBytesMax: number;
-  /** The limits of the routes that accept more than `bodyBytesMax`, by method and path, such as `POST /a/b`. */
+  /** The limits of the routes that do not use `bodyBytesMax`, by method and path, such as `POST /a/b`. */
   readonly routeBytesMax?: Readonly<Record<string, number>>;
   /** Returns the headers that every response carries in addition to `X-Request-ID`. */
   readonly stateHeaders?: StateHeaders;

@@ -37,6 +37,7 @@ export { readGenesis } from './genesis-setting';
 export { type ErrorLogger } from './http-errors';
 export { LongWork } from './long-work';
 export { OpenRequests, settledWithin } from './open-requests';
+export { APPROVER_PAGE, approverController, type ApproverPage } from './page/approver-page';
 export { proxyToMembers } from './page/proxy-to-members';
 export { PAGE_DEFAULTS, PAGE_SETTINGS, pageSource } from './page/page-settings';
 export { PAGE_SOURCE, type PageAsk, type PageSource } from './page/page-source';

@@ -25,6 +25,8 @@ interface Summary {
   readonly fingerprint: string | undefined;
   readonly parties: readonly Readonly<Record<'name' | 'route' | 'fingerprint', string>>[];
   readonly clients: readonly string[];
+  /** The clients that are passkeys. Only the running member knows them. */
+  readonly passkeys: readonly string[];
   /** The clients that were admitted before the party founded another swarm. */
   readonly outdated_clients: readonly string[];
   /** The changes of clients that the member has not seen executed. */
@@ -57,9 +59,12 @@ export function summaryOf(folder: PartyFolder, view: readonly AdmittedClient[] =
       fingerprint: fingerprintOf(partyDigest(party)),
     })),
     clients: [...clients].filter((name) => name !== admin),
+    passkeys: view
+      .filter(({ state, passkey }) => state === 'admitted' && passkey !== undefined)
+      .map(({ name }) => name),
     outdated_clients: active.filter(({ swarm_id }) => swarm_id !== id).map(({ admission }) => admission.name),
     changes: folder.clients.changes().map((change) => ({
-      client: names.get(change.id) ?? change.id,
+      client: names.get(change.id) ?? view.find((client) => client.id === change.id)?.name ?? change.id,
       op: change.request.op,
       refused: change.error?.message,
     })),
@@ -84,13 +89,14 @@ function print(folder: PartyFolder, value: Summary, output: Output, lines: reado
     output.warning(
       `these clients have the genesis of another swarm: ${value.outdated_clients.join(', ')}. Run \`concordat party refresh\` with the directory of each.`,
     );
+  const labelled = (name: string): string => (value.passkeys.includes(name) ? `${name} (passkey)` : name);
   output.result(value, () =>
     [
       renderFields([
         ['party', value.party],
         ['swarm', value.swarm],
         ['swarm fingerprint', value.fingerprint],
-        ['clients', value.clients.length === 0 ? undefined : value.clients],
+        ['clients', value.clients.length === 0 ? undefined : value.clients.map(labelled)],
       ]),
       renderTable(
         ['trusted party', 'route', 'file fingerprint'],

@@ -4,6 +4,7 @@ import { registerAccess } from './party-access';
 import { registerChanges } from './party-changes';
 import { registerClients } from './party-clients';
 import { registerFounding } from './party-founding';
+import { registerInvite } from './party-invite';
 
 /** Registers `concordat party` and its subcommands. */
 export function registerParty(program: Command, session: Session): void {
@@ -15,5 +16,6 @@ export function registerParty(program: Command, session: Session): void {
   registerFounding(party, session);
   registerAccess(party, session);
   registerClients(party, session);
+  registerInvite(party, session);
   registerChanges(party, session);
 }

@@ -48,7 +48,7 @@ export function updatedTerms(
 }
 
 /** Orders the waiting changes of a name, and returns the client that has the name afterwards. */
-async function currentClient(sponsor: Sponsor, name: string): Promise<AdmittedClient | null> {
+export async function currentClient(sponsor: Sponsor, name: string): Promise<AdmittedClient | null> {
   const record = sponsor.store?.record(checkName(name));
   if (record !== undefined) await orderQueued(sponsor, idOf(record.admission));
   return sponsor.swarm.call((clients, limits) => clients.get(`${sponsor.party}/${name}`, limits));
@@ -61,7 +61,7 @@ async function revokeLocally({ store, folder, swarm }: Sponsor, name: string): P
   if (record !== undefined) store.enqueue({ op: 'revoke_client', id: idOf(record.admission) });
   if (folder !== undefined) revokeCredentials(folder, name);
   if (record !== undefined) store.save(name, { ...record, revoked: true });
-  // A successor swarm inherits clients of which this directory has no record.
+  // This directory has no record of passkeys, or of the clients that a successor swarm has inherited.
   const known = (await swarm.ownView()).find((client) => client.name === name && client.state === 'admitted');
   if (known !== undefined && known.key !== record?.admission.key) store.enqueue({ op: 'revoke_client', id: known.id });
   return known?.id ?? (record && idOf(record.admission));
@@ -84,7 +84,10 @@ export async function revokeClient(sponsor: Sponsor, name: string): Promise<Clie
   } catch (thrown) {
     if (!canWait(sponsor, thrown)) throw thrown;
     if (id !== undefined) return { id, deferred: messageOf(thrown) };
-    throw folder !== undefined && genesis.predecessor === undefined ? unknownClient(sponsor, name) : thrown;
+    if (folder === undefined || genesis.predecessor !== undefined) throw thrown;
+    throw usageError(
+      `${name} is not a client of ${sponsor.party} in this directory, and no quorum responds. If it is a passkey, start your member and repeat the command.`,
+    );
   }
   if (id === undefined && client === null) throw unknownClient(sponsor, name);
   if (id !== undefined) store?.discard(id, 'admit_client');
@@ -104,13 +107,25 @@ export async function updateClient(
   if (client === null && hasCredentials(folder, name))
     throw usageError(`${name} has a token, but no admitted key: run \`concordat party refresh ${name}\` first.`);
   if (client === null) throw unknownClient(sponsor, name);
-  const { id, key, revision } = client;
+  const { id, key, passkey, revision } = client;
+  if (passkey !== undefined && (update.role ?? update.quota) !== undefined)
+    throw usageError(`${party}/${name} is a passkey, which only votes on tickets: pass only --expires.`);
   const terms = updatedTerms(client, update);
-  const admission: AdmitClient = { op: 'admit_client', party, name, key, ...terms, if_revision: revision };
+  const admission: AdmitClient = {
+    op: 'admit_client',
+    party,
+    name,
+    key,
+    ...(passkey && { passkey }),
+    ...terms,
+    if_revision: revision,
+  };
   await order(sponsor, admission);
   // The party's own member may be behind the others.
   store?.discard(id, 'admit_client');
   store?.enqueue(admission);
+  // A passkey has no directory, token or nkey, and therefore no record.
+  if (passkey !== undefined) return { id, hasLostToken: false };
   store?.save(name, { ...store.record(name), swarm_id: swarmId(nativeHash, genesis), admission });
   const isLimited = hasLimits({ quota: {}, expires_at: null, ...terms });
   const hasLostToken = isLimited && hasCredentials(folder, name);

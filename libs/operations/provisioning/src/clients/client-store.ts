@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { CLIENT_CHANGE_FILE, REFUSED_CHANGE_FILE } from '@concordat/api';
+import { nativeHash } from '@concordat/crypto';
 import { CLIENT_CHANGES, CLIENT_RECORDS } from '@concordat/local-swarm';
-import { type AdmitClient } from '@concordat/shared-state';
+import { type AdmitClient, admittedId } from '@concordat/shared-state';
 import { messageOf, systemCode, usageError } from '@concordat/tooling';
 import { type Files, jsonText } from '../files';
-import { idOf } from './admission';
 
 /** A request that the member applies locally at once, and orders when it has a quorum. */
 export type ClientChange = AdmitClient | { readonly op: 'revoke_client'; readonly id: string };
@@ -77,7 +77,7 @@ export class ClientStore {
       const change = readIfPresent(file, 'request') as Pick<QueuedChange, 'request' | 'error'> | undefined;
       if (change === undefined) return [];
       const { request } = change;
-      return { ...change, file, id: request.op === 'revoke_client' ? request.id : idOf(request) };
+      return { ...change, file, id: request.op === 'revoke_client' ? request.id : admittedId(nativeHash, request) };
     });
   }
 

@@ -106,6 +106,14 @@ export async function grantClient(sponsor: Sponsor, grant: Grant): Promise<Clien
   return result;
 }
 
+async function checkNoPasskey({ party, swarm }: Sponsor, name: string): Promise<void> {
+  const client = (await swarm.ownView()).find((each) => each.name === name && each.state === 'admitted');
+  if (client?.passkey !== undefined)
+    throw usageError(
+      `${party}/${name} is a passkey, which has no directory: for another device or address, run \`concordat party invite\`.`,
+    );
+}
+
 /** Throws a CliError unless the directory can be that of an active client with this name. */
 function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDirectory): void {
   const { party, genesis, store, folder } = sponsor;
@@ -141,8 +149,9 @@ export async function refreshClient(
   const { party, genesis, store, folder } = sponsor;
   const { name } = grant;
   const directory = new ClientDirectory(grant.out);
+  const record = store?.record(checkName(name));
+  if (record === undefined) await checkNoPasskey(sponsor, name);
   checkRefresh(sponsor, name, directory);
-  const record = store?.record(name);
   const hasToken = hasCredentials(folder, name);
   const hasOnlyToken = record === undefined && hasToken;
   if (grant.key !== undefined && !hasOnlyToken) throw usageError(`${party}/${name} already has a key: remove --key.`);

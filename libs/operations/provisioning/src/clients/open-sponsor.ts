@@ -59,7 +59,8 @@ async function asParty<T>(folder: PartyFolder, options: SponsorOptions, work: Wo
     throw usageError("a party takes the members' addresses from their public files: remove --member.");
   const members = membersAt(folder, folder.own().host);
   const swarm = accessOf(folder, options.timeoutMs);
-  const result = await run({ party, genesis: folder.genesis(), members, swarm, store, folder }, work);
+  const memberDir = folder.path('member');
+  const result = await run({ party, genesis: folder.genesis(), members, memberDir, swarm, store, folder }, work);
   await confirmMember(folder);
   return result;
 }
@@ -97,7 +98,7 @@ async function asMember<T>(files: Files, genesis: Genesis, options: SponsorOptio
   const memberDir = join(dir, party);
   const swarm = new MemberKeyAccess({ party, genesis, members, memberDir, token: undefined, timeoutMs });
   const store = isProvisioned ? undefined : new ClientStore(files, memberDir);
-  return run({ party, genesis, members, swarm, store }, work);
+  return run({ party, genesis, members, memberDir, swarm, store }, work);
 }
 
 /**

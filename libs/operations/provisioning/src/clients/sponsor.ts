@@ -11,6 +11,8 @@ export interface Sponsor {
   readonly genesis: Genesis;
   /** The addresses for a client's context, with this member first. */
   readonly members: readonly MemberAddress[];
+  /** The directory with the member's key. */
+  readonly memberDir: string;
   readonly swarm: SwarmAccess;
   /** Absent if the member runs from a copy of its directory. Each change then needs a quorum. */
   readonly store?: ClientStore | undefined;

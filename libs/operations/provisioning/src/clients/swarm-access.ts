@@ -7,7 +7,7 @@ import { type AdmittedClient, type ClientOutcomes } from '@concordat/shared-stat
 import { CliError, EXIT, HttpApi, readMemberKey } from '@concordat/tooling';
 import { type MemberAddress } from './member-addresses';
 
-type Clients = Pick<SwarmClient['clients'], 'admit' | 'revoke' | 'free' | 'get' | 'quotas'>;
+type Clients = Pick<SwarmClient['clients'], 'admit' | 'revoke' | 'free' | 'get' | 'quotas' | 'memberKeys'>;
 type ClientsCall<T> = (clients: Clients, limits: { readonly timeoutMs: number }) => Promise<T>;
 
 /** How the commands for clients reach the replicated state. */

@@ -1,4 +1,11 @@
-import { CLIENT_BOUNDS, CLIENT_ROLES, POOL, QUOTA_NAMES, SHARE_NAMES } from '@concordat/shared-state';
+import {
+  CLIENT_BOUNDS,
+  CLIENT_ROLES,
+  PASSKEY_ALGORITHMS,
+  POOL,
+  QUOTA_NAMES,
+  SHARE_NAMES,
+} from '@concordat/shared-state';
 import { z } from 'zod';
 import { base64url, counts, named, openEnum, text, whole, yesNo } from '../answer-fields';
 import { topic } from '../operation';
@@ -17,6 +24,10 @@ const client = named(
     party: text.describe('The node id of the member that admitted the client.'),
     name: text.describe('A new client of the party can take the name of a revoked one.'),
     key: base64url,
+    passkey: z
+      .object({ origin: text, algorithm: openEnum(PASSKEY_ALGORITHMS) })
+      .exactOptional()
+      .describe('Present if the key is a WebAuthn credential, which only votes on tickets.'),
     role: openEnum(CLIENT_ROLES),
     quota: limits(QUOTA_NAMES).describe('The limits that the party has set.'),
     expires_at: whole.nullable().describe('In milliseconds since 1970.'),

@@ -12,6 +12,8 @@ import { OriginCheck } from './origin-check';
 export interface AccessPolicy {
   /** A member replaces this during its start, when it can look up admitted clients. */
   access: Access;
+  /** Replaces `access` for the operations that require a session. A member sets it during its start. */
+  sessions?: Access;
   readonly permissionOf: PermissionOf;
   readonly originCheck: OriginCheck;
   /** The rate limit of one client. 0 means no limit. */
@@ -74,10 +76,13 @@ const UNCOUNTED: ReadonlySet<string | undefined> = new Set(
 export function admitCallers(adapter: FastifyAdapter, accessPolicy: AccessPolicy): void {
   const count = accessPolicy.requestsPerSecond === 0 ? undefined : clientLimit(adapter, accessPolicy.requestsPerSecond);
   adapter.getInstance().addHook('onRequest', async (request, reply) => {
-    accessPolicy.originCheck.check(request.headers, READING.has(request.method));
-    await identify(accessPolicy.access, request, addressOf(request.ip));
-    if (!UNCOUNTED.has(request.routeOptions.url)) await count?.(request, reply);
-    checkRole(request, reply, accessPolicy.permissionOf);
+    const { url: route } = request.routeOptions;
+    const permission = route === undefined ? undefined : accessPolicy.permissionOf(request.method, route);
+    if (permission?.anyOrigin !== true) accessPolicy.originCheck.check(request.headers, READING.has(request.method));
+    const access = permission?.session === true ? accessPolicy.sessions : accessPolicy.access;
+    if (access !== undefined) await identify(access, request, addressOf(request.ip));
+    if (!UNCOUNTED.has(route)) await count?.(request, reply);
+    checkRole(request, reply, permission);
   });
 }
 

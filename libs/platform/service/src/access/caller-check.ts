@@ -39,7 +39,10 @@ export const hasRole = ({ role }: Caller, least: Role): boolean =>
   role !== 'restricted' && ROLES.indexOf(role) >= ROLES.indexOf(least);
 
 /** The fields of an operation that determine who may call it. */
-export type Permission = Pick<Operation, 'role' | 'restricted' | 'gatewaySigns'>;
+export interface Permission extends Pick<Operation, 'role' | 'restricted' | 'gatewaySigns' | 'session'> {
+  /** Skips the OriginCheck, for a route that is meant to be public and grants nothing for reaching the port. */
+  readonly anyOrigin?: true;
+}
 
 /** Returns the permission that a route requires. */
 export type PermissionOf = (method: string, route: string) => Permission;
@@ -67,11 +70,9 @@ export function checkPermission(caller: Caller, { role, restricted, gatewaySigns
     );
 }
 
-/** The parts of a Fastify request that identify the caller and the route. */
+/** The parts of a Fastify request that identify the caller. */
 export interface Call {
-  readonly method: string;
   readonly headers: { readonly authorization?: string | undefined };
-  readonly routeOptions: { readonly url?: string | undefined };
 }
 
 /** The part of a Fastify reply that is used here. */
@@ -115,9 +116,7 @@ export async function identify(access: Access, request: Call, address: string): 
 }
 
 /** Throws an ApiError if the caller may not use the route: 401 for an unknown caller, 403 for an insufficient role. */
-export function checkRole(request: Call, reply: HeaderSink, permissionOf: PermissionOf): void {
-  const { url: route } = request.routeOptions;
-  const permission = route === undefined ? undefined : permissionOf(request.method, route);
+export function checkRole(request: Call, reply: HeaderSink, permission: Permission | undefined): void {
   if (permission === undefined || permission.role === 'anybody') return;
   const caller = callers.get(request);
   if (caller === undefined) {

@@ -26,6 +26,35 @@ const policyFor = (elsewhere: readonly string[]): string =>
     "frame-ancestors 'none'",
   ].join('; ');
 
+export type RequestHeaders = Readonly<Record<string, unknown>>;
+
+/** Sets the headers for one file of a page, and returns the body. Throws an ApiError if there is no such file. */
+export function sendPageFile(
+  page: Pick<PageSource, 'files' | 'elsewhere'> & { readonly title: string },
+  name: string,
+  headers: RequestHeaders,
+  reply: HttpReply,
+): Buffer | undefined {
+  const found = page.files.get(name);
+  if (found === undefined)
+    throw new ApiError(404, 'NOT_FOUND', `${page.title} has no file ${name}: check that the page was built`);
+  reply
+    .header('etag', found.etag)
+    .header('cache-control', 'no-cache')
+    .header('vary', 'accept-encoding')
+    .header('content-security-policy', policyFor(page.elsewhere))
+    .header('x-content-type-options', 'nosniff')
+    .header('referrer-policy', 'no-referrer');
+  if (headers['if-none-match'] === found.etag) {
+    reply.status(304);
+    return undefined;
+  }
+  reply.header('content-type', found.type);
+  if (!/\bgzip\b/.test(String(headers['accept-encoding']))) return found.body;
+  reply.header('content-encoding', 'gzip');
+  return found.gzipped;
+}
+
 /** Serves the live page's static files. */
 @Controller()
 export class PageController {
@@ -33,7 +62,7 @@ export class PageController {
 
   /** Serves the HTML file. */
   @Get()
-  index(@Headers() headers: Readonly<Record<string, unknown>>, @Res({ passthrough: true }) reply: HttpReply): unknown {
+  index(@Headers() headers: RequestHeaders, @Res({ passthrough: true }) reply: HttpReply): unknown {
     return this.file(INDEX, headers, reply);
   }
 
@@ -41,26 +70,9 @@ export class PageController {
   @Get('page/:name')
   file(
     @Param('name') name: string,
-    @Headers() headers: Readonly<Record<string, unknown>>,
+    @Headers() headers: RequestHeaders,
     @Res({ passthrough: true }) reply: HttpReply,
   ): unknown {
-    const found = this.source.files.get(name);
-    if (found === undefined)
-      throw new ApiError(404, 'NOT_FOUND', `the live page has no file ${name}: check that the page was built`);
-    reply
-      .header('etag', found.etag)
-      .header('cache-control', 'no-cache')
-      .header('vary', 'accept-encoding')
-      .header('content-security-policy', policyFor(this.source.elsewhere))
-      .header('x-content-type-options', 'nosniff')
-      .header('referrer-policy', 'no-referrer');
-    if (headers['if-none-match'] === found.etag) {
-      reply.status(304);
-      return undefined;
-    }
-    reply.header('content-type', found.type);
-    if (!/\bgzip\b/.test(String(headers['accept-encoding']))) return found.body;
-    reply.header('content-encoding', 'gzip');
-    return found.gzipped;
+    return sendPageFile({ ...this.source, title: 'the live page' }, name, headers, reply);
   }
 }

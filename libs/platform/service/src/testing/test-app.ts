@@ -10,6 +10,7 @@ import { UNREADY, type Unready } from '../api/process-handlers';
 import { METRICS, type Metrics } from '../app/metrics.module';
 import { createHttpApp, HTTP_OPTIONS, type HttpOptions } from '../http-app';
 import { type ErrorLogger, HttpErrors } from '../http-errors';
+import { APPROVER_PAGE, approverController, type ApproverPage } from '../page/approver-page';
 import { PAGE_SOURCE, type PageSource } from '../page/page-source';
 
 /** The values that a service's controllers inject. */
@@ -18,6 +19,7 @@ export interface ApiParts<S extends Service> {
   readonly metrics: Metrics;
   /** The source of the live page. Without it, the page is not served. */
   readonly page?: PageSource;
+  readonly approvers?: ApproverPage | undefined;
 }
 
 /** The options of createTestApp. */
@@ -35,16 +37,21 @@ class ControllersModule {}
 /** Returns a module with a service's real controllers, which inject the given values. */
 export const controllersModule = <S extends Service>(
   service: S,
-  { handlers, metrics, page }: ApiParts<S>,
+  { handlers, metrics, page, approvers }: ApiParts<S>,
   unready: Unready,
 ): DynamicModule => ({
   module: ControllersModule,
-  controllers: [apiController(service), ...(page ? pageControllers() : [])],
+  controllers: [
+    apiController(service),
+    ...(page ? pageControllers() : []),
+    ...(approvers ? [approverController()] : []),
+  ],
   providers: [
     { provide: HANDLERS, useValue: handlers },
     { provide: METRICS, useValue: metrics },
     { provide: UNREADY, useValue: unready },
     ...(page ? [{ provide: PAGE_SOURCE, useValue: page }] : []),
+    ...(approvers ? [{ provide: APPROVER_PAGE, useValue: approvers }] : []),
   ],
 });
 
