@@ -78,7 +78,7 @@ export class Enrolment {
       invited_at: invitation.invitedAt,
     };
     const attempt = this.attemptFor(invitation, admittedId(nativeHash, admission), challenge);
-    if (member.shared.view.clients.get(attempt.id) !== undefined) return attempt.id;
+    if (member.shared.view.clients.get(attempt.id)?.name === invitation.name) return attempt.id;
     this.checkUsable(invitation);
     attempt.ordering ??= orderState(member, 'admit_client', { ...admission }).finally(
       () => (attempt.ordering = undefined),
@@ -100,7 +100,7 @@ export class Enrolment {
     this.checkUsable(invitation);
     if (last?.ordering !== undefined)
       throw new ApiError(429, 'OVERLOADED', 'another device is using this invitation: retry in a minute');
-    const isSubmitted = [...this.attempts.values()].some((other) => other.id === id && other.challenge !== challenge);
+    const isSubmitted = last?.id === id && last.challenge !== challenge;
     if (isSubmitted || this.member.shared.view.clients.get(id) !== undefined)
       throw invalidPasskey('this key is already enrolled: create a new passkey');
     const attempt = { id, challenge, untilMs: nowMs + REPEAT_MS };

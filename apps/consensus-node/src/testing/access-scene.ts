@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ACCESS_RELOAD_MS, type ErrorBody } from '@concordat/api';
 import { createSigner, type KeyPair, nativeHash, signatureSuite } from '@concordat/crypto';
 import { accessBytes, type AccessProof, clientId, encodeAccessProof, nodeId, toBase64Url } from '@concordat/protocol';
-import { createAccessPolicy, permissionsOf } from '@concordat/service';
+import { type AccessPolicy, type ApproverPage, createAccessPolicy, permissionsOf } from '@concordat/service';
 import {
   admissionBytes,
   type AdmitClient,
@@ -39,7 +39,8 @@ export class AccessScene {
   private readonly folder = mkdtempSync(join(tmpdir(), 'concordat-access-'));
   readonly directory = join(this.folder, 'changes');
   readonly changes = new ClientChanges(this.directory);
-  private app!: NestFastifyApplication;
+  app!: NestFastifyApplication;
+  protected readonly approvers?: (accessPolicy: AccessPolicy, access: MemberAccess) => ApproverPage;
   private stopLive: (() => void) | undefined;
   private nonce = 1_000n;
 
@@ -53,9 +54,11 @@ export class AccessScene {
     );
     const settings = { API_TOKENS_FILE: file, CLIENT_REQUESTS_PER_SECOND: requestsPerSecond };
     const accessPolicy = createAccessPolicy(settings, permissionsOf('member'), []);
-    accessPolicy.access = new MemberAccess(member, accessPolicy.access, this.changes);
+    const access = new MemberAccess(member, accessPolicy.access, this.changes);
+accessPolicy.access = access;
+const approvers = this.approvers?.(accessPolicy, access);
     const onFatal = (error: unknown): void => expect(error).toBeUndefined();
-    const parts = { member, accessPolicy, logger: { error: onFatal }, onFatal };
+    const parts = { member, accessPolicy, approvers, logger: { error: onFatal }, onFatal };
     this.app = await createHttpApp({ ...parts, metrics: createMetrics(undefined, { processMetrics: false }) });
     this.stopLive = serveLive(this.app.getHttpServer(), parts);
     await this.app.listen(0, '127.0.0.1');

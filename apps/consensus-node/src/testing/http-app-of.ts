@@ -1,3 +1,4 @@
+import { type ApproverPage } from '@concordat/service';
 import { controllersModule, createTestApp, type TestAppOptions } from '@concordat/service/testing';
 import { createMetrics, type NodeMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -12,6 +13,7 @@ interface HttpAppOptions extends Pick<TestAppOptions, 'accessPolicy' | 'logger' 
   readonly member: MemberPort;
   readonly metrics: Pick<NodeMetrics, 'scrape'>;
   readonly operator?: LocalOperator;
+readonly approvers?: ApproverPage | undefined;
 }
 
 const unexpected = (error: unknown): never => {
@@ -22,10 +24,10 @@ const unexpected = (error: unknown): never => {
 export function createHttpApp({
   member,
   metrics,
-  operator,
+  operator,approvers,
   ...options
 }: HttpAppOptions): Promise<NestFastifyApplication> {
-  const parts = { handlers: memberHandlers(member, operator), metrics };
+  const parts = { handlers: memberHandlers(member, operator), metrics, approvers };
   const module = controllersModule('member', parts, () => unreadyBecause(member));
   return createTestApp({ ...options, ...memberHttpOptions(member), module });
 }
