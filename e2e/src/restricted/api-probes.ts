@@ -8,6 +8,8 @@ import { type Probe, STATE_PROBES as STATE } from './state-probes';
 export type Known = Planted & { readonly self: string; readonly snapshot: AnswerOf<'get_snapshot'> };
 
 const revealing = (requests: Probe<Known>['requests'] = () => [{}]): Probe<Known> => ({ requests, reveals: true });
+/** A proposer cannot show that these requests would find the secret, because it has no session. */
+const inSession = (requests: Probe<Known>['requests']): Probe<Known> => ({ requests, reveals: false });
 const readers = ({ self, ticket }: Known): object[] => [{}, { reader: self }, { reader: ticket.requester }];
 
 const PROPOSAL = revealing(({ proposal }) => [{ proposal_id: proposal }]);
@@ -137,6 +139,29 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
     ownersEnvelope({ op: 'vote', ticket: id, digest, cost_max: 0, approve: true }),
   ]),
   press_page_button: 'example',
+  check_invitation: 'example',
+  enrol_passkey: 'example',
+  begin_sign_in: 'example',
+  sign_in: 'example',
+  get_approver_trust: 'example',
+  read_as_approver: inSession((known) =>
+    readers(known).map((named) => ({
+      nonce: ZERO_DIGEST,
+      reads: [
+        { op: 'list_tickets' },
+        { op: 'list_policies' },
+        { op: 'get_arguments', ticket: known.largeTicket.id, part: 0 },
+        { op: 'get', key: 'config' },
+      ],
+      ...named,
+    })),
+  ),
+  get_approver_names: inSession(({ ticket }) => [{ clients: [ticket.requester] }]),
+  list_approver_budgets: 'example',
+  submit_passkey_vote: inSession(({ self, revision, ticket: { id, digest } }) => {
+    const assertion = { authenticator_data: 'AA', client_data: 'AA', signature: 'AA' };
+    return [{ voter: self, revision, ticket: id, digest, cost_max: 0, approve: true, assertion }];
+  }),
   get_metrics: revealing(),
   get_docs: 'example',
 };

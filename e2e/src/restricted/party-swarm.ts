@@ -4,11 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type SwarmClient } from '@concordat/client';
 import { accessProver } from '@concordat/client/internal';
-import { type ClientSigner, createClientSigner, createKeyFile, nativeHash, signatureSuite } from '@concordat/crypto';
+import {
+  type ClientSigner,
+  createClientSigner,
+  createInvitation,
+  createKeyFile,
+  nativeHash,
+  readKeyFile,
+  signatureSuite,
+} from '@concordat/crypto';
 import { type Digest, genesisToJson, millis, swarmId, toBase64Url } from '@concordat/protocol';
 import { admissionBytes, type ClientRole, encodeStateRequest, type StateRequest } from '@concordat/shared-state';
 import { until } from '@concordat/until';
-import { Swarm, type SwarmOptions } from '../testing/swarm';
+import { ApproverDevice, overHttp } from '../testing/approver-device';
+import { type MemberProcess, Swarm, type SwarmOptions } from '../testing/swarm';
 
 /** An admitted client that authenticates only by its key. */
 export interface Agent {
@@ -85,6 +94,17 @@ export class PartySwarm {
       await until(`${member.name} accepts ${name}`, isAccepted);
     }
     return { id, keyFile, signer, proofFor, client: await this.connect(keyFile) };
+  }
+
+  /** Enrols a passkey at a member. */
+  enrol({ name: party, url }: MemberProcess, name: string): Promise<ApproverDevice> {
+    const scope = {
+      ...readKeyFile(join(this.swarm.folder, party, 'key.json')),
+      swarmId: this.id,
+      origin: 'http://localhost',
+    };
+    const token = createInvitation(scope, { name, invitedAt: 0, expiresAtSeconds: 2 ** 32 });
+    return new ApproverDevice(party, `${scope.origin}/approve#invite=${token}`, overHttp(url)).enrol();
   }
 
   async stop(): Promise<void> {

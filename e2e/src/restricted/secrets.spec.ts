@@ -26,7 +26,7 @@ interface Reply {
 let parties: PartySwarm;
 /** The member of the party that owns the secret. */
 let member: MemberProcess;
-let servers: Readonly<Record<Service | 'page', readonly MemberProcess[]>>;
+let servers: Readonly<Record<Service | 'page' | 'approver-page', readonly MemberProcess[]>>;
 let agent: Agent;
 /** A client that is not restricted, and that also takes no part in the planted items. */
 let control: Agent;
@@ -65,7 +65,7 @@ async function exchange({ proofFor }: Agent, frame: object, last: (text: string)
 }
 
 const isResponse = (frame: string): boolean => frame.includes('"probe"') && !frame.includes('"watching"');
-const knownTo = async ({ id }: Agent): Promise<Known> => {
+const knownTo = async ({ id }: Pick<Agent, 'id'>): Promise<Known> => {
   const { text } = await send(member, parties.token, OPERATIONS.get_snapshot, {});
   return { ...planted, self: id, snapshot: JSON.parse(text) as Known['snapshot'] };
 };
@@ -83,6 +83,7 @@ beforeAll(async () => {
   servers = {
     member: [member, swarm.member(1)],
     page: [member, orchestrator],
+    'approver-page': [member],
     orchestrator: [orchestrator],
     validator: [await swarm.startValidator('validator', settings)],
     'security-monitor': [await swarm.startGuard('security-monitor', settings)],
@@ -100,10 +101,25 @@ afterAll(() => parties.stop());
 it('every operation has a probe, and the probe of a filtered operation can find the secret', () => {
   expect(Object.keys(API_PROBES).sort()).toEqual(Object.keys(OPERATIONS).sort());
   expect(Object.keys(STATE_PROBES).sort()).toEqual(operationNames(() => true).sort());
-  expect(ALL_OPERATIONS.filter((each) => each.restricted === 'filtered' && !probeOf(each).reveals)).toEqual([]);
+  expect(ALL_OPERATIONS.filter((each) => restrictedAccess(each) === 'filtered' && !probeOf(each).reveals)).toEqual([]);
   expect(
     operationNames(({ restricted }) => restricted === 'filtered').filter((op) => !STATE_PROBES[op].reveals),
   ).toEqual([]);
+});
+
+it("a passkey that no policy lists does not find the planted secret with any of a member's operations", async () => {
+  const { passkey, session } = await parties.enrol(member, 'approver');
+  const known = await knownTo(passkey);
+  const served = ALL_OPERATIONS.filter(
+    ({ http, servedBy }) => http && servedBy.some((each) => servers[each].includes(member)),
+  );
+  for (const operation of served)
+    for (const request of probeOf(operation).requests(known)) {
+      const { status, text } = await send(member, session, operation, request);
+      expect([text].filter(hasSecret)).toEqual([]);
+      if (operation.session) expect(text).not.toMatch(/SESSION_ENDED|INVALID_FIELD|INTERNAL/);
+      else if (operation.role !== 'anybody') expect(status).toBe(401);
+    }
 });
 
 describe("another party's restricted agent does not find the planted secret", () => {
@@ -126,7 +142,7 @@ describe("another party's restricted agent does not find the planted secret", ()
           expect([proven.text, anonymous.text].filter(hasSecret)).toEqual([]);
           if (operation.role === 'anybody') continue;
           expect(anonymous.status).toBe(401);
-          if (!servers.member.includes(process)) expect(proven.status).toBe(401);
+          if (!servers.member.includes(process) || operation.session) expect(proven.status).toBe(401);
           else if (restrictedAccess(operation) === 'closed') expect(proven.status).toBe(403);
           else expect(proven.text).not.toMatch(/UNAUTHENTICATED|INVALID_PROOF|ACCESS_|requires the role/);
         }

@@ -1,3 +1,4 @@
+import { APPROVER_ROUTES } from './approver-routes.mjs';
 import { ADMITTED_CLIENTS } from './admitted-clients.mjs';
 import { AGENT_HOSTS } from './agent-hosts.mjs';
 import { FRAMEWORKS } from './frameworks.mjs';
@@ -141,6 +142,7 @@ export const MUTANTS = [
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
+  ...APPROVER_ROUTES,
   ...PASSKEY_RULES,
   ...APPROVER_VIEWS,
   ...CLIENT_NAMES,

@@ -17,12 +17,15 @@ function scan(lines: readonly string[], background: number): string | undefined 
   const rows = lines.flatMap((line) => {
     const paper = line.includes('48;5;231') ? 255 : background;
     const ink = line.includes('38;5;16') ? 0 : 255 - background;
-    return ['▀█', '▄█'].map((inked) => Array.from(stripVTControlCharacters(line), (cell) => (inked.includes(cell) ? ink : paper)));
+    return ['▀█', '▄█'].map((inked) =>
+      Array.from(stripVTControlCharacters(line), (cell) => (inked.includes(cell) ? ink : paper)),
+    );
   });
   const size = SCALE * (rows.length + 2 * MARGIN);
   const cellAt = (pixel: number): number => Math.floor(pixel / SCALE) - MARGIN;
   const image = new Uint8ClampedArray(4 * size * size);
-  for (let at = 0; at < size * size; at++) image.fill(rows[cellAt(at / size)]?.[cellAt(at % size)] ?? background, 4 * at, 4 * at + 4);
+  for (let at = 0; at < size * size; at++)
+    image.fill(rows[cellAt(at / size)]?.[cellAt(at % size)] ?? background, 4 * at, 4 * at + 4);
   return jsQR(image, size, size, { inversionAttempts: 'dontInvert' })?.data;
 }
 

@@ -89,16 +89,22 @@ describe('an invitation', () => {
 });
 
 describe('an enrolment', () => {
-  it.each([seededSigner('a'), seededSigner('a', 'EdDSA'), rsaSigner(2048)])('admits a key for $algorithm, which can then sign in', async (signer) => {
-    const passkey = passkeyOf('', signer);
-    const expected = { code: 'OK', id: passkey.id, name: 'n1/alice' };
-    expect(await scene.ask('enrol', await scene.registration(passkey))).toMatchObject(expected);
-    expect(await scene.ask('sign-in', await scene.assertion(passkey))).toMatchObject(expected);
-  });
+  it.each([seededSigner('a'), seededSigner('a', 'EdDSA'), rsaSigner(2048)])(
+    'admits a key for $algorithm, which can then sign in',
+    async (signer) => {
+      const passkey = passkeyOf('', signer);
+      const expected = { code: 'OK', id: passkey.id, name: 'n1/alice' };
+      expect(await scene.ask('enrol', await scene.registration(passkey))).toMatchObject(expected);
+      expect(await scene.ask('sign-in', await scene.assertion(passkey))).toMatchObject(expected);
+    },
+  );
 
   it('accepts the miscounted EdDSA key that some browsers send', async () => {
     const passkey = passkeyOf('', seededSigner('a', 'EdDSA'));
-    const coseKey = Buffer.concat([Buffer.from('a301634f4b500327206745643235353139215820', 'hex'), passkey.signer.publicKey]);
+    const coseKey = Buffer.concat([
+      Buffer.from('a301634f4b500327206745643235353139215820', 'hex'),
+      passkey.signer.publicKey,
+    ]);
     expect(await enrol(await scene.registration(passkey, scene.invite(), { coseKey }))).toBe('OK');
     expect(await scene.code('sign-in', await scene.assertion(passkey))).toBe('OK');
   });
@@ -124,12 +130,15 @@ describe('an enrolment', () => {
     expect(await check('a'.repeat(CEREMONY_BYTES_MAX))).toBe('PAYLOAD_TOO_LARGE');
   });
 
-  it.each(['packed', 'tpm', 'android-key', 'apple', 'unknown'])('ignores the certificates of the attestation format %s', async (format) => {
-    const fetched = jest.spyOn(globalThis, 'fetch').mockRejectedValue(new Error('no network'));
-    const statement = { alg: -7, sig: Uint8Array.of(1), x5c: [Uint8Array.of(2)] };
-    expect(await enrol(await scene.registration(alice, scene.invite(), { format, statement }))).toBe('OK');
-    expect(fetched).not.toHaveBeenCalled();
-  });
+  it.each(['packed', 'tpm', 'android-key', 'apple', 'unknown'])(
+    'ignores the certificates of the attestation format %s',
+    async (format) => {
+      const fetched = jest.spyOn(globalThis, 'fetch').mockRejectedValue(new Error('no network'));
+      const statement = { alg: -7, sig: Uint8Array.of(1), x5c: [Uint8Array.of(2)] };
+      expect(await enrol(await scene.registration(alice, scene.invite(), { format, statement }))).toBe('OK');
+      expect(fetched).not.toHaveBeenCalled();
+    },
+  );
 
   it('can be repeated for ten minutes', async () => {
     const request = await scene.registration(alice);

@@ -122,7 +122,8 @@ describe('an approver', () => {
       { op: 'set_budget', name: kind, limit: 10 },
       { op: 'set_policy', name: kind, kinds: [kind], requesters: 'anybody', ...terms },
     ];
-    for (const request of requests) expect(state.executorOf(by, Date.now())(encodeStateRequest(request))).not.toHaveProperty('error');
+    for (const request of requests)
+      expect(state.executorOf(by, Date.now())(encodeStateRequest(request))).not.toHaveProperty('error');
     state.endBatch();
     return (await orderState(scene.member, 'ask', { kind, key: 'k', arguments: '{}', cost_max: 1 })).ticket;
   }
@@ -139,18 +140,28 @@ describe('an approver', () => {
   });
 
   it('reads only her own tickets and budgets', async () => {
-    const list = (reader?: string): Promise<object> => scene.ask(`read/${ZERO_DIGEST}`, { reads: [{ op: 'list_tickets' }], reader }, session);
+    const list = (reader?: string): Promise<object> =>
+      scene.ask(`read/${ZERO_DIGEST}`, { reads: [{ op: 'list_tickets' }], reader }, session);
     expect(await list(alice.id)).toMatchObject({ results: [{ tickets: [{ id: own.id }] }] });
     for (const reader of [undefined, operator]) expect(await list(reader)).toMatchObject({ code: 'FORBIDDEN' });
     expect(await scene.ask('budgets', undefined, session)).toMatchObject({ budgets: [{ name: 'pay' }] });
-    expect(await scene.ask('names', { clients: [alice.id, operator] }, session)).toEqual({ code: 'OK', names: { [alice.id]: 'n1/alice' } });
+    expect(await scene.ask('names', { clients: [alice.id, operator] }, session)).toEqual({
+      code: 'OK',
+      names: { [alice.id]: 'n1/alice' },
+    });
   });
 
   it('gets only a valid, unused vote on her own ticket ordered', async () => {
     const executed = jest.spyOn(scene.member.sharing, 'execute');
     const valid = voteOn(own);
     const codes: string[] = [];
-    for (const vote of [voteOn(own, { approve: false }), voteOn(own, { voter: operator }), voteOn(hidden), valid, valid])
+    for (const vote of [
+      voteOn(own, { approve: false }),
+      voteOn(own, { voter: operator }),
+      voteOn(hidden),
+      valid,
+      valid,
+    ])
       codes.push(await scene.code('vote', vote, session));
     expect(codes).toEqual(['INVALID_PASSKEY', 'FORBIDDEN', 'UNKNOWN_TICKET', 'OK', 'STALE_APPROVAL']);
     expect(executed).toHaveBeenCalledTimes(1);
@@ -163,7 +174,8 @@ describe("the approvers' page", () => {
     const { body, headers } = await scene.app.inject({ url: '/approve?from=chat' });
     expect(body).toBe('page');
     expect(headers['content-security-policy']).toMatch(/script-src 'self';.*frame-ancestors 'none'/);
-    for (const name of ['tokens.json', '..%2Findex.html']) expect((await scene.app.inject({ url: `/approve/${name}` })).statusCode).toBe(404);
+    for (const name of ['tokens.json', '..%2Findex.html'])
+      expect((await scene.app.inject({ url: `/approve/${name}` })).statusCode).toBe(404);
   });
 
   it('has all its calls under one prefix, which no other operation uses', () => {

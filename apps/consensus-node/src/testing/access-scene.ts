@@ -55,8 +55,8 @@ export class AccessScene {
     const settings = { API_TOKENS_FILE: file, CLIENT_REQUESTS_PER_SECOND: requestsPerSecond };
     const accessPolicy = createAccessPolicy(settings, permissionsOf('member'), []);
     const access = new MemberAccess(member, accessPolicy.access, this.changes);
-accessPolicy.access = access;
-const approvers = this.approvers?.(accessPolicy, access);
+    accessPolicy.access = access;
+    const approvers = this.approvers?.(accessPolicy, access);
     const onFatal = (error: unknown): void => expect(error).toBeUndefined();
     const parts = { member, accessPolicy, approvers, logger: { error: onFatal }, onFatal };
     this.app = await createHttpApp({ ...parts, metrics: createMetrics(undefined, { processMetrics: false }) });

@@ -2,7 +2,14 @@ import { join } from 'node:path';
 import { type ErrorBody } from '@concordat/api';
 import { createInvitation, type InvitationScope, type KeyPair } from '@concordat/crypto';
 import { type AccessPolicy, type ApproverPage } from '@concordat/service';
-import { type AssertionChanges, registrationBy, type RegistrationChanges, seededSigner, signInBy, SoftwarePasskey } from '@concordat/shared-state/testing';
+import {
+  type AssertionChanges,
+  registrationBy,
+  type RegistrationChanges,
+  seededSigner,
+  signInBy,
+  SoftwarePasskey,
+} from '@concordat/shared-state/testing';
 import { type MemberAccess } from '../access/member-access';
 import { approverHandlers } from '../approvers/approver-handlers';
 import { Sessions } from '../approvers/sessions';
@@ -21,7 +28,8 @@ interface Reply {
   readonly options: { readonly challenge: string; readonly user: { readonly id: string } };
 }
 
-export const passkeyOf = (seed: string, signer = seededSigner(seed)): SoftwarePasskey => new SoftwarePasskey('n1', ORIGIN, signer);
+export const passkeyOf = (seed: string, signer = seededSigner(seed)): SoftwarePasskey =>
+  new SoftwarePasskey('n1', ORIGIN, signer);
 
 /** The fake member n1 with the routes of the approvers' page, and a browser that calls them. */
 export class ApproverScene extends AccessScene {
@@ -50,7 +58,11 @@ export class ApproverScene extends AccessScene {
   }
 
   /** Opens an invitation, and returns the request that enrols the passkey. */
-  async registration(passkey: SoftwarePasskey, invitation = this.invite(), changes?: RegistrationChanges): Promise<object> {
+  async registration(
+    passkey: SoftwarePasskey,
+    invitation = this.invite(),
+    changes?: RegistrationChanges,
+  ): Promise<object> {
     const { options } = await this.ask('invitation', { invitation, origin: ORIGIN });
     this.handle = options.user.id;
     return { invitation, origin: ORIGIN, credential: registrationBy(passkey, options.challenge, changes) };
@@ -66,7 +78,10 @@ export class ApproverScene extends AccessScene {
     const { member } = this;
     const sessions = new Sessions(member, access);
     accessPolicy.sessions = sessions;
-    const identity = { genesis: member.genesis, keys: new MemberKeys(member.nodeId, { scheme: 'ed25519', ...KEY }, '') };
+    const identity = {
+      genesis: member.genesis,
+      keys: new MemberKeys(member.nodeId, { scheme: 'ed25519', ...KEY }, ''),
+    };
     return { handlers: approverHandlers({ member, identity, access, sessions }), folder: this.pageFolder };
   };
 }

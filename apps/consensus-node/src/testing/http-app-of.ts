@@ -13,7 +13,7 @@ interface HttpAppOptions extends Pick<TestAppOptions, 'accessPolicy' | 'logger' 
   readonly member: MemberPort;
   readonly metrics: Pick<NodeMetrics, 'scrape'>;
   readonly operator?: LocalOperator;
-readonly approvers?: ApproverPage | undefined;
+  readonly approvers?: ApproverPage | undefined;
 }
 
 const unexpected = (error: unknown): never => {
@@ -24,7 +24,8 @@ const unexpected = (error: unknown): never => {
 export function createHttpApp({
   member,
   metrics,
-  operator,approvers,
+  operator,
+  approvers,
   ...options
 }: HttpAppOptions): Promise<NestFastifyApplication> {
   const parts = { handlers: memberHandlers(member, operator), metrics, approvers };

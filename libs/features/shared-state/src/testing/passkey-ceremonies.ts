@@ -22,7 +22,9 @@ function cbor(value: Cbor): Uint8Array {
   if (typeof value === 'number') return value < 0 ? head(1, -1 - value) : head(0, value);
   if (typeof value === 'string') return concatBytes(head(3, value.length), utf8Bytes(value));
   if (value instanceof Map) return concatBytes(head(5, value.size), ...[...value].flat().map(cbor));
-  return Array.isArray(value) ? concatBytes(head(4, value.length), ...value.map(cbor)) : concatBytes(head(2, value.length), value);
+  return Array.isArray(value)
+    ? concatBytes(head(4, value.length), ...value.map(cbor))
+    : concatBytes(head(2, value.length), value);
 }
 
 function coseKeyOf({ algorithm, publicKey }: PasskeySigner): Uint8Array {
@@ -42,14 +44,33 @@ export function registrationBy(passkey: SoftwarePasskey, challenge: string, chan
     ...changes,
     clientData: { type: 'webauthn.create', ...changes.clientData },
   });
-  const authData = concatBytes(fromBase64Url(data), AAGUID, Uint8Array.of(0, CREDENTIAL_ID.length), CREDENTIAL_ID, coseKey);
+  const authData = concatBytes(
+    fromBase64Url(data),
+    AAGUID,
+    Uint8Array.of(0, CREDENTIAL_ID.length),
+    CREDENTIAL_ID,
+    coseKey,
+  );
   const fields = { fmt: format, attStmt: new Map(Object.entries(statement)), authData };
   const attestationObject = toBase64Url(cbor(new Map(Object.entries<Cbor>(fields))));
   return { id: toBase64Url(CREDENTIAL_ID), type: 'public-key', response: { clientDataJSON, attestationObject } };
 }
 
 /** Returns the JSON form of the result of `navigator.credentials.get`. */
-export function signInBy(passkey: SoftwarePasskey, challenge: string, userHandle: string | null, changes?: AssertionChanges): object {
-  const { authenticator_data: authenticatorData, client_data: clientDataJSON, signature } = passkey.assert(fromBase64Url(challenge), changes);
-  return { id: toBase64Url(CREDENTIAL_ID), type: 'public-key', response: { clientDataJSON, authenticatorData, signature, userHandle } };
+export function signInBy(
+  passkey: SoftwarePasskey,
+  challenge: string,
+  userHandle: string | null,
+  changes?: AssertionChanges,
+): object {
+  const {
+    authenticator_data: authenticatorData,
+    client_data: clientDataJSON,
+    signature,
+  } = passkey.assert(fromBase64Url(challenge), changes);
+  return {
+    id: toBase64Url(CREDENTIAL_ID),
+    type: 'public-key',
+    response: { clientDataJSON, authenticatorData, signature, userHandle },
+  };
 }
