@@ -50,7 +50,7 @@ describe('an approver in a closed swarm of four parties', () => {
       party.start('concordat run');
     }
     await until('the swarm runs', () => alpha.run('concordat state put k v'));
-    await alpha.run('concordat client close');
+    await alpha.run('concordat state close');
   });
   afterAll(() => Promise.all(parties.map((party) => party.stop())));
 

@@ -37,7 +37,8 @@ afterEach(() => root.remove());
 const sponsor = (): Sponsor => ({
   ...{ party: 'alpha', genesis: folder.genesis(), folder, store: folder.clients },
   members: membersAt(folder, 'alpha.example'),
-  swarm: { call: (use) => use(clients, { timeoutMs: 1 }), ownView: () => Promise.resolve(view) },
+  memberDir: folder.path('member'),
+  swarm: { call: (use) => use({ ...clients, memberKeys: [] }, { timeoutMs: 1 }), ownView: () => Promise.resolve(view) },
 });
 const at = (...names: readonly string[]): string => join(root.path, ...names);
 const contextOf = (name: string): SwarmContext => readContextFile(at(name, 'context.json'));
