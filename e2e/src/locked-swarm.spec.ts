@@ -36,13 +36,20 @@ describe('a swarm with TLS and broker authentication', () => {
   });
 
   it('enrols an approver who is invited from the provisioned directory', async () => {
-    const members = ['node-0', 'node-1', 'node-2', 'node-3'].flatMap((node) => ['--member', `${node}=${swarm.urlOf(node)}`]);
+    const members = ['node-0', 'node-1', 'node-2', 'node-3'].flatMap((node) => [
+      '--member',
+      `${node}=${swarm.urlOf(node)}`,
+    ]);
     const flags = ['--dir', swarm.provisioned.folder, '--url', 'https://approve.example.com', ...members];
     const invited = await concordatIn({}, 'party', 'invite', 'node-1/alice', ...flags);
     expect(invited).toMatchObject({ exitCode: 0, body: { client: 'node-1/alice' } });
     const device = new ApproverDevice('node-1', String(invited.body['link']), async (path, body, bearer) => {
       const headers = { authorization: `Bearer ${bearer}`, 'content-type': 'application/json' };
-      const { text } = await swarm.ask('node-1', `/api/v1/${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
+      const { text } = await swarm.ask('node-1', `/api/v1/${path}`, {
+        method: 'POST',
+        headers,
+        body: JSON.stringify(body),
+      });
       return JSON.parse(text) as unknown;
     });
     expect(await (await device.enrol()).tickets()).toEqual([]);
