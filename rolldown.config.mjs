@@ -106,6 +106,13 @@ const PAGE = defineConfig({
   },
 });
 
+/** The script of the approvers' page. It shares no file with the live page, which a public proxy does not expose. */
+const APPROVER_PAGE = defineConfig({
+  ...PAGE,
+  input: { page: 'apps/dashboard/src/approver/main.tsx' },
+  output: { ...PAGE.output, dir: 'dist/apps/dashboard/approve' },
+});
+
 /** Returns the configuration for a single-file Node.js bundle. Only packages with native binaries stay external. */
 const forNode = (input, tsconfig, dir) =>
   defineConfig({
@@ -233,6 +240,6 @@ const ADAPTER_BUNDLES = Object.keys(ADAPTERS).flatMap((name) => [
 /** The bundles of each project, by the project's name. */
 export const PROJECTS = {
   ...Object.fromEntries(Object.keys(BUNDLES).map((app) => [basename(app), forApp(app)])),
-  dashboard: [PAGE],
+  dashboard: [PAGE, APPROVER_PAGE],
   client: [VERIFIER, CLIENT, NODE_CLIENT, ...ADAPTER_BUNDLES],
 };

@@ -9,8 +9,11 @@ import { recordBundled, writeNotices } from './packages/third-party.mjs';
 /** Writes the files of a project that the bundler does not produce. */
 const ADDITIONS = {
   dashboard() {
-    for (const name of ['index.html', 'page.css', 'icon.svg'])
-      copyFileSync(join(ROOT, 'apps/dashboard/src', name), join(ROOT, 'dist/apps/dashboard', name));
+    const copy = (from, to) =>
+      copyFileSync(join(ROOT, 'apps/dashboard/src', from), join(ROOT, 'dist/apps/dashboard', to));
+    for (const name of ['index.html', 'page.css', 'icon.svg']) copy(name, name);
+    for (const name of ['index.html', 'page.css']) copy(`approver/${name}`, `approve/${name}`);
+    copy('icon.svg', 'approve/icon.svg');
   },
   client(chunks) {
     // Write the ES module entry as an explicit list of re-exports from the CommonJS bundle. With `export *`, Node.js

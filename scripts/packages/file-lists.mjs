@@ -29,6 +29,7 @@ const EXPECTED = {
     'dist/apps/cli/main.cjs',
     'dist/apps/cli/mcp.cjs',
     ...below('dist/apps/consensus-node', ['demo.cjs', 'tracing.cjs', 'worker.cjs']),
+    ...below('dist/apps/dashboard/approve', ['icon.svg', 'index.html', 'page.css', 'page.mjs']),
     ...below('dist/apps/dashboard', [
       'icon.svg',
       'index.html',

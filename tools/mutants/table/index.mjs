@@ -61,6 +61,7 @@ import { STATE_WAITING } from './state-waiting.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
+import { APPROVER_PAGE } from './approver-page.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
 import { PASSKEY_RULES } from './passkey-rules.mjs';
@@ -142,6 +143,7 @@ export const MUTANTS = [
   ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
   ...PASSKEY_RULES,
+  ...APPROVER_PAGE,
   ...APPROVER_VIEWS,
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,

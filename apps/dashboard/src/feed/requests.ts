@@ -34,17 +34,27 @@ export async function ask<N extends ServedBy<'page'>>(
   timeoutMs?: number,
 ): Promise<AnswerOf<N>> {
   const { path, body: order } = httpCall(routeOf(name), request);
-  const token = accessToken();
+  const waitMs = timeoutMs ?? (order === undefined ? TIMEOUT_MS : 5 * TIMEOUT_MS);
   // The URL is relative, because a reverse proxy may serve the page under a path.
-  const response = await fetch(`.${path}`, {
-    signal: AbortSignal.timeout(timeoutMs ?? (order === undefined ? TIMEOUT_MS : 5 * TIMEOUT_MS)),
+  return (await send(`.${path}`, order, accessToken(), waitMs)) as AnswerOf<N>;
+}
+
+/** Sends a GET request, or a POST request if `order` is defined. Rejects like `ask`. */
+export async function send(
+  url: string,
+  order: unknown,
+  token: string | undefined,
+  timeoutMs: number,
+): Promise<unknown> {
+  const response = await fetch(url, {
+    signal: AbortSignal.timeout(timeoutMs),
     headers: {
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       ...(order === undefined ? {} : { 'content-type': 'application/json' }),
     },
     ...(order === undefined ? {} : { method: 'POST', body: JSON.stringify(order) }),
   });
-  if (response.ok) return (await response.json()) as AnswerOf<N>;
+  if (response.ok) return response.json();
   // The error page of a proxy is not JSON. It is no refusal either, because the server may have received the request.
   const { error } = (await response.json().catch(() => {
     throw new Error(`the server or its proxy responded with status ${response.status}`);

@@ -1,1 +1,2 @@
 export { type AssertionChanges, type PasskeySigner, seededSigner, SoftwarePasskey } from './software-passkey';
+export { PasskeyBench } from './passkey-bench';

@@ -1,0 +1,74 @@
+import { portableHash } from '@concordat/protocol';
+import { splitArguments } from '@concordat/shared-state';
+import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
+import { ApproverScene } from '../../testing/approver-scene';
+import { INBOX_STEP, readInbox } from './inbox';
+import { SEARCH_PAGES_MAX } from './review';
+
+let scene: ApproverScene;
+beforeEach(() => {
+  scene = new ApproverScene();
+});
+
+function askLarge(key: string): number {
+  const { ask, uploads } = splitArguments(
+    portableHash,
+    { op: 'ask', kind: 'pay', key },
+    `"${key.repeat(140_000)}"`,
+    undefined,
+  );
+  for (const upload of uploads) scene.run('agent', upload);
+  return scene.run('agent', ask).ticket!.id;
+}
+
+describe("a ticket on the approvers' page", () => {
+  it('loads all parts of large arguments, and rejects those of another ticket', async () => {
+    const first = askLarge('a');
+    const second = askLarge('b');
+    expect((await scene.review(first)).json).toHaveLength(140_002);
+    scene.changeRead = (read) => (read.op === 'get_arguments' ? { ...read, ticket: second } : read);
+    await expect(scene.review(first)).rejects.toMatchObject({ problem: 'unverified' });
+  });
+
+  it('finds equal actions without a remark, except for those without an effect', async () => {
+    scene.ticketIn('revoked');
+    scene.ticketIn('asked', { arguments: '{"amount":91}' });
+    const { equal } = await scene.review(scene.ticketIn('asked'));
+    expect(equal).toMatchObject({ tickets: [{ id: scene.ticket }], isCutOff: false });
+  });
+
+  it('reports that the search for equal actions was cut off', async () => {
+    scene.changeRead = (read) => (read.op === 'list_tickets' ? { ...read, limit: 1 } : read);
+    for (let count = 1; count < SEARCH_PAGES_MAX; count++) scene.ticketIn('asked');
+    expect((await scene.review()).equal.isCutOff).toBe(false);
+    scene.ticketIn('asked');
+    expect((await scene.review()).equal.isCutOff).toBe(true);
+  });
+
+  it('keeps the policy version under which it was requested', async () => {
+    scene.policy({ approvers: [{ id: scene.alice.id }], rule: 1 });
+    expect((await scene.review()).policy?.rule).toBe(2);
+  });
+
+  it('waits for a new passkey once the policy lists it for the same approver', async () => {
+    scene.passkey = new SoftwarePasskey('n0', scene.alice.passkey.origin, seededSigner('new'));
+    scene.run('n0', { op: 'revoke_client', id: scene.alice.id });
+    scene.run('n0', scene.passkey.admission('alice'));
+    await expect(scene.review()).rejects.toMatchObject({ problem: 'not_approver' });
+    scene.policy({ approvers: [{ id: scene.alice.id, keys: [scene.passkey.id] }], rule: 1 });
+    expect(await scene.review()).toMatchObject({ isAwaited: true, names: { [scene.alice.id]: 'n0/alice' } });
+    await expect(scene.review(999)).rejects.toMatchObject({ problem: 'no_ticket' });
+  });
+});
+
+describe("the lists of the approvers' page", () => {
+  it('separates waiting tickets from earlier votes, and continues after its limit', async () => {
+    await scene.cast(await scene.review());
+    for (let count = 0; count <= INBOX_STEP.entries; count++) scene.ticketIn('asked');
+    const { waiting, voted } = await readInbox(scene.session, 1);
+    expect([waiting.entries.length, waiting.isCutOff]).toEqual([INBOX_STEP.entries, true]);
+    expect(voted.entries).toMatchObject([{ ticket: { id: scene.ticket }, ownVote: { approve: true } }]);
+    const all = (await readInbox(scene.session, 2)).waiting;
+    expect([all.entries.length, all.isCutOff]).toEqual([INBOX_STEP.entries + 1, false]);
+  });
+});

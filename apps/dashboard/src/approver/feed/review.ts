@@ -1,0 +1,94 @@
+import { portableHash } from '@concordat/protocol';
+import { argumentsDigest, keysOf, type Policy, type Ticket, type TicketBudget } from '@concordat/shared-state';
+import type { ClientNames } from '@concordat/shared-state/display-names';
+import { ProblemError } from '../model/problems';
+import { isApprover, type Standing, standingOf } from '../model/standing';
+import { type Found, readNames, readPolicies, readTickets, recordedPolicy, unless } from './reads';
+import type { Session } from './session';
+
+/** The number of result pages in which the page looks for equal actions. Each has up to 200 tickets or 128 KiB. */
+export const SEARCH_PAGES_MAX = 5;
+/** A search can be large, so it is repeated less often than the other reads. */
+const SEARCH_EVERY_MS = 30_000;
+
+const WITHOUT_EFFECT: readonly Ticket['state'][] = ['refused', 'revoked', 'lapsed', 'no_effect'];
+
+/** Everything that the page shows of one ticket. A quorum has signed all of it, except for the budget. */
+export interface Review extends Standing {
+  /** The revision of the state at which the ticket was read. */
+  readonly revision: number;
+  readonly ticket: Ticket;
+  readonly policy: Policy | undefined;
+  /** The arguments. Undefined if they are secret, or were deleted after the ticket ended. */
+  readonly json: string | undefined;
+  readonly names: ClientNames;
+  readonly budget: TicketBudget | undefined;
+  /** The other tickets with the same digest whose actions have run or may still run. */
+  readonly equal: Found & { readonly atMs: number };
+}
+
+export const digestOf = ({ kind, resource }: Ticket, json: string): string =>
+  argumentsDigest(portableHash, { kind, resource, arguments: json, salt: '' });
+
+async function readArguments(session: Session, ticket: Ticket): Promise<string | undefined> {
+  if (ticket.arguments === null && ticket.arguments_bytes === undefined) return undefined;
+  let json = ticket.arguments ?? '';
+  let hasMore = ticket.arguments === null;
+  for (let part = 0; hasMore; part++) {
+    const { text, more } = await session.read({ op: 'get_arguments', ticket: ticket.id, part });
+    json += text ?? '';
+    hasMore = more;
+  }
+  if (digestOf(ticket, json) !== ticket.digest) throw new ProblemError('unverified');
+  return json;
+}
+
+/** Compares digests, because a dishonest requester omits the remark in the purpose. */
+async function findEqual(
+  session: Session,
+  { id, kind, digest }: Ticket,
+  last?: Review['equal'],
+): Promise<Review['equal']> {
+  const atMs = performance.now();
+  if (last !== undefined && atMs - last.atMs < SEARCH_EVERY_MS) return last;
+  const { tickets, isCutOff } = await readTickets(session, { kind }, SEARCH_PAGES_MAX);
+  const others = tickets.filter((other) => other.id !== id && !WITHOUT_EFFECT.includes(other.state));
+  return { tickets: others.filter((other) => other.digest === digest), isCutOff, atMs };
+}
+
+/** Names an approver after a current key, because the approver's id may be that of a lost key. */
+async function readParticipants(session: Session, ticket: Ticket, policies: readonly Policy[]): Promise<ClientNames> {
+  const approvers = policies.find(({ kinds }) => kinds.includes(ticket.kind))?.approvers ?? [];
+  const ids = [ticket.requester, ...ticket.waiting_for, ...ticket.votes.map(({ voter }) => voter)];
+  const names = { ...(await readNames(session, [...ids, ...approvers.flatMap(keysOf)])) };
+  for (const approver of approvers) {
+    const name = names[keysOf(approver)[0] ?? ''];
+    if (name !== undefined && approver.id !== ticket.requester) names[approver.id] = name;
+  }
+  return names;
+}
+
+async function readBudget(session: Session, { budget, state }: Ticket): Promise<TicketBudget | undefined> {
+  if (budget === null || state !== 'asked') return undefined;
+  return (await session.server('list_approver_budgets', {})).budgets.find(({ name }) => name === budget);
+}
+
+/** Reads a ticket for a decision. `last` is an earlier result for the same ticket, which saves downloads. */
+export async function readReview(session: Session, id: number, last?: Review): Promise<Review> {
+  const [found, policies] = await Promise.all([
+    unless('UNKNOWN_TICKET', session.read({ op: 'get_ticket', ticket: id })),
+    readPolicies(session),
+  ]);
+  if (found === undefined) throw new ProblemError(isApprover(policies, session.id) ? 'no_ticket' : 'not_approver');
+  const { ticket, revision } = found;
+  const [policy, json, names, budget, equal] = await Promise.all([
+    last?.policy ?? recordedPolicy(session, ticket, policies),
+    last?.json ?? unless('ARGUMENTS_DROPPED', readArguments(session, ticket)),
+    readParticipants(session, ticket, policies),
+    readBudget(session, ticket),
+    findEqual(session, ticket, last?.equal),
+  ]);
+  const standing = standingOf(ticket, policies, session.id);
+  if (standing.isAwaited && policy === undefined) throw new ProblemError('unverified');
+  return { ...standing, revision, ticket, policy, json, names, budget, equal };
+}
