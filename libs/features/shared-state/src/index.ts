@@ -124,6 +124,8 @@ export {
   verifyKeepAlive,
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
+export { suffice, tally } from './tickets/tally';
+export { admissionBytes, clientStatus, fullName } from './clients/client-record';
 export { tally } from './tickets/tally';
 export { admissionBytes, admittedId, clientStatus, fullName } from './clients/client-record';
 export {
@@ -148,6 +150,7 @@ export {
   type Share,
   SHARE_NAMES,
 } from './clients/types';
+export { TicketsOfKey } from './tickets/tickets-of-key';
 export { shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults } from './tickets/policy-defaults';
 export { assertionProblem, type AssertionProblem } from './passkeys/assertion';
