@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Browser, CDPSession, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { expectAccessible, PICTURES } from './live-page';
 
 const SCREEN = { width: 390, height: 844 };
@@ -12,24 +12,23 @@ const SMALL_TARGETS = `[...document.querySelectorAll('a, button, input, summary'
 
 /** Counts input in the page itself. Like old versions of Safari, it refuses a prompt outside a tap's event handler. */
 const OBSERVER = `
+  window.cancels = 0;
   window.used = { taps: 0, typed: 0 };
   addEventListener('click', () => used.taps++, true);
   addEventListener('input', () => used.typed++, true);
   for (const name of ['create', 'get']) {
     const prompt = navigator.credentials?.[name].bind(navigator.credentials);
     if (prompt) navigator.credentials[name] = (options) =>
-      window.event?.type === 'click' ? prompt(options) : Promise.reject(new DOMException('', 'NotAllowedError'));
+      window.event?.type === 'click' && cancels-- <= 0
+        ? prompt(options)
+        : Promise.reject(new DOMException('', 'NotAllowedError'));
   }`;
 
 /** A touch screen with Chromium's virtual authenticator. */
 export class Phone {
   readonly errors: string[] = [];
 
-  private constructor(
-    readonly page: Page,
-    private readonly devTools: CDPSession,
-    private readonly authenticatorId: string,
-  ) {
+  private constructor(readonly page: Page) {
     page.setDefaultTimeout(60_000);
     page.on('pageerror', (error) => this.errors.push(error.message));
     page.on('console', (message) => {
@@ -42,7 +41,7 @@ export class Phone {
     await page.addInitScript(OBSERVER);
     const devTools = await page.context().newCDPSession(page);
     await devTools.send('WebAuthn.enable');
-    const { authenticatorId } = await devTools.send('WebAuthn.addVirtualAuthenticator', {
+    await devTools.send('WebAuthn.addVirtualAuthenticator', {
       options: {
         protocol: 'ctap2',
         transport: 'internal',
@@ -51,7 +50,7 @@ export class Phone {
         isUserVerified: true,
       },
     });
-    return new Phone(page, devTools, authenticatorId);
+    return new Phone(page);
   }
 
   /** Loads a link anew, as from a message. */
@@ -90,9 +89,9 @@ export class Phone {
     return this.page.evaluate('used');
   }
 
-  /** Makes the following prompts succeed or fail. */
-  async setUnlocking(isUserVerified: boolean): Promise<void> {
-    await this.devTools.send('WebAuthn.setUserVerified', { authenticatorId: this.authenticatorId, isUserVerified });
+  /** The virtual authenticator has no dialogue that a test could close. */
+  async cancelNextPrompt(): Promise<void> {
+    await this.page.evaluate('window.cancels = 1');
   }
 
   /** Checks the screen with axe-core in both themes, and its layout on the narrowest phone. */

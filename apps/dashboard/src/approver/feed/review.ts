@@ -1,6 +1,6 @@
 import { portableHash } from '@concordat/protocol';
 import { argumentsDigest, keysOf, type Policy, type Ticket, type TicketBudget } from '@concordat/shared-state';
-import type { ClientNames } from '@concordat/shared-state/display-names';
+import { type ClientNames, shownKey } from '@concordat/shared-state/display-names';
 import { ProblemError } from '../model/problems';
 import { isApprover, type Standing, standingOf } from '../model/standing';
 import { type Found, readNames, readPolicies, readTickets, recordedPolicy, unless } from './reads';
@@ -62,7 +62,7 @@ async function readParticipants(session: Session, ticket: Ticket, policies: read
   const ids = [ticket.requester, ...ticket.waiting_for, ...ticket.votes.map(({ voter }) => voter)];
   const names = { ...(await readNames(session, [...ids, ...approvers.flatMap(keysOf)])) };
   for (const approver of approvers) {
-    const name = names[keysOf(approver)[0] ?? ''];
+    const name = names[shownKey(approver, names)];
     if (name !== undefined && approver.id !== ticket.requester) names[approver.id] = name;
   }
   return names;

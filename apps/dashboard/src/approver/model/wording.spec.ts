@@ -25,8 +25,8 @@ describe("the wording of the approvers' page", () => {
     [{ approvers: [{ id: 'a', weight: 2 }] }, 'Needs 2 points'],
   ])('describes the rule %j', (terms, text) => {
     const approvers = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
-    const policy = policyWithDefaults({ name: 'p', kinds: [], requesters: [], executors: [], rule: 2, approvers });
-    expect(neededText({ ...policy, version: 1, ...terms }, 100)).toBe(text);
+    const policy = policyWithDefaults({ name: 'p', kinds: [], requesters: [], executors: [], rule: 2, approvers }, 1);
+    expect(neededText({ ...policy, ...terms }, 100)).toBe(text);
   });
 
   it('does not call a ticket rejected that its budget stopped', () => {

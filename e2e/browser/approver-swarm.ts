@@ -1,0 +1,62 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { until } from '@concordat/until';
+import { EmptyFolder } from '../installed/empty-folder';
+import { Party } from '../installed/party';
+import { useBuiltCommand } from '../src/testing/built-command';
+import { freePort } from '../src/testing/free-port';
+import { ROOT } from '../src/testing/swarm';
+import { startNginx } from './nginx';
+
+/** Chromium maps the parties' host names to 127.0.0.1, and accepts the test's certificate. */
+export const BROWSER_FLAGS = [
+  '--host-resolver-rules=MAP *.test 127.0.0.1',
+  '--no-proxy-server',
+  '--ignore-certificate-errors',
+];
+
+const GUIDE = readFileSync(join(ROOT, 'docs/operating/approver-page.md'), 'utf8');
+
+/** Four parties. Each can serve its page behind the nginx example of the docs. */
+export class ApproverSwarm {
+  readonly parties: Party[] = [];
+  private readonly proxies: (() => Promise<void>)[] = [];
+
+  async start(): Promise<void> {
+    const shell = new EmptyFolder();
+    useBuiltCommand(shell);
+    for (const name of ['acme', 'globex', 'initech', 'umbrella']) {
+      const party = await Party.create(shell, name);
+      await party.init('concordat party init name --host host', '--no-guards');
+      this.parties.push(party);
+    }
+    for (const party of this.parties) {
+      await party.run('concordat party found --swarm prod --operator-threshold 1 ../*/*.party.json');
+      party.start('concordat run');
+    }
+    for (const party of this.parties) await until('the swarm decides', () => party.run('concordat state put k v'));
+  }
+
+  /** Starts a party's proxy, and returns its origin. */
+  async serve(party: Party): Promise<string> {
+    const host = `approve.${party.name}.test`;
+    const port = await freePort();
+    const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))![1]!;
+    await party.run(`concordat provision --out proxy --nodes 1 --host ${host}`);
+    const site = /```nginx\n([^`]+)```/
+      .exec(GUIDE)![1]!
+      .replace('listen 443', `listen 127.0.0.1:${port}`)
+      .replace(':8002', `:${memberPort}`)
+      .replace(/\S+fullchain.pem/, party.file('proxy/node-0/tls.pem'))
+      .replace(/\S+privkey.pem/, party.file('proxy/node-0/tls-key.pem'))
+      .replace('/etc/nginx/concordat-ca.pem', party.file('ca.pem'))
+      .replace('approve.example.com', host);
+    this.proxies.push(await startNginx(party.file('proxy'), site));
+    return `https://${host}:${port}`;
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.proxies.map((stop) => stop()), ...this.parties.map((party) => party.stop())]);
+    EmptyFolder.removeAll();
+  }
+}
