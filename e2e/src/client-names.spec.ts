@@ -88,6 +88,12 @@ describe('the commands, with admitted clients and two operators', () => {
     expect(await party.tickets.policy('pay')).toMatchObject({ version: 2, halt_after: 3, executors: [agent] });
   });
 
+  it('show the other operators which tiers a change adds, and that they have no budget', async () => {
+    const pending = await run('ticket policy set refund --approver node-0/alice --cost-from /cents --up-to 50=0');
+    expect((await asAgent('change list')).out).toMatch(/adds the tier up to 50: no approval[^]*has no budget/);
+    expect(await approve(pending)).toMatchObject({ exitCode: 0 });
+  });
+
   it('show names for tickets, votes and halts, also in errors and on the page', async () => {
     const { out, err } = await asAgent('ticket request --kind pay --once a');
     expect(err).toContain('the vote of node-0/alice');

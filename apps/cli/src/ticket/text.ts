@@ -1,6 +1,6 @@
 import { type Approver, type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
 import { currentPolicy } from '@concordat/client/internal';
-import { keysOf } from '@concordat/shared-state';
+import { amountText, keysOf } from '@concordat/shared-state';
 import { markedText, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { cellText } from '@concordat/tooling';
@@ -48,15 +48,17 @@ export const voteText = ({ voter, key = voter, name, approve, reason }: TicketVo
   `${approverText(key, names, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
 
 /**
- * Fetches the ticket's policy, to show the names of the awaited approvers. Resolves with undefined on failure, and
- * their ids are then shown instead.
+ * Fetches the ticket's policy, to show its unit and the names of the awaited approvers. Resolves with undefined on
+ * failure, and plain numbers and ids are then shown instead.
  */
 export const namingPolicy = async (
   tickets: Pick<SwarmTickets, 'policy'>,
-  { policy, policy_version: version, waiting_for: awaited }: Ticket,
+  { policy, policy_version: version, waiting_for: awaited, cost_max: costMax }: Ticket,
   timeoutMs: number,
 ): Promise<Policy | undefined> =>
-  awaited.length === 0 ? undefined : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
+  awaited.length === 0 && costMax === 0
+    ? undefined
+    : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
 
 /** Gives the approvers of a ticket's policy the keys that they have now, if these can be read. */
 export async function withCurrentKeys(
@@ -104,6 +106,8 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
   const { json, blocks } = splitTextBlocks(ticket.arguments ?? checked ?? '');
   const shown = ticket.arguments === null && checked !== undefined ? `${json} (private)` : json;
   const purposeBlocks = purpose.includes('\n') ? [{ title: 'purpose', text: markedText(purpose) }] : [];
+  const unit = more.policy?.unit;
+  const source = ticket.cost_from === undefined ? '' : ` (the argument at ${visible(ticket.cost_from)})`;
   const fields: (readonly [name: string, value: unknown])[] = [
     ['ticket', ticket.id],
     ['state', state],
@@ -113,9 +117,12 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
     ['arguments', shown || argumentsSummary(ticket, 'private: not in the log')],
     ['digest', ticket.digest],
     ['purpose', purposeBlocks.length === 0 ? stated(purpose) : undefined],
-    ['maximum cost', `${ticket.cost_max}${budget === null ? '' : `, charged to the budget "${budget}"`}`],
+    [
+      source === '' ? 'maximum cost' : 'amount',
+      `${amountText(ticket.cost_max, unit)}${source}${budget === null ? '' : `, charged to the budget "${budget}"`}`,
+    ],
     ...ticketWarnings(ticket).map((warning) => ['warning', warning] as const),
-    ['cost', ticket.cost ?? undefined],
+    ['cost', ticket.cost === null ? undefined : amountText(ticket.cost, unit)],
     ['ticket key', visible(ticket.key)],
     ['requester', clientText(requester, names)],
     ['policy', `${ticket.policy}, version ${ticket.policy_version}`],

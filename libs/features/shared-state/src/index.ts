@@ -124,9 +124,7 @@ export {
   verifyKeepAlive,
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
-export { suffice, tally } from './tickets/tally';
-export { admissionBytes, clientStatus, fullName } from './clients/client-record';
-export { tally } from './tickets/tally';
+export { electorateFor, suffice, tally } from './tickets/tally';
 export { admissionBytes, admittedId, clientStatus, fullName } from './clients/client-record';
 export {
   type AccessRules,

@@ -8,6 +8,7 @@ import { type Session } from '../../session';
 import { keyOption, type OfflineOptions, operatorOptions, withWrite } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { ApproverArguments, KEYS_HELP } from '../../ticket/approver-arguments';
+import { costEditOf, type CostFlags, costUpdateOptions, splittingWarnings } from '../../ticket/cost-flags';
 import { keyEditOf, type KeyFlags } from '../../ticket/key-flags';
 import { reviewKeys } from '../../ticket/key-review';
 import { type PolicyEdit, updatePolicy } from '../../ticket/policy-edit';
@@ -17,7 +18,8 @@ import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input'
 
 type ListFlag = `${'add' | 'remove'}${'Kind' | 'Requester' | 'Approver' | 'Executor'}`;
 
-interface UpdateOptions extends OfflineOptions, KeyFlags, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
+interface UpdateOptions
+  extends OfflineOptions, CostFlags, KeyFlags, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
   readonly rule?: PolicyTerms['rule'];
   readonly budget?: string | false;
   readonly exclusive?: boolean;
@@ -51,7 +53,7 @@ export function registerPolicyUpdate(policy: Command, session: Session): void {
     .option('--unsure-after <time>', 'time after which a started ticket without an outcome becomes unsure', lifeTime)
     .option('--halt-after <n>', 'halt a kind after this many failures in a row; 0 means never', count)
     .addHelpText('after', `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\n${KEYS_HELP}`);
-  operatorOptions(keyOption(command)).action(
+  operatorOptions(keyOption(costUpdateOptions(command))).action(
     session.action((name: string, options: UpdateOptions) => update(name, options, session)),
   );
 }
@@ -85,13 +87,14 @@ async function editOf(options: UpdateOptions, given: ApproverArguments): Promise
     ...{ rule, budget: budget === false ? null : budget, exclusive },
     ...{ life_ms: life, settle_ms: unsureAfter, halt_after: haltAfter },
   });
+  const costs = costEditOf(options);
   if (
-    Object.keys(settings).length === 0 &&
+    Object.keys({ ...settings, ...costs }).length === 0 &&
     (options.addKey ?? options.removeKey) === undefined &&
     Object.values(lists).every(({ add, remove }) => add.length + remove.length === 0)
   )
     throw usageError('specify a change, such as --add-approver acme/alice or --rule 2.');
-  return { ...lists, settings };
+  return { ...lists, settings, costs };
 }
 
 async function update(name: string, options: UpdateOptions, session: Session): Promise<ExitCode> {
@@ -104,9 +107,10 @@ async function update(name: string, options: UpdateOptions, session: Session): P
     session,
     async (swarm) => {
       const keys = await keyEditOf(swarm, name, options, given, limits);
-      const policy = await updatePolicy(swarm.tickets, name, { ...edit, keys }, limits, (before, after) =>
-        reviewKeys(swarm, { before, after }, given, options, session.output),
-      );
+      const policy = await updatePolicy(swarm.tickets, name, { ...edit, keys }, limits, (before, after) => {
+        for (const warning of splittingWarnings(after)) session.output.warning(warning);
+        return reviewKeys(swarm, { before, after }, given, options, session.output);
+      });
       // With `--out`, a write ends the command before this point.
       if (options.out !== undefined)
         throw new CliError(
