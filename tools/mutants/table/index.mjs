@@ -62,6 +62,7 @@ import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
 import { APPROVER_PAGE } from './approver-page.mjs';
+import { APPROVER_KEYS } from './approver-keys.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
 import { PASSKEY_RULES } from './passkey-rules.mjs';
@@ -146,6 +147,7 @@ export const MUTANTS = [
   ...TICKET_PAGE,
   ...PASSKEY_RULES,
   ...APPROVER_PAGE,
+  ...APPROVER_KEYS,
   ...APPROVER_VIEWS,
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,
