@@ -16,6 +16,7 @@ export const BROWSER_FLAGS = [
 ];
 
 const GUIDE = readFileSync(join(ROOT, 'docs/operating/approver-page.md'), 'utf8');
+const EXAMPLE = /```nginx\n([^`]+)```/.exec(GUIDE)?.[1] ?? '';
 
 /** Four parties. Each can serve its page behind the nginx example of the docs. */
 export class ApproverSwarm {
@@ -41,10 +42,9 @@ export class ApproverSwarm {
   async serve(party: Party): Promise<string> {
     const host = `approve.${party.name}.test`;
     const port = await freePort();
-    const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))![1]!;
+    const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))?.[1] ?? '';
     await party.run(`concordat provision --out proxy --nodes 1 --host ${host}`);
-    const site = /```nginx\n([^`]+)```/
-      .exec(GUIDE)![1]!
+    const site = EXAMPLE
       .replace('listen 443', `listen 127.0.0.1:${port}`)
       .replace(':8002', `:${memberPort}`)
       .replace(/\S+fullchain.pem/, party.file('proxy/node-0/tls.pem'))

@@ -109,7 +109,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     expect(await alice.used()).toEqual({ taps: 2, typed: 0 });
     await acme.run(`concordat ticket wait ${id}`);
     await agent.tickets.start(id, { kind: 'pay', arguments: PAYMENT.arguments, store: 'test' });
-    await agent.tickets.finish(id, 'done');
+    await agent.tickets.finish(id, { outcome: 'done' });
     await alice.sees('Carried out');
     await alice.page.getByText('Details').tap();
     await alice.audit('approved');

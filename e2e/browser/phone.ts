@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { expectAccessible, PICTURES } from './live-page';
+import { expectAccessible } from './live-page';
 
+const PICTURES = process.env['PHONE_PICTURES_DIR'];
 const SCREEN = { width: 390, height: 844 };
 const NARROW = { width: 320, height: 568 };
 const TARGET_PIXELS_MIN = 44;
