@@ -11,7 +11,7 @@ describe("the approvers' page of `concordat up`", () => {
   let phone: Phone;
 
   async function run(line: string): Promise<Record<string, unknown>> {
-    const result = await concordatIn({ CONCORDAT_URL: '' }, ...line.split(' '), '--data', up.folder);
+    const result = await concordatIn({ CONCORDAT_URL: '' }, ...line.split(' '), '--swarm', up.folder);
     if (result.exitCode !== 0) throw new Error(`${line}: ${JSON.stringify(result.body)}`);
     return result.body;
   }

@@ -44,12 +44,11 @@ export class ApproverSwarm {
     const port = await freePort();
     const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))?.[1] ?? '';
     await party.run(`concordat provision --out proxy --nodes 1 --host ${host}`);
-    const site = EXAMPLE
-      .replace('listen 443', `listen 127.0.0.1:${port}`)
+    const site = EXAMPLE.replace('listen 443', `listen 127.0.0.1:${port}`)
       .replace(':8002', `:${memberPort}`)
-      .replace(/\S+fullchain.pem/, party.file('proxy/node-0/tls.pem'))
-      .replace(/\S+privkey.pem/, party.file('proxy/node-0/tls-key.pem'))
-      .replace('/etc/nginx/concordat-ca.pem', party.file('ca.pem'))
+      .replace(/\S+fullchain.pem/, 'node-0/tls.pem')
+      .replace(/\S+privkey.pem/, 'node-0/tls-key.pem')
+      .replace('/etc/nginx/concordat-ca.pem', '../ca.pem')
       .replace('approve.example.com', host);
     this.proxies.push(await startNginx(party.file('proxy'), site));
     return `https://${host}:${port}`;

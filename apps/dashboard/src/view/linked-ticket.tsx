@@ -9,6 +9,8 @@ import { AskedItem, DecidedItem } from './ticket-lists';
 import { Voting } from './voting';
 
 const askTicket = (ticket: number) => ask('get_page_ticket', { ticket });
+/** One member reports the origins, and must not be able to link to a script. */
+const isWebOrigin = (text: string): boolean => /^https?:\/\/[a-z\d.:-]+$/.test(text);
 
 /** The view that a ticket's link opens: one ticket in any state, with all its arguments. */
 export function LinkedTicket({ id, now }: { readonly id: number; readonly now: number }) {
@@ -35,6 +37,11 @@ export function LinkedTicket({ id, now }: { readonly id: number; readonly now: n
       {ticket !== undefined && (
         <section class="card" aria-label={`Ticket ${id}`}>
           <h2>{stateTitle(ticket.state)}</h2>
+          {last?.answer.passkey_origins?.filter(isWebOrigin).map((origin) => (
+            <p key={origin}>
+              <a href={`${origin}/approve#ticket=${id}`}>Vote with a passkey at {origin}</a>
+            </p>
+          ))}
           {asked !== undefined && !key.isOpening && !mayVote(asked, item.ownId) && (
             <p class="hint">
               This ticket is not waiting for a key in this browser. To vote with a key file, run{' '}

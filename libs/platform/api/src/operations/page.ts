@@ -143,7 +143,11 @@ export const PAGE = topic('The live page', ['page'], {
     role: 'reader',
     http: 'GET /api/v1/page/ticket',
     request: TICKETS.get_ticket.request.pick({ ticket: true }),
-    answer: z.object({ ticket: z.union([askedTicket, shownTicket]), names }),
+    answer: z.object({
+      ticket: z.union([askedTicket, shownTicket]),
+      names,
+      passkey_origins: z.array(z.string()).optional().describe('Where the awaited approvers vote with passkeys.'),
+    }),
     errors: ['UNKNOWN_TICKET', 'NOT_SUPPORTED', 'NO_POLICY', 'NO_MEMBER'],
   },
   get_page_arguments: {

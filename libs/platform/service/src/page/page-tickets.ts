@@ -9,6 +9,7 @@ import {
   wireLimits,
 } from '@concordat/protocol';
 import {
+  CLIENT_BOUNDS,
   fullestBudgets,
   isFailure,
   type Policy,
@@ -30,6 +31,8 @@ const LISTED = { asked: 10, unsure: 5, budgets: 24 } as const;
  * same vote.
  */
 const VOTE_TIMEOUT_MS = 5_000;
+/** A ticket is useful without its links, so the page does not wait long for them. */
+const LOOKUP_TIMEOUT_MS = 1_000;
 
 async function currentPolicies(members: Members): Promise<Policy[]> {
   const all: Policy[] = [];
@@ -117,11 +120,26 @@ export async function pageTickets(
   };
 }
 
+async function passkeyOrigins(members: Members, { awaited }: Answer['asked']['tickets'][number]): Promise<string[]> {
+  const ids = awaited.filter((each) => each.may_vote).flatMap(({ id, keys = [id] }) => keys);
+  const { clients } = await members.ofMembers(
+    'get_clients',
+    { clients: ids.slice(0, CLIENT_BOUNDS.listed) },
+    { timeoutMs: LOOKUP_TIMEOUT_MS },
+  );
+  return [
+    ...new Set(clients.flatMap((client) => (client?.state === 'admitted' ? (client.passkey?.origin ?? []) : []))),
+  ];
+}
+
 /** Returns the ticket that a link names. Rejects with an ApiError. */
 export async function pageTicket(members: Members, id: number): Promise<AnswerOf<'get_page_ticket'>> {
   const { ticket } = await members.ofMembers('get_ticket', { ticket: id, wait_ms: 0 });
-  const complete = ticket.state === 'asked' ? withVoters : withUnit;
-  return { ticket: await complete(ticket, policiesOf(members)) };
+  if (ticket.state !== 'asked') return { ticket: await withUnit(ticket, policiesOf(members)) };
+  const asked = await withVoters(ticket, policiesOf(members));
+  // The lookup fails before protocol 4, which has no passkeys.
+  const origins = await passkeyOrigins(members, asked).catch(() => []);
+  return { ticket: asked, ...(origins.length > 0 && { passkey_origins: origins }) };
 }
 
 function isVote({ category, value }: Request): boolean {
