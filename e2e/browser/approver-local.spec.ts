@@ -24,6 +24,8 @@ describe("the approvers' page of `concordat up`", () => {
 
   it('leads from 127.0.0.1 to localhost, and enrols although a response is lost', async () => {
     const { link, client } = await run('party invite alice');
+    // Some password managers lack this method.
+    await phone.page.addInitScript('delete window.AuthenticatorAttestationResponse?.prototype.getPublicKey');
     await phone.open(String(link).replace('localhost', '127.0.0.1'));
     await phone.sees('Passkeys do not work at this address');
     await phone.audit('address');
@@ -35,7 +37,7 @@ describe("the approvers' page of `concordat up`", () => {
     await run(`ticket policy set deploy --approver ${String(client)}:${await phone.code()}`);
   });
 
-  it("follows the live page's link, and votes after a cancelled prompt", async () => {
+  it("follows the live page's link, and prompts once for a double tap after a cancelled prompt", async () => {
     const { id } = await run('ticket request --kind deploy --once 1 --arguments {}');
     await phone.open(`${up.urlOf('node-1')}/#ticket=${String(id)}`);
     await phone.tap('Vote with a passkey', 'link');
@@ -45,8 +47,13 @@ describe("the approvers' page of `concordat up`", () => {
     await phone.tap('Approve');
     await phone.sees('The passkey prompt was closed');
     await phone.audit('cancelled');
-    await phone.tap('Approve');
+    await phone.page.getByRole('button', { name: 'Approve' }).evaluate(async (button: { click(): void }) => {
+      button.click();
+      await Promise.resolve();
+      button.click();
+    });
     await phone.sees('You approved this request');
+    expect(await phone.used()).toMatchObject({ taps: 4, prompts: 2 });
     await run(`ticket wait ${String(id)}`);
   });
 

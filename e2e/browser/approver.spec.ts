@@ -67,7 +67,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await alice.tap('Create passkey');
     await alice.sees('One step is left');
     const code = await alice.code();
-    expect(await alice.used()).toEqual({ taps: 1, typed: 0 });
+    expect(await alice.used()).toEqual({ taps: 1, typed: 0, prompts: 1 });
     expect(await alice.page.evaluate('navigation.entries().map(({ url }) => url)')).toEqual([`${origin}/approve#code`]);
     await alice.audit('code');
 
@@ -106,7 +106,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await alice.audit('payment');
     await alice.tap('Approve');
     await alice.sees('You approved this request');
-    expect(await alice.used()).toEqual({ taps: 2, typed: 0 });
+    expect(await alice.used()).toEqual({ taps: 2, typed: 0, prompts: 2 });
     await acme.run(`concordat ticket wait ${id}`);
     await agent.tickets.start(id, { kind: 'pay', arguments: PAYMENT.arguments, store: 'test' });
     await agent.tickets.finish(id, { outcome: 'done' });
@@ -213,6 +213,23 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await alice.page.unroute(READS);
     await alice.sees('does not need your vote', 'Cancelled');
     expect(await alice.buttons()).toEqual([]);
+  });
+
+  it('lists and votes while other tickets keep arriving', async () => {
+    const done = new AbortController();
+    const requesters = Array.from({ length: 3 }, async () => {
+      while (!done.signal.aborted) await agent.tickets.revoke(await request({ arguments: { cents: 1 } }));
+    });
+    try {
+      await show({ purpose: 'In a busy swarm' });
+      await alice.tap('All requests', 'link');
+      await alice.tap('In a busy swarm', 'link');
+      await alice.tap('Approve');
+      await alice.sees('You approved this request');
+    } finally {
+      done.abort();
+      await Promise.all(requesters);
+    }
   });
 
   it('replaces a lost passkey, whose successor votes on a waiting ticket', async () => {

@@ -14,14 +14,14 @@ const SMALL_TARGETS = `[...document.querySelectorAll('a, button, input, summary'
 /** Counts input in the page itself. Like old versions of Safari, it refuses a prompt outside a tap's event handler. */
 const OBSERVER = `
   window.cancels = 0;
-  window.used = { taps: 0, typed: 0 };
+  window.used = { taps: 0, typed: 0, prompts: 0 };
   addEventListener('click', () => used.taps++, true);
   addEventListener('input', () => used.typed++, true);
   for (const name of ['create', 'get']) {
     const prompt = navigator.credentials?.[name].bind(navigator.credentials);
     if (prompt) navigator.credentials[name] = (options) =>
       window.event?.type === 'click' && cancels-- <= 0
-        ? prompt(options)
+        ? (used.prompts++, prompt(options))
         : Promise.reject(new DOMException('', 'NotAllowedError'));
   }`;
 
@@ -86,7 +86,7 @@ export class Phone {
   }
 
   /** Returns the input since the link was opened. */
-  used(): Promise<{ taps: number; typed: number }> {
+  used(): Promise<{ taps: number; typed: number; prompts: number }> {
     return this.page.evaluate('used');
   }
 

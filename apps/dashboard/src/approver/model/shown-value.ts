@@ -31,6 +31,7 @@ export interface ShownArguments {
   readonly value: ShownValue;
   readonly longTexts: readonly { readonly title: string; readonly shown: ShownText }[];
   readonly hasRightToLeft: boolean;
+  readonly hasMarks: boolean;
 }
 
 /** Marks invisible characters, line ends and a leading space. Different texts give different results. */
@@ -51,6 +52,7 @@ function countValues(value: unknown): number {
 class Layout {
   readonly longTexts: ShownArguments['longTexts'][number][] = [];
   runsLeft = RUNS_MAX;
+  hasMarks = false;
 
   value(value: unknown): ShownValue {
     if (typeof value === 'string') return this.string(value);
@@ -86,6 +88,7 @@ class Layout {
     const { text } = shownText(source);
     const runsMax = Math.min(this.runsLeft, rightToLeftRuns(text));
     this.runsLeft -= runsMax;
+    this.hasMarks ||= text !== source;
     return { text, runsMax };
   }
 }
@@ -95,5 +98,5 @@ export function layOutArguments(json: string): ShownArguments {
   const parsed: unknown = JSON.parse(json);
   const layout = new Layout();
   const value = countValues(parsed) > VALUES_MAX ? layout.unformatted(json) : layout.value(parsed);
-  return { value, longTexts: layout.longTexts, hasRightToLeft: layout.runsLeft < RUNS_MAX };
+  return { value, longTexts: layout.longTexts, hasRightToLeft: layout.runsLeft < RUNS_MAX, hasMarks: layout.hasMarks };
 }

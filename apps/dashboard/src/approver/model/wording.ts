@@ -62,7 +62,7 @@ export const pointsText = (weight: number): string => `${weight} ${weight === 1 
 
 export function clientText(id: string, names: ClientNames): string {
   if (id === '') return 'Somebody unidentified';
-  return names[id] ?? `Unnamed key ${ownerText(id)}`;
+  return names[id]?.replace(id, `Key ${ownerText(id)}`) ?? `Unnamed key ${ownerText(id)}`;
 }
 
 /** Formats a time in the device's time zone. A countdown would depend on the device's clock. */

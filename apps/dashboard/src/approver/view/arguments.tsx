@@ -22,7 +22,7 @@ const Framed = ({ shown }: { readonly shown: ShownText }) => (
 export const Quoted = ({ text }: { readonly text: string }) => <Framed shown={shownText(text)} />;
 
 function Name({ name }: Pick<Row, 'name'>) {
-  if (typeof name === 'number') return <em>Item {name}</em>;
+  if (typeof name === 'number') return <small>Item {name}</small>;
   if (name.text === '') return <em>Empty name</em>;
   return (
     <span class="field" translate={false}>
@@ -60,11 +60,12 @@ function Value({ value, level }: { readonly value: ShownValue; readonly level: n
 /** Shows everything that a ticket's digest covers, except for its kind. */
 export function Arguments({ resource, json }: { readonly resource: string; readonly json: string }) {
   return useMemo(() => {
-    const { value, longTexts, hasRightToLeft } = layOutArguments(json);
+    const { value, longTexts, hasRightToLeft, hasMarks } = layOutArguments(json);
     return (
       <>
         {'shown' in value && <h3>One {value.type}</h3>}
         <Value value={value} level={1} />
+        {hasMarks && <p class="note">↵ ends a line. A mark such as ‹tab› stands for an invisible character.</p>}
         {longTexts.map(({ title, shown }) => (
           <div key={title} class="long">
             <h3>{title}</h3>

@@ -27,7 +27,12 @@ function Item({ ticket, unit, ownVote, names }: Entry & { readonly names: Client
         <span>{dateText(ticket.asked_at)}</span>
       </p>
       {ticket.purpose !== '' && <Quoted text={ticket.purpose} />}
-      {ownVote !== undefined && (
+      {ownVote === undefined ? (
+        <p class="spread">
+          <small>Ticket {ticket.id}</small>
+          <span class="status good">Review ›</span>
+        </p>
+      ) : (
         <p class="spread">
           <small>You {ownVote.approve ? 'approved' : 'rejected'}</small>
           <span class={`status ${status.tone}`}>{status.text}</span>

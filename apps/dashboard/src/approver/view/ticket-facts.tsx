@@ -18,7 +18,10 @@ export function Summary({ ticket, policy, names, budget, isAwaited }: Review) {
   const amount = amountOf(ticket, policy?.unit);
   return (
     <section class="card">
-      <p class={`status ${status.tone}`}>{isAwaited ? 'Waiting for you' : status.text}</p>
+      <p class="spread">
+        <span class={`status ${status.tone}`}>{isAwaited ? 'Waiting for you' : status.text}</span>
+        <small>Ticket {ticket.id}</small>
+      </p>
       <Title>
         {clientText(ticket.requester, names)}{' '}
         <span class="light">{ticket.state === 'asked' ? 'requests' : 'requested'}</span> “{ticket.kind}”
@@ -103,7 +106,7 @@ export function Action({ ticket, json }: Review) {
     <section class="card">
       <div>
         <h2>The exact action</h2>
-        <p class="note">The requester wrote the shaded text.</p>
+        {json !== undefined && <p class="note">The requester wrote the shaded text.</p>}
       </div>
       {ticket.resource !== '' && (
         <div>
@@ -154,7 +157,6 @@ export function Votes({ ticket, policy, names, approver }: Review) {
 
 export function Details({ ticket, session }: Pick<Review, 'ticket'> & { readonly session: Session }) {
   const facts = {
-    Ticket: String(ticket.id),
     Requested: dateText(ticket.asked_at),
     'Requester’s reference': ticket.key,
     'Note on the outcome': ticket.reason,

@@ -40,7 +40,7 @@ export function TicketScreen({ session, id }: { readonly session: Session; reado
   if (review === undefined)
     return (
       <>
-        <Title>Request {id}</Title>
+        <Title>Ticket {id}</Title>
         <Pending problem={problem} />
       </>
     );
