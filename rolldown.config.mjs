@@ -109,8 +109,7 @@ const PAGE = defineConfig({
 /** The script of the approvers' page. It shares no file with the live page, which a public proxy does not expose. */
 const APPROVER_PAGE = defineConfig({
   ...PAGE,
-  input: { page: 'apps/dashboard/src/approver/main.tsx' },
-  output: { ...PAGE.output, dir: 'dist/apps/dashboard/approve' },
+  input: { 'approve/page': 'apps/dashboard/src/approver/main.tsx' },
 });
 
 /** Returns the configuration for a single-file Node.js bundle. Only packages with native binaries stay external. */
