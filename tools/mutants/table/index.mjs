@@ -62,6 +62,7 @@ import { STATE_WAITING } from './state-waiting.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
+import { APPROVER_PAGE } from './approver-page.mjs';
 import { APPROVER_KEYS } from './approver-keys.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
@@ -147,6 +148,7 @@ export const MUTANTS = [
   ...TICKET_PAGE,
   ...APPROVER_ROUTES,
   ...PASSKEY_RULES,
+  ...APPROVER_PAGE,
   ...APPROVER_KEYS,
   ...APPROVER_VIEWS,
   ...CLIENT_NAMES,

@@ -1,2 +1,3 @@
 export { type AssertionChanges, type PasskeySigner, seededSigner, SoftwarePasskey } from './software-passkey';
+export { PasskeyBench } from './passkey-bench';
 export { registrationBy, type RegistrationChanges, signInBy } from './passkey-ceremonies';
