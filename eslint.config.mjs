@@ -196,6 +196,7 @@ const TIME_STAMPS = [
   'libs/sdk/tooling/src/{change-requester,retry-after}.ts',
   'libs/sdk/agent-tools/src/proxy/{directory-store,host}.ts',
   'apps/cli/src/ticket/webhook-headers.ts',
+  'libs/sdk/client/src/approvals/vote-links.ts',
   'apps/cli/src/snapshot/found-successor.ts',
   'libs/operations/local-swarm/src/local-guards.ts',
   'libs/operations/provisioning/src/{authority,provision}.ts',

@@ -37,7 +37,7 @@ export const unknownClient = (text: string): CliError =>
     `no party has admitted the client ${text}: see \`concordat client list\`.`,
   );
 
-const isFile = (path: string): boolean => existsSync(path) && !statSync(path).isDirectory();
+export const isFile = (path: string): boolean => existsSync(path) && !statSync(path).isDirectory();
 
 /** Resolves the clients on a command line. Names are looked up with a verified read. All methods reject with CliErrors. */
 export class ClientArguments {

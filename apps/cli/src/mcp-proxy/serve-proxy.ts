@@ -1,3 +1,4 @@
+import { linksText, voteLinks } from '@concordat/client/internal';
 import { DirectoryStore, HttpUpstream, runProxy } from '@concordat/agent-tools';
 import { cellText, CliError, EXIT, type ExitCode, processLifetime } from '@concordat/tooling';
 import { type Command } from 'commander';
@@ -49,8 +50,10 @@ export async function serveProxy(
       onRoot: (path) => home.warnIfExposed([path]),
       openStore: () => database?.open(secret()) ?? DirectoryStore.open(folder ?? home.storeFolder, secret()),
       ensurePolicy: (tickets, kind) => home.ensurePolicy(tickets, kind, timeoutMs, http !== undefined),
-      howToVote: (id) =>
-        [`run \`${home.voteCommand(id, swarmOptions())}\``, linkOf(id)].filter(Boolean).join(', or open '),
+      async howToVote(ticket, client, signal) {
+        const links = linksText(await voteLinks(client, ticket, linkOf(ticket.id), { signal }));
+        return [`run \`${home.voteCommand(ticket.id, swarmOptions())}\``, links].filter(Boolean).join(', or open ');
+      },
       command: commandOf,
     });
     if (endedBy === 'host') return EXIT.done;

@@ -1,4 +1,5 @@
 import { ticketLink } from '@concordat/client';
+import { type VoteLink } from '@concordat/client/internal';
 import { usageError } from '@concordat/tooling';
 import { type BrokerOptions } from '../arguments/broker-options';
 import { normalizedOrGiven } from '../arguments/options';
@@ -30,6 +31,12 @@ function memberAddress({ server, nats }: LinkOptions, session: LinkSession): str
   const usesBroker = (nats ?? session.setting('NATS_URL')) !== undefined;
   return target.urlsOf('member')[0] ?? (usesBroker ? undefined : DEFAULTS.member);
 }
+
+/** Returns the fields for JSON output: the first link, and all links if there are several. */
+export const linkFields = (links: readonly VoteLink[]): { link: string | undefined; links?: readonly VoteLink[] } => ({
+  link: links[0]?.link,
+  ...(links.length > 1 && { links }),
+});
 
 /** Links to CONCORDAT_PAGE_URL, or else to a member. Throws a CliError if that variable is invalid. */
 export function ticketLinks(options: LinkOptions, session: LinkSession): LinkOf {

@@ -1,6 +1,7 @@
 import { type SwarmTickets, type Ticket, type TicketRequest, type TicketState } from '@concordat/client';
-import { type StateClient } from '@concordat/client/internal';
+import { linksText, type StateClient, type VoteLink } from '@concordat/client/internal';
 import { type Output } from '../output/output';
+import { linkFields } from './links';
 import { awaitedText, actionText, namingPolicy } from './text';
 import { namesIn } from '../clients/shown-names';
 
@@ -27,15 +28,16 @@ export async function printAwaited(
   ticket: Ticket,
   output: Pick<Output, 'event' | 'json'>,
   timeoutMs: number,
-  link: string | undefined,
+  links: readonly VoteLink[],
 ): Promise<void> {
   const [names, policy] = await Promise.all([
     namesIn(swarm, ticket.waiting_for, output),
     namingPolicy(swarm.tickets, ticket, timeoutMs),
   ]);
   const who = awaitedText(ticket, names, policy);
+  const link = linksText(links);
   output.event(
-    { event: 'waiting', ticket: ticket.id, waiting_for: ticket.waiting_for, link },
+    { event: 'waiting', ticket: ticket.id, waiting_for: ticket.waiting_for, ...linkFields(links) },
     `concordat: ticket ${ticket.id} (${actionText(ticket)}) is waiting for the vote of ${who}${link === undefined ? '' : `: ${link}`}`,
   );
 }

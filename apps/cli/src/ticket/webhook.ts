@@ -2,11 +2,9 @@ import { type KeyObject } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
-import { ticketWarnings } from '@concordat/shared-state/warnings';
-import { systemCode, usageError, retryAfterMs } from '@concordat/tooling';
+import { CliError, EXIT, systemCode, usageError, retryAfterMs } from '@concordat/tooling';
 import { type Output } from '../output/output';
 import { durationText } from '../arguments/duration';
-import { type LinkOf } from './links';
 import { webhookHeaders } from './webhook-headers';
 
 /** The address of a webhook. Any part of it may be secret, including the host, so messages never quote it. */
@@ -16,15 +14,19 @@ export interface WebhookAddress {
   readonly signingKey?: KeyObject | undefined;
 }
 
+export interface WebhookMessage {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
 /** The dependencies of a Webhook. */
 export interface WebhookParts {
   readonly address: WebhookAddress;
   readonly swarmId: string;
-  readonly linkOf: LinkOf;
   /** Yields the open tickets and then their changes, until the signal aborts. */
   readonly follow: (signal: AbortSignal) => AsyncIterable<Ticket>;
-  /** Returns true if a ticket should be posted in its current state. */
-  readonly isDue: (ticket: Ticket) => boolean;
+  /** Resolves with undefined if a waiting ticket is not for this webhook. A rejection counts as a failed attempt. */
+  readonly messageOf: (ticket: Ticket, signal: AbortSignal) => Promise<WebhookMessage | undefined>;
   readonly output: Pick<Output, 'event'>;
 }
 
@@ -33,6 +35,9 @@ interface Failure {
   /** The delay that the receiver requested, or 0. */
   readonly delayMs: number;
 }
+
+const GONE = 410;
+const LOOKUP_FAILED: Failure = { reason: 'the lookup of its approvers failed', delayMs: 0 };
 
 const BOUNDS = {
   queueTicketsMax: 1_000,
@@ -69,8 +74,10 @@ export function webhookAddress(text: string): WebhookAddress {
 export class Webhook {
   /** The latest state of each ticket to post, in arrival order. */
   private readonly queue = new Map<number, Ticket>();
-  private readonly delivered = new Set<number>();
+  /** The waiting tickets that were posted, or that are not for this webhook. */
+  private readonly handled = new Set<number>();
   private readonly bounds: typeof BOUNDS;
+  private readonly gone = new AbortController();
   private round = new AbortController();
   private roundTimer: NodeJS.Timeout | undefined;
   private posting: Promise<void> | undefined;
@@ -82,8 +89,9 @@ export class Webhook {
     this.bounds = { ...BOUNDS, ...bounds };
   }
 
-  /** Posts tickets until `signal` aborts. Rejects if `follow` rejects. */
-  async serve(signal: AbortSignal): Promise<void> {
+  /** Posts tickets until `stop` aborts. Rejects if `follow` rejects, and with a CliError after the status 410. */
+  async serve(stop: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([stop, this.gone.signal]);
     const over = new AbortController();
     const end = (): void => [over, this.round].forEach((each) => each.abort());
     signal.addEventListener('abort', end);
@@ -98,13 +106,19 @@ export class Webhook {
       await this.posting;
       clearTimeout(this.roundTimer);
     }
+    if (this.gone.signal.aborted)
+      throw new CliError(
+        EXIT.no,
+        'WEBHOOK_GONE',
+        'the webhook responded with 410 Gone, so no more tickets are posted: create a new webhook, and restart this command with its address.',
+      );
   }
 
   private note(ticket: Ticket, signal: AbortSignal): void {
-    const { queue, delivered } = this;
+    const { queue, handled } = this;
     const { id } = ticket;
-    if (!this.parts.isDue(ticket)) for (const each of [queue, delivered]) each.delete(id);
-    else if (delivered.has(id)) return;
+    if (ticket.waiting_for.length === 0) for (const each of [queue, handled]) each.delete(id);
+    else if (handled.has(id)) return;
     else if (!queue.has(id) && queue.size >= this.bounds.queueTicketsMax) this.deferToNextRound();
     else {
       queue.set(id, ticket);
@@ -127,7 +141,16 @@ export class Webhook {
     for (let tries = 1; ; tries++) {
       const ticket = queue.get(id);
       if (ticket === undefined) return;
-      const failure = await this.post(ticket, signal);
+      let failure: Failure | undefined;
+      try {
+        signal.throwIfAborted();
+        const message = await this.parts.messageOf(ticket, signal);
+        // The ticket may have stopped waiting during the lookups.
+        if (message === undefined || !queue.has(id)) return this.markHandled(id);
+        failure = await this.post(id, message, signal);
+      } catch {
+        failure = LOOKUP_FAILED;
+      }
       if (signal.aborted) return;
       const isLast = failure === undefined || tries >= bounds.tries;
       if (isLast) this.conclude(id, failure?.reason);
@@ -145,15 +168,20 @@ export class Webhook {
     this.parts.output.event({ event: 'delayed', delay_ms: delayMs }, human);
   }
 
+  private markHandled(id: number): void {
+    if (this.queue.delete(id)) this.handled.add(id);
+  }
+
   private conclude(id: number, failure: string | undefined): void {
     const { output } = this.parts;
-    const isStillDue = this.queue.delete(id);
     if (failure === undefined) {
-      if (isStillDue) this.delivered.add(id);
+      this.markHandled(id);
       output.event({ event: 'posted', ticket: id }, `concordat: posted ticket ${id} to the webhook`);
     } else {
+      this.queue.delete(id);
       this.deferToNextRound();
-      const human = `concordat: the webhook did not accept ticket ${id} (${failure}); posting is retried while the ticket is waiting`;
+      const problem = failure === LOOKUP_FAILED.reason ? 'cannot post' : 'the webhook did not accept';
+      const human = `concordat: ${problem} ticket ${id} (${failure}); posting is retried while the ticket is waiting`;
       output.event({ event: 'not_posted', ticket: id, reason: failure }, human);
     }
   }
@@ -162,16 +190,10 @@ export class Webhook {
    * Posts a ticket. Resolves with undefined on success, or with the failure. Its reason never includes error or
    * response text, which may quote the secret URL.
    */
-  private async post(ticket: Ticket, signal: AbortSignal): Promise<Failure | undefined> {
-    const { swarmId, address, linkOf } = this.parts;
+  private async post(id: number, { headers, body }: WebhookMessage, signal: AbortSignal): Promise<Failure | undefined> {
+    const { swarmId, address } = this.parts;
     const { url, signingKey, ...credentials } = address;
-    const link = linkOf(ticket.id);
-    // Chat services display `text` and interpret markup in it, so it contains no free text from the requester.
-    const text = [`Ticket ${ticket.id} (${ticket.kind}) waits for a vote.`, ticketWarnings(ticket), link ?? []]
-      .flat()
-      .join(' ');
-    const messageId = `${swarmId}-${ticket.id}`;
-    const body = JSON.stringify({ event: 'vote_awaited', swarm_id: swarmId, text, link, ticket });
+    const messageId = `${swarmId}-${id}`;
     const cutOff = new AbortController();
     const cut = (): void => cutOff.abort();
     const timer = setTimeout(cut, this.bounds.answerMs);
@@ -181,7 +203,7 @@ export class Webhook {
       const answer = await fetch(url, {
         method: 'POST',
         headers: {
-          'content-type': 'application/json',
+          ...headers,
           'idempotency-key': messageId,
           ...webhookHeaders(messageId, body, signingKey),
           ...credentials,
@@ -191,6 +213,7 @@ export class Webhook {
         redirect: 'manual',
         signal: cutOff.signal,
       });
+      if (answer.status === GONE) this.gone.abort();
       await answer.body?.cancel();
       return answer.ok ? undefined : { reason: `status ${answer.status}`, delayMs: retryAfterMs(answer.headers) };
     } catch (thrown) {

@@ -34,6 +34,8 @@ class LoopOptions(NamedTuple):
     on_blocked: Callable[[StateError], None] | None = None
     # False if a framework pauses its run for the votes. The call still waits for anything else.
     waits_for_votes: bool = True
+    # The default for `on_waiting`. It may send requests, so it does not run in the caller's event loop.
+    announce: OnWaiting | None = None
 
 
 def is_outage(failed: BaseException | None) -> bool:
@@ -98,6 +100,9 @@ class ApprovalLoop:
             return withdraw(self._tickets, ticket, "its approvers were replaced", self._waiting.timeout)
         if self._options.on_waiting and self._announced != ticket["id"]:
             yield Notify(functools.partial(self._options.on_waiting, ticket.copy()))
+        elif self._options.announce and self._announced != ticket["id"]:
+            with interruptible():
+                self._options.announce(ticket)
         self._announced = ticket["id"]
         if not self._options.waits_for_votes:
             raise still_waiting(ticket)

@@ -27,7 +27,7 @@ def suffice(policy: Policy, ids: set[str]) -> bool:
     return own > 0 and (2 * own > sum(weights) if rule == "majority" else 3 * own >= 2 * sum(weights))
 
 
-def _current_policy(tickets: Tickets, ticket: Ticket, timeout: float) -> Policy | None:
+def current_policy(tickets: Tickets, ticket: Ticket, timeout: float) -> Policy | None:
     try:
         policy = tickets.policy(ticket["policy"], timeout=timeout)
         if ticket["kind"] in policy["kinds"]:
@@ -45,7 +45,7 @@ def has_replaced_approvers(tickets: Tickets, ticket: Ticket, timeout: float) -> 
     Members accept a vote only from an approver of both the ticket's and the current policy. A ticket that has votes is
     kept as long as the remaining approvers can grant it.
     """
-    current = _current_policy(tickets, ticket, timeout) if ticket["requester"] == tickets.id else None
+    current = current_policy(tickets, ticket, timeout) if ticket["requester"] == tickets.id else None
     if current is None or (current["name"] == ticket["policy"] and current["version"] <= ticket["policy_version"]):
         return False
     voters = {each["id"] for each in current["approvers"]} - {ticket["requester"]}

@@ -26,6 +26,7 @@ from .context_swarm import context_swarm, state_folder
 from .local_swarm import LocalSwarm, local_swarm
 from .options import ApprovalOptions, without_transaction
 from .recent_calls import notify_once
+from .vote_links import vote_links_text
 
 
 def _connect(options: ApprovalOptions) -> tuple[Swarm, LocalSwarm | None, Advice]:
@@ -47,6 +48,7 @@ class ApprovalSwarm:
     def __init__(self, options: ApprovalOptions) -> None:
         self._options = options
         swarm, self._local, self._advice = _connect(options)
+        self._swarm = swarm
         self.tickets = swarm.tickets
         self.pool = swarm._session.pools.approvals
         timeout = options.get("timeout")
@@ -79,17 +81,18 @@ class ApprovalSwarm:
 
     def _action_options(self, waits_for_votes: bool) -> ActionOptions:
         local = self._local
-        on_waiting = self._options.get("on_waiting") or self._announce
-        loop = LoopOptions(self._waiting, on_waiting, self._announce_obstacle, waits_for_votes)
+        on_waiting = self._options.get("on_waiting")
+        loop = LoopOptions(self._waiting, on_waiting, self._announce_obstacle, waits_for_votes, self._announce)
         return ActionOptions(loop, self._advice, self.warn, local.ensure_policy if local else None)
 
     def _announce(self, ticket: Ticket) -> None:
         command = f"concordat ticket vote {ticket['id']} approve"
         page = os.environ.get("CONCORDAT_PAGE_URL", "").strip() or (self._local.servers[0] if self._local else "")
-        link = f"{page.partition('#')[0].rstrip('/')}/#ticket={ticket['id']}"
+        live_link = f"{page.partition('#')[0].rstrip('/')}/#ticket={ticket['id']}" if page else ""
+        links = vote_links_text(self._swarm, ticket, live_link)
         if self._local and (self._options.get("swarm") or self._options.get("context") or setting("CONCORDAT_CONTEXT")):
             command += f" --swarm {shlex.quote(str(self._local.folder))}"
-        how = f"run `{command}`" + (f", or open {link}" if page else "")
+        how = f"run `{command}`" + (f", or open {links}" if links else "")
         self.warn(f"ticket {ticket['id']} ({ticket['kind']}) is waiting for approval: {how}")
 
     def _announce_obstacle(self, error: StateError) -> None:

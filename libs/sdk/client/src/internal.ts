@@ -57,3 +57,4 @@ export { currentPolicy, hasReplacedApprovers } from './actions/replaced-approver
 export { runAction } from './actions/run-action';
 export { storeExecutor } from './actions/store-executor';
 export { hasRun, isOverBudget, isUnstarted, isUnused, isWithdrawn, withdraw } from './actions/ticket-states';
+export { linkAudience, linksText, type VoteLink, voteLinks } from './approvals/vote-links';

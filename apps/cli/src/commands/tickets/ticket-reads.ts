@@ -1,4 +1,5 @@
 import { type Ticket, type TicketFilter } from '@concordat/client';
+import { linksText, voteLinks } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
 import { costWarning } from '@concordat/shared-state/warnings';
 import { EXIT, pagesOf, renderTable, shortened, withArguments, type ExitCode } from '@concordat/tooling';
@@ -9,7 +10,7 @@ import { stateOptions, type StateOptions, withSwarm } from '../../state/connecti
 import { writeOut } from '../../state/user-input';
 import { checkInput, ticketArgument } from '../../ticket/user-input';
 import { approverNotes, argumentsSummary, namingPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
-import { ticketLinks } from '../../ticket/links';
+import { linkFields, ticketLinks } from '../../ticket/links';
 import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { namesIn } from '../../clients/shown-names';
 
@@ -56,7 +57,7 @@ export function registerTicketReads(ticket: Command, session: Session): void {
 
 function show(id: number, options: StateOptions, session: Session): Promise<ExitCode> {
   const [{ timeoutMs }, { output }] = [options, session];
-  const link = ticketLinks(options, session)(id);
+  const liveLink = ticketLinks(options, session)(id);
   return withSwarm(options, session, async (swarm) => {
     const { tickets } = swarm;
     const ticket = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
@@ -67,8 +68,9 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
       );
     const policy = output.json ? undefined : await namingPolicy(tickets, ticket, timeoutMs);
     const names = await namesIn(swarm, ticket, output);
-    output.result({ ...ticket, link }, () =>
-      ticketText(ticket, { names, policy, link, columns: session.surroundings.columns }),
+    const links = await voteLinks(swarm, ticket, liveLink);
+    output.result({ ...ticket, ...linkFields(links) }, () =>
+      ticketText(ticket, { names, policy, link: linksText(links), columns: session.surroundings.columns }),
     );
     return EXIT.done;
   });

@@ -1,4 +1,5 @@
 import { type TicketState } from '@concordat/client';
+import { voteLinks } from '@concordat/client/internal';
 import { costWarning } from '@concordat/shared-state/warnings';
 import { EXIT, needsNewRequest, requestTicket, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
@@ -18,7 +19,7 @@ import {
   waitOption,
 } from '../../ticket/user-input';
 import { stateText } from '../../ticket/text';
-import { ticketLinks } from '../../ticket/links';
+import { linkFields, ticketLinks } from '../../ticket/links';
 import { ownKey } from '../../clients/client-arguments';
 
 interface NamedAskOptions extends AskOptions, ArgumentOptions {
@@ -75,13 +76,13 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
   return withSwarm(options, session, async (swarm) => {
     const { tickets } = swarm;
     const ticket = await requestTicket(tickets, await withAgain(tickets, request, options), options);
-    const link = linkOf(ticket.id);
-    output.result({ ...ticket, link }, () => String(ticket.id));
+    const links = await voteLinks(swarm, ticket, linkOf(ticket.id));
+    output.result({ ...ticket, ...linkFields(links) }, () => String(ticket.id));
     const warning = request.costMax === undefined ? costWarning(ticket) : undefined;
     if (warning !== undefined) output.warning(`${warning} Declare the cost with --cost-max.`);
     const isOver = hadNoEffect(ticket);
     if (output.json) return isOver ? EXIT.no : EXIT.done;
-    if (ticket.state === 'asked') await printAwaited(swarm, ticket, output, options.timeoutMs, link);
+    if (ticket.state === 'asked') await printAwaited(swarm, ticket, output, options.timeoutMs, links);
     else output.event({}, `concordat: ${stateText(ticket)}${isOver ? '; pass --again to request a new ticket' : ''}`);
     return isOver ? EXIT.no : EXIT.done;
   });

@@ -1,32 +1,25 @@
-import { type SwarmTickets, type Ticket, type TicketChange } from '@concordat/client';
+import { type Ticket, type TicketChange } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { type ClientNames, isClientId } from '@concordat/shared-state/display-names';
-import { EXIT, follow, readText, usageError, waitingFor, type ExitCode } from '@concordat/tooling';
+import { EXIT, follow, waitingFor, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { clientText, namesIn } from '../../clients/shown-names';
 import { type Session } from '../../session';
-import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import { stateOptions, withSwarm } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { checkInput } from '../../ticket/user-input';
 import { actionText, approverNotes, argumentsSummary, visible } from '../../ticket/text';
-import { Webhook, webhookAddress, type WebhookAddress } from '../../ticket/webhook';
 import { type LinkOf, ticketLinks } from '../../ticket/links';
-import { readSigningKey, SECRET_SETTING } from '../../ticket/webhook-headers';
+import { addressOf, createWebhook, namedRecipient, webhookOptions, type WebhookOptions } from './webhook-options';
 
-interface WatchOptions extends StateOptions {
-  readonly kind?: string;
-  readonly mine?: boolean;
+interface WatchOptions extends WebhookOptions {
   readonly after?: number;
   readonly count?: number;
-  readonly webhook?: string;
-  readonly webhookFile?: string;
-  readonly webhookSecretFile?: string;
 }
 
 const WEBHOOKS = ['webhook', 'webhookFile'];
 const FREE_TEXT = ['name', 'reason'];
-const ADDRESS_BYTES_MAX = 16 * 1024;
 
 /**
  * Registers `concordat ticket watch`. The CLI calls the webhook itself, so that members never need to open outbound
@@ -50,23 +43,8 @@ export function registerTicketWatch(ticket: Command, session: Session): void {
       new Option('--count <n>', 'exit after this many lines')
         .argParser(integer(1, Number.MAX_SAFE_INTEGER))
         .conflicts(WEBHOOKS),
-    )
-    // This option has no parser, because a parser's error message would print the URL, which may contain a secret.
-    .option(
-      '--webhook <url>',
-      'POST each ticket that waits for a vote (with --mine: for your vote) to this URL, at least once',
-    )
-    .addOption(
-      new Option(
-        '--webhook-file <file>',
-        'like --webhook, but read the URL from a file, so that `ps` does not show it',
-      ).conflicts('webhook'),
-    )
-    .option(
-      '--webhook-secret-file <file>',
-      `sign each POST as in Standard Webhooks, with the secret in this file (default: the secret in ${SECRET_SETTING})`,
     );
-  stateOptions(command).action(session.action((options: WatchOptions) => watch(options, session)));
+  stateOptions(webhookOptions(command)).action(session.action((options: WatchOptions) => watch(options, session)));
 }
 
 function changeText(change: TicketChange, link: string | undefined, names: ClientNames): string {
@@ -83,16 +61,6 @@ function changeText(change: TicketChange, link: string | undefined, names: Clien
   return [change.revision, 'ticket', ticket.id, ticket.state, actionText(ticket), visible(more), last]
     .flat()
     .join('\t');
-}
-
-function addressOf(
-  { webhook, webhookFile: file, webhookSecretFile }: WatchOptions,
-  session: Session,
-): WebhookAddress | undefined {
-  const text = file === undefined ? webhook : readText(file, 'address', ADDRESS_BYTES_MAX).trim();
-  if (text !== undefined) return { ...webhookAddress(text), signingKey: readSigningKey(webhookSecretFile, session) };
-  if (webhookSecretFile !== undefined) throw usageError('--webhook-secret-file requires --webhook or --webhook-file.');
-  return undefined;
 }
 
 async function* asChanges(tickets: AsyncIterable<Ticket>): AsyncGenerator<TicketChange, void, void> {
@@ -115,25 +83,12 @@ async function print(
   }
 }
 
-function webhookOf(address: WebhookAddress, tickets: SwarmTickets, options: WatchOptions, session: Session): Webhook {
-  const [{ kind, mine = false, timeoutMs }, { id = '', swarmId = '' }] = [options, tickets];
-  if (address.signingKey === undefined)
-    session.output.warning(`webhook requests are not signed: pass --webhook-secret-file, or set ${SECRET_SETTING}.`);
-  return new Webhook({
-    address,
-    swarmId,
-    linkOf: ticketLinks(options, session),
-    follow: (signal) => follow(tickets, { kind, timeoutMs, signal }),
-    isDue: ({ waiting_for: awaited }) => (mine ? awaited.includes(id) : awaited.length > 0),
-    output: session.output,
-  });
-}
-
 async function watch(options: WatchOptions, session: Session): Promise<ExitCode> {
   const { kind, mine = false, timeoutMs } = options;
   checkInput({ op: 'list_tickets', kind });
   const address = addressOf(options, session);
   const linkOf = ticketLinks(options, session);
+  const named = await namedRecipient(options, session);
   const over = new AbortController();
   const { signal } = over;
   session.surroundings.outClosed?.addEventListener('abort', () => over.abort());
@@ -151,7 +106,8 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
       mine || address !== undefined
         ? asChanges(mine ? waitingFor(tickets.id ?? '', followed) : followed)
         : tickets.watch({ kind, after, signal });
-    const served = address === undefined ? [] : [webhookOf(address, tickets, options, session).serve(signal)];
+    const recipient = mine ? { id: tickets.id ?? '' } : named;
+    const served = address === undefined ? [] : [createWebhook(swarm, address, recipient, options, session).serve(signal)];
     await Promise.all([print(swarm, changes, options.count ?? Infinity, linkOf, session), ...served]).finally(() =>
       over.abort(),
     );

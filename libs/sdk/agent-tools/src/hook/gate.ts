@@ -1,5 +1,5 @@
-import { type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
-import { type ActionOptions, runAction } from '@concordat/client/internal';
+import { StateError, type SwarmClient, type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
+import { type ActionOptions, linksText, runAction, voteLinks } from '@concordat/client/internal';
 import { dropOldest } from '@concordat/protocol';
 import { withArguments } from '@concordat/tooling';
 import { type SwarmSource } from '../lasting-connection';
@@ -34,6 +34,9 @@ const FOREGROUND_ONLY =
 
 const CHANGED_INPUT: TicketEnd = { outcome: 'unsure', reason: 'the tool ran with another input than was approved' };
 
+const withLink = (message: string, link: string | undefined): string =>
+  link === undefined ? message : `${message} Link for the user: ${link}`;
+
 /**
  * Requires a ticket for a coding agent's tool calls. The gate is both the requester and the executor of these tickets,
  * and persists nothing outside the swarm.
@@ -62,10 +65,9 @@ export class Gate {
     if (startsInBackground(call)) return { decision: 'deny', reason: FOREGROUND_ONLY };
     const terms = rule.ticket;
     const { waitMs, timeoutMs } = this.options;
-    const verdict = await within(waitMs + timeoutMs, disconnected, (signal) =>
-      this.swarm.use(({ tickets }) => this.decide(tickets, call, terms, signal), signal),
+    return within(waitMs + timeoutMs, disconnected, (signal) =>
+      this.swarm.use((client) => this.decide(client, call, terms, signal), signal),
     );
-    return { ...verdict, reason: this.withLink(verdict.reason, verdict.ticket) };
   }
 
   /**
@@ -89,18 +91,23 @@ export class Gate {
       const advice = new Verdicts(tickets, this.options.command).settleInstructions(ticket);
       return {
         ticket,
-        warning: this.withLink(`ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${advice}`, ticket.id),
+        warning: withLink(`ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${advice}`, this.options.linkOf?.(ticket.id)),
       };
     });
   }
 
   private async decide(
-    tickets: SwarmTickets,
+    client: SwarmClient,
     call: ToolCall,
     terms: TicketTerms,
     signal: AbortSignal,
   ): Promise<Verdict> {
-    const { waitMs, timeoutMs, command, warn } = this.options;
+    const { waitMs, timeoutMs, command, warn, linkOf } = this.options;
+    const { tickets } = client;
+    const linked = async (verdict: Verdict, ticket: Ticket | undefined): Promise<Verdict> => {
+      const links = ticket === undefined ? [] : await voteLinks(client, ticket, linkOf?.(ticket.id), { signal });
+      return { ...verdict, reason: withLink(verdict.reason, linksText(links)) };
+    };
     const attempt = attemptOf(call);
     const verdicts = new Verdicts(tickets, command);
     const options: ActionOptions = {
@@ -115,12 +122,12 @@ export class Gate {
       const { ticket, repeated } = await new TicketSeries(tickets, call, terms).withCall(options, (described) =>
         runAction(tickets, described, startExecutor(this.swarm, tickets, described.request, attempt), options),
       );
-      if (repeated) return verdicts.refusal(ticket);
+      if (repeated) return await linked(verdicts.refusal(ticket), ticket);
       this.started.set(attempt, ticket.id);
       dropOldest(this.started, STARTS_REMEMBERED_MAX);
-      return verdicts.allow(ticket);
+      return await linked(verdicts.allow(ticket), ticket);
     } catch (thrown) {
-      return verdicts.ofError(thrown, options);
+      return linked(await verdicts.ofError(thrown, options), thrown instanceof StateError ? thrown.ticket : undefined);
     }
   }
 
@@ -136,11 +143,6 @@ export class Gate {
     // open tickets, so look it up by its ticket key.
     const ticket = await new TicketSeries(tickets, call, terms).newest(callOptions);
     return ticket?.store?.startsWith(attempt) === true ? ticket : undefined;
-  }
-
-  private withLink(message: string, id: number | undefined): string {
-    const link = id === undefined ? undefined : this.options.linkOf?.(id);
-    return link === undefined ? message : `${message} Link for the user: ${link}`;
   }
 }
 

@@ -7,7 +7,7 @@ import { UpstreamError } from './upstream';
 
 export interface AnswerOptions {
   /** Returns how a person approves the ticket, as in "run ..., or open ...". */
-  readonly howToVote: (ticket: number) => string;
+  readonly howToVote: (ticket: Ticket) => Promise<string>;
   readonly log: (message: string) => void;
 }
 
@@ -28,7 +28,7 @@ const OTHER_CALLER =
 const interim = (reply: Reply): Answer => ({ reply, isFinal: false });
 
 /** Returns the answer for an error of the approval loop. Throws an error that says nothing about the call's ticket. */
-export function answerToError(thrown: unknown, { howToVote, log }: AnswerOptions): Answer {
+export async function answerToError(thrown: unknown, { howToVote, log }: AnswerOptions): Promise<Answer> {
   if (!(thrown instanceof StateError)) throw thrown;
   const { code, message, ticket, cause } = thrown;
   if (code === 'INVALID_FIELD') return { reply: notice('denied', message), isFinal: true };
@@ -40,7 +40,7 @@ export function answerToError(thrown: unknown, { howToVote, log }: AnswerOptions
     interim(notice('waiting', `${text} The tool has not run. ${REPEAT} to keep waiting, or after the approval.`, id));
   switch (code) {
     case 'STILL_WAITING':
-      return waiting(`ticket ${id} is waiting for approval. Ask your user to ${howToVote(id)} (never vote yourself).`);
+      return waiting(`ticket ${id} is waiting for approval. Ask your user to ${await howToVote(ticket)} (never vote yourself).`);
     case 'RESOURCE_BUSY':
       return waiting(`ticket ${id} is granted, but ${message}.`);
     case 'STILL_RUNNING':

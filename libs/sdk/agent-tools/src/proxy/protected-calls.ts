@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { StateError, type SwarmTickets, type Ticket } from '@concordat/client';
+import { StateError, type SwarmClient, type SwarmTickets, type Ticket } from '@concordat/client';
 import { type ActionCall, type CommandOf, runAction } from '@concordat/client/internal';
 import { DAY_MS } from '@concordat/protocol';
 import { messageOf } from '@concordat/tooling';
@@ -19,7 +19,8 @@ import { type ExecutorParts, ToolExecutor } from './tool-executor';
 import { ToolRun } from './tool-run';
 import { type OwnRequests } from './upstream';
 
-export interface ProtectionOptions extends AnswerOptions, LateWriteOptions {
+export interface ProtectionOptions extends Pick<AnswerOptions, 'log'>, LateWriteOptions {
+  readonly howToVote: (ticket: Ticket, swarm: SwarmClient, signal: AbortSignal) => Promise<string>;
   readonly server: ServerDescription;
   /** How long one request of the host waits for votes. */
   readonly waitMs: number;
@@ -81,7 +82,7 @@ export class ProtectedCalls {
     }, waitMs + timeoutMs);
     call.signal.addEventListener('abort', () => clearTimeout(timer));
     const handled = swarm
-      .use(({ tickets }) => this.withTickets(tickets, call, wanted), call.signal)
+      .use((client) => this.withClient(client, call, wanted), call.signal)
       .catch((thrown: unknown) => {
         if (!call.signal.aborted) log(`a call of ${wanted.tool} failed: ${messageOf(thrown)}`);
         const isInvalid = thrown instanceof StateError && thrown.code === 'INVALID_FIELD';
@@ -109,8 +110,10 @@ export class ProtectedCalls {
     return this.records;
   }
 
-  private async withTickets(tickets: SwarmTickets, call: HostCall, wanted: ProtectedCall): Promise<void> {
-    const { server, timeoutMs } = this.options;
+  private async withClient(client: SwarmClient, call: HostCall, wanted: ProtectedCall): Promise<void> {
+    const { server, timeoutMs, log } = this.options;
+    const { tickets } = client;
+    const answering: AnswerOptions = { log, howToVote: (ticket) => this.options.howToVote(ticket, client, call.signal) };
     const records = await this.openRecords();
     const identity = new CallIdentity(tickets.id, server, records.store.secret, wanted);
     const history = new CallHistory(tickets, records, identity, { timeoutMs });
@@ -134,9 +137,9 @@ export class ProtectedCalls {
         retryReply = reply,
         isFinal,
         ticket,
-      } = await this.outcome(action, executor, parts).then(
+      } = await this.outcome(action, executor, parts, answering).then(
         (outcome) => this.answerTo(outcome, parts),
-        (thrown: unknown) => answerToError(thrown, this.options),
+        (thrown: unknown) => answerToError(thrown, answering),
       );
       for (const [each, isRetry] of executor.toolRun?.calls ?? [[call, true] as const])
         each.answer(isRetry ? retryReply : reply, isFinal ? history.delivery(record, ticket) : undefined);
@@ -150,9 +153,9 @@ export class ProtectedCalls {
   }
 
   /** Takes the call through the approval loop. Meanwhile, it reports progress and claims the call's ticket. */
-  private async outcome(action: ActionCall, executor: ToolExecutor, parts: ExecutorParts): Promise<Outcome> {
+  private async outcome(action: ActionCall, executor: ToolExecutor, parts: ExecutorParts, { howToVote, log }: AnswerOptions): Promise<Outcome> {
     const { tickets, history, request, call } = parts;
-    const { timeoutMs, command, ensurePolicy, howToVote, log } = this.options;
+    const { timeoutMs, command, ensurePolicy } = this.options;
     let obstacle: string | undefined;
     let claiming: Promise<unknown> | undefined;
     const tick = (): void => {
@@ -172,8 +175,8 @@ export class ProtectedCalls {
         warn: (message) => log(`warning: ${message}`),
         ensurePolicy: (kind) => ensurePolicy(tickets, kind),
         onBlocked: ({ message }) => void (obstacle = message),
-        onWaiting: ({ id, kind }) => {
-          obstacle = `ticket ${id} (${kind}) is waiting for approval: ${howToVote(id)}`;
+        onWaiting: async (ticket) => {
+          obstacle = `ticket ${ticket.id} (${ticket.kind}) is waiting for approval: ${await howToVote(ticket)}`;
           log(obstacle);
           call.reportWaiting(obstacle);
         },

@@ -91,7 +91,7 @@ export class TestProxy {
       waitMs: 20_000,
       timeoutMs: 10_000,
       ensurePolicy: () => Promise.resolve(),
-      howToVote: (id) => `vote on ${id}`,
+      howToVote: ({ id }) => Promise.resolve(`vote on ${id}`),
       command: (words) => words.join(' '),
       log: (message) => void this.log.push(message),
       ...options,

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { genesisFromJson, normalizeText, originId, shellWord } from '@concordat/protocol';
+import type { Ticket } from '@concordat/shared-state';
 import type { CommandOf } from '../actions/action-call';
 import { memberUrls } from '../contexts/context-format';
 import { contextOptions } from '../contexts/context-options';
@@ -19,6 +20,7 @@ import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { ticketLink } from '../tickets/ticket-id';
 import type { RequireApprovalOptions } from './approval-options';
 import { ensureLocalPolicy, localIdentity } from './local-setup';
+import { type LinkSource, linksText, voteLinks } from './vote-links';
 
 /** The swarm as one call of a protected function uses it. */
 export interface ApprovalSwarm {
@@ -30,16 +32,17 @@ export interface ApprovalSwarm {
   /** Aborts if the swarm is replaced or moves to other addresses, after which a call would wait for ever. */
   readonly gone?: AbortSignal;
   /** Returns the instruction that tells the user how to approve a ticket. */
-  readonly howToVote: (id: number) => string;
+  readonly howToVote: (ticket: Ticket) => Promise<string>;
   readonly command: CommandOf;
 }
 
 /** Prints a message on standard error, because standard output belongs to the program. */
 export const notify = (message: string): void => void process.stderr.write(`concordat: ${message}\n`);
 
-function voteInstruction(id: number, selector = '', member = ''): string {
+async function voteInstruction(swarm: LinkSource, ticket: Ticket, selector = '', member = ''): Promise<string> {
   const page = normalizeText(process.env['CONCORDAT_PAGE_URL'] ?? '') || member;
-  return `run \`concordat ticket vote ${id} approve${selector}\`${page && `, or open ${ticketLink(page, id)}`}`;
+  const links = linksText(await voteLinks(swarm, ticket, page === '' ? undefined : ticketLink(page, ticket.id)));
+  return `run \`concordat ticket vote ${ticket.id} approve${selector}\`${links === undefined ? '' : `, or open ${links}`}`;
 }
 
 /** Operators of a swarm that is not local use their own context. The key file of the user's own client is unknown. */
@@ -143,12 +146,13 @@ async function withContext<T>(
   const { localFolder: folder, servers } = context;
   const selector = folder !== undefined && isNamed ? ` --swarm ${shellWord(folder)}` : '';
   try {
+    const client = await connection.client;
     return await use({
-      tickets: (await connection.client).tickets,
+      tickets: client.tickets,
       storeFolder: () => connection.storeFolder ?? userStoreFolder(),
       gone: connection.gone.signal,
       ...(folder !== undefined && { ensurePolicy: (kind: string) => connection.ensurePolicy(folder, kind) }),
-      howToVote: (id) => voteInstruction(id, selector, folder && servers[0]),
+      howToVote: (ticket) => voteInstruction(client, ticket, selector, folder && servers[0]),
       command: commandOf(connection),
     });
   } finally {
@@ -174,7 +178,7 @@ export async function withApprovalSwarm<T>(
   return use({
     tickets: swarm.tickets,
     storeFolder: userStoreFolder,
-    howToVote: voteInstruction,
+    howToVote: (ticket) => voteInstruction(swarm, ticket),
     command: commandOf(),
   });
 }

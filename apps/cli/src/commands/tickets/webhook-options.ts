@@ -1,0 +1,112 @@
+import { type StateClient } from '@concordat/client/internal';
+import { follow, readText, usageError } from '@concordat/tooling';
+import { type Command, Option } from 'commander';
+import { CLIENT_FORMS, ClientArguments, isFile, isFullName } from '../../clients/client-arguments';
+import { type Session } from '../../session';
+import { type StateOptions } from '../../state/connection';
+import { ticketLinks } from '../../ticket/links';
+import { notificationOf, type NotificationParts, type Recipient } from '../../ticket/notification';
+import { Webhook, webhookAddress, type WebhookAddress } from '../../ticket/webhook';
+import { WEBHOOK_FORMATS } from '../../ticket/webhook-formats';
+import { readSigningKey, SECRET_SETTING } from '../../ticket/webhook-headers';
+
+export interface WebhookOptions extends StateOptions {
+  readonly kind?: string;
+  readonly mine?: boolean;
+  readonly webhook?: string;
+  readonly webhookFile?: string;
+  readonly webhookSecretFile?: string;
+  readonly webhookFormat?: keyof typeof WEBHOOK_FORMATS;
+  readonly webhookArguments?: boolean;
+  readonly webhookApprover?: string;
+}
+
+const ADDRESS_BYTES_MAX = 16 * 1024;
+const NTFY_TOPIC = /\/[\w-]{1,64}$/;
+
+/** Adds the webhook's options to `concordat ticket watch`. */
+export function webhookOptions(command: Command): Command {
+  // `--webhook` has no parser, because a parser's error message would print the URL, which may contain a secret.
+  return command
+    .option(
+      '--webhook <url>',
+      'POST each ticket that waits for a vote (with --mine: for your vote) to this URL, at least once',
+    )
+    .addOption(
+      new Option(
+        '--webhook-file <file>',
+        'like --webhook, but read the URL from a file, so that `ps` does not show it',
+      ).conflicts('webhook'),
+    )
+    .option(
+      '--webhook-secret-file <file>',
+      `sign each POST as in Standard Webhooks, with the secret in this file (default: the secret in ${SECRET_SETTING})`,
+    )
+    .addOption(
+      new Option('--webhook-format <format>', 'format of each POST; json is the default').choices(
+        Object.keys(WEBHOOK_FORMATS),
+      ),
+    )
+    .option('--webhook-arguments', "include the ticket's arguments, resource and purpose in a Slack or ntfy message")
+    .addOption(
+      new Option(
+        '--webhook-approver <client>',
+        `POST only the tickets that wait for this approver: ${CLIENT_FORMS}`,
+      ).conflicts('mine'),
+    );
+}
+
+/** Returns the webhook's address, if there is one. Throws a CliError if the webhook's options are invalid. */
+export function addressOf(options: WebhookOptions, session: Session): WebhookAddress | undefined {
+  const { webhook, webhookFile: file, webhookFormat: format = 'json' } = options;
+  const text = file === undefined ? webhook : readText(file, 'address', ADDRESS_BYTES_MAX).trim();
+  if (text === undefined) {
+    const flag = Object.entries({
+      '--webhook-secret-file': options.webhookSecretFile,
+      '--webhook-format': options.webhookFormat,
+      '--webhook-arguments': options.webhookArguments,
+      '--webhook-approver': options.webhookApprover,
+    }).find(([, value]) => value !== undefined)?.[0];
+    if (flag !== undefined) throw usageError(`${flag} requires --webhook or --webhook-file.`);
+    return undefined;
+  }
+  const address = webhookAddress(text);
+  if (format === 'json' && options.webhookArguments === true)
+    throw usageError('--webhook-arguments requires --webhook-format slack or ntfy: json always contains the ticket.');
+  if (format === 'ntfy' && !NTFY_TOPIC.test(new URL(address.url).pathname))
+    throw usageError('the address of an ntfy webhook must end with its topic: 1 to 64 letters, digits, _ or -.');
+  return { ...address, signingKey: readSigningKey(options.webhookSecretFile, session) };
+}
+
+/** Resolves `--webhook-approver`. Rejects with a CliError if it names no client. */
+export async function namedRecipient(options: WebhookOptions, session: Session): Promise<Recipient | undefined> {
+  const { webhookApprover: text } = options;
+  if (text === undefined) return undefined;
+  const id = await new ClientArguments(options, session).id(text, '--webhook-approver', 'refer');
+  return { id, name: isFullName(text) && !isFile(text) ? text : undefined };
+}
+
+export function createWebhook(
+  swarm: StateClient,
+  address: WebhookAddress,
+  recipient: Recipient | undefined,
+  options: WebhookOptions,
+  session: Session,
+): Webhook {
+  const { kind, timeoutMs, webhookFormat: format = 'json', webhookArguments = false } = options;
+  const { output } = session;
+  // Slack and ntfy cannot verify a signature.
+  if (format === 'json' && address.signingKey === undefined)
+    output.warning(`webhook requests are not signed: pass --webhook-secret-file, or set ${SECRET_SETTING}.`);
+  const parts: NotificationParts = { swarm, recipient, timeoutMs, output, linkOf: ticketLinks(options, session) };
+  return new Webhook({
+    address,
+    swarmId: swarm.tickets.swarmId ?? '',
+    follow: (signal) => follow(swarm.tickets, { kind, timeoutMs, signal }),
+    async messageOf(ticket, signal) {
+      const notification = await notificationOf(parts, ticket, signal);
+      return notification && WEBHOOK_FORMATS[format](notification, webhookArguments);
+    },
+    output,
+  });
+}

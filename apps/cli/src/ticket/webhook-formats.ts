@@ -1,0 +1,81 @@
+import { linkAudience, linksText, type VoteLink } from '@concordat/client/internal';
+import { amountText } from '@concordat/shared-state/cost-terms';
+import { ticketWarnings } from '@concordat/shared-state/warnings';
+import { linkFields } from './links';
+import { type Notification } from './notification';
+import { factLines, headline, linkLines, requesterLines } from './notification-text';
+import { type WebhookMessage } from './webhook';
+
+type Format = (notification: Notification, hasArguments: boolean) => WebhookMessage;
+
+const NTFY_ACTIONS_MAX = 3;
+
+const jsonMessage = (body: object): WebhookMessage => ({
+  headers: { 'content-type': 'application/json' },
+  body: JSON.stringify(body),
+});
+
+function json({ swarmId, ticket, links, requesterName, policy }: Notification): WebhookMessage {
+  return jsonMessage({
+    event: 'vote_awaited',
+    swarm_id: swarmId,
+    // Chat services display `text` and interpret markup in it, so it contains no free text from the requester.
+    text: [headline(ticket), ticketWarnings(ticket), linksText(links) ?? []].flat().join(' '),
+    ...linkFields(links),
+    requester_name: requesterName,
+    amount: policy?.unit && amountText(ticket.cost_max, policy.unit),
+    ticket,
+  });
+}
+
+const slackEscaped = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+
+const slackLink = (link: string): string => `<${slackEscaped(link).replaceAll('|', '%7C')}>`;
+
+function slack(notification: Notification, hasArguments: boolean): WebhookMessage {
+  const { ticket, links } = notification;
+  const summary = slackEscaped([headline(ticket), ...factLines(notification)].join('\n'));
+  const freeTexts = hasArguments ? requesterLines(ticket, slackEscaped) : [];
+  const texts = [
+    { type: 'plain_text', emoji: false, text: summary },
+    // Slack shows a warning next to a button, unless an app's server acknowledges each click.
+    { type: 'mrkdwn', verbatim: true, text: linkLines(links, slackLink).join('\n') },
+    ...freeTexts.map((text) => ({ type: 'plain_text', emoji: false, text })),
+  ];
+  return jsonMessage({
+    text: summary,
+    mrkdwn: false,
+    unfurl_links: false,
+    unfurl_media: false,
+    // Slack rejects an empty text.
+    blocks: texts.filter(({ text }) => text !== '').map((text) => ({ type: 'section', text })),
+  });
+}
+
+/** A tap on the notification opens a page only if all approvers can vote there. Otherwise they choose a link. */
+function ntfyLinkHeaders(links: readonly VoteLink[]): Record<string, string> {
+  const everyone = new Set(links.flatMap(({ approvers }) => approvers));
+  const common = links.find(({ approvers }) => approvers.length === everyone.size);
+  const actions = links.slice(0, NTFY_ACTIONS_MAX).map((each) => ({
+    action: 'view',
+    label: each.passkeys.length > 1 ? new URL(each.link).host : linkAudience(each),
+    url: each.link,
+  }));
+  return {
+    ...(common && { 'x-click': common.link }),
+    ...(links.length > 1 && { 'x-actions': JSON.stringify(actions) }),
+  };
+}
+
+/** The requester's text is only in the body, and never in a header. */
+function ntfy(notification: Notification, hasArguments: boolean): WebhookMessage {
+  const { ticket, links } = notification;
+  return {
+    headers: { 'content-type': 'text/plain; charset=utf-8', 'x-title': headline(ticket), ...ntfyLinkHeaders(links) },
+    body: [...factLines(notification), ...linkLines(links), ...(hasArguments ? requesterLines(ticket) : [])].join('\n'),
+  };
+}
+
+/** The values of `--webhook-format`. */
+export const WEBHOOK_FORMATS: Readonly<Record<'json' | 'slack' | 'ntfy', Format>> = { json, slack, ntfy };

@@ -1,0 +1,82 @@
+import { type AdmittedClient, clientStatus, fullName, keysOf, type Ticket } from '@concordat/shared-state';
+import { currentPolicy } from '../actions/replaced-approvers';
+import type { SwarmClients } from '../clients/swarm-clients';
+import { hasCode } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
+
+/** A page on which some of a ticket's approvers can vote. */
+export interface VoteLink {
+  readonly link: string;
+  /** The ids of these approvers, as in the ticket's `waiting_for`. */
+  readonly approvers: readonly string[];
+  /** The full names of their passkeys for this page. Empty for the live page. */
+  readonly passkeys: readonly string[];
+}
+
+/** Without `clients`, passkeys cannot be looked up. */
+export interface LinkSource {
+  readonly tickets: SwarmTickets;
+  readonly clients?: Pick<SwarmClients, 'getMany' | 'parties'> | undefined;
+}
+
+interface LinkOptions extends Pick<CallOptions, 'signal'> {
+  readonly onFailure?: (thrown: unknown) => void;
+}
+
+/** A message is useful without its best link, so it does not wait long for a read. */
+const LOOKUP_MS = 3_000;
+
+async function lookUpLinks(
+  { tickets, clients }: LinkSource,
+  ticket: Ticket,
+  liveLink: string | undefined,
+  options: CallOptions,
+): Promise<VoteLink[]> {
+  if (clients === undefined || ticket.waiting_for.length === 0) return [];
+  const policy = await currentPolicy(tickets, ticket, options);
+  const awaited = policy?.approvers.filter(({ id }) => ticket.waiting_for.includes(id)) ?? [];
+  const isActive = (client: AdmittedClient | null): client is AdmittedClient =>
+    client !== null && clientStatus(client, Date.now(), clients.parties?.includes(client.party) ?? true) === 'active';
+  const records = (await clients.getMany(awaited.flatMap(keysOf), options)).filter(isActive);
+  const links = [...new Set(records.flatMap(({ passkey }) => passkey?.origin ?? []))].map((origin): VoteLink => {
+    const passkeys = records.filter(({ passkey }) => passkey?.origin === origin);
+    const owners = awaited.filter((approver) => passkeys.some(({ id }) => keysOf(approver).includes(id)));
+    return {
+      link: `${origin}/approve#ticket=${ticket.id}`,
+      approvers: owners.map(({ id }) => id),
+      passkeys: passkeys.map(fullName),
+    };
+  });
+  const others = awaited.map(({ id }) => id).filter((id) => !links.some(({ approvers }) => approvers.includes(id)));
+  if (liveLink === undefined || others.length === 0) return links;
+  return [...links, { link: liveLink, approvers: others, passkeys: [] }];
+}
+
+/**
+ * Returns a link for each origin at which an awaited approver has an active passkey, because a passkey works only
+ * there. `liveLink` follows for the other approvers, whose browser keys are on the live page. Never rejects: if a
+ * lookup fails, only `liveLink` is returned.
+ */
+export async function voteLinks(
+  swarm: LinkSource,
+  ticket: Ticket,
+  liveLink: string | undefined,
+  { signal, onFailure }: LinkOptions = {},
+): Promise<VoteLink[]> {
+  try {
+    const links = await lookUpLinks(swarm, ticket, liveLink, { signal, timeoutMs: LOOKUP_MS });
+    if (links.length > 0) return links;
+  } catch (thrown) {
+    // Before protocol 4, a swarm has no client records, and so no passkeys.
+    if (!hasCode(thrown, 'CHANGE_REFUSED') && signal?.aborted !== true) onFailure?.(thrown);
+  }
+  return liveLink === undefined ? [] : [{ link: liveLink, approvers: ticket.waiting_for, passkeys: [] }];
+}
+
+/** Names the approvers who should use a link. */
+export const linkAudience = ({ passkeys }: VoteLink): string => passkeys.join(', ') || 'other approvers';
+
+/** Formats links for the end of a sentence. Returns undefined if there are none. */
+export const linksText = (links: readonly VoteLink[]): string | undefined =>
+  links.length > 1 ? links.map((each) => `${each.link} (for ${linkAudience(each)})`).join(' or ') : links[0]?.link;
