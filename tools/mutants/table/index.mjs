@@ -61,6 +61,7 @@ import { STATE_WAITING } from './state-waiting.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
+import { NOTIFICATIONS } from './notifications.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
 import { TICKET_PAGE } from './ticket-page.mjs';
@@ -140,6 +141,7 @@ export const MUTANTS = [
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
+  ...NOTIFICATIONS,
   ...APPROVER_VIEWS,
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,

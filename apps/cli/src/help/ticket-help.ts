@@ -109,7 +109,11 @@ export const TICKET_HELP: CommandHelp = {
       },
       watch: {
         summary: 'Print changes as they happen, or call a webhook',
-        examples: { "Print each ticket that needs Alice's vote.": 'concordat ticket watch --mine --key alice.json' },
+        examples: {
+          "Print each ticket that needs Alice's vote.": 'concordat ticket watch --mine --key alice.json',
+          'Notify Alice on her phone.':
+            'concordat ticket watch --webhook-file ntfy.url --webhook-format ntfy --webhook-approver acme/alice',
+        },
       },
       receipt: {
         summary: "Get a ticket with the members' signatures",

@@ -23,7 +23,7 @@ const CUT = '… [cut]';
  * these into links even in plain text, and have no option against it.
  */
 const LINK_PUNCTUATION =
-  /:(?=\/\/)|(?<=[a-z]):(?=[^\s"])|@(?=[\p{L}\p{N}])|(?<=[^\s"/])\.(?=\p{L})|[。．｡](?=[a-z])|(?<=\d)\.(?=\d+\.\d)/giu;
+  /:(?=\/\/)|(?<=[a-z]):(?=[^\s"])|@(?=[\p{L}\p{N}])|(?<=[^\s"/])\.(?=\p{L})|[。．｡](?=[a-z])|(?<=\d)\.(?=\d+\.\d+\.\d)/giu;
 
 /** A character, an escape sequence or bracketed punctuation. A cut inside one would change its meaning. */
 const INDIVISIBLE = /\\u[\da-f]{4}|\\.|&\w{2,3};|\[.\]|./gsu;

@@ -1,6 +1,6 @@
-import { type Policy, type Ticket } from '@concordat/client';
+import { type CallOptions, type Policy, type Ticket } from '@concordat/client';
 import { currentPolicy, type StateClient, type VoteLink, voteLinks } from '@concordat/client/internal';
-import { approverWithKey, fullName, keysOf } from '@concordat/shared-state';
+import { type Approver, fullName, keysOf } from '@concordat/shared-state';
 import { namesIn } from '../clients/shown-names';
 import { type Output } from '../output/output';
 import { type LinkOf } from './links';
@@ -32,6 +32,20 @@ export interface NotificationParts {
   readonly output: Pick<Output, 'warning'>;
 }
 
+/** Returns the ids of those `approvers` that the recipient stands for. */
+export async function recipientAmong(
+  { clients }: Pick<StateClient, 'clients'>,
+  approvers: readonly Approver[],
+  { id, name }: Recipient,
+  options: CallOptions,
+): Promise<string[]> {
+  const records = name === undefined ? [] : await clients.getMany([...new Set(approvers.flatMap(keysOf))], options);
+  const ownKeys = [id, ...records.flatMap((client) => (client && fullName(client) === name ? [client.id] : []))];
+  const isOwn = (approver: Approver): boolean =>
+    approver.id === id || keysOf(approver).some((key) => ownKeys.includes(key));
+  return approvers.filter(isOwn).map((approver) => approver.id);
+}
+
 /** Returns the ids of the awaited approvers whom the webhook notifies. */
 async function notifiedApprovers(
   { swarm, recipient, timeoutMs }: NotificationParts,
@@ -42,12 +56,8 @@ async function notifiedApprovers(
   if (recipient === undefined) return awaited;
   if (awaited.includes(recipient.id)) return [recipient.id];
   const policy = await currentPolicy(swarm.tickets, ticket, { timeoutMs, signal });
-  if (policy === undefined) return [];
-  const candidates = recipient.name === undefined ? [] : policy.approvers.flatMap(keysOf);
-  const records = await swarm.clients.getMany(candidates, { timeoutMs, signal });
-  const namedKeys = records.flatMap((client) => (client && fullName(client) === recipient.name ? [client.id] : []));
-  const own = [recipient.id, ...namedKeys].map((key) => approverWithKey(policy, key)?.id);
-  return awaited.filter((id) => own.includes(id));
+  const approvers = policy?.approvers.filter(({ id }) => awaited.includes(id)) ?? [];
+  return recipientAmong(swarm, approvers, recipient, { timeoutMs, signal });
 }
 
 /**

@@ -9,7 +9,9 @@ import {
   revokeCommand,
   runAction,
   settleAdvice,
-  storeExecutor, voteLinks } from '@concordat/client/internal';
+  storeExecutor,
+  voteLinks,
+} from '@concordat/client/internal';
 import { isFinal } from '@concordat/shared-state';
 import { CliError, EXIT, messageOf, shellWord, withoutControls, type ExitCode } from '@concordat/tooling';
 import { durationText } from '../arguments/duration';
@@ -72,7 +74,8 @@ export class Run {
         ...{ signal, waitMs, timeoutMs, command },
         warn: (message) => output.warning(`${message} with --cost-max.`),
         onTicket: (selected) => void (this.ticket = selected),
-        onWaiting: async (asked) => printAwaited(swarm, asked, output, timeoutMs, await voteLinks(swarm, asked, linkOf(asked.id), { signal })),
+        onWaiting: async (asked) =>
+          printAwaited(swarm, asked, output, timeoutMs, await voteLinks(swarm, asked, linkOf(asked.id), { signal })),
         onBlocked: (error, over) => this.waitFor(error, over),
       });
       return this.ownEnd() ?? (await this.earlierEnd(ticket));

@@ -2,10 +2,12 @@ import { createHmac, createSecretKey } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { type AddressInfo } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
 import { ticketOf } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
-import { Webhook, webhookAddress } from './webhook';
+import { Webhook, webhookAddress, type WebhookParts } from './webhook';
+import { WEBHOOK_FORMATS } from './webhook-formats';
 
 const KEY = createSecretKey(Buffer.alloc(32, 7));
 
@@ -16,6 +18,13 @@ interface Post {
   readonly headers: IncomingHttpHeaders;
   readonly body: { readonly ticket: Ticket };
 }
+
+const jsonOf: WebhookParts['messageOf'] = (ticket) => {
+  const links = [{ link: `https://page.test/#ticket=${ticket.id}`, approvers: ticket.waiting_for, passkeys: [] }];
+  return Promise.resolve(
+    WEBHOOK_FORMATS.json({ swarmId: 'swarm', ticket, links, requesterName: undefined, policy: {} }, false),
+  );
+};
 
 const ends: (() => Promise<unknown>)[] = [];
 afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
@@ -30,6 +39,7 @@ async function served(
   statuses: number[],
   bounds: ConstructorParameters<typeof Webhook>[1] = {},
   headers = {},
+  messageOf = jsonOf,
 ) {
   const [posts, events]: [Post[], unknown[][]] = [[], []];
   const server = createServer((request, answer) => {
@@ -57,28 +67,27 @@ async function served(
     if (!signal.aborted) await once(signal, 'abort');
   }
   const parts = {
-    linkOf: (id: number) => `https://page.test/#ticket=${id}`,
+    messageOf,
     address: { signingKey: KEY, ...webhookAddress(`http://user:secret%201@127.0.0.1:${port}/secret?token=secret`) },
-    isDue: ({ state }: Ticket) => state === 'asked',
     output: { event: (...said: unknown[]) => void events.push(said) },
   };
   const over = new AbortController();
   const serving = new Webhook({ ...parts, swarmId: 'swarm', follow }, { retryMs: 1, ...bounds }).serve(over.signal);
   ends.push(async () => {
     over.abort();
-    await serving;
+    await serving.catch((thrown: unknown) => expect(thrown).toHaveProperty('code', 'WEBHOOK_GONE'));
     server.closeAllConnections();
     await once(server.close(), 'close');
   });
   const told = (count: number) => until(`${count} events`, () => events.length >= count);
-  return { posts, events, seen, told, ids: () => posts.map(({ body }) => body.ticket.id) };
+  return { posts, events, seen, serving, told, ids: () => posts.map(({ body }) => body.ticket.id) };
 }
 
 const [one, two, three] = [1, 2, 3].map((id) => ticketOf({ id })) as [Ticket, Ticket, Ticket];
 
 describe('webhook delivery of tickets', () => {
   it('posts each pending ticket once, with the credentials in the URL as Basic auth', async () => {
-    const hook = await served([one, two, one, { ...two, state: 'revoked' }, three], []);
+    const hook = await served([one, two, one, ticketOf({ id: 2, state: 'revoked' }), three], []);
     await hook.told(2);
     expect(hook.ids()).toEqual([1, 3]);
     expect(hook.posts[0]).toMatchObject({
@@ -143,6 +152,42 @@ describe('webhook delivery of tickets', () => {
     await hook.told(3);
     expect(hook.ids()).toEqual([1, 2, 3]);
     expect(hook.seen.rounds).toBeGreaterThanOrEqual(3);
+  });
+
+  it('sends no further request after 410 Gone, and fails', async () => {
+    const hook = await served([one, two, three], [204, 410]);
+    await expect(hook.serving).rejects.toMatchObject({ exitCode: 1, code: 'WEBHOOK_GONE' });
+    expect(hook.ids()).toEqual([1, 2]);
+  });
+
+  it('does not post a ticket that needs no vote', async () => {
+    const hook = await served([ticketOf({ id: 1, state: 'granted' }), two], []);
+    await hook.told(1);
+    expect(hook.ids()).toEqual([2]);
+  });
+
+  it('does not post a ticket that was decided during its lookups', async () => {
+    const slowly: typeof jsonOf = (...given) => setImmediate().then(() => jsonOf(...given));
+    const hook = await served([one, ticketOf({ id: 1, state: 'granted' }), two], [], {}, {}, slowly);
+    await hook.told(1);
+    expect(hook.ids()).toEqual([2]);
+  });
+
+  it('posts a ticket at the next scan if the lookup of its approvers failed', async () => {
+    const failingOnce = jest.fn(jsonOf).mockRejectedValueOnce(new Error('no quorum'));
+    const hook = await served([one], [], { tries: 1, roundMs: 10 }, {}, failingOnce);
+    await hook.told(1);
+    expect(hook.events[0]?.[1]).toContain('cannot post ticket 1 (the lookup of its approvers failed)');
+    await hook.told(2);
+    expect(hook.ids()).toEqual([1]);
+  });
+
+  it("reaches an approver's ticket although the tickets of others fill the queue", async () => {
+    const onlyThird: typeof jsonOf = (ticket, signal) =>
+      setImmediate().then(() => (ticket.id === 3 ? jsonOf(ticket, signal) : undefined));
+    const hook = await served([one, two, three], [], { queueTicketsMax: 1, roundMs: 10 }, {}, onlyThird);
+    await hook.told(1);
+    expect(hook.ids()).toEqual([3]);
   });
 
   it('never prints the webhook URL or its credentials', async () => {

@@ -22,7 +22,8 @@ def _audiences(swarm: Swarm, ticket: Ticket, live_link: str) -> dict[str, list[s
     for client in swarm.clients.get_many([key for keys in key_lists for key in keys], timeout=LOOKUP_SECONDS):
         if client is None or "passkey" not in client or client["state"] != "admitted":
             continue
-        if client["expires_at"] is None or client["expires_at"] > time.time() * 1000:
+        is_expired = client["expires_at"] is not None and client["expires_at"] <= time.time() * 1000
+        if not is_expired and swarm._session.has_party(client["party"]):
             link = f"{client['passkey']['origin']}/approve#ticket={ticket['id']}"
             audiences.setdefault(link, []).append(f"{client['party']}/{client['name']}")
             passkeys.add(client["id"])

@@ -5,7 +5,12 @@ from __future__ import annotations
 from typing import Literal, TypedDict
 
 
-class AdmittedClient(TypedDict):
+class _PasskeyField(TypedDict, total=False):
+    # The `origin` and `algorithm` of a client that is a passkey.
+    passkey: dict[str, str]
+
+
+class AdmittedClient(_PasskeyField):
     """A client that a party has admitted. Its full name is `party/name`, and `expires_at` is in ms since 1970."""
 
     id: str

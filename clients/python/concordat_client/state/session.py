@@ -102,6 +102,10 @@ class Session:
         """The protocol of the latest verified epoch, or None without a genesis."""
         return self._proofs.epochs.known.protocol if self._has_genesis else None
 
+    def has_party(self, party: str) -> bool:
+        """Returns False if the latest verified epoch has no member of this name."""
+        return not self._has_genesis or party in self._proofs.epochs.known.names
+
     def until_closed(self, items: Iterator[T]) -> Iterator[T]:
         """Yields the items of a watch until the client is closed."""
         return until_closed(self._members.closed, items)

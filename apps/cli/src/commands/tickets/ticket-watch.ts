@@ -11,7 +11,7 @@ import { count } from '../../state/user-input';
 import { checkInput } from '../../ticket/user-input';
 import { actionText, approverNotes, argumentsSummary, visible } from '../../ticket/text';
 import { type LinkOf, ticketLinks } from '../../ticket/links';
-import { addressOf, createWebhook, namedRecipient, webhookOptions, type WebhookOptions } from './webhook-options';
+import { addressOf, createWebhook, recipientOf, webhookOptions, type WebhookOptions } from './webhook-options';
 
 interface WatchOptions extends WebhookOptions {
   readonly after?: number;
@@ -88,7 +88,6 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
   checkInput({ op: 'list_tickets', kind });
   const address = addressOf(options, session);
   const linkOf = ticketLinks(options, session);
-  const named = await namedRecipient(options, session);
   const over = new AbortController();
   const { signal } = over;
   session.surroundings.outClosed?.addEventListener('abort', () => over.abort());
@@ -97,6 +96,7 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
     // Make this read even if `--after` supplies the revision, so that the command fails if the swarm is unreachable.
     // The watch alone would wait forever on a wrong address.
     const { revision } = await tickets.list({ state: 'open', limit: 1 }, { timeoutMs });
+    const recipient = await recipientOf(swarm, options, session);
     const after = options.after ?? revision;
     session.output.event({ event: 'watching', after }, `watching after revision ${after}`);
     const followed = follow(tickets, { kind, timeoutMs, signal });
@@ -106,8 +106,8 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
       mine || address !== undefined
         ? asChanges(mine ? waitingFor(tickets.id ?? '', followed) : followed)
         : tickets.watch({ kind, after, signal });
-    const recipient = mine ? { id: tickets.id ?? '' } : named;
-    const served = address === undefined ? [] : [createWebhook(swarm, address, recipient, options, session).serve(signal)];
+    const served =
+      address === undefined ? [] : [createWebhook(swarm, address, recipient, options, session).serve(signal)];
     await Promise.all([print(swarm, changes, options.count ?? Infinity, linkOf, session), ...served]).finally(() =>
       over.abort(),
     );

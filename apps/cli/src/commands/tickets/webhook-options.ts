@@ -5,7 +5,7 @@ import { CLIENT_FORMS, ClientArguments, isFile, isFullName } from '../../clients
 import { type Session } from '../../session';
 import { type StateOptions } from '../../state/connection';
 import { ticketLinks } from '../../ticket/links';
-import { notificationOf, type NotificationParts, type Recipient } from '../../ticket/notification';
+import { notificationOf, type NotificationParts, type Recipient, recipientAmong } from '../../ticket/notification';
 import { Webhook, webhookAddress, type WebhookAddress } from '../../ticket/webhook';
 import { WEBHOOK_FORMATS } from '../../ticket/webhook-formats';
 import { readSigningKey, SECRET_SETTING } from '../../ticket/webhook-headers';
@@ -78,12 +78,22 @@ export function addressOf(options: WebhookOptions, session: Session): WebhookAdd
   return { ...address, signingKey: readSigningKey(options.webhookSecretFile, session) };
 }
 
-/** Resolves `--webhook-approver`. Rejects with a CliError if it names no client. */
-export async function namedRecipient(options: WebhookOptions, session: Session): Promise<Recipient | undefined> {
-  const { webhookApprover: text } = options;
-  if (text === undefined) return undefined;
+/** Resolves `--mine` or `--webhook-approver`. Rejects with a CliError if the latter names no client. */
+export async function recipientOf(
+  swarm: StateClient,
+  options: WebhookOptions,
+  session: Session,
+): Promise<Recipient | undefined> {
+  const { webhookApprover: text, mine = false, timeoutMs } = options;
+  if (text === undefined) return mine ? { id: swarm.tickets.id ?? '' } : undefined;
   const id = await new ClientArguments(options, session).id(text, '--webhook-approver', 'refer');
-  return { id, name: isFullName(text) && !isFile(text) ? text : undefined };
+  const recipient: Recipient = { id, name: isFullName(text) && !isFile(text) ? text : undefined };
+  const approvers = (await swarm.tickets.policies({ timeoutMs })).flatMap((policy) => policy.approvers);
+  if ((await recipientAmong(swarm, approvers, recipient, { timeoutMs })).length === 0)
+    session.output.warning(
+      `no policy that you can read has the approver ${text}, so nothing is posted until one does.`,
+    );
+  return recipient;
 }
 
 export function createWebhook(

@@ -1,4 +1,5 @@
 import { actionDigest, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
+import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { LoneMember } from '@concordat/tooling/testing';
 import { sha256 } from '@concordat/tooling';
 import { until } from '@concordat/until';
@@ -76,6 +77,14 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
   it('includes a link to the ticket in its response', async () => {
     const { reason, ticket } = await before(callOf('Pay'), { linkOf: (id) => `https://page.test/#ticket=${id}` });
     expect(reason).toContain(`https://page.test/#ticket=${ticket!}`);
+  });
+
+  it("links to the origin of the approver's passkey", async () => {
+    const passkey = new SoftwarePasskey('n0', 'https://a.test', seededSigner('alice'));
+    await member.party.clients.admit(passkey.admission('alice'));
+    await setPolicy({ approvers: [{ id: passkey.id }] });
+    const { reason, ticket } = await before(callOf('Pay'));
+    expect(reason).toContain(`Link for the user: https://a.test/approve#ticket=${ticket!}`);
   });
 
   it('denies a call that matches no rule', async () => {

@@ -91,17 +91,15 @@ export class Gate {
       const advice = new Verdicts(tickets, this.options.command).settleInstructions(ticket);
       return {
         ticket,
-        warning: withLink(`ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${advice}`, this.options.linkOf?.(ticket.id)),
+        warning: withLink(
+          `ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${advice}`,
+          this.options.linkOf?.(ticket.id),
+        ),
       };
     });
   }
 
-  private async decide(
-    client: SwarmClient,
-    call: ToolCall,
-    terms: TicketTerms,
-    signal: AbortSignal,
-  ): Promise<Verdict> {
+  private async decide(client: SwarmClient, call: ToolCall, terms: TicketTerms, signal: AbortSignal): Promise<Verdict> {
     const { waitMs, timeoutMs, command, warn, linkOf } = this.options;
     const { tickets } = client;
     const linked = async (verdict: Verdict, ticket: Ticket | undefined): Promise<Verdict> => {

@@ -40,7 +40,9 @@ export async function answerToError(thrown: unknown, { howToVote, log }: AnswerO
     interim(notice('waiting', `${text} The tool has not run. ${REPEAT} to keep waiting, or after the approval.`, id));
   switch (code) {
     case 'STILL_WAITING':
-      return waiting(`ticket ${id} is waiting for approval. Ask your user to ${await howToVote(ticket)} (never vote yourself).`);
+      return waiting(
+        `ticket ${id} is waiting for approval. Ask your user to ${await howToVote(ticket)} (never vote yourself).`,
+      );
     case 'RESOURCE_BUSY':
       return waiting(`ticket ${id} is granted, but ${message}.`);
     case 'STILL_RUNNING':

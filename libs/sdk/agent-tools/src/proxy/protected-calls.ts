@@ -113,7 +113,10 @@ export class ProtectedCalls {
   private async withClient(client: SwarmClient, call: HostCall, wanted: ProtectedCall): Promise<void> {
     const { server, timeoutMs, log } = this.options;
     const { tickets } = client;
-    const answering: AnswerOptions = { log, howToVote: (ticket) => this.options.howToVote(ticket, client, call.signal) };
+    const answering: AnswerOptions = {
+      log,
+      howToVote: (ticket) => this.options.howToVote(ticket, client, call.signal),
+    };
     const records = await this.openRecords();
     const identity = new CallIdentity(tickets.id, server, records.store.secret, wanted);
     const history = new CallHistory(tickets, records, identity, { timeoutMs });
@@ -153,7 +156,12 @@ export class ProtectedCalls {
   }
 
   /** Takes the call through the approval loop. Meanwhile, it reports progress and claims the call's ticket. */
-  private async outcome(action: ActionCall, executor: ToolExecutor, parts: ExecutorParts, { howToVote, log }: AnswerOptions): Promise<Outcome> {
+  private async outcome(
+    action: ActionCall,
+    executor: ToolExecutor,
+    parts: ExecutorParts,
+    { howToVote, log }: AnswerOptions,
+  ): Promise<Outcome> {
     const { tickets, history, request, call } = parts;
     const { timeoutMs, command, ensurePolicy } = this.options;
     let obstacle: string | undefined;

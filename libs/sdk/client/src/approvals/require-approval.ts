@@ -56,7 +56,9 @@ function loopOptions(
   return {
     ...{ waitMs, timeoutMs, command, ensurePolicy, warn },
     onWaiting:
-      onWaiting ?? (async (ticket) => warn(`ticket ${ticket.id} (${ticket.kind}) is waiting for approval: ${await howToVote(ticket)}`)),
+      onWaiting ??
+      (async (ticket) =>
+        warn(`ticket ${ticket.id} (${ticket.kind}) is waiting for approval: ${await howToVote(ticket)}`)),
     onBlocked({ code, ticket, message }) {
       if (code !== 'STILL_RUNNING' || ticket === undefined) warn(`a call is waiting, and will try again: ${message}`);
       else warn(`a call of ${ticket.kind} is waiting for ticket ${ticket.id}, under which the same action has started`);

@@ -43,7 +43,7 @@ export class LoneMember {
   private readonly key = suite.generate();
   private readonly genesis: Genesis;
   private readonly results = new Map<string, Result[]>();
-  private party: SwarmClient | undefined;
+  private memberClient: SwarmClient | undefined;
 
   /** An executor compares receipts with its own clock, so it needs the current time as `logTimeMs`. */
   constructor(
@@ -63,6 +63,11 @@ export class LoneMember {
     this.operator = this.client(operator.privateKey);
   }
 
+  /** A client with the member's key, which acts for the party `n0`. */
+  get party(): SwarmClient {
+    return (this.memberClient ??= this.client(this.key.privateKey));
+  }
+
   client(privateKey = suite.generate().privateKey): SwarmClient {
     const { genesis } = this;
     const signer = createClientSigner({ suite, privateKey, hash: nativeHash, swarmId: swarmId(nativeHash, genesis) });
@@ -79,7 +84,6 @@ export class LoneMember {
   async admit(name: string): Promise<AdmittedClient> {
     const { publicKey, privateKey } = suite.generate();
     const proof = suite.sign(privateKey, admissionBytes(swarmId(nativeHash, this.genesis), 'n0', name));
-    this.party ??= this.client(this.key.privateKey);
     return this.party.clients.admit({
       party: 'n0',
       name,

@@ -1,0 +1,104 @@
+import { type Ticket } from '@concordat/client';
+import { type Approver } from '@concordat/shared-state';
+import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
+import { LoneMember } from '@concordat/tooling/testing';
+import { type Notification, notificationOf, type Recipient } from './notification';
+
+const LIVE = 'https://live.test/';
+
+let member: LoneMember;
+let warnings: string[];
+
+beforeEach(() => {
+  member = new LoneMember();
+  warnings = [];
+});
+
+async function enrol(name: string, host: string, terms: { expires_at?: number } = {}): Promise<string> {
+  const passkey = new SoftwarePasskey('n0', `https://${host}`, seededSigner(name + host));
+  return (await member.party.clients.admit({ ...passkey.admission(name), ...terms })).id;
+}
+
+const setApprovers = (approvers: readonly Approver[]): Promise<unknown> =>
+  member.operator.tickets.setPolicy({
+    name: 'pay',
+    kinds: ['pay'],
+    requesters: 'anybody',
+    executors: [member.operator.tickets.id!],
+    rule: 1,
+    approvers,
+  });
+
+async function request(...approvers: readonly Approver[]): Promise<Ticket> {
+  await setApprovers(approvers);
+  return member.operator.tickets.request({ kind: 'pay', key: 'invoice', arguments: {} });
+}
+
+function notify(ticket: Ticket, recipient?: Recipient): Promise<Notification | undefined> {
+  const output = { warning: (text: string): void => void warnings.push(text) };
+  const parts = { swarm: member.operator, linkOf: () => LIVE, recipient, timeoutMs: 60_000, output };
+  return notificationOf(parts, ticket, new AbortController().signal);
+}
+
+const hosts = async (ticket: Ticket, recipient?: Recipient): Promise<string[] | undefined> =>
+  (await notify(ticket, recipient))?.links.map(({ link }) => new URL(link).host);
+
+it('links to each origin once, and to the live page for approvers without a passkey', async () => {
+  const { id: dave } = await member.admit('dave');
+  const alice = await enrol('alice', 'a.test');
+  const bob = await enrol('bob', 'b.test:8443');
+  const carol = await enrol('carol', 'a.test');
+  const ticket = await request(...[dave, alice, bob, carol].map((id) => ({ id })));
+  expect((await notify(ticket))?.links).toEqual([
+    {
+      link: `https://a.test/approve#ticket=${ticket.id}`,
+      approvers: [alice, carol],
+      passkeys: ['n0/alice', 'n0/carol'],
+    },
+    { link: `https://b.test:8443/approve#ticket=${ticket.id}`, approvers: [bob], passkeys: ['n0/bob'] },
+    { link: LIVE, approvers: [dave], passkeys: [] },
+  ]);
+});
+
+it('ignores revoked and expired passkeys', async () => {
+  const id = await enrol('alice', 'a.test');
+  const ticket = await request({ id, keys: [id, await enrol('tablet', 'b.test', { expires_at: 1000 })] });
+  expect(await hosts(ticket)).toEqual(['a.test']);
+  await member.party.clients.revoke(id);
+  expect(await hosts(ticket)).toEqual(['live.test']);
+});
+
+it('notifies an approver only of the tickets that wait for her, with her own link', async () => {
+  const { id: alice } = await member.admit('alice');
+  const phone = await enrol('phone', 'a.test');
+  const bob = await enrol('bob', 'b.test');
+  const ticket = await request({ id: bob }, { id: alice, keys: [phone] });
+  for (const id of [alice, phone]) {
+    expect(await hosts(ticket, { id })).toEqual(['a.test']);
+    expect(await hosts({ ...ticket, waiting_for: [bob] }, { id })).toBeUndefined();
+  }
+});
+
+it("follows an approver's name to her replacement key", async () => {
+  const { id } = await member.admit('laptop');
+  const lost = await enrol('alice', 'a.test');
+  const ticket = await request({ id, keys: [lost] });
+  await member.party.clients.revoke(lost);
+  await setApprovers([{ id, keys: [await enrol('alice', 'b.test')] }]);
+  expect(await hosts(ticket, { id: lost, name: 'n0/alice' })).toEqual(['b.test']);
+});
+
+it('falls back to the live page and warns if the lookups fail', async () => {
+  const ticket = await request({ id: await enrol('alice', 'a.test') });
+  jest.spyOn(member.operator.tickets, 'policy').mockRejectedValue(new Error('no quorum'));
+  jest.spyOn(member.operator.clients, 'getMany').mockRejectedValue(new Error('no quorum'));
+  expect(await hosts(ticket)).toEqual(['live.test']);
+  expect(warnings).toEqual([expect.stringContaining('cannot look up passkeys')]);
+  await expect(notify(ticket, { id: 'another key' })).rejects.toThrow('no quorum');
+});
+
+it('links to the live page without a warning before protocol 4', async () => {
+  member = new LoneMember(3);
+  expect(await hosts(await request({ id: member.client().tickets.id! }))).toEqual(['live.test']);
+  expect(warnings).toEqual([]);
+});
