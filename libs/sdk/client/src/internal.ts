@@ -58,3 +58,12 @@ export { runAction } from './actions/run-action';
 export { storeExecutor } from './actions/store-executor';
 export { hasRun, isOverBudget, isUnstarted, isUnused, isWithdrawn, withdraw } from './actions/ticket-states';
 export { linkAudience, linksText, type VoteLink, voteLinks } from './approvals/vote-links';
+export {
+  effectiveCost,
+  hasRun,
+  isOverBudget,
+  isUnstarted,
+  isUnused,
+  isWithdrawn,
+  withdraw,
+} from './actions/ticket-states';
