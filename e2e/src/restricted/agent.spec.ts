@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SwarmClient } from '@concordat/client';
 import { until } from '@concordat/until';
@@ -74,19 +73,7 @@ beforeAll(async () => {
   await operator.state.setNamespace('news/', [], { readers: [agent.id] });
   await operator.tickets.setBudget('money', 1000);
   for (const key of ['hidden', 'news/a']) await operator.state.put(key, 'v');
-  context = join(folder, 'context.json');
-  const members = swarm.members.map(({ name, url }) => ({ node_id: name, url }));
-  writeFileSync(
-    context,
-    JSON.stringify({
-      format: 'concordat.context.v1',
-      swarm_id: parties.id,
-      genesis: join(swarm.folder, 'genesis.json'),
-      servers: [],
-      members,
-      key: agent.keyFile,
-    }),
-  );
+  context = parties.writeContext(agent);
   installation = new Installation(ROOT, folder, 'python3');
 });
 afterAll(async () => {

@@ -87,6 +87,21 @@ export class PartySwarm {
     return { id, keyFile, signer, proofFor, client: await this.connect(keyFile) };
   }
 
+  /** Writes a context with an agent's key, and returns its file. */
+  writeContext({ keyFile }: Agent): string {
+    const file = join(this.folder, 'context.json');
+    const context = {
+      format: 'concordat.context.v1',
+      swarm_id: this.id,
+      genesis: join(this.swarm.folder, 'genesis.json'),
+      servers: [],
+      members: this.swarm.members.map(({ name, url }) => ({ node_id: name, url })),
+      key: keyFile,
+    };
+    writeFileSync(file, JSON.stringify(context));
+    return file;
+  }
+
   async stop(): Promise<void> {
     await Promise.allSettled(this.clients.map((client) => client.close()));
     await this.swarm.stop();
