@@ -4,7 +4,7 @@ import { type Approver, fullName, keysOf } from '@concordat/shared-state';
 import { namesIn } from '../clients/shown-names';
 import { type Output } from '../output/output';
 import { type LinkOf } from './links';
-import { namingPolicy } from './text';
+import { shownPolicy } from './text';
 
 /** The facts from which every format builds its message about a waiting ticket. */
 export interface Notification {
@@ -77,7 +77,7 @@ export async function notificationOf(
   const [links, names, policy] = await Promise.all([
     voteLinks(swarm, { ...ticket, waiting_for: notified }, linkOf(ticket.id), { signal, onFailure }),
     namesIn(swarm, ticket.requester, { json: false }),
-    namingPolicy(swarm.tickets, ticket, timeoutMs),
+    shownPolicy(swarm.tickets, ticket, timeoutMs),
   ]);
   return { swarmId: swarm.tickets.swarmId ?? '', ticket, links, requesterName: names[ticket.requester], policy };
 }

@@ -2,7 +2,7 @@ import { type SwarmTickets, type Ticket, type TicketRequest, type TicketState } 
 import { linksText, type StateClient, type VoteLink } from '@concordat/client/internal';
 import { type Output } from '../output/output';
 import { linkFields } from './links';
-import { awaitedText, actionText, namingPolicy } from './text';
+import { awaitedText, actionText, shownPolicy } from './text';
 import { namesIn } from '../clients/shown-names';
 
 const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
@@ -30,10 +30,8 @@ export async function printAwaited(
   timeoutMs: number,
   links: readonly VoteLink[],
 ): Promise<void> {
-  const [names, policy] = await Promise.all([
-    namesIn(swarm, ticket.waiting_for, output),
-    namingPolicy(swarm.tickets, ticket, timeoutMs),
-  ]);
+  const policy = await shownPolicy(swarm.tickets, ticket, timeoutMs);
+  const names = await namesIn(swarm, [ticket.waiting_for, policy?.approvers], output);
   const who = awaitedText(ticket, names, policy);
   const link = linksText(links);
   output.event(

@@ -5,13 +5,15 @@ from __future__ import annotations
 from typing import Literal, TypedDict
 
 
-class _PasskeyField(TypedDict, total=False):
-    # The `origin` and `algorithm` of a client that is a passkey.
-    passkey: dict[str, str]
+class _Passkey(TypedDict, total=False):
+    passkey: dict[Literal["origin", "algorithm"], str]
 
 
-class AdmittedClient(_PasskeyField):
-    """A client that a party has admitted. Its full name is `party/name`, and `expires_at` is in ms since 1970."""
+class AdmittedClient(_Passkey):
+    """A client that a party has admitted. Its full name is `party/name`, and `expires_at` is in ms since 1970.
+
+    `passkey` is present if the key is a WebAuthn credential, which only votes on tickets.
+    """
 
     id: str
     party: str

@@ -1,7 +1,7 @@
 import { type Ticket, type TicketChange } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { type ClientNames, isClientId } from '@concordat/shared-state/display-names';
-import { EXIT, follow, waitingFor, type ExitCode } from '@concordat/tooling';
+import { EXIT, follow, FollowedVoter, waitingFor, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { clientText, namesIn } from '../../clients/shown-names';
@@ -99,12 +99,13 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
     const recipient = await recipientOf(swarm, options, session);
     const after = options.after ?? revision;
     session.output.event({ event: 'watching', after }, `watching after revision ${after}`);
-    const followed = follow(tickets, { kind, timeoutMs, signal });
+    const voter = mine ? new FollowedVoter(tickets) : undefined;
+    const followed = follow(tickets, { kind, voter, timeoutMs, signal });
     // With a webhook, use `follow`, which recovers if the members have already discarded changes that it needs.
     // `tickets.watch` would fail in that case, and the webhook would stop with it.
     const changes =
       mine || address !== undefined
-        ? asChanges(mine ? waitingFor(tickets.id ?? '', followed) : followed)
+        ? asChanges(voter === undefined ? followed : waitingFor(voter, followed))
         : tickets.watch({ kind, after, signal });
     const served =
       address === undefined ? [] : [createWebhook(swarm, address, recipient, options, session).serve(signal)];
