@@ -7,7 +7,7 @@ from typing import Any
 from unittest import mock
 
 from concordat_client.approvals.vote_links import vote_links_text
-from concordat_client.state.errors import refusal
+from concordat_client.state.errors import UnprovenError, refusal
 
 TICKET: Any = {"id": 7, "kind": "pay", "policy": "pay", "waiting_for": ["alice", "bob"]}
 POLICY = {"kinds": ["pay"], "approvers": [{"id": "alice", "keys": ["phone"]}, {"id": "bob"}]}
@@ -35,5 +35,6 @@ class VoteLinks(unittest.TestCase):
 
     def test_links_to_the_live_page_if_a_lookup_fails(self) -> None:
         swarm = swarm_with({})
-        swarm.clients.get_many.side_effect = refusal("CHANGE_REFUSED", "protocol 3")
-        self.assertEqual(vote_links_text(swarm, TICKET, "live"), "live")
+        for failure in (refusal("CHANGE_REFUSED", "protocol 3"), UnprovenError("unsigned")):
+            swarm.clients.get_many.side_effect = failure
+            self.assertEqual(vote_links_text(swarm, TICKET, "live"), "live")

@@ -13,21 +13,14 @@ export const NOTIFICATIONS = [
     name: 'webhook-posts-without-vote',
     section: '15',
     rule: 'A ticket that needs no vote notifies nobody.',
-    patches: [patch('cli/ticket/webhook', 'waiting_for.length === 0', 'waiting_for.length < 0')],
+    patches: [patch('cli/ticket/webhook', '!this.parts.isDue(ticket)', 'false')],
     killers: [test('cli/ticket/webhook', 'does not post a ticket that needs no vote')],
-  },
-  {
-    name: 'webhook-lookup-loses-ticket',
-    section: '15',
-    rule: 'A ticket is retried if the lookup of its approvers fails.',
-    patches: [patch('cli/ticket/webhook', 'failure = LOOKUP_FAILED;', 'failure = undefined;')],
-    killers: [test('cli/ticket/webhook', 'posts a ticket at the next scan if the lookup of its approvers failed')],
   },
   {
     name: 'webhook-posts-to-other-approver',
     section: '15',
     rule: "An approver's webhook gets only her tickets.",
-    patches: [patch('cli/ticket/notification', '.filter(isOwn)', '')],
+    patches: [patch('cli/ticket/followed-approver', '.filter(isOwn)', '')],
     killers: [
       test('cli/ticket/notification', 'notifies an approver only of the tickets that wait for her, with her own link'),
     ],

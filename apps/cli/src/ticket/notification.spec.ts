@@ -2,6 +2,7 @@ import { type Ticket } from '@concordat/client';
 import { type Approver } from '@concordat/shared-state';
 import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { LoneMember } from '@concordat/tooling/testing';
+import { FollowedApprover } from './followed-approver';
 import { type Notification, notificationOf, type Recipient } from './notification';
 
 const LIVE = 'https://live.test/';
@@ -34,14 +35,14 @@ async function request(...approvers: readonly Approver[]): Promise<Ticket> {
   return member.operator.tickets.request({ kind: 'pay', key: 'invoice', arguments: {} });
 }
 
-function notify(ticket: Ticket, recipient?: Recipient): Promise<Notification | undefined> {
+function notify(ticket: Ticket, recipient?: Recipient): Promise<Notification> {
   const output = { warning: (text: string): void => void warnings.push(text) };
   const parts = { swarm: member.operator, linkOf: () => LIVE, recipient, timeoutMs: 60_000, output };
   return notificationOf(parts, ticket, new AbortController().signal);
 }
 
-const hosts = async (ticket: Ticket, recipient?: Recipient): Promise<string[] | undefined> =>
-  (await notify(ticket, recipient))?.links.map(({ link }) => new URL(link).host);
+const hosts = async (ticket: Ticket, recipient?: Recipient): Promise<string[]> =>
+  (await notify(ticket, recipient)).links.map(({ link }) => new URL(link).host);
 
 it('links to each origin once, and to the live page for approvers without a passkey', async () => {
   const { id: dave } = await member.admit('dave');
@@ -49,7 +50,7 @@ it('links to each origin once, and to the live page for approvers without a pass
   const bob = await enrol('bob', 'b.test:8443');
   const carol = await enrol('carol', 'a.test');
   const ticket = await request(...[dave, alice, bob, carol].map((id) => ({ id })));
-  expect((await notify(ticket))?.links).toEqual([
+  expect((await notify(ticket)).links).toEqual([
     {
       link: `https://a.test/approve#ticket=${ticket.id}`,
       approvers: [alice, carol],
@@ -74,8 +75,10 @@ it('notifies an approver only of the tickets that wait for her, with her own lin
   const bob = await enrol('bob', 'b.test');
   const ticket = await request({ id: bob }, { id: alice, keys: [phone] });
   for (const id of [alice, phone]) {
-    expect(await hosts(ticket, { id })).toEqual(['a.test']);
-    expect(await hosts({ ...ticket, waiting_for: [bob] }, { id })).toBeUndefined();
+    const recipient = new FollowedApprover(member.operator, id);
+    await recipient.reload({});
+    expect(await hosts(ticket, recipient)).toEqual(['a.test']);
+    expect(recipient.awaitsVote({ ...ticket, waiting_for: [bob] })).toBe(false);
   }
 });
 
@@ -85,7 +88,9 @@ it("follows an approver's name to her replacement key", async () => {
   const ticket = await request({ id, keys: [lost] });
   await member.party.clients.revoke(lost);
   await setApprovers([{ id, keys: [await enrol('alice', 'b.test')] }]);
-  expect(await hosts(ticket, { id: lost, name: 'n0/alice' })).toEqual(['b.test']);
+  const recipient = new FollowedApprover(member.operator, lost, 'n0/alice');
+  expect([await recipient.reload({}), await recipient.reload({})]).toEqual([true, false]);
+  expect(await hosts(ticket, recipient)).toEqual(['b.test']);
 });
 
 it('falls back to the live page and warns if the lookups fail', async () => {
@@ -94,7 +99,6 @@ it('falls back to the live page and warns if the lookups fail', async () => {
   jest.spyOn(member.operator.clients, 'getMany').mockRejectedValue(new Error('no quorum'));
   expect(await hosts(ticket)).toEqual(['live.test']);
   expect(warnings).toEqual([expect.stringContaining('cannot look up passkeys')]);
-  await expect(notify(ticket, { id: 'another key' })).rejects.toThrow('no quorum');
 });
 
 it('links to the live page without a warning before protocol 4', async () => {

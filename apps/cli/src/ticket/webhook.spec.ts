@@ -68,6 +68,7 @@ async function served(
   }
   const parts = {
     messageOf,
+    isDue: ({ state }: Ticket) => state === 'asked',
     address: { signingKey: KEY, ...webhookAddress(`http://user:secret%201@127.0.0.1:${port}/secret?token=secret`) },
     output: { event: (...said: unknown[]) => void events.push(said) },
   };
@@ -171,23 +172,6 @@ describe('webhook delivery of tickets', () => {
     const hook = await served([one, ticketOf({ id: 1, state: 'granted' }), two], [], {}, {}, slowly);
     await hook.told(1);
     expect(hook.ids()).toEqual([2]);
-  });
-
-  it('posts a ticket at the next scan if the lookup of its approvers failed', async () => {
-    const failingOnce = jest.fn(jsonOf).mockRejectedValueOnce(new Error('no quorum'));
-    const hook = await served([one], [], { tries: 1, roundMs: 10 }, {}, failingOnce);
-    await hook.told(1);
-    expect(hook.events[0]?.[1]).toContain('cannot post ticket 1 (the lookup of its approvers failed)');
-    await hook.told(2);
-    expect(hook.ids()).toEqual([1]);
-  });
-
-  it("reaches an approver's ticket although the tickets of others fill the queue", async () => {
-    const onlyThird: typeof jsonOf = (ticket, signal) =>
-      setImmediate().then(() => (ticket.id === 3 ? jsonOf(ticket, signal) : undefined));
-    const hook = await served([one, two, three], [], { queueTicketsMax: 1, roundMs: 10 }, {}, onlyThird);
-    await hook.told(1);
-    expect(hook.ids()).toEqual([3]);
   });
 
   it('never prints the webhook URL or its credentials', async () => {

@@ -25,8 +25,10 @@ export interface WebhookParts {
   readonly swarmId: string;
   /** Yields the open tickets and then their changes, until the signal aborts. */
   readonly follow: (signal: AbortSignal) => AsyncIterable<Ticket>;
-  /** Resolves with undefined if a waiting ticket is not for this webhook. A rejection counts as a failed attempt. */
-  readonly messageOf: (ticket: Ticket, signal: AbortSignal) => Promise<WebhookMessage | undefined>;
+  /** Returns true if a ticket should be posted in its current state. */
+  readonly isDue: (ticket: Ticket) => boolean;
+  /** Must not reject. */
+  readonly messageOf: (ticket: Ticket, signal: AbortSignal) => Promise<WebhookMessage>;
   readonly output: Pick<Output, 'event'>;
 }
 
@@ -37,7 +39,6 @@ interface Failure {
 }
 
 const GONE = 410;
-const LOOKUP_FAILED: Failure = { reason: 'the lookup of its approvers failed', delayMs: 0 };
 
 const BOUNDS = {
   queueTicketsMax: 1_000,
@@ -74,8 +75,7 @@ export function webhookAddress(text: string): WebhookAddress {
 export class Webhook {
   /** The latest state of each ticket to post, in arrival order. */
   private readonly queue = new Map<number, Ticket>();
-  /** The waiting tickets that were posted, or that are not for this webhook. */
-  private readonly handled = new Set<number>();
+  private readonly delivered = new Set<number>();
   private readonly bounds: typeof BOUNDS;
   private readonly gone = new AbortController();
   private round = new AbortController();
@@ -115,10 +115,10 @@ export class Webhook {
   }
 
   private note(ticket: Ticket, signal: AbortSignal): void {
-    const { queue, handled } = this;
+    const { queue, delivered } = this;
     const { id } = ticket;
-    if (ticket.waiting_for.length === 0) for (const each of [queue, handled]) each.delete(id);
-    else if (handled.has(id)) return;
+    if (!this.parts.isDue(ticket)) for (const each of [queue, delivered]) each.delete(id);
+    else if (delivered.has(id)) return;
     else if (!queue.has(id) && queue.size >= this.bounds.queueTicketsMax) this.deferToNextRound();
     else {
       queue.set(id, ticket);
@@ -132,7 +132,7 @@ export class Webhook {
 
   private async postAll(signal: AbortSignal): Promise<void> {
     // A Map iterator also visits keys that are added during the iteration.
-    for (const id of this.queue.keys()) await this.deliver(id, signal);
+    for (const id of this.queue.keys()) if (!signal.aborted) await this.deliver(id, signal);
     this.posting = undefined;
   }
 
@@ -141,16 +141,10 @@ export class Webhook {
     for (let tries = 1; ; tries++) {
       const ticket = queue.get(id);
       if (ticket === undefined) return;
-      let failure: Failure | undefined;
-      try {
-        signal.throwIfAborted();
-        const message = await this.parts.messageOf(ticket, signal);
-        // The ticket may have stopped waiting during the lookups.
-        if (message === undefined || !queue.has(id)) return this.markHandled(id);
-        failure = await this.post(id, message, signal);
-      } catch {
-        failure = LOOKUP_FAILED;
-      }
+      const message = await this.parts.messageOf(ticket, signal);
+      // The ticket may have stopped waiting during the lookups.
+      if (!queue.has(id)) return;
+      const failure = await this.post(id, message, signal);
       if (signal.aborted) return;
       const isLast = failure === undefined || tries >= bounds.tries;
       if (isLast) this.conclude(id, failure?.reason);
@@ -168,20 +162,15 @@ export class Webhook {
     this.parts.output.event({ event: 'delayed', delay_ms: delayMs }, human);
   }
 
-  private markHandled(id: number): void {
-    if (this.queue.delete(id)) this.handled.add(id);
-  }
-
   private conclude(id: number, failure: string | undefined): void {
     const { output } = this.parts;
+    const isStillDue = this.queue.delete(id);
     if (failure === undefined) {
-      this.markHandled(id);
+      if (isStillDue) this.delivered.add(id);
       output.event({ event: 'posted', ticket: id }, `concordat: posted ticket ${id} to the webhook`);
     } else {
-      this.queue.delete(id);
       this.deferToNextRound();
-      const problem = failure === LOOKUP_FAILED.reason ? 'cannot post' : 'the webhook did not accept';
-      const human = `concordat: ${problem} ticket ${id} (${failure}); posting is retried while the ticket is waiting`;
+      const human = `concordat: the webhook did not accept ticket ${id} (${failure}); posting is retried while the ticket is waiting`;
       output.event({ event: 'not_posted', ticket: id, reason: failure }, human);
     }
   }

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from ..actions.replaced_approvers import current_policy
-from ..errors import SwarmError
+from ..errors import SwarmError, VerificationError
 from ..swarm import Swarm
 from ..tickets.answers import Ticket
 
@@ -39,7 +39,7 @@ def vote_links_text(swarm: Swarm, ticket: Ticket, live_link: str) -> str:
     """
     try:
         audiences = _audiences(swarm, ticket, live_link)
-    except SwarmError:
+    except (SwarmError, VerificationError):
         return live_link
     if len(audiences) > 1:
         return " or ".join(f"{link} (for {', '.join(names)})" for link, names in audiences.items())

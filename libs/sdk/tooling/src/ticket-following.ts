@@ -8,7 +8,7 @@ type Page = Awaited<ReturnType<SwarmTickets['list']>>;
 interface Following {
   readonly kind?: string | undefined;
   /** If this voter's key moves to another approver, the open tickets are yielded again. */
-  readonly voter?: FollowedVoter | undefined;
+  readonly voter?: Pick<FollowedVoter, 'reload'> | undefined;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }

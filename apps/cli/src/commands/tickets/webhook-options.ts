@@ -1,11 +1,12 @@
 import { type StateClient } from '@concordat/client/internal';
-import { follow, readText, usageError } from '@concordat/tooling';
+import { follow, FollowedVoter, readText, usageError } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { CLIENT_FORMS, ClientArguments, isFile, isFullName } from '../../clients/client-arguments';
 import { type Session } from '../../session';
 import { type StateOptions } from '../../state/connection';
+import { FollowedApprover } from '../../ticket/followed-approver';
 import { ticketLinks } from '../../ticket/links';
-import { notificationOf, type NotificationParts, type Recipient, recipientAmong } from '../../ticket/notification';
+import { notificationOf, type NotificationParts, type Recipient } from '../../ticket/notification';
 import { Webhook, webhookAddress, type WebhookAddress } from '../../ticket/webhook';
 import { WEBHOOK_FORMATS } from '../../ticket/webhook-formats';
 import { readSigningKey, SECRET_SETTING } from '../../ticket/webhook-headers';
@@ -85,11 +86,11 @@ export async function recipientOf(
   session: Session,
 ): Promise<Recipient | undefined> {
   const { webhookApprover: text, mine = false, timeoutMs } = options;
-  if (text === undefined) return mine ? { id: swarm.tickets.id ?? '' } : undefined;
+  if (text === undefined) return mine ? new FollowedVoter(swarm.tickets) : undefined;
   const id = await new ClientArguments(options, session).id(text, '--webhook-approver', 'refer');
-  const recipient: Recipient = { id, name: isFullName(text) && !isFile(text) ? text : undefined };
-  const approvers = (await swarm.tickets.policies({ timeoutMs })).flatMap((policy) => policy.approvers);
-  if ((await recipientAmong(swarm, approvers, recipient, { timeoutMs })).length === 0)
+  const recipient = new FollowedApprover(swarm, id, isFullName(text) && !isFile(text) ? text : undefined);
+  await recipient.reload({ timeoutMs });
+  if (!recipient.isInPolicy)
     session.output.warning(
       `no policy that you can read has the approver ${text}, so nothing is posted until one does.`,
     );
@@ -112,10 +113,11 @@ export function createWebhook(
   return new Webhook({
     address,
     swarmId: swarm.tickets.swarmId ?? '',
-    follow: (signal) => follow(swarm.tickets, { kind, timeoutMs, signal }),
+    follow: (signal) => follow(swarm.tickets, { kind, voter: recipient, timeoutMs, signal }),
+    isDue: (ticket) => recipient?.awaitsVote(ticket) ?? ticket.waiting_for.length > 0,
     async messageOf(ticket, signal) {
       const notification = await notificationOf(parts, ticket, signal);
-      return notification && WEBHOOK_FORMATS[format](notification, webhookArguments);
+      return WEBHOOK_FORMATS[format](notification, webhookArguments);
     },
     output,
   });
