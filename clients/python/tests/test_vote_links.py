@@ -20,6 +20,7 @@ def swarm_with(changes: Any) -> Any:
     swarm = mock.Mock()
     swarm.tickets.policy.return_value = POLICY
     swarm.clients.get_many.side_effect = lambda keys, **_: [records.get(key) for key in keys]
+    swarm._session.protocol = 4
     swarm._session.has_party = lambda party: party == "acme"
     return swarm
 
@@ -35,6 +36,6 @@ class VoteLinks(unittest.TestCase):
 
     def test_links_to_the_live_page_if_a_lookup_fails(self) -> None:
         swarm = swarm_with({})
-        for failure in (refusal("CHANGE_REFUSED", "protocol 3"), UnprovenError("unsigned")):
+        for failure in (refusal("NOT_ADMITTED", "revoked"), UnprovenError("unsigned")):
             swarm.clients.get_many.side_effect = failure
             self.assertEqual(vote_links_text(swarm, TICKET, "live"), "live")

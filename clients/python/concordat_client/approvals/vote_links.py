@@ -35,8 +35,10 @@ def _audiences(swarm: Swarm, ticket: Ticket, live_link: str) -> dict[str, list[s
 def vote_links_text(swarm: Swarm, ticket: Ticket, live_link: str) -> str:
     """Returns a link for each origin of the awaited approvers' passkeys, and `live_link` for the other approvers.
 
-    Returns only `live_link` if a lookup fails, as it does before protocol 4.
+    Returns only `live_link` if a lookup fails, or if the swarm's protocol has no passkeys.
     """
+    if (swarm._session.protocol or 0) < 4:
+        return live_link
     try:
         audiences = _audiences(swarm, ticket, live_link)
     except (SwarmError, VerificationError):
