@@ -63,6 +63,7 @@ import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
 import { APPROVER_PAGE } from './approver-page.mjs';
+import { NOTIFICATIONS } from './notifications.mjs';
 import { APPROVER_KEYS } from './approver-keys.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
@@ -147,6 +148,7 @@ export const MUTANTS = [
   ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
   ...APPROVER_ROUTES,
+  ...NOTIFICATIONS,
   ...PASSKEY_RULES,
   ...APPROVER_PAGE,
   ...APPROVER_KEYS,

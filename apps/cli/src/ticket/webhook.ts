@@ -2,11 +2,9 @@ import { type KeyObject } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
-import { ticketWarnings } from '@concordat/shared-state/warnings';
-import { systemCode, usageError, retryAfterMs } from '@concordat/tooling';
+import { CliError, EXIT, systemCode, usageError, retryAfterMs } from '@concordat/tooling';
 import { type Output } from '../output/output';
 import { durationText } from '../arguments/duration';
-import { type LinkOf } from './links';
 import { webhookHeaders } from './webhook-headers';
 
 /** The address of a webhook. Any part of it may be secret, including the host, so messages never quote it. */
@@ -16,15 +14,21 @@ export interface WebhookAddress {
   readonly signingKey?: KeyObject | undefined;
 }
 
+export interface WebhookMessage {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
 /** The dependencies of a Webhook. */
 export interface WebhookParts {
   readonly address: WebhookAddress;
   readonly swarmId: string;
-  readonly linkOf: LinkOf;
   /** Yields the open tickets and then their changes, until the signal aborts. */
   readonly follow: (signal: AbortSignal) => AsyncIterable<Ticket>;
   /** Returns true if a ticket should be posted in its current state. */
   readonly isDue: (ticket: Ticket) => boolean;
+  /** Must not reject. */
+  readonly messageOf: (ticket: Ticket, signal: AbortSignal) => Promise<WebhookMessage>;
   readonly output: Pick<Output, 'event'>;
 }
 
@@ -33,6 +37,8 @@ interface Failure {
   /** The delay that the receiver requested, or 0. */
   readonly delayMs: number;
 }
+
+const GONE = 410;
 
 const BOUNDS = {
   queueTicketsMax: 1_000,
@@ -71,6 +77,7 @@ export class Webhook {
   private readonly queue = new Map<number, Ticket>();
   private readonly delivered = new Set<number>();
   private readonly bounds: typeof BOUNDS;
+  private readonly gone = new AbortController();
   private round = new AbortController();
   private roundTimer: NodeJS.Timeout | undefined;
   private posting: Promise<void> | undefined;
@@ -82,8 +89,9 @@ export class Webhook {
     this.bounds = { ...BOUNDS, ...bounds };
   }
 
-  /** Posts tickets until `signal` aborts. Rejects if `follow` rejects. */
-  async serve(signal: AbortSignal): Promise<void> {
+  /** Posts tickets until `stop` aborts. Rejects if `follow` rejects, and with a CliError after the status 410. */
+  async serve(stop: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([stop, this.gone.signal]);
     const over = new AbortController();
     const end = (): void => [over, this.round].forEach((each) => each.abort());
     signal.addEventListener('abort', end);
@@ -98,6 +106,12 @@ export class Webhook {
       await this.posting;
       clearTimeout(this.roundTimer);
     }
+    if (this.gone.signal.aborted)
+      throw new CliError(
+        EXIT.no,
+        'WEBHOOK_GONE',
+        'the webhook responded with 410 Gone, so no more tickets are posted: create a new webhook, and restart this command with its address.',
+      );
   }
 
   private note(ticket: Ticket, signal: AbortSignal): void {
@@ -118,7 +132,7 @@ export class Webhook {
 
   private async postAll(signal: AbortSignal): Promise<void> {
     // A Map iterator also visits keys that are added during the iteration.
-    for (const id of this.queue.keys()) await this.deliver(id, signal);
+    for (const id of this.queue.keys()) if (!signal.aborted) await this.deliver(id, signal);
     this.posting = undefined;
   }
 
@@ -127,7 +141,10 @@ export class Webhook {
     for (let tries = 1; ; tries++) {
       const ticket = queue.get(id);
       if (ticket === undefined) return;
-      const failure = await this.post(ticket, signal);
+      const message = await this.parts.messageOf(ticket, signal);
+      // The ticket may have stopped waiting during the lookups.
+      if (!queue.has(id)) return;
+      const failure = await this.post(id, message, signal);
       if (signal.aborted) return;
       const isLast = failure === undefined || tries >= bounds.tries;
       if (isLast) this.conclude(id, failure?.reason);
@@ -162,16 +179,10 @@ export class Webhook {
    * Posts a ticket. Resolves with undefined on success, or with the failure. Its reason never includes error or
    * response text, which may quote the secret URL.
    */
-  private async post(ticket: Ticket, signal: AbortSignal): Promise<Failure | undefined> {
-    const { swarmId, address, linkOf } = this.parts;
+  private async post(id: number, { headers, body }: WebhookMessage, signal: AbortSignal): Promise<Failure | undefined> {
+    const { swarmId, address } = this.parts;
     const { url, signingKey, ...credentials } = address;
-    const link = linkOf(ticket.id);
-    // Chat services display `text` and interpret markup in it, so it contains no free text from the requester.
-    const text = [`Ticket ${ticket.id} (${ticket.kind}) waits for a vote.`, ticketWarnings(ticket), link ?? []]
-      .flat()
-      .join(' ');
-    const messageId = `${swarmId}-${ticket.id}`;
-    const body = JSON.stringify({ event: 'vote_awaited', swarm_id: swarmId, text, link, ticket });
+    const messageId = `${swarmId}-${id}`;
     const cutOff = new AbortController();
     const cut = (): void => cutOff.abort();
     const timer = setTimeout(cut, this.bounds.answerMs);
@@ -181,7 +192,7 @@ export class Webhook {
       const answer = await fetch(url, {
         method: 'POST',
         headers: {
-          'content-type': 'application/json',
+          ...headers,
           'idempotency-key': messageId,
           ...webhookHeaders(messageId, body, signingKey),
           ...credentials,
@@ -191,6 +202,7 @@ export class Webhook {
         redirect: 'manual',
         signal: cutOff.signal,
       });
+      if (answer.status === GONE) this.gone.abort();
       await answer.body?.cancel();
       return answer.ok ? undefined : { reason: `status ${answer.status}`, delayMs: retryAfterMs(answer.headers) };
     } catch (thrown) {

@@ -1,0 +1,45 @@
+import { type Policy, type Ticket } from '@concordat/client';
+import { type StateClient, type VoteLink, voteLinks } from '@concordat/client/internal';
+import { type FollowedVoter } from '@concordat/tooling';
+import { namesIn } from '../clients/shown-names';
+import { type Output } from '../output/output';
+import { type LinkOf } from './links';
+
+/** The facts from which every format builds its message about a waiting ticket. */
+export interface Notification {
+  readonly swarmId: string;
+  readonly ticket: Ticket;
+  readonly links: readonly VoteLink[];
+  readonly requesterName: string | undefined;
+  /** The ticket's version of its policy, or undefined if the lookup failed. */
+  readonly policy: Pick<Policy, 'unit'> | undefined;
+}
+
+/** The only approver whom a webhook notifies. */
+export type Recipient = Pick<FollowedVoter, 'awaitsVote' | 'reload'>;
+
+export interface NotificationParts {
+  readonly swarm: Pick<StateClient, 'tickets' | 'clients'>;
+  readonly linkOf: LinkOf;
+  readonly recipient: Recipient | undefined;
+  readonly timeoutMs: number;
+  readonly output: Pick<Output, 'warning'>;
+}
+
+/** Looks up the facts about a waiting ticket. Never rejects: a failed lookup only leaves out its fact. */
+export async function notificationOf(
+  parts: NotificationParts,
+  ticket: Ticket,
+  signal: AbortSignal,
+): Promise<Notification> {
+  const { swarm, linkOf, recipient, timeoutMs, output } = parts;
+  const notified = ticket.waiting_for.filter((id) => recipient?.awaitsVote({ ...ticket, waiting_for: [id] }) ?? true);
+  const onFailure = (): void =>
+    output.warning(`cannot look up passkeys, so ticket ${ticket.id} is posted without a link to the approvers' page.`);
+  const [links, names, policy] = await Promise.all([
+    voteLinks(swarm, { ...ticket, waiting_for: notified }, linkOf(ticket.id), { signal, onFailure }),
+    namesIn(swarm, ticket.requester, { json: false }),
+    swarm.tickets.policy(ticket.policy, { version: ticket.policy_version, timeoutMs, signal }).catch(() => undefined),
+  ]);
+  return { swarmId: swarm.tickets.swarmId ?? '', ticket, links, requesterName: names[ticket.requester], policy };
+}
