@@ -260,6 +260,8 @@ export default defineConfig(
       // This codebase uses type parameters that appear only in the return type, to give a number a distinct type, as in
       // `safeCount<View>(n)`.
       '@typescript-eslint/no-unnecessary-type-parameters': 'off',
+      // This codebase declares no enums, and the rule is among the slowest.
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true }],
       '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
