@@ -157,8 +157,11 @@ describe('webhook delivery of tickets', () => {
 
   it('sends no further request after 410 Gone, and fails', async () => {
     const hook = await served([one, two, three], [204, 410]);
-    await expect(hook.serving).rejects.toMatchObject({ exitCode: 1, code: 'WEBHOOK_GONE' });
+    let failure: unknown;
+    hook.serving.catch((thrown: unknown) => (failure = thrown));
+    await until('a failure or a third request', () => failure !== undefined || hook.posts.length > 2);
     expect(hook.ids()).toEqual([1, 2]);
+    expect(failure).toMatchObject({ exitCode: 1, code: 'WEBHOOK_GONE' });
   });
 
   it('does not post a ticket that needs no vote', async () => {
