@@ -64,3 +64,12 @@ class AdmittedClients(Parties):
         swarm = self.connect(is_upgraded=False)
         self.assertRaisesRegex(StateError, "require protocol 4", swarm.clients.quotas)
         self.assertRaisesRegex(StateError, "require protocol 4", swarm.state.set_namespace, "a/", [], readers=[])
+
+    def test_only_the_newer_terms_of_a_policy_require_protocol_4(self) -> None:
+        self.own.answer = executing(lambda _: {"policy": "set"})
+        newer: Any = {"cost_from": "/a", "tiers": [], "unit": {}, "approvers": [{"keys": []}], "if_version": 0}
+        tickets = self.connect(is_upgraded=False).tickets
+        for field, value in newer.items():
+            self.assertRaisesRegex(StateError, "require protocol 4", tickets.set_policy, {field: value})
+        self.assertEqual(tickets.set_policy({"approvers": [{"id": AGENT_ID}], "unit": None}), "set")
+        self.assertEqual(self.connect().tickets.set_policy(newer), "set")

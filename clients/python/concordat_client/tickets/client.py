@@ -9,6 +9,7 @@ import threading
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Literal, cast
 
+from ..access import CLIENTS_PROTOCOL
 from ..answers import Json
 from ..state.errors import refusal
 from ..state.requests import TIMEOUT_SECONDS, check_choice, check_integer, check_name, check_seconds, request_of
@@ -46,6 +47,16 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 LISTED_MAX = 200
+
+
+def _feature_of_protocol_4(terms: Mapping[str, Any]) -> str | None:
+    """Names a feature of a policy's terms that older protocols lack. The terms are not validated yet."""
+    if any(terms.get(field) is not None for field in ("cost_from", "tiers", "unit")):
+        return "policies with cost_from, tiers or a unit"
+    approvers = terms.get("approvers")
+    if isinstance(approvers, (list, tuple)) and any(isinstance(each, Mapping) and "keys" in each for each in approvers):
+        return "approvers with other keys"
+    return None if terms.get("if_version") is None else "policy changes with if_version"
 
 
 class Tickets:
@@ -333,6 +344,8 @@ class Tickets:
         """
         if not isinstance(terms, Mapping) or "op" in terms or not all(isinstance(name, str) for name in terms):
             raise refusal("INVALID_FIELD", "terms: must be a dictionary with the fields of a policy")
+        if feature := _feature_of_protocol_4(terms):
+            self._session().require_protocol(CLIENTS_PROTOCOL, feature, timeout)
         return cast(Policy, self._run("set_policy", timeout, **{**terms, "version": None})["policy"])
 
     def set_budget(
