@@ -12,6 +12,7 @@ import type { Call } from '../actions/drivers/driver';
 import { Program } from '../actions/drivers/program';
 import { ProxyDriver } from '../actions/drivers/proxy';
 import { Installation } from '../actions/installation';
+import { Shell } from '../testing/shell';
 import { ROOT } from '../testing/swarm';
 import { type Agent, PartySwarm } from './party-swarm';
 
@@ -157,6 +158,12 @@ describe("a restricted requester gets the links to the approvers' pages", () => 
     );
   });
 
+  it('from ticket watch', async () => {
+    const { id } = await agent.client.tickets.request({ kind: 'deploy', key: 'watch', arguments: {} });
+    const change = await ticketCommand(`watch --after ${id - 1} --count 1 --json`).receive();
+    expect(change).toHaveProperty('link', `https://bob.test/approve#ticket=${id}`);
+  });
+
   it('from the MCP proxy', async () => {
     const driver = new ProxyDriver();
     const bank = new Bank();
@@ -173,4 +180,13 @@ describe("a restricted requester gets the links to the approvers' pages", () => 
       bank.close();
     }
   });
+});
+
+it('`ticket vote` links to the pages of the remaining approvers', async () => {
+  const approvers = [...(await operator.tickets.policy('act')).approvers, { id: agent.id }];
+  const terms = { name: 'sign', kinds: ['sign'], rule: 2, executors: [], approvers };
+  await operator.tickets.setPolicy({ ...terms, requesters: 'anybody' });
+  const { id } = await operator.tickets.request({ kind: 'sign', key: 'vote', arguments: {} });
+  const env = { HOME: parties.folder, CONCORDAT_CONTEXT: context };
+  expect((await new Shell(['ticket', 'vote', String(id), 'approve'], env).finish()).out).toMatch(BOTH_LINKS);
 });

@@ -26,6 +26,12 @@ export interface NotificationParts {
   readonly output: Pick<Output, 'warning'>;
 }
 
+/** Returns the ticket without the other awaited approvers, so that the recipient gets only her own links. */
+export const addressedTo = (recipient: Recipient | undefined, ticket: Ticket): Ticket => ({
+  ...ticket,
+  waiting_for: ticket.waiting_for.filter((id) => recipient?.awaitsVote({ ...ticket, waiting_for: [id] }) ?? true),
+});
+
 /** Looks up the facts about a waiting ticket. Never rejects: a failed lookup only leaves out its fact. */
 export async function notificationOf(
   parts: NotificationParts,
@@ -33,11 +39,10 @@ export async function notificationOf(
   signal: AbortSignal,
 ): Promise<Notification> {
   const { swarm, linkOf, recipient, timeoutMs, output } = parts;
-  const notified = ticket.waiting_for.filter((id) => recipient?.awaitsVote({ ...ticket, waiting_for: [id] }) ?? true);
   const onFailure = (): void =>
     output.warning(`cannot look up passkeys, so ticket ${ticket.id} is posted without a link to the approvers' page.`);
   const [links, names, policy] = await Promise.all([
-    voteLinks(swarm, { ...ticket, waiting_for: notified }, linkOf(ticket.id), { signal, onFailure }),
+    voteLinks(swarm, addressedTo(recipient, ticket), linkOf(ticket.id), { signal, onFailure }),
     namesIn(swarm, ticket.requester, { json: false }),
     swarm.tickets.policy(ticket.policy, { version: ticket.policy_version, timeoutMs, signal }).catch(() => undefined),
   ]);

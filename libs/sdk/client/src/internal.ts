@@ -56,7 +56,7 @@ export { equalTickets, LATEST_MAX } from './actions/equal-tickets';
 export { currentPolicy, hasReplacedApprovers } from './actions/replaced-approvers';
 export { runAction } from './actions/run-action';
 export { storeExecutor } from './actions/store-executor';
-export { linkAudience, linksText, type VoteLink, voteLinks } from './approvals/vote-links';
+export { linkAudience, type LinkCache, linksText, type VoteLink, voteLinks } from './approvals/vote-links';
 export {
   effectiveCost,
   hasRun,

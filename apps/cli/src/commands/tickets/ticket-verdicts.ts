@@ -1,3 +1,4 @@
+import { linksText, voteLinks } from '@concordat/client/internal';
 import { type End, ENDS } from '@concordat/shared-state';
 import { EXIT, usageError, withArguments, type ExitCode } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
@@ -105,7 +106,7 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
   if (saltFile !== undefined && actionArguments === undefined)
     throw usageError('--salt-file requires --arguments or --arguments-file.');
   const shown = { arguments: actionArguments, salt: saltFile === undefined ? undefined : readSalt(saltFile), digest };
-  const link = ticketLinks(options, session)(id);
+  const liveLink = ticketLinks(options, session)(id);
   const { columns } = session.surroundings;
   return withSwarm(options, session, async (swarm) => {
     const { tickets } = swarm;
@@ -117,6 +118,7 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
     const ticket = { ...voted, arguments: asked.arguments };
     const policy = session.output.json ? undefined : await shownPolicy(tickets, ticket, timeoutMs);
     const names = await namesIn(swarm, [ticket, policy?.approvers], session.output);
+    const link = session.output.json ? undefined : linksText(await voteLinks(swarm, ticket, liveLink));
     const message = `Your vote to ${approve ? 'approve' : 'reject'} was recorded. Now ${stateText(ticket)}.`;
     session.output.result(ticket, () => `${ticketText(ticket, { names, policy, checked, link, columns })}\n${message}`);
     return EXIT.done;

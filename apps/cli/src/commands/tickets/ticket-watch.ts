@@ -1,5 +1,5 @@
 import { type Ticket, type TicketChange } from '@concordat/client';
-import { type StateClient } from '@concordat/client/internal';
+import { type LinkCache, type StateClient, type VoteLink, voteLinks } from '@concordat/client/internal';
 import { type ClientNames, isClientId } from '@concordat/shared-state/display-names';
 import { EXIT, follow, FollowedVoter, waitingFor, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
@@ -10,7 +10,8 @@ import { stateOptions, withSwarm } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { checkInput } from '../../ticket/user-input';
 import { actionText, approverNotes, argumentsSummary, visible } from '../../ticket/text';
-import { type LinkOf, ticketLinks } from '../../ticket/links';
+import { linkFields, type LinkOf, ticketLinks } from '../../ticket/links';
+import { addressedTo } from '../../ticket/notification';
 import { addressOf, createWebhook, recipientOf, webhookOptions, type WebhookOptions } from './webhook-options';
 
 interface WatchOptions extends WebhookOptions {
@@ -18,6 +19,10 @@ interface WatchOptions extends WebhookOptions {
   readonly count?: number;
 }
 
+type LinksOf = (ticket: Ticket) => Promise<VoteLink[]>;
+
+/** Without a cache, two reads for each line would make the watch fall behind a busy swarm. */
+const LINK_CACHE_MS = 10_000;
 const WEBHOOKS = ['webhook', 'webhookFile'];
 const FREE_TEXT = ['name', 'reason'];
 
@@ -67,18 +72,35 @@ async function* asChanges(tickets: AsyncIterable<Ticket>): AsyncGenerator<Ticket
   for await (const ticket of tickets) yield { revision: ticket.revision, ticket };
 }
 
+function cachedLinks(
+  swarm: StateClient,
+  linkOf: LinkOf,
+  voter: FollowedVoter | undefined,
+  signal: AbortSignal,
+): LinksOf {
+  const cache: LinkCache = new Map();
+  let clearedAtMs = performance.now();
+  return (ticket) => {
+    if (performance.now() - clearedAtMs > LINK_CACHE_MS) {
+      cache.clear();
+      clearedAtMs = performance.now();
+    }
+    return voteLinks(swarm, addressedTo(voter, ticket), linkOf(ticket.id), { cache, signal });
+  };
+}
+
 async function print(
   swarm: StateClient,
   changes: AsyncIterable<TicketChange>,
   linesMax: number,
-  linkOf: LinkOf,
+  linksOf: LinksOf,
   { output }: Session,
 ): Promise<void> {
   let left = linesMax;
   for await (const change of changes) {
-    const link = 'ticket' in change ? linkOf(change.ticket.id) : undefined;
+    const fields = linkFields('ticket' in change ? await linksOf(change.ticket) : []);
     const names = 'ticket' in change ? {} : await namesIn(swarm, change.terms, output);
-    output.result({ ...change, link }, () => changeText(change, link, names));
+    output.result({ ...change, ...fields }, () => changeText(change, fields.link, names));
     if (--left === 0) return;
   }
 }
@@ -109,7 +131,8 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
         : tickets.watch({ kind, after, signal });
     const served =
       address === undefined ? [] : [createWebhook(swarm, address, recipient, options, session).serve(signal)];
-    await Promise.all([print(swarm, changes, options.count ?? Infinity, linkOf, session), ...served]).finally(() =>
+    const linksOf = cachedLinks(swarm, linkOf, voter, signal);
+    await Promise.all([print(swarm, changes, options.count ?? Infinity, linksOf, session), ...served]).finally(() =>
       over.abort(),
     );
   });

@@ -63,18 +63,17 @@ export function shownTicket(ticket: Ticket): Answer {
 /** Returns a ticket's address on the live page, if it is known. */
 export type LinkOf = (id: number) => string | undefined;
 
-/** Adds the link to a result of `shownTicket`. */
+/** Adds the link to the live page to a result of `shownTicket`, unless it has a link. */
 export function linked(shown: Answer, linkOf: LinkOf | undefined): Answer {
-  const link = linkOf?.(shown['id'] as number);
+  const link = shown['link'] ?? linkOf?.(shown['id'] as number);
   return link === undefined ? shown : { ...shown, link };
 }
 
 /** Returns as many tickets from the start of the list as fit into one tool result, but at least one. */
-export function fittingTickets(tickets: readonly Ticket[], linkOf?: LinkOf): readonly Answer[] {
+export function fittingTickets(tickets: readonly Answer[]): readonly Answer[] {
   const page: Answer[] = [];
   let bytes = 0;
-  for (const ticket of tickets) {
-    const shown = linked(shownTicket(ticket), linkOf);
+  for (const shown of tickets) {
     bytes += sizeOf(shown) + 1;
     if (page.length > 0 && bytes > CONTENT_BYTES_MAX) break;
     page.push(shown);

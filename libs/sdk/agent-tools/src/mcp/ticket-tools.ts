@@ -1,11 +1,12 @@
 import { costField } from '@concordat/api';
 import { type Ticket, type TicketState } from '@concordat/client';
-import { isOverBudget } from '@concordat/client/internal';
+import { isOverBudget, type LinkCache } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
 import { needsNewRequest, requestTicket } from '@concordat/tooling';
 import { z } from 'zod';
 import { type Answer } from './answer';
 import { fittingTickets, isTooLarge, type LinkOf, shownTicket, TicketReader } from './shown-ticket';
+import { shownWithLinks } from './ticket-links';
 import { idempotencyKey, type Tool, tool, ToolError } from './tool';
 
 /** The longest wait in one tool call. MCP hosts time out a call after 30 s or more. */
@@ -38,7 +39,7 @@ const REPLACED = 'The approvers were replaced. Do not act yet: repeat your call 
 
 const nextOf = (ticket: Ticket): string => (isOverBudget(ticket) ? OVER_BUDGET : NEXT[ticket.state]);
 
-const answerOf = (ticket: Ticket, next = nextOf(ticket)): Answer => ({ ticket: shownTicket(ticket), next });
+const answerOf = (ticket: Ticket, shown = shownTicket(ticket)): Answer => ({ ticket: shown, next: nextOf(ticket) });
 
 const id = z.int().min(1).describe("The ticket's id.");
 const reasonText = z.string().max(TICKET_BOUNDS.reasonBytes);
@@ -93,8 +94,10 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         .optional()
         .describe('To request the action again after its ticket ended without effect: the id of that ticket.'),
     }),
-    run: async ({ idempotency_key: key, cost_max: costMax, ...ask }, limits, { tickets }) =>
-      answerOf(await requestTicket(tickets, { ...ask, key, costMax }, limits)),
+    run: async ({ idempotency_key: key, cost_max: costMax, ...ask }, limits, swarm) => {
+      const ticket = await requestTicket(swarm.tickets, { ...ask, key, costMax }, limits);
+      return answerOf(ticket, await shownWithLinks(swarm, ticket, linkOf, limits));
+    },
   }),
   tool({
     name: 'ticket_wait',
@@ -122,18 +125,22 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         .default(0)
         .describe('The next_offset from the previous result. With an offset, the call does not wait.'),
     }),
-    async run({ ticket: wanted, until, wait_ms: waitMs, offset }, { timeoutMs, signal }, { tickets }) {
+    async run({ ticket: wanted, until, wait_ms: waitMs, offset }, { timeoutMs, signal }, swarm) {
+      const { tickets } = swarm;
       const ticket = await tickets.wait(wanted, {
         ...{ waitMs: offset > 0 ? 0 : waitMs, signal, timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) },
         until: until === 'ended' ? ['unsure'] : undefined,
       });
       // The host's timeout leaves little time after the wait. If this check fails, the next call repeats it.
-      const isStuck = await needsNewRequest(tickets, ticket, { timeoutMs: CHECK_MS, signal }).catch(() => false);
+      const [isStuck, shown] = await Promise.all([
+        needsNewRequest(tickets, ticket, { timeoutMs: CHECK_MS, signal }).catch(() => false),
+        shownWithLinks(swarm, ticket, linkOf, { signal }),
+      ]);
       const step = isStuck ? REPLACED : nextOf(ticket);
-      if (!isTooLarge(ticket)) return answerOf(ticket, step);
+      if (!isTooLarge(ticket)) return { ticket: shown, next: step };
       const part = reader.part(await reader.load(tickets, ticket, { timeoutMs, signal }), offset);
       const next = part['next_offset'] === null ? step : `${step} ${READ_ON}`;
-      return { ticket: shownTicket(ticket), ...part, next };
+      return { ticket: shown, ...part, next };
     },
   }),
   tool({
@@ -153,7 +160,8 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       kind: z.string().min(1).optional(),
       before: id.optional().describe('The value of "before" from the previous result.'),
     }),
-    async run({ state, mine, kind, before }, limits, { tickets }) {
+    async run({ state, mine, kind, before }, limits, swarm) {
+      const { tickets } = swarm;
       const you = tickets.id ?? '';
       const filter = {
         ...(state !== 'any' && { state }),
@@ -165,7 +173,9 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       const page = mine
         ? own.merge(LISTED, await Promise.all(own.parties.map((party) => tickets.list({ ...filter, party }, limits))))
         : await tickets.list(filter, limits);
-      const shown = fittingTickets(page.tickets, linkOf);
+      const cache: LinkCache = new Map();
+      const linked = page.tickets.map((each) => shownWithLinks(swarm, each, linkOf, { ...limits, cache }));
+      const shown = fittingTickets(await Promise.all(linked));
       const isCut = shown.length < page.tickets.length;
       const approvers = [...new Set(page.tickets.flatMap((each) => own.approvers.get(each.kind) ?? []))];
       return {
@@ -188,14 +198,14 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       approve: z.boolean(),
       reason: reasonText.optional(),
     }),
-    run: async ({ ticket, digest, cost_max, approve, reason }, limits, { tickets }) => {
+    run: async ({ ticket, digest, cost_max, approve, reason }, limits, swarm) => {
+      const { tickets } = swarm;
       const current = approve ? await tickets.get(ticket, limits) : undefined;
       // Skip the check if this client has already voted. A repeated vote changes nothing, and must succeed even if this
       // server has restarted and forgotten which parts of the ticket the model has read.
       if (current?.votes.some(({ voter, key = voter }) => key === tickets.id) === false) checkShown(current, reader);
-      return {
-        ticket: shownTicket(await tickets.vote({ id: ticket, digest, cost_max }, approve, { ...limits, reason })),
-      };
+      const voted = await tickets.vote({ id: ticket, digest, cost_max }, approve, { ...limits, reason });
+      return { ticket: await shownWithLinks(swarm, voted, linkOf, limits) };
     },
   }),
   tool({

@@ -1,4 +1,11 @@
-import { type AdmittedClient, clientStatus, fullName, keysOf, type Ticket } from '@concordat/shared-state';
+import {
+  type AdmittedClient,
+  type Approver,
+  clientStatus,
+  fullName,
+  keysOf,
+  type Ticket,
+} from '@concordat/shared-state';
 import { currentPolicy } from '../actions/replaced-approvers';
 import type { SwarmClients } from '../clients/swarm-clients';
 import { hasCode } from '../state/state-error';
@@ -20,25 +27,38 @@ export interface LinkSource {
   readonly clients?: Pick<SwarmClients, 'getMany' | 'parties'> | undefined;
 }
 
-interface LinkOptions extends Pick<CallOptions, 'signal'> {
+interface AwaitedKeys {
+  readonly awaited: readonly Approver[];
+  /** The records of their active keys. */
+  readonly records: readonly AdmittedClient[];
+}
+
+/** Lets tickets that wait for the same approvers share one lookup, even a failed one. Keep it only for seconds. */
+export type LinkCache = Map<string, Promise<AwaitedKeys>>;
+
+interface LinkOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
+  readonly cache?: LinkCache | undefined;
   readonly onFailure?: (thrown: unknown) => void;
 }
 
 /** A message is useful without its best link, so it does not wait long for a read. */
 const LOOKUP_MS = 3_000;
 
-async function lookUpLinks(
+async function lookUpKeys(
   { tickets, clients }: LinkSource,
   ticket: Ticket,
-  liveLink: string | undefined,
   options: CallOptions,
-): Promise<VoteLink[]> {
-  if (clients === undefined || ticket.waiting_for.length === 0) return [];
+): Promise<AwaitedKeys> {
+  if (clients === undefined || ticket.waiting_for.length === 0) return { awaited: [], records: [] };
   const policy = await currentPolicy(tickets, ticket, options);
   const awaited = policy?.approvers.filter(({ id }) => ticket.waiting_for.includes(id)) ?? [];
   const isActive = (client: AdmittedClient | null): client is AdmittedClient =>
     client !== null && clientStatus(client, Date.now(), clients.parties?.includes(client.party) ?? true) === 'active';
   const records = (await clients.getMany(awaited.flatMap(keysOf), options)).filter(isActive);
+  return { awaited, records };
+}
+
+function linksFor({ awaited, records }: AwaitedKeys, ticket: Ticket, liveLink: string | undefined): VoteLink[] {
   const links = [...new Set(records.flatMap(({ passkey }) => passkey?.origin ?? []))].map((origin): VoteLink => {
     const passkeys = records.filter(({ passkey }) => passkey?.origin === origin);
     const owners = awaited.filter((approver) => passkeys.some(({ id }) => keysOf(approver).includes(id)));
@@ -62,10 +82,13 @@ export async function voteLinks(
   swarm: LinkSource,
   ticket: Ticket,
   liveLink: string | undefined,
-  { signal, onFailure }: LinkOptions = {},
+  { signal, timeoutMs = LOOKUP_MS, cache, onFailure }: LinkOptions = {},
 ): Promise<VoteLink[]> {
   try {
-    const links = await lookUpLinks(swarm, ticket, liveLink, { signal, timeoutMs: LOOKUP_MS });
+    const cacheKey = JSON.stringify([ticket.kind, ticket.policy, ticket.policy_version, ticket.waiting_for]);
+    const lookup = cache?.get(cacheKey) ?? lookUpKeys(swarm, ticket, { signal, timeoutMs });
+    cache?.set(cacheKey, lookup);
+    const links = linksFor(await lookup, ticket, liveLink);
     if (links.length > 0) return links;
   } catch (thrown) {
     // Before protocol 4, a swarm has no client records, and so no passkeys.
