@@ -122,3 +122,8 @@ it('opens a page with a tap if all approvers can vote there', () => {
   const links = [linkAt('a', 'alice'), { ...linkAt('b'), approvers: ['alice', 'bob'] }];
   expect(ntfy(about({}, { links }), false).headers['x-click']).toBe('https://b.test/approve#ticket=7');
 });
+
+it('does not report an undeclared cost as an amount of zero', () => {
+  expect(json(about({ cost_max: 0 }), false).body).not.toContain('EUR');
+  expect(json(about({ cost_max: 0, cost_from: '/cents' }), false).body).toContain('"amount":"0.00 EUR"');
+});

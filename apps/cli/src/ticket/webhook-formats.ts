@@ -16,6 +16,7 @@ const jsonMessage = (body: object): WebhookMessage => ({
 });
 
 function json({ swarmId, ticket, links, requesterName, policy }: Notification): WebhookMessage {
+  const hasAmount = ticket.cost_from !== undefined || ticket.cost_max > 0;
   return jsonMessage({
     event: 'vote_awaited',
     swarm_id: swarmId,
@@ -23,7 +24,7 @@ function json({ swarmId, ticket, links, requesterName, policy }: Notification): 
     text: [headline(ticket), ticketWarnings(ticket), linksText(links) ?? []].flat().join(' '),
     ...linkFields(links),
     requester_name: requesterName,
-    amount: policy?.unit && amountText(ticket.cost_max, policy.unit),
+    amount: hasAmount && policy?.unit ? amountText(ticket.cost_max, policy.unit) : undefined,
     ticket,
   });
 }
