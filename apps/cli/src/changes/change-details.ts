@@ -5,7 +5,7 @@ import { keyName, namesOf } from '@concordat/shared-state/display-names';
 import { cellText } from '@concordat/tooling';
 import { clientTexts, namesIn } from '../clients/shown-names';
 import { unadmittedKeys, unadmittedText } from '../clients/unadmitted-keys';
-import { splittingWarnings } from '../ticket/cost-flags';
+import { tierWarnings } from '../ticket/cost-flags';
 import { keyWarnings, type ReviewOptions } from '../ticket/key-review';
 import { existingPolicy, recordsIn } from '../ticket/policy-reads';
 import { policyDifferences } from '../ticket/policy-text';
@@ -19,7 +19,7 @@ async function policyDetails(swarm: StateClient, terms: PolicyTerms, options: Re
   const after = policyWithDefaults(terms, before.version);
   const records = await recordsIn(swarm, [before, after], options);
   const names = namesOf([...records.values()], keyName);
-  const warnings = [...keyWarnings(swarm, { before, after }, records, options), ...splittingWarnings(after)];
+  const warnings = [...keyWarnings(swarm, { before, after }, records, options), ...tierWarnings(after)];
   return { names, effects: policyDifferences(before, after, names), warnings };
 }
 

@@ -1,5 +1,5 @@
 import { type CostTerms, type CostTier, type CostUnit, type Policy, type PolicyTerms } from '@concordat/client';
-import { amountText } from '@concordat/shared-state';
+import { amountText, policyWithDefaults, suffice } from '@concordat/shared-state';
 import { usageError } from '@concordat/tooling';
 import { type Command, InvalidArgumentError } from 'commander';
 import { ruleOf } from './policy-input';
@@ -68,10 +68,29 @@ export const withCosts = (policy: Policy, edit: CostEdit = {}): Policy =>
   withoutUndefined({ ...policy, ...edit }) as Policy;
 
 /** Returns a warning if nothing limits the sum of the amounts that pass without a vote. */
-export function splittingWarnings({ name, tiers = [], budget = null, unit }: PolicyTerms): string[] {
+function splittingWarnings({ name, tiers = [], budget = null, unit }: PolicyTerms): string[] {
   const free = tiers.filter(({ up_to: upTo, rule }) => rule === 0 && upTo > 0).at(-1);
   if (free === undefined || budget !== null) return [];
   return [
     `the tier up to ${amountText(free.up_to, unit)} needs no vote and the policy has no budget, so an agent can split a large amount into small ones. Create a budget with \`concordat ticket budget set NAME LIMIT --window 24h\`, and run \`concordat ticket policy update ${name} --budget NAME\`.`,
   ];
 }
+
+/** Warns of each tier above which fewer approvers suffice, as when `--up-to` is read as a lower bound. */
+function inversionWarnings(terms: PolicyTerms): string[] {
+  const { approvers, tiers = [], rule: highest, unit } = policyWithDefaults(terms, 0);
+  const ids = approvers.map(({ id }) => id);
+  // Caps are left out, because members have not validated them yet.
+  const isMet = (rule: Policy['rule'], count: number): boolean =>
+    suffice({ approvers, caps: [], rule }, ids.slice(0, count));
+  return tiers.flatMap(({ up_to: upTo, rule }, index) => {
+    const next = tiers[index + 1]?.rule ?? highest;
+    if (!ids.some((_, count) => isMet(next, count) && !isMet(rule, count))) return [];
+    return `a cost above ${amountText(upTo, unit)} needs fewer approvals (${next}) than a lower one (${rule}). --up-to sets the rule up to an amount, and --rule sets it above the last tier.`;
+  });
+}
+
+export const tierWarnings = (terms: PolicyTerms): string[] => [
+  ...splittingWarnings(terms),
+  ...inversionWarnings(terms),
+];

@@ -13,7 +13,7 @@ import {
   withWrite,
 } from '../../state/connection';
 import { count } from '../../state/user-input';
-import { COST_FLAGS, costEditOf, type CostFlags, costOptions, splittingWarnings } from '../../ticket/cost-flags';
+import { COST_FLAGS, costEditOf, type CostFlags, costOptions, tierWarnings } from '../../ticket/cost-flags';
 import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input';
 import { ApproverArguments, KEYS_HELP } from '../../ticket/approver-arguments';
 import { mergedApprover, withEarlierIds } from '../../ticket/approver-edit';
@@ -160,7 +160,7 @@ async function set(text: string, options: SetOptions, session: Session): Promise
   const given = await (hasFlags ? termsOf(text, options, keys) : readTerms(text, keys));
   const terms = { ...(hasFlags && flagDefaults(text, options, session)), ...given } as PolicyTerms;
   checkInput({ ...terms, version: undefined, op: 'set_policy' });
-  for (const warning of splittingWarnings(terms)) session.output.warning(warning);
+  for (const warning of tierWarnings(terms)) session.output.warning(warning);
   return withWrite(
     options,
     session,

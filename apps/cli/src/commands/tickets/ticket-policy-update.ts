@@ -8,7 +8,7 @@ import { type Session } from '../../session';
 import { keyOption, type OfflineOptions, operatorOptions, withWrite } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { ApproverArguments, KEYS_HELP } from '../../ticket/approver-arguments';
-import { costEditOf, type CostFlags, costUpdateOptions, splittingWarnings } from '../../ticket/cost-flags';
+import { costEditOf, type CostFlags, costUpdateOptions, tierWarnings } from '../../ticket/cost-flags';
 import { keyEditOf, type KeyFlags } from '../../ticket/key-flags';
 import { reviewKeys } from '../../ticket/key-review';
 import { type PolicyEdit, updatePolicy } from '../../ticket/policy-edit';
@@ -108,7 +108,7 @@ async function update(name: string, options: UpdateOptions, session: Session): P
     async (swarm) => {
       const keys = await keyEditOf(swarm, name, options, given, limits);
       const policy = await updatePolicy(swarm.tickets, name, { ...edit, keys }, limits, (before, after) => {
-        for (const warning of splittingWarnings(after)) session.output.warning(warning);
+        for (const warning of tierWarnings(after)) session.output.warning(warning);
         return reviewKeys(swarm, { before, after }, given, options, session.output);
       });
       // With `--out`, a write ends the command before this point.
