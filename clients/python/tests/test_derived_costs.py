@@ -3,7 +3,9 @@
 import unittest
 from typing import Any
 
+from concordat_client.actions.advice import Advice
 from concordat_client.actions.replaced_approvers import suffice
+from concordat_client.state.errors import refusal
 from concordat_client.tickets.outcomes import done
 
 
@@ -17,3 +19,9 @@ class DerivedCostTest(unittest.TestCase):
         ticket: Any = {"cost_max": 90, "cost_from": "/cents"}
         stored = done(None, 0.5, ticket)
         self.assertEqual((stored["cost"], stored.get("reason")), (90, None))
+
+    def test_the_advice_for_an_unlisted_client_keeps_the_tiers(self) -> None:
+        unlisted = refusal("NOT_PERMITTED", "no", {"reason": "not_requester", "params": {"policy": "money"}})
+        command = "policy update money --add-requester ID --add-executor ID"
+        self.assertIn(command, Advice("ID").about_policy(unlisted, "pay").message)
+        self.assertIn("policy set", Advice("ID").about_policy(refusal("NOT_PERMITTED", "no"), "pay").message)

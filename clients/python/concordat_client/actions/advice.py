@@ -48,9 +48,16 @@ class Advice(NamedTuple):
         else:
             advice = (
                 f"The policy must list {self.client} as a requester and an executor, and other clients as approvers: "
-                "the swarm's operators change it with `concordat ticket policy set`"
+                f"the swarm's operators change it with {self._listing_command(refused)}"
             )
         return StateError(refused.status, refused.code, f"{refused.message.rstrip('.')}. {advice}", refused.details)
+
+    def _listing_command(self, refused: StateError) -> str:
+        """`policy set` would reset the tiers and the budget. Only protocol 4 has `policy update` and a reason."""
+        if refused.reason not in ("not_requester", "not_executor") or refused.params is None:
+            return "`concordat ticket policy set`"
+        name = shlex.quote(str(refused.params.get("policy")))
+        return self._line(f"policy update {name} --add-requester {self.client} --add-executor {self.client}")
 
     def _can_sign_as(self, party: str | None) -> bool:
         return party == self.client and self.key_file is not None

@@ -5,7 +5,8 @@ import { genesisToJson } from '@concordat/protocol';
 import { connect } from '../swarm/connect';
 import { HISTORY, OPERATOR } from '../testing/state-link';
 import { TicketScene } from '../testing/ticket-scene';
-import { ensureLocalPolicy } from './local-setup';
+import { ensureLocalPolicy, withPolicyAdvice } from './local-setup';
+import { StateError } from '../state/state-error';
 
 jest.mock('../swarm/connect');
 
@@ -32,4 +33,12 @@ it('ensureLocalPolicy creates a policy for a new ticket kind, and never replaces
     { name: 'deploy', rule: 1, receipt_ms: 300_000, requesters: [payer.tickets.id], approvers: [{ name: 'user' }] },
     { name: 'payments', version: 1 },
   ]);
+});
+
+it.each([
+  [{ reason: 'not_requester', params: { policy: 'money' } }, 'update money --add-requester ID --add-executor ID'],
+  [{}, 'set'],
+] as const)('advises an unlisted client to update the policy if the protocol allows it (case %#)', (details, words) => {
+  const advised = withPolicyAdvice(new StateError('NOT_PERMITTED', 'no', details), 'pay', 'ID');
+  expect((advised as StateError).message).toContain(`\`concordat ticket policy ${words}\``);
 });

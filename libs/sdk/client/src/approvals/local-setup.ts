@@ -56,11 +56,23 @@ export async function ensureLocalPolicy(
   return `created the policy ${kind} on the local swarm in ${folder}: your key ${approverFile} approves its tickets`;
 }
 
+/** The policy commands always sign as an operator, and have no flag for that. */
+const operatorCommand = (words: string, command?: CommandOf): string =>
+  command?.(words.split(' '), 'operator')?.replace(' --as-operator', '') ?? `concordat ${words}`;
+
 /** Returns the command with which operators let the client `id` request and execute tickets of a kind. */
 export function policyCommand(kind: string, id: string, command?: CommandOf): string {
   const words = `ticket policy set ${kind} --requester ${id} --executor ${id} --approver APPROVER_ID --life ${LIFE_DAYS}d`;
-  // This command always signs as an operator, and has no flag for that.
-  return command?.(words.split(' '), 'operator')?.replace(' --as-operator', '') ?? `concordat ${words}`;
+  return operatorCommand(words, command);
+}
+
+/** `policy set` would reset the tiers and the budget. Only protocol 4 has `policy update`, and reports a reason. */
+function listingCommand({ reason, params }: StateError, id: string, command?: CommandOf): string {
+  if (reason !== 'not_requester' && reason !== 'not_executor') return 'concordat ticket policy set';
+  return operatorCommand(
+    `ticket policy update ${String(params?.['policy'])} --add-requester ${id} --add-executor ${id}`,
+    command,
+  );
 }
 
 /** Adds what operators must do to a `NO_POLICY` or `NOT_PERMITTED` error. Returns any other error unchanged. */
@@ -70,7 +82,7 @@ export function withPolicyAdvice(thrown: unknown, kind: string, id: string, comm
   const advice =
     code === 'NO_POLICY'
       ? `The swarm's operators must run \`${policyCommand(kind, id, command)}\`, with the client id of an approver in place of APPROVER_ID`
-      : `The policy must list ${id} as a requester and an executor, and other clients as approvers: the swarm's operators change it with \`concordat ticket policy set\``;
+      : `The policy must list ${id} as a requester and an executor, and other clients as approvers: the swarm's operators change it with \`${listingCommand(thrown as StateError, id, command)}\``;
   return new StateError(code, `${message.replace(/\.$/, '')}. ${advice}`, {
     reason,
     params,
