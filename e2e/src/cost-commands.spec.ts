@@ -37,6 +37,11 @@ describe('the commands, with a policy that takes the cost from the arguments', (
     expect((await ticket(`show ${id}`)).out).toMatch(shown);
   });
 
+  it('say how to correct a pointer that does not fit the arguments', async () => {
+    const { err } = await ticket('request --kind pay --once b --arguments {"input":{"cents":1}}');
+    expect(err).toMatch(/an amount at \/cents.*change --cost-from.*\/input\/cents/);
+  });
+
   it('remove the terms, restore them from a file, and warn when a replacement drops them', async () => {
     const saved = (await ticket('policy show pay --json')).out;
     writeFileSync(at('pay'), saved);

@@ -114,7 +114,8 @@ export const FAILURE_MESSAGES = {
     tiers_not_ascending: "{field}: must be higher than the previous tier's amount, which is {previous}",
     amount_private:
       '{field}: must not be private, because the policy takes the cost from {pointer}: request the ticket without a salt',
-    amount_missing: '{field}: must have an amount at {pointer}, from which the policy takes the cost',
+    amount_missing:
+      '{field}: must have an amount at {pointer}, from which the policy takes the cost: if the amount is elsewhere, ask an operator to change --cost-from, for example to /input/cents for a tool call, /payment/cents for a nested field, or /1 for the second of several JavaScript arguments',
     amount_ambiguous:
       "{field}: the amount at {pointer} is ambiguous, because another field's name differs only in case: remove that field",
     amount_invalid:
