@@ -156,7 +156,6 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
       ...named,
     })),
   ),
-  get_approver_names: inSession(({ ticket }) => [{ clients: [ticket.requester] }]),
   list_approver_budgets: 'example',
   submit_passkey_vote: inSession(({ self, revision, ticket: { id, digest } }) => {
     const assertion = { authenticator_data: 'AA', client_data: 'AA', signature: 'AA' };

@@ -1,10 +1,8 @@
 import { epochChainToJson } from '@concordat/client';
 import { type Epoch, genesisToJson, invariant } from '@concordat/protocol';
 import { type ApproverPage, type Call } from '@concordat/service';
-import { fullName } from '@concordat/shared-state';
 import { type MemberAccess } from '../access/member-access';
 import { UNVERIFIED } from '../access/proof-verifier';
-import { ClientViews } from '../api/client-views';
 import { ReadsApi } from '../api/reads-api';
 import { scheduled } from '../api/scheduled';
 import { readerOf, readLocally } from '../api/scoped-reads';
@@ -52,17 +50,12 @@ function publicHandlers({ member, identity, access, sessions }: Parts): Pick<Pag
 
 function sessionHandlers({ member, identity }: Parts): Omit<PageHandlers, PublicName> {
   const reads = new ReadsApi(member);
-  const clients = new ClientViews(member);
   return {
     get_approver_trust: ({ after, limit }) => ({
       genesis: genesisToJson(identity.genesis),
       epochs: epochChainToJson(member.epochs, member.swarmId, after as Epoch, limit),
     }),
     read_as_approver: (request, call) => reads.read(request, passkeyOf(call)),
-    get_approver_names: (request) => {
-      const known = clients.get(request).clients.filter((client) => client !== null);
-      return { names: Object.fromEntries(known.map((client) => [client.id, fullName(client)])) };
-    },
     list_approver_budgets: (_, call) => readLocally(member, passkeyOf(call), 'list_budgets'),
     submit_passkey_vote: (request, call) => relayVote(member, passkeyOf(call), request),
   };

@@ -145,10 +145,6 @@ describe('an approver', () => {
     expect(await list(alice.id)).toMatchObject({ results: [{ tickets: [{ id: own.id }] }] });
     for (const reader of [undefined, operator]) expect(await list(reader)).toMatchObject({ code: 'FORBIDDEN' });
     expect(await scene.ask('budgets', undefined, session)).toMatchObject({ budgets: [{ name: 'pay' }] });
-    expect(await scene.ask('names', { clients: [alice.id, operator] }, session)).toEqual({
-      code: 'OK',
-      names: { [alice.id]: 'n1/alice' },
-    });
   });
 
   it('gets only a valid, unused vote on her own ticket ordered', async () => {

@@ -87,7 +87,6 @@ describe('the table of API operations', () => {
       'get_clients',
       'override_protection',
       'read_as_approver',
-      'get_approver_names',
     ]);
   });
 

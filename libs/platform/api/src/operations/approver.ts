@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { text, whole } from '../answer-fields';
 import { topic } from '../operation';
 import { anyText, fields, hexDigest, integer } from '../request-fields';
-import { CLIENTS } from './clients';
 import { atRevision, ORDERED, revision } from './state-fields';
 import { EPOCHS } from './swarm';
 import { ticket } from './ticket-fields';
@@ -92,15 +91,6 @@ export const APPROVER = topic("The approvers' page", ['approver-page'], {
     request: UNORDERED_READS.read_state.request,
     answer: UNORDERED_READS.read_state.answer,
     errors: [...UNORDERED_READS.read_state.errors, ...SESSION_ERRORS],
-    idempotent: true,
-  },
-  get_approver_names: {
-    ...inSession,
-    summary: "Returns the names of admitted clients by id, from this member's local state. Unknown ids are omitted.",
-    http: 'POST /api/v1/approver/names',
-    request: CLIENTS.get_clients.request,
-    answer: z.object({ names: z.record(text, text) }),
-    errors: SESSION_ERRORS,
     idempotent: true,
   },
   list_approver_budgets: {
