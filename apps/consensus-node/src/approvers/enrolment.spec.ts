@@ -60,6 +60,12 @@ describe('an invitation', () => {
     expect(await check(scene.invite('alice', scene.member.shared.view.revision))).toBe('OK');
   });
 
+  it('is refused after its use before the credential is decoded', async () => {
+    const costly = await scene.registration(alice, scene.invite(), { coseKey: Buffer.alloc(20_000, 0x81) });
+    expect(await enrol(await scene.registration(alice))).toBe('OK');
+    expect(await enrol(costly)).toBe('INVITATION_USED');
+  });
+
   it('works once, even at a member that has not seen its use', async () => {
     const request = await scene.registration(passkeyOf('second'));
     scene.execute('n1', alice.admission('alice'));

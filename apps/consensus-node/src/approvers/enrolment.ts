@@ -69,6 +69,8 @@ export class Enrolment {
     const { member } = this;
     const invitation = this.verified(request);
     const challenge = challengeTokenIn(request.credential.response);
+    // Decoding a credential can be slow, so an invitation that has ended must not cause it.
+    if (this.repeatable(invitation, challenge) === undefined) this.checkUsable(invitation);
     const admission: AdmitClient = {
       ...(await this.credentialIn(request, challenge)),
       op: 'admit_client',
@@ -94,18 +96,24 @@ export class Enrolment {
    * that admits a key, and its repetition, may therefore lead to a session.
    */
   private attemptFor(invitation: Invitation, id: string, challenge: string): Attempt {
-    const nowMs = this.member.monotonicMs();
-    const last = this.attempts.get(invitation.name);
-    if (last?.id === id && last.challenge === challenge && nowMs < last.untilMs) return last;
+    const repeated = this.repeatable(invitation, challenge);
+    if (repeated?.id === id) return repeated;
     this.checkUsable(invitation);
+    const last = this.attempts.get(invitation.name);
     if (last?.ordering !== undefined)
       throw new ApiError(429, 'OVERLOADED', 'another device is using this invitation: retry in a minute');
     const isSubmitted = last?.id === id && last.challenge !== challenge;
     if (isSubmitted || this.member.shared.view.clients.get(id) !== undefined)
       throw invalidPasskey('this key is already enrolled: create a new passkey');
-    const attempt = { id, challenge, untilMs: nowMs + REPEAT_MS };
+    const attempt = { id, challenge, untilMs: this.member.monotonicMs() + REPEAT_MS };
     this.attempts.set(invitation.name, attempt);
     return attempt;
+  }
+
+  private repeatable({ name }: Invitation, challenge: string): Attempt | undefined {
+    const nowMs = this.member.monotonicMs();
+    const last = this.attempts.get(name);
+    return last !== undefined && nowMs < last.untilMs && last.challenge === challenge ? last : undefined;
   }
 
   private async credentialIn(request: InputOf<'enrol_passkey'>, challenge: string): Promise<PasskeyCredential> {

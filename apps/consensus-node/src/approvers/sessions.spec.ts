@@ -66,6 +66,17 @@ describe('signing in', () => {
       expect(await signIn(await scene.assertion(alice))).toBe('INVALID_PASSKEY');
   });
 
+  it('accepts as much authenticator data as a vote, and no more', async () => {
+    const withBytes = async (total: number): Promise<string> => {
+      const extensions = Buffer.alloc(total - 37);
+      // A CBOR map with one byte string.
+      extensions.write('a1617859', 'hex');
+      extensions.writeUInt16BE(extensions.length - 6, 4);
+      return signIn(await scene.assertion(alice, { flags: 0x85, extensions }));
+    };
+    expect([await withBytes(1_537), await withBytes(1_536)]).toEqual(['INVALID_FIELD', 'OK']);
+  });
+
   it('ignores the counter, which differs between synchronized devices', async () => {
     for (const counter of [9, 3, 0]) expect(await signIn(await scene.assertion(alice, { counter }))).toBe('OK');
   });

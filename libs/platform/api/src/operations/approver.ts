@@ -9,6 +9,8 @@ import { TICKETS } from './tickets';
 import { UNORDERED_READS } from './unordered-reads';
 
 const encoded = anyText.regex(/^[\w-]+$/, 'must be a base64url string');
+/** The limit of a vote (Spec §18.2). The CBOR in this field is slow to decode, and is decoded before it is verified. */
+const authenticatorData = encoded.max(2_048, 'must have at most 2048 characters');
 const invitation = anyText.describe('The text after `#invite=` in the link.');
 
 /** A WebAuthn credential as JSON. Browsers and password managers add fields, which are ignored. */
@@ -71,7 +73,7 @@ export const APPROVER = topic("The approvers' page", ['approver-page'], {
     summary: 'Verifies the assertion of a discoverable passkey, and starts a session.',
     http: 'POST /api/v1/approver/sign-in',
     request: fields({
-      credential: credential({ authenticatorData: encoded, signature: encoded, userHandle: anyText.nullish() }),
+      credential: credential({ authenticatorData, signature: encoded, userHandle: anyText.nullish() }),
     }),
     answer: signedIn,
     errors: ['INVALID_PASSKEY', 'CHALLENGE_EXPIRED', 'ACCESS_ENDED', 'ACCESS_PENDING'],
