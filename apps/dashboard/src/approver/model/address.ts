@@ -9,7 +9,8 @@ export function routeAt(fragment: string): Route {
   const invitation = fields.get('invite');
   const ticket = fields.get('ticket') ?? '';
   if (invitation !== null) return { screen: 'invitation', invitation };
-  if (/^[1-9]\d{0,14}$/.test(ticket)) return { screen: 'ticket', id: Number(ticket) };
+  if (/^[1-9]\d*$/.test(ticket) && Number.isSafeInteger(Number(ticket)))
+    return { screen: 'ticket', id: Number(ticket) };
   return { screen: fields.has('code') ? 'code' : 'list' };
 }
 

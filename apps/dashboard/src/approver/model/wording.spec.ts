@@ -44,6 +44,9 @@ describe("the wording of the approvers' page", () => {
   });
 
   it('opens the list for a damaged link, and keeps a link when it moves to localhost', () => {
+    // The tickets of a successor swarm have 16 digits.
+    expect(routeAt('#ticket=1893456000000001')).toEqual({ screen: 'ticket', id: 1_893_456_000_000_001 });
+    expect(routeAt('#ticket=9007199254740993').screen).toBe('list');
     expect(['#ticket=7', '#ticket=7x', '#%'].map((hash) => routeAt(hash).screen)).toEqual(['ticket', 'list', 'list']);
     expect(atLocalhost('http://[::1]:8002/approve#ticket=7')).toBe('http://localhost:8002/approve#ticket=7');
     expect(atLocalhost('http://192.0.2.1/approve')).toBeUndefined();
