@@ -59,6 +59,15 @@ describe("a ticket on the approvers' page", () => {
     expect(await scene.review()).toMatchObject({ isAwaited: true, names: { [scene.alice.id]: 'n0/alice' } });
     await expect(scene.review(999)).rejects.toMatchObject({ problem: 'no_ticket' });
   });
+
+  it("takes a new passkey's vote after its kind has moved to another policy", async () => {
+    scene.passkey = new SoftwarePasskey('n0', scene.alice.passkey.origin, seededSigner('new'));
+    scene.run('n0', scene.passkey.admission('alice-2'));
+    scene.policy({ kinds: ['other'] });
+    scene.policy({ name: 'moved', approvers: [{ id: scene.alice.id, keys: [scene.passkey.id] }], rule: 1 });
+    const { review } = await scene.cast(await scene.review());
+    expect(review.ownVote).toMatchObject({ voter: scene.alice.id, key: scene.passkey.id });
+  });
 });
 
 describe("the lists of the approvers' page", () => {

@@ -57,7 +57,7 @@ export class RestrictedScope implements Scope {
   }
 
   hasPolicy(policy: Policy): boolean {
-    if (this.actsUnder(policy, this.parts.policies.get(policy.name))) return true;
+    if (this.currentFor(policy).some((current) => this.actsUnder(policy, current))) return true;
     // A passkey cannot request tickets, and anybody who obtains an invitation can create one.
     return !this.isPasskey && (policy.requesters === 'anybody' || policy.requesters.includes(this.client));
   }
@@ -90,6 +90,14 @@ export class RestrictedScope implements Scope {
     if (current.name === ticket.policy && current.version === ticket.policy_version) return true;
     store.steps += STEPS.oldPolicy;
     return this.actsUnder(policies.recordedIn(ticket), current);
+  }
+
+  /** Returns the newest version of a policy, and the policies to which its kinds have moved. */
+  private currentFor(policy: Policy): readonly Policy[] {
+    const { policies } = this.parts;
+    const newest = policies.get(policy.name) ?? policy;
+    if (newest.version === policy.version) return [newest];
+    return [...new Set([newest, ...policy.kinds.flatMap((kind) => policies.of(kind) ?? [])])];
   }
 
   /** An older version also lists a key that the `current` policy has added to one of its approvers. */
