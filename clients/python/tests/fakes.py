@@ -118,7 +118,11 @@ class _Handler(BaseHTTPRequestHandler):
             super().handle()
 
     def do_POST(self) -> None:
-        body = json.loads(self.rfile.read(int(self.headers.get("content-length", 0))) or "{}")
+        length = int(self.headers.get("content-length", 0))
+        sent = self.rfile.read(length)
+        if len(sent) < length:
+            raise ConnectionError("the client disconnected before it had sent the body")
+        body = json.loads(sent or "{}")
         bearer = self.headers.get("authorization", "").removeprefix("Bearer ")
         call = Call(self.path, unbase64(body.get("envelope", "")), self.connection, body, bearer)
         try:

@@ -173,6 +173,8 @@ class LockWaiters(unittest.TestCase):
         turn = self.pool.submit(self.take_turn, 1)
         until(lambda: len(self.member.queue) == 2)
         old = self.member.queue[1]
+        # The member queues the lease before the client receives it.
+        until(lambda: old in self.swarm.state._session().leases._kept)
         self.member.refusal = SwarmError(503, "NO_QUORUM", "")
         until(lambda: old not in self.swarm.state._session().leases._kept)
         self.member.refusal = None
