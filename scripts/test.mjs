@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { addReports, EMPTY_REPORT, summaryOf, withFailure } from '../tools/checks/report.mjs';
 import { recordRun } from '../tools/checks/results.mjs';
-import { runStep } from '../tools/checks/run-step.mjs';
+import { runSteps } from '../tools/checks/run-steps.mjs';
 import { startStopwatch } from '../tools/testing/stopwatch.cjs';
 import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode } from './ensure.mjs';
 import { givenSetting } from './given.mjs';
@@ -36,8 +36,8 @@ function chooseSeed(isFresh) {
   return seed;
 }
 
-/** Installs and builds once, and then runs all steps, also after a failure. @param {string[]} args @returns {Report} */
-function runTests(args) {
+/** Installs and builds once, and then runs all steps. @param {string[]} args @returns {Promise<Report>} */
+async function runTests(args) {
   const runs = selectRuns(args);
   const isFull = args[0] === '--full';
   const seed = chooseSeed(isFull);
@@ -49,14 +49,13 @@ function runTests(args) {
   // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves a third of each start.
   const cache = mkdtempSync(join(tmpdir(), 'concordat-bytecode-'));
   const env = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: cache, CONCORDAT_SEED: seed };
-  const runSteps = (run, steps) =>
-    steps.reduce((report, step) => {
-      const name = `${run}: ${step.name}`;
-      console.log(`== ${name}${isFull ? ` (CONCORDAT_SEED=${seed})` : ''}`);
-      return addReports(report, runStep({ ...step, name }, ROOT, env));
-    }, EMPTY_REPORT);
+  const announce = ({ name }) => console.log(`== ${name}${isFull ? ` (CONCORDAT_SEED=${seed})` : ''}`);
   try {
-    const report = runs.map(([run, steps]) => recordRun(ROOT, run, () => runSteps(run, steps))).reduce(addReports);
+    let report = EMPTY_REPORT;
+    for (const [run, steps] of runs) {
+      const named = steps.map((step) => ({ ...step, name: `${run}: ${step.name}` }));
+      report = addReports(report, await recordRun(ROOT, run, () => runSteps(named, ROOT, env, announce)));
+    }
     return { ...report, steps: [...report.steps, { name: 'total, with set-up', ...elapsed() }] };
   } finally {
     rmSync(cache, { recursive: true, force: true });
@@ -74,7 +73,7 @@ function finish(report) {
 const args = process.argv.slice(2);
 try {
   if (args.includes('--list')) console.log(Object.keys(readTestPlan().full).join('\n'));
-  else finish(runTests(args));
+  else finish(await runTests(args));
 } catch (error) {
   if (!(error instanceof SetupError)) console.error(error);
   finish(withFailure(EMPTY_REPORT, error.message));

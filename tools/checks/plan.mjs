@@ -67,8 +67,9 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
   const onImageNode = (steps) => steps.map((step) => ({ ...step, node }));
 
   const gate = [
-    script('lint and types', 'scripts/static-checks.mjs'),
     script('examples', 'scripts/examples.mjs'),
+    // It uses the CPU while later tests wait. It is not first, because two steps would then download the same Node.js.
+    { ...script('lint and types', 'scripts/static-checks.mjs'), background: true },
     ...(hasVectors ? [script('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
     ...jest(select('gate')),
     reporting('mutants', 'tools/mutants/main.mjs', '--recent'),

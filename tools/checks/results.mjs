@@ -24,11 +24,11 @@ export function cleanCommit(root) {
  *
  * @param {string} root
  * @param {string} run `quick`, `gate`, or a part of `.ci/full`
- * @param {() => Report} execute
+ * @param {() => Report | Promise<Report>} execute
  */
-export function recordRun(root, run, execute) {
+export async function recordRun(root, run, execute) {
   const before = cleanCommit(root);
-  const report = execute();
+  const report = await execute();
   const commit = cleanCommit(root) === before ? before : undefined;
   const file = fileOf(root, run);
   mkdirSync(dirname(file), { recursive: true });

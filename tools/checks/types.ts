@@ -9,6 +9,8 @@ export interface Step {
   readonly node?: string;
   /** Whether the command writes a Report to the file TEST_REPORT. Any other command counts as one test. */
   readonly reports?: boolean;
+  /** Whether the step runs beside the later steps, at the lowest priority. It must not depend on real time. */
+  readonly background?: boolean;
   /** The spec files that the command must run. */
   readonly specs?: readonly string[];
 }

@@ -20,21 +20,21 @@ describe('the recorded test results that a release requires', () => {
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
-  it('count a passed run only for the part of the test suite and the commit that were tested', () => {
-    recordRun(root, 'units', () => PASS);
+  it('count a passed run only for the part of the test suite and the commit that were tested', async () => {
+    await recordRun(root, 'units', () => PASS);
     expect(hasPassed(root, 'units', commit)).toBe(true);
     expect(hasPassed(root, 'models', commit)).toBe(false);
     expect(hasPassed(root, 'units', 'another commit')).toBe(false);
   });
 
-  it('no longer count a test suite as passed once it fails on the same commit', () => {
-    recordRun(root, 'units', () => PASS);
-    recordRun(root, 'units', () => withFailure(PASS, 'a test'));
+  it('no longer count a test suite as passed once it fails on the same commit', async () => {
+    await recordRun(root, 'units', () => PASS);
+    await recordRun(root, 'units', () => withFailure(PASS, 'a test'));
     expect(hasPassed(root, 'units', commit)).toBe(false);
   });
 
-  it('do not count a passing run if the working tree changed while the tests ran', () => {
-    recordRun(root, 'units', () => {
+  it('do not count a passing run if the working tree changed while the tests ran', async () => {
+    await recordRun(root, 'units', () => {
       writeFileSync(join(root, 'new'), '');
       return PASS;
     });
