@@ -255,7 +255,7 @@ export const TICKET_TERMS = [
         'list(BOUNDS.approvers, approver)',
       ),
     ],
-    killers: [test('shared-state/tickets/policies', 'is rejected if the field approvers is invalid (case 2)')],
+    killers: [test('shared-state/tickets/voter', 'cannot be listed twice in protocol 3')],
   },
   {
     name: 'requester-votes',

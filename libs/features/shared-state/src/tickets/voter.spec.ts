@@ -81,3 +81,10 @@ describe('an approver with several keys', () => {
     expect(first).toBe(second);
   });
 });
+
+describe('an approver', () => {
+  it.each([2, 3, 4])('cannot be listed twice in protocol %d', (protocol) => {
+    const approvers = [{ id: idOf('ann') }, { id: idOf('ann') }];
+    expect(validateRequest({ op: 'set_policy', ...TERMS, approvers }, protocol)?.reason).toBe('repeated_item');
+  });
+});
