@@ -144,6 +144,19 @@ describe('the linearizability checker', () => {
     expect(findAnomaly(historyOf(lines))).toBeUndefined();
   });
 
+  it('finds the one missing write among many unused revisions and other unanswered writes', () => {
+    const history = historyOf([
+      A1,
+      [set('a', 'y', 1), 'unknown'],
+      [ifValue('a', 'x', [put('a', 'z'), put('b', 'z')]), 'unknown'],
+      [ifValue('a', 'x', [put('a', 'w')]), 'unknown'],
+      [{ ...remove('a'), if_revision: 1 }, 'unknown'],
+      [{ ...remove('a'), if_revision: 1 }, 'unknown'],
+      [set('a', 'v', 1), lost(200, ABSENT)],
+    ]);
+    expect(findAnomaly(history)).toBeUndefined();
+  });
+
   it('names the offending response when a history is not linearizable', () => {
     expect(findAnomaly(historyOf([A1, [get('a'), at(1, ABSENT)]]))?.text).toBe(
       'no order explains this answer\n  {"op":"get","key":"a"} from 10.0 to 15.0 ms -> {"revision":1,"entry":null}',

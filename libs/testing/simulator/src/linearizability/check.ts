@@ -85,7 +85,10 @@ export function findAnomaly(history: readonly KeyOperation[]): Anomaly | undefin
     writers.set(placed.revision, operation);
   }
   const open = history.filter(({ answer }) => answer === 'unknown').flatMap(possibleEffectsOf);
-  return new Search(open, floors).run(answered.sort(inOrder));
+  const search = (insertionsMax: number): Anomaly | undefined => new Search(open, floors).run(answered, insertionsMax);
+  answered.sort(inOrder);
+  // Few writes are usually missing, and an unlimited search can use all its tries after one wrong choice.
+  return search(1) && search(2) && search(Infinity);
 }
 
 /**
@@ -138,8 +141,8 @@ class Search {
     private readonly floors: ReadonlyMap<KeyOperation, Placed>,
   ) {}
 
-  run(answered: readonly Placed[]): Anomaly | undefined {
-    if (this.completes(this.withObservedWrites(answered))) return undefined;
+  run(answered: readonly Placed[], insertionsMax: number): Anomaly | undefined {
+    if (this.completes(this.withObservedWrites(answered), insertionsMax)) return undefined;
     const at = this.furthest === undefined ? [] : [this.furthest.effect.operation];
     return this.tries > TRIES_MAX
       ? anomaly('undecided', `none of ${TRIES_MAX} orders explains this answer, and there are more`, ...at)
@@ -165,15 +168,16 @@ class Search {
     return order.sort(inOrder);
   }
 
-  private completes(order: readonly Placed[]): boolean {
+  private completes(order: readonly Placed[], insertionsLeft: number): boolean {
     if (++this.tries > TRIES_MAX) return false;
     const unmet = firstUnmet(order);
     if (unmet === undefined) return true;
     const { placed } = unmet;
     if (placed.effect.operation.answer !== 'unknown' && placed.revision >= (this.furthest?.revision ?? 0))
       this.furthest = placed;
+    if (insertionsLeft === 0) return false;
     for (const repair of this.repairs(order, unmet)) {
-      if (this.completes([...order, repair].sort(inOrder))) return true;
+      if (this.completes([...order, repair].sort(inOrder), insertionsLeft - 1)) return true;
       if (this.tries > TRIES_MAX) break;
     }
     return false;
