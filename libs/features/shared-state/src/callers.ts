@@ -14,6 +14,7 @@ import {
   type Hash,
   type TableAccess,
 } from '@concordat/protocol';
+import type { Sandbox } from './applications/sandbox';
 import { Signers } from './changes/signers';
 import { base64Url, isObject } from './checks';
 import type { Caller } from './namespaces';
@@ -30,6 +31,8 @@ export interface Basis {
   readonly tableAccess?: TableAccess;
   /** Absent if the state runs without an engine. `committee` then counts as that of the genesis. */
   readonly epochs?: Pick<Epochs, 'all'>;
+  /** May be absent only if no application is ever deployed. */
+  readonly sandbox?: Sandbox;
 }
 
 const DELEGATION_DOMAIN = asciiBytes('concordat/1 delegate\n');

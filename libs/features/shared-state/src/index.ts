@@ -165,3 +165,22 @@ export {
   type SignedVote,
 } from './passkeys/types';
 export { approverWithKey, belongsTo, keysOf } from './tickets/approver-keys';
+export { CallStore, type CommittedData } from './applications/call-store';
+export {
+  type Metered,
+  type Program,
+  type Sandbox,
+  type SandboxCall,
+  type SandboxStore,
+  StoreRefusal,
+} from './applications/sandbox';
+export {
+  APP_BOUNDS,
+  APP_NAME,
+  type AppClients,
+  type AppDetails,
+  appPrefix,
+  type AppSummary,
+  type DeployApp,
+  FUNCTION_NAME,
+} from './applications/types';

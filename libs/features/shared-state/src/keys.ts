@@ -127,10 +127,12 @@ export class Keys {
    * be applied.
    */
   refusal(caller: Caller, writes: readonly Write[]): Failure | undefined {
-    const { store, leases, namespaces, quotas } = this.parts;
+    const { store, leases, namespaces, quotas, apps } = this.parts;
     const attached = new Map<number, number>();
     for (const write of writes) {
       const { key, value, lease, before } = write;
+      const owner = apps.ownerOf(key);
+      if (owner !== undefined) return fail('NOT_PERMITTED', 'app_key', { key, app: owner.name });
       const refusal = namespaces.refusal(caller, key);
       if (refusal !== undefined) return refusal;
       if ((value?.length ?? 0) > store.limits.value_bytes) return full('value_bytes', store.limits.value_bytes);
@@ -203,7 +205,7 @@ function bytesAfter({ storageKey, value, lease, account }: Write): number {
 }
 
 /** Returns what one caller's writes add to the state, or to that caller's account. */
-function growthBy(writes: readonly Write[], account?: Account): { bytes: number; keys: number } {
+export function growthBy(writes: readonly Write[], account?: Account): { bytes: number; keys: number } {
   const growth = { bytes: 0, keys: 0 };
   for (const write of writes) {
     const isReplaced = write.stored !== undefined && (account === undefined || write.accountBefore === account);

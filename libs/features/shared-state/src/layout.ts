@@ -8,6 +8,8 @@ export const SPACES = {
   cancelledApproval: 0x43,
   accessRules: 0x44,
   uploadExpiry: 0x45,
+  application: 0x46,
+  applicationUsage: 0x47,
   haltCooldown: 0x48,
   client: 0x49,
   clientList: 0x4a,

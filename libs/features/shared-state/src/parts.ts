@@ -1,3 +1,4 @@
+import type { AppRegistry } from './applications/app-registry';
 import type { Quotas } from './clients/quotas';
 import type { History } from './history';
 import type { Leases } from './leases';
@@ -11,4 +12,5 @@ export interface Parts {
   readonly leases: Leases;
   readonly namespaces: Namespaces;
   readonly quotas: Quotas;
+  readonly apps: AppRegistry;
 }

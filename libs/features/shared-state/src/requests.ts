@@ -1,4 +1,5 @@
 import { canonicalJson, utf8Bytes } from '@concordat/protocol';
+import type { AppOperation } from './applications/types';
 import type { ChangeOperation } from './changes/types';
 import type { ClientOperation } from './clients/types';
 import type { PasskeyVote } from './passkeys/types';
@@ -150,7 +151,8 @@ export type StateOperation =
   | TicketOperation
   | ChangeOperation
   | ClientOperation
-  | PasskeyVote;
+  | PasskeyVote
+  | AppOperation;
 
 export type OperationName = StateOperation['op'];
 

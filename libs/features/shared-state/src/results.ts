@@ -1,4 +1,5 @@
 import type { Params, ParamsArgument } from '@concordat/protocol';
+import type { AppOutcomes } from './applications/types';
 import type { ChangeOutcomes } from './changes/types';
 import type { ClientOutcomes } from './clients/types';
 import type { ParamNames, ReasonOf } from './failures/catalogue';
@@ -82,7 +83,11 @@ export type StepResult = { readonly entry: Entry | null } | { readonly deleted: 
 /** The result fields of each operation. Every result also contains the revision. */
 export interface Outcomes
   extends
-    Record<Exclude<OperationName, keyof TicketOutcomes | keyof ChangeOutcomes | keyof ClientOutcomes>, object>,
+    Record<
+      Exclude<OperationName, keyof TicketOutcomes | keyof ChangeOutcomes | keyof ClientOutcomes | keyof AppOutcomes>,
+      object
+    >,
+    AppOutcomes,
     TicketOutcomes,
     ChangeOutcomes,
     ClientOutcomes {
@@ -116,6 +121,7 @@ export const FAILURES = {
   THRESHOLD_REQUIRED: 403,
   LEASE_ENDED: 404,
   NO_POLICY: 404,
+  UNKNOWN_APP: 404,
   UNKNOWN_CLIENT: 404,
   UNKNOWN_TICKET: 404,
   ALREADY_APPLIED: 409,
@@ -132,6 +138,8 @@ export const FAILURES = {
   WRONG_STATE: 409,
   ARGUMENTS_DROPPED: 410,
   ANSWER_TOO_LARGE: 413,
+  APP_ERROR: 422,
+  APP_LIMIT: 422,
   /** Earlier requests in the same envelope or batch exhausted the work limit. The client should retry. */
   ENVELOPE_FULL: 429,
   STATE_FULL: 507,

@@ -11,6 +11,8 @@ import {
   type Writer,
 } from '@concordat/protocol';
 import { answerBytes, BatchLimits, WorkLimit, type Limiter } from './work-limit';
+import { AppHandler } from './applications/app-handler';
+import { AppRegistry } from './applications/app-registry';
 import { Callers, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
@@ -100,6 +102,9 @@ export interface StateView {
   evaluate(questions: readonly ReadQuestion[]): Evaluation[];
 }
 
+/** The operations that change what restricted clients may read. */
+const RULE_CHANGES: ReadonlySet<string> = new Set(['set_namespace', 'set_policy', 'deploy_app', 'remove_app']);
+
 type Signed = Pick<Envelope, 'signer' | 'signerKey'>;
 
 /**
@@ -118,6 +123,7 @@ export class SharedState implements StateView {
   private readonly spaces: Namespaces;
   private readonly keys: Keys;
   private readonly locks: Locks;
+  private readonly applications: AppHandler;
   private readonly scopes: Scopes;
   private callers: Callers;
   private batchLimits = new BatchLimits();
@@ -139,11 +145,13 @@ export class SharedState implements StateView {
     this.clients = new ClientHandler({ store, signers, basis: () => this.basis }, isNew, () => holders);
     const { quotas } = this.clients.parts;
     const leases = new Leases(store, quotas);
-    const parts = { store, quotas, leases, history: new History(store), namespaces: new Namespaces(store) };
+    const apps = new AppRegistry(store);
+    const parts = { store, quotas, leases, apps, history: new History(store), namespaces: new Namespaces(store) };
     [this.store, this.history, this.leaseTable, this.spaces] = [store, parts.history, parts.leases, parts.namespaces];
     this.generations = new VoteGenerations(store);
     this.keys = new Keys(parts);
     this.locks = new Locks(parts);
+    this.applications = new AppHandler({ ...parts, keys: this.keys }, basis);
     this.tickets = new TicketHandler(parts, basis);
     const holders: HoldingParts = { ...parts, keys: this.keys, tickets: this.tickets, endLease: this.end.bind(this) };
     this.callers = new Callers(basis);
@@ -251,7 +259,8 @@ export class SharedState implements StateView {
       const scope = this.scopes.of(caller);
       const nextKey = (prefix: string, after: string): number =>
         this.keys.list({ prefix, after, limit: 1, keys_only: true }, scope).entries[0]?.revision ?? this.revision;
-      const last = { nextKey, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
+      const appWrite = (app: string | undefined): number => this.applications.lastWrite(app);
+      const last = { nextKey, appWrite, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
       const workLimits = [new WorkLimit('envelope'), roundLimit];
       let since = this.scopes.unchangedSince(reader);
       const results = reads.map((read) => {
@@ -328,6 +337,7 @@ export class SharedState implements StateView {
     this.batchHasWrite = true;
     if (!hasAdmittedClients(this.basis.committee.table)) return;
     if (this.tickets.dropExpired(time)) this.lastOtherChange = this.revision;
+    if (this.applications.continueRemoval()) this.lastOtherChange = this.scopes.lastRuleChange = this.revision;
   }
 
   /** Returns an outcome as members sign it. The epoch of the execution decides, even if they sign in a later one. */
@@ -393,7 +403,7 @@ export class SharedState implements StateView {
     const refusal = permissionRefusal(caller, request.op) ?? scopeRefusal(scope, request);
     if (refusal !== undefined) return refusal;
     const outcome = this.dispatch(caller, request, time, scope);
-    if (request.op === 'set_namespace' || request.op === 'set_policy') this.scopes.lastRuleChange = this.revision;
+    if (RULE_CHANGES.has(request.op)) this.scopes.lastRuleChange = this.revision;
     return outcome;
   }
 
@@ -458,6 +468,13 @@ export class SharedState implements StateView {
       case 'set_share':
       case 'set_access':
         return this.clients.run(caller, request, time);
+      case 'deploy_app':
+      case 'remove_app':
+      case 'call_app':
+      case 'query_app':
+      case 'get_app':
+      case 'list_apps':
+        return this.applications.run(caller, request, time, scope);
       case 'passkey_vote': {
         const voter = passkeyVoter(this.clients, request, time);
         return isFailure(voter) ? voter : this.run(voter, { ...request, op: 'vote' }, time);

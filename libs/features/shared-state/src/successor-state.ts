@@ -37,11 +37,16 @@ const INHERITED: readonly Space[] = [
   'clientList',
 ];
 /** The inherited key spaces that count towards no limit. */
-const UNCOUNTED: ReadonlySet<number | undefined> = new Set([SPACES.account, SPACES.accessRules]);
+const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
+  SPACES.account,
+  SPACES.accessRules,
+  SPACES.application,
+  SPACES.applicationUsage,
+]);
 
-/** Returns true if a state has admitted clients, their holdings or rules for them, which only protocol 4 enforces. */
+/** Returns true if a state has applications, admitted clients, their holdings or their rules, which need protocol 4. */
 export const hasClientData = (pages: Version | undefined): boolean =>
-  [SPACES.accessRules, SPACES.client, SPACES.account].some((space) => {
+  [SPACES.accessRules, SPACES.client, SPACES.account, SPACES.application].some((space) => {
     const [first] = pages?.entries(Uint8Array.of(space)) ?? [];
     return first?.[0][0] === space;
   });

@@ -25,6 +25,9 @@ function subjectOfRequest(id: string, request: OperatorRequest): string | string
       return `share/${request.party}`;
     case 'set_access':
       return 'access';
+    case 'deploy_app':
+    case 'remove_app':
+      return `app/${request.app}`;
     case 'set_namespace':
       return `namespace/${request.prefix}`;
     case 'set_policy':

@@ -40,7 +40,9 @@ export type OperationInChange =
   | 'revoke_client'
   | 'free_client'
   | 'set_share'
-  | 'set_access';
+  | 'set_access'
+  | 'deploy_app'
+  | 'remove_app';
 
 /** A request to the shared state that is executed with operator rights. */
 export interface StateChange {

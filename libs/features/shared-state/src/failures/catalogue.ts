@@ -19,6 +19,19 @@ export const FAILURE_MESSAGES = {
     transaction_reads_too_much:
       'the transaction reads more than the limit of {max} bytes: read fewer keys in one transaction',
   },
+  APP_ERROR: {
+    app_threw: '{message}',
+    invalid_app_module: 'the code is not a valid application: {message}',
+    app_not_json: 'the application returned or stored a value that is not JSON: {message}',
+    app_crashed: 'the application crashed the JavaScript engine, and nothing was changed',
+    invalid_app_key:
+      'the application used an invalid key: a key is a text of 1 to {max} bytes without control characters',
+    query_writes: 'a query cannot write: move the function to `calls`',
+  },
+  APP_LIMIT: {
+    app_limit_reached:
+      "the application exceeded the limit '{limit}', which is {max} and cannot be raised: do less in one call",
+  },
   ARGUMENTS_DIFFER: {
     upload_differs: 'the digest does not match the kind, the resource and the uploaded arguments',
     vote_differs: "the vote's digest or cost_max does not match ticket {ticket}: read the ticket again before you vote",
@@ -37,6 +50,8 @@ export const FAILURE_MESSAGES = {
     halt_is_newer: 'the halt began after the approval was prepared: read its reason, and approve again',
   },
   CONFLICT: {
+    app_being_removed: "the keys of the removed application '{app}' are still being deleted: try again",
+    app_keys_exist: "keys with the prefix '{prefix}' already exist: delete them, or choose another name",
     key_absent: "the key '{key}' does not exist, but the request expects it to exist with a specific revision",
     revision_differs:
       "the key '{key}' exists with revision {revision}, but the request expects another revision or no such key: read the key again",
@@ -72,6 +87,9 @@ export const FAILURE_MESSAGES = {
   },
   INVALID_FIELD: {
     ...FIELD_MESSAGES,
+    not_app_name: '{field}: must be 1 to 64 lowercase letters, digits, - or _, and start with a letter',
+    not_function_name: '{field}: must be 1 to 64 letters, digits or _, and not start with a digit',
+    not_json_text: '{field}: must be valid JSON',
     not_boolean: '{field}: must be true or false',
     not_text: '{field}: must be text of at most {max} bytes',
     control_characters: '{field}: must be text without control characters',
@@ -161,6 +179,9 @@ export const FAILURE_MESSAGES = {
     swarm_closed: 'the swarm is closed, and no party has admitted the key {id}',
   },
   NOT_PERMITTED: {
+    app_key: "only the application '{app}' may write the key '{key}'",
+    app_needs_key: "only listed clients may call the application '{app}': sign the call with a client key",
+    not_app_caller: "the client {client} may not call the application '{app}': ask the operators to add it as a caller",
     delegation_by_gateway:
       'as: this field is allowed only in a request that a client signs with its own key, but a member signed this request',
     invalid_delegation: 'as: the delegation signature is not valid for the client that signed the request',
@@ -236,6 +257,8 @@ export const FAILURE_MESSAGES = {
     approval_cancelled: 'the approval was withdrawn, or its change failed: prepare and sign it again',
   },
   STATE_FULL: {
+    app_quota_reached:
+      "the application '{app}' may store at most {max} bytes: delete data, or ask the operators to deploy it with a higher quota",
     limit_reached:
       "the request would exceed the limit '{limit}', which is {max}: stay within the limit, or ask an operator to raise it",
     fixed_limit_reached: "the request would exceed the limit '{limit}', which is {max} and cannot be raised",
@@ -258,6 +281,13 @@ export const FAILURE_MESSAGES = {
       'a halt by this operator was resumed, so the operator may not halt alone for another {minutes} min: {threshold} operators must approve it as a change',
     too_many_lone_halts:
       'one operator may halt at most {max} kinds and agents alone: {threshold} operators must approve it as a change',
+  },
+  UNKNOWN_APP: {
+    no_such_app: "the application '{app}' is not deployed",
+    app_outside_scope:
+      "the application '{app}' is not deployed, or does not list the restricted client {client}: check the spelling, or ask the operators to add the client as a caller",
+    no_such_function:
+      "the application '{app}' has no function '{name}' in its {kind}: `concordat app show {app}` lists its functions",
   },
   UNKNOWN_CLIENT: {
     no_such_client: 'no party has admitted the client {id}',

@@ -26,6 +26,8 @@ interface CommonColumns {
   readonly route?: string;
   /** A small request can read or change a whole page of items, so load control charges more for it. */
   readonly bulk?: true;
+  /** The operation runs an application's code, whose work is limited separately. */
+  readonly runsCode?: true;
   /** Operators need the operation while the client table is full, so clients also send it with a reserved key. */
   readonly reserved?: true;
 }

@@ -1,4 +1,5 @@
 import type { OperationName, StateOperation } from '../requests';
+import { APP_OPERATIONS } from './applications';
 import { CHANGE_OPERATIONS } from './changes';
 import { CLIENT_OPERATIONS } from './clients';
 import type { OperationEntry, OperationTable } from './entry';
@@ -22,6 +23,7 @@ export const STATE_OPERATIONS = {
   ...LOCK_CALL_OPERATIONS,
   ...CLIENT_OPERATIONS,
   ...PASSKEY_OPERATIONS,
+  ...APP_OPERATIONS,
 } as const satisfies OperationTable;
 
 /** The names of the operations whose entries have these columns. */

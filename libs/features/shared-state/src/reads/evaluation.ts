@@ -18,6 +18,8 @@ export interface LastChanges {
   readonly keyDeleted: number;
   /** Returns the latest change to the first key with this prefix that follows the key `after`. */
   readonly nextKey: (prefix: string, after: string) => number;
+  /** Returns the latest call that changed the data of this application, or of any. */
+  readonly appWrite: (app: string | undefined) => number;
   /** The latest change to anything other than keys. */
   readonly other: number;
 }
@@ -25,12 +27,16 @@ export interface LastChanges {
 /** Returns true for writes that cannot change the result of a read of locks, tickets, policies or halts. */
 export function writesOnlyKeys({ op }: StateOperation): boolean {
   const { affects } = operationEntry(op);
-  return affects === 'key' || affects === 'keys';
+  return affects === 'key' || affects === 'keys' || op === 'call_app';
 }
+
+/** The failures that depend on an application's data. */
+const QUERY_FAILURES: readonly string[] = ['APP_ERROR', 'APP_LIMIT'];
 
 /** Returns a revision from which a read has always had its current result. It need not be the lowest such revision. */
 export function unchangedSince(read: UnorderedRead, result: object, last: LastChanges): number {
-  if (isFailure(result)) return last.other;
+  if (isFailure(result))
+    return Math.max(last.other, QUERY_FAILURES.includes(result.error) ? last.appWrite(undefined) : 0);
   switch (read.op) {
     case 'get':
       return (result as Outcomes['get']).entry?.revision ?? last.keyDeleted;
@@ -42,6 +48,11 @@ export function unchangedSince(read: UnorderedRead, result: object, last: LastCh
     }
     case 'get_ticket':
       return (result as Outcomes['get_ticket']).ticket.revision;
+    case 'query_app':
+    case 'get_app':
+      return Math.max(last.other, last.appWrite(read.app));
+    case 'list_apps':
+      return Math.max(last.other, last.appWrite(undefined));
     default:
       return last.other;
   }

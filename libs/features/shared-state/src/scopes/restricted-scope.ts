@@ -1,3 +1,5 @@
+import type { AppRegistry } from '../applications/app-registry';
+import { appPrefix, type AppClients, type AppDetails } from '../applications/types';
 import type { Namespaces } from '../namespaces';
 import type { Change } from '../results';
 import type { Store } from '../store';
@@ -12,6 +14,7 @@ export interface ScopeParts {
   readonly store: Pick<Store, 'steps'>;
   readonly namespaces: Pick<Namespaces, 'isReader' | 'rangesOf'>;
   readonly policies: Pick<Policies, 'of' | 'get' | 'recordedIn' | 'all'>;
+  readonly apps: Pick<AppRegistry, 'ownerOf' | 'all'>;
 }
 
 /** Clients read these keys to learn the current revision. */
@@ -35,13 +38,16 @@ export class RestrictedScope implements Scope {
   }
 
   hasName(name: string): boolean {
+    const app = this.parts.apps.ownerOf(name);
+    if (app !== undefined) return this.isAmong(app.readers);
     if (name.startsWith('~')) return name.startsWith(this.ownPrefix) || PROBE_KEYS.includes(name);
     return this.parts.namespaces.isReader(this.client, name);
   }
 
   ranges(prefix: string): readonly KeyRange[] {
-    const { store, namespaces } = this.parts;
+    const { store, namespaces, apps } = this.parts;
     const readable = [...namespaces.rangesOf(this.client), rangeOf(this.ownPrefix)];
+    for (const app of apps.all) if (this.isAmong(app.readers)) readable.push(rangeOf(appPrefix(app.name)));
     store.steps += STEPS.range * readable.length;
     return within(rangeOf(prefix), readable);
   }
@@ -73,13 +79,24 @@ export class RestrictedScope implements Scope {
     return policy !== undefined && this.hasPolicy(policy);
   }
 
+  hasApp({ callers, readers }: Pick<AppDetails, 'callers' | 'readers'>): boolean {
+    return this.isAmong(callers) || this.isAmong(readers);
+  }
+
   hasChange(change: Change): boolean {
     if (change.kind === 'ticket') return this.hasTicket(JSON.parse(change.value) as Ticket);
+    // The history may still have the data of an earlier application with this name, which had other readers.
+    if (change.revision < (this.parts.apps.ownerOf(change.key)?.created ?? 0)) return false;
     if (change.kind !== 'terms') return this.hasName(change.key);
     const [space, first = '', second = ''] = change.key.split('/');
     if (space === '~policy') return this.hasPolicy(JSON.parse(change.value) as Policy);
     if (space === '~budget') return this.hasBudget(first);
     return space === '~halt' && this.hasHalt({ scope: first as HaltScope, name: second });
+  }
+
+  private isAmong(clients: AppClients): boolean {
+    this.parts.store.steps += STEPS.policy;
+    return clients === 'anybody' ? !this.isPasskey : clients.includes(this.client);
   }
 
   /** As for a vote or a start, both the ticket's policy version and the current policy must list the client. */

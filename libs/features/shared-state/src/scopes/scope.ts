@@ -1,3 +1,4 @@
+import type { AppDetails } from '../applications/types';
 import type { Change } from '../results';
 import type { Halt, Policy, Ticket } from '../tickets/types';
 import { rangeOf, type KeyRange } from './key-ranges';
@@ -14,6 +15,7 @@ export interface Scope {
   hasPolicy(policy: Policy): boolean;
   hasBudget(name: string): boolean;
   hasHalt(halt: Pick<Halt, 'scope' | 'name'>): boolean;
+  hasApp(app: Pick<AppDetails, 'callers' | 'readers'>): boolean;
   hasChange(change: Change): boolean;
 }
 
@@ -27,5 +29,6 @@ export const UNRESTRICTED: Scope = {
   hasPolicy: always,
   hasBudget: always,
   hasHalt: always,
+  hasApp: always,
   hasChange: always,
 };

@@ -6,7 +6,7 @@ import { UNRESTRICTED, type Scope } from './scope';
 
 /** Finds the scope of a caller, or of the reader that a question names (Spec §17.7). */
 export class Scopes {
-  /** No namespace or policy has changed after this revision. It is not part of the agreed state. */
+  /** No namespace, policy or application has changed after this revision. It is not part of the agreed state. */
   lastRuleChange = 0;
 
   constructor(private readonly parts: ScopeParts & { readonly clients: Pick<ClientsView, 'get'> }) {}
@@ -19,7 +19,8 @@ export class Scopes {
   /** Returns the caller for which a question is answered. */
   callerOf(reader: string | undefined): Caller {
     const client = reader === undefined ? undefined : this.parts.clients.get(reader);
-    return client?.role === 'restricted' ? { id: client.id, isOperator: false, isRestricted: true } : WITHOUT_KEY;
+    const caller = reader === undefined ? WITHOUT_KEY : { id: reader, isOperator: false };
+    return client?.role === 'restricted' ? { ...caller, isRestricted: true } : caller;
   }
 
   /** Returns a revision after which neither the reader's role nor the rules of its scope have changed. */

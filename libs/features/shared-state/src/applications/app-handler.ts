@@ -1,0 +1,122 @@
+import { invariant, toHex, utf8Bytes } from '@concordat/protocol';
+import type { Basis } from '../callers';
+import type { Caller } from '../namespaces';
+import { fail, full, isFailure, type Failure } from '../results';
+import type { Scope } from '../scopes/scope';
+import { AppData, type AppParts } from './app-data';
+import { includesClient, type AppRecord } from './app-registry';
+import { CallStore } from './call-store';
+import type { Metered, Sandbox } from './sandbox';
+import { APP_BOUNDS, appPrefix, type AppInvocation, type AppOperation, type DeployApp } from './types';
+
+/** Executes the operations on applications (Spec §19.2). */
+export class AppHandler {
+  /** The revision of each application's latest write since this member started. It is not part of the agreed state. */
+  private readonly lastWrites = new Map<string, number>();
+
+  constructor(
+    private readonly parts: AppParts,
+    private readonly basis: Pick<Basis, 'hash' | 'sandbox'>,
+  ) {}
+
+  /** Returns the revision of the latest call that changed this application's data, or that of any application. */
+  lastWrite(app: string | undefined): number {
+    return app === undefined ? Math.max(0, ...this.lastWrites.values()) : (this.lastWrites.get(app) ?? 0);
+  }
+
+  run(caller: Caller, request: AppOperation, time: number, scope: Scope): object {
+    const { apps } = this.parts;
+    if (request.op === 'deploy_app') return this.deploy(request);
+    if (request.op === 'list_apps')
+      return { apps: apps.all.filter((app) => scope.hasApp(app)).map((app) => apps.summaryOf(app)) };
+    const app = apps.get(request.app);
+    if (app?.status !== 'active' || !scope.hasApp(app))
+      return scope.client === undefined
+        ? fail('UNKNOWN_APP', 'no_such_app', { app: request.app })
+        : fail('UNKNOWN_APP', 'app_outside_scope', { app: request.app, client: scope.client });
+    switch (request.op) {
+      case 'get_app':
+        return { app: { ...app, ...apps.summaryOf(app) } };
+      case 'remove_app':
+        apps.set({ ...app, status: 'removed', code: '' });
+        return { more: this.deleteData(app.name) };
+      case 'query_app':
+        return this.invoke(app, caller, request, undefined);
+      case 'call_app':
+        if (includesClient(app.callers, caller.id)) return this.invoke(app, caller, request, time);
+        return caller.id === ''
+          ? fail('NOT_PERMITTED', 'app_needs_key', { app: app.name })
+          : fail('NOT_PERMITTED', 'not_app_caller', { app: app.name, client: caller.id });
+    }
+  }
+
+  /** Deletes one more page of a removed application's keys. Returns true if the state has changed. */
+  continueRemoval(): boolean {
+    const { apps } = this.parts;
+    const removed = apps.size === 0 ? undefined : apps.all.find(({ status }) => status === 'removed');
+    if (removed !== undefined) this.deleteData(removed.name);
+    return removed !== undefined;
+  }
+
+  private deploy({ app: name, code, callers, readers = [], quota_bytes: quotaBytes }: DeployApp): object {
+    const { store, apps } = this.parts;
+    const before = apps.get(name);
+    if (before?.status === 'removed') return fail('CONFLICT', 'app_being_removed', { app: name });
+    if (before === undefined) {
+      if (apps.size >= APP_BOUNDS.applications) return full('applications', APP_BOUNDS.applications);
+      // Operators can write any key. Such a key may have a lease, or a value that is not JSON.
+      if (!new AppData(this.parts, name).isEmpty)
+        return fail('CONFLICT', 'app_keys_exist', { prefix: appPrefix(name) });
+    }
+    const program = { code, sha256: toHex(this.basis.hash(utf8Bytes(code))) };
+    const exported = this.metered((sandbox) => sandbox.inspect(program));
+    if (isFailure(exported)) return exported;
+    const record: AppRecord = {
+      name,
+      status: 'active',
+      version: (before?.version ?? 0) + 1,
+      created: before?.created ?? store.revision + 1,
+      ...program,
+      calls: exported.calls,
+      queries: exported.queries,
+      callers,
+      readers,
+      quota_bytes: quotaBytes ?? APP_BOUNDS.defaultQuotaBytes,
+    };
+    apps.set(record);
+    store.revision++;
+    return { app: apps.summaryOf(record) };
+  }
+
+  /** Runs a call, or a query if `time` is undefined. */
+  private invoke(app: AppRecord, { id }: Caller, request: AppInvocation, time: number | undefined): object {
+    const { store } = this.parts;
+    const { function: name, input = '{}' } = request;
+    const kind = time === undefined ? 'queries' : 'calls';
+    if (!app[kind].includes(name)) return fail('UNKNOWN_APP', 'no_such_function', { app: app.name, name, kind });
+    const data = new AppData(this.parts, app.name);
+    const callStore = new CallStore(data, kind === 'calls');
+    const call = { kind, name, input, caller: id === '' ? null : id, ...(time !== undefined && { time }) } as const;
+    const outcome = this.metered((sandbox) => sandbox.run(app, call, callStore));
+    store.steps += callStore.steps;
+    if (isFailure(outcome) || callStore.writes.size === 0) return outcome;
+    const refusal = data.commit(callStore.writes, app.quota_bytes);
+    this.lastWrites.set(app.name, store.revision);
+    return refusal ?? outcome;
+  }
+
+  private metered<Outcome>(run: (sandbox: Sandbox) => Metered<Outcome>): Outcome | Failure {
+    invariant(this.basis.sandbox !== undefined, 'a state with applications needs a sandbox');
+    const { outcome, instructions } = run(this.basis.sandbox);
+    this.parts.store.steps += Math.ceil(instructions / APP_BOUNDS.instructionsPerStep);
+    return outcome;
+  }
+
+  /** Deletes one page of keys, and the application's record with its last key. Returns true if keys remain. */
+  private deleteData(name: string): boolean {
+    if (new AppData(this.parts, name).deletePage()) return true;
+    this.parts.apps.delete(name);
+    this.lastWrites.delete(name);
+    return false;
+  }
+}

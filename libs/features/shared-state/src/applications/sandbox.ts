@@ -1,0 +1,53 @@
+import type { Failure } from '../results';
+
+/** The code of an application. A sandbox may cache the evaluated module under its hash. */
+export interface Program {
+  readonly sha256: string;
+  readonly code: string;
+}
+
+/** One run of an exported function. */
+export interface SandboxCall {
+  readonly kind: 'calls' | 'queries';
+  readonly name: string;
+  /** Valid JSON text. */
+  readonly input: string;
+  /** A client id, or null for a caller without a key. */
+  readonly caller: string | null;
+  /** The log time. Absent for a query. */
+  readonly time?: number;
+}
+
+/** The data of one application during one call. Values are JSON text. Each method may throw a StoreRefusal. */
+export interface SandboxStore {
+  get(key: string): string | undefined;
+  put(key: string, json: string): void;
+  /** Returns true if the key existed. */
+  delete(key: string): boolean;
+  /** Returns the entries with the prefix that follow the key `after`, sorted by their UTF-8 bytes. */
+  list(prefix: string, after?: string, limit?: number): (readonly [key: string, json: string])[];
+}
+
+/** Ends a call with a failure that the application cannot catch. */
+export class StoreRefusal extends Error {
+  constructor(readonly failure: Failure) {
+    super(failure.reason);
+  }
+}
+
+/** The outcome of a run, and the number of WebAssembly instructions that it is charged. */
+export interface Metered<Outcome> {
+  readonly outcome: Outcome | Failure;
+  readonly instructions: number;
+}
+
+/**
+ * Runs the code of applications (Spec §19.4). A result depends only on the arguments, and never on earlier runs. Both
+ * methods throw if the host fails, because other members may not fail in the same way.
+ */
+export interface Sandbox {
+  /** Evaluates a module, and returns the names of its functions. */
+  inspect(program: Program): Metered<{ readonly calls: readonly string[]; readonly queries: readonly string[] }>;
+  /** Runs a function that `inspect` has listed. `output` is JSON text. */
+  run(program: Program, call: SandboxCall, store: SandboxStore): Metered<{ readonly output: string }>;
+}

@@ -1,0 +1,105 @@
+/** Fixed limits of applications, which are part of the protocol (Spec §19.5). */
+export const APP_BOUNDS = {
+  applications: 32,
+  codeBytes: 128 * 1024,
+  /** The maximum number of calls that a module exports, and of queries. */
+  functions: 64,
+  /** The maximum number of listed callers, and of listed readers. */
+  clients: 1000,
+  /** The maximum size as JSON of an input, an output or a stored value. */
+  jsonBytes: 64 * 1024,
+  keyBytes: 400,
+  /** The maximum number of store operations in one call. Each listed entry counts as one more. */
+  storeOperations: 4096,
+  readBytes: 1024 * 1024,
+  writtenKeys: 1000,
+  writtenBytes: 256 * 1024,
+  /** Each `list` of a call counts the keys that the call has written so far against this limit. */
+  listedWrites: 50_000,
+  /** The number of WebAssembly instructions that count as one tree step towards the work limits. */
+  instructionsPerStep: 250,
+  defaultQuotaBytes: 16 * 1024 * 1024,
+} as const;
+
+export const APP_NAME = /^[a-z][a-z0-9_-]{0,63}$/;
+export const FUNCTION_NAME = /^[A-Za-z_]\w{0,63}$/;
+export const APP_KEYS = '~app/';
+
+/** Returns the prefix of the keys that hold an application's data. */
+export const appPrefix = (app: string): string => `${APP_KEYS}${app}/`;
+
+/** A list of client ids, or every caller that the swarm accepts. */
+export type AppClients = 'anybody' | readonly string[];
+
+/** Creates an application, or replaces its code and terms. Its data stays. */
+export interface DeployApp {
+  readonly op: 'deploy_app';
+  readonly app: string;
+  /** The text of one ES module. */
+  readonly code: string;
+  readonly callers: AppClients;
+  /** Default: none. */
+  readonly readers?: AppClients;
+  /** Default: 16 MiB. */
+  readonly quota_bytes?: number;
+}
+
+/** The function of an application that a request runs. */
+export interface AppInvocation {
+  readonly app: string;
+  readonly function: string;
+  /** JSON text. Default: `{}`. */
+  readonly input?: string;
+}
+
+/** The operations on applications (Spec §19.2). */
+export type AppOperation =
+  | DeployApp
+  | { readonly op: 'remove_app'; readonly app: string }
+  | ({ readonly op: 'call_app' } & AppInvocation)
+  | ({ readonly op: 'query_app' } & AppInvocation)
+  | { readonly op: 'get_app'; readonly app: string }
+  | { readonly op: 'list_apps' };
+
+/** A deployed application, as a list shows it. */
+export interface AppSummary {
+  /** The application's name. */
+  readonly name: string;
+  /** A `removed` application runs nothing, and is listed until later writes have deleted all of its keys. */
+  readonly status: 'active' | 'removed';
+  /** The number of deployments under this name, starting at 1. */
+  readonly version: number;
+  /** The SHA-256 hash of the code, in hexadecimal. */
+  readonly sha256: string;
+  /** The maximum stored size of the data. */
+  readonly quota_bytes: number;
+  /** The stored size of the data. */
+  readonly used_bytes: number;
+}
+
+/** A deployed application with its code and permissions. */
+export interface AppDetails extends AppSummary {
+  /** The revision of the first deployment. */
+  readonly created: number;
+  /** The text of the module. */
+  readonly code: string;
+  /** The names of the exported calls. */
+  readonly calls: readonly string[];
+  /** The names of the exported queries. */
+  readonly queries: readonly string[];
+  /** The clients that may run calls and queries. */
+  readonly callers: AppClients;
+  /** The restricted clients that may run queries, and read and watch the data. Other clients always may. */
+  readonly readers: AppClients;
+}
+
+/** The result fields of each operation on applications. `output` is JSON text. */
+export interface AppOutcomes {
+  deploy_app: { readonly app: AppSummary };
+  /** `more` is true if later writes must delete the remaining keys. */
+  remove_app: { readonly more: boolean };
+  call_app: { readonly output: string };
+  query_app: { readonly output: string };
+  get_app: { readonly app: AppDetails };
+  list_apps: { readonly apps: readonly AppSummary[] };
+}
