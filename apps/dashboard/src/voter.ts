@@ -7,7 +7,7 @@ import {
   type Ticket,
   UnreachableError,
 } from '@concordat/client/browser-client';
-import { createSignedAccess } from '@concordat/client/signed-access';
+import { createSignedTickets } from '@concordat/client/signed-access';
 import { portableClientSigner } from '@concordat/crypto/portable';
 import { type ask, Refused } from './feed/requests';
 import type { ShownAction } from './model/shown-action';
@@ -15,7 +15,7 @@ import type { ShownAction } from './model/shown-action';
 // The page loads this module only if the user has a signing key, or opens large arguments.
 
 type AskServer = typeof ask;
-type Link = Parameters<typeof createSignedAccess>[0];
+type Link = Parameters<typeof createSignedTickets>[0];
 
 const VOTE_TIMEOUT_MS = 20_000;
 
@@ -101,7 +101,7 @@ export async function openVoter(askServer: AskServer, seed: Uint8Array): Promise
     ...{ createSession: () => portableClientSigner(genesis), isKeyShared: true },
   };
   // A whole SwarmClient would add ballots and proposals to the bundle.
-  const { tickets } = createSignedAccess(linkThrough(askServer), trust, new AbortController().signal);
+  const tickets = createSignedTickets(linkThrough(askServer), trust, new AbortController().signal);
   return {
     id: tickets.id ?? '',
     faultOf: problemWith,

@@ -72,4 +72,7 @@ export type { ApprovalOptions, ChangeList, SwarmChanges, WatchedChange } from '.
 export type { AccessRules, AdmittedClient, ClientRole, Freed, Quota, QuotaReport } from '@concordat/shared-state';
 export { admissionBytes, POOL } from '@concordat/shared-state';
 export type { SwarmClients } from './clients/swarm-clients';
+export type { AppClients, AppDetails, AppSummary } from '@concordat/shared-state';
+export type { SwarmApps } from './apps/swarm-apps';
+export type { AppChange, AppModule, AppStore, CallContext, DeployOptions, QueryContext, SwarmApp } from './apps/types';
 export * from './deprecated/client';

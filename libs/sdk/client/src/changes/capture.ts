@@ -1,14 +1,16 @@
 import { isRead, type StateChange } from '@concordat/shared-state';
+import { SwarmApps } from '../apps/swarm-apps';
 import { SwarmClients } from '../clients/swarm-clients';
 import type { Channel } from '../state/channel';
 import { SwarmState } from '../state/swarm-state';
 import { SwarmTickets, type TicketParts } from '../tickets/swarm-tickets';
 
-/** A function that makes one write to the keys, the tickets or the clients. */
+/** A function that makes one write to the keys, the tickets, the clients or the applications. */
 export type StateCall = (swarm: {
   readonly state: SwarmState;
   readonly tickets: SwarmTickets;
   readonly clients: SwarmClients;
+  readonly apps: SwarmApps;
 }) => Promise<unknown>;
 
 /** Runs a call until its first write, and resolves with that write as a change. The write is not sent. */
@@ -30,6 +32,7 @@ export function captureWrite(parts: TicketParts, call: StateCall): Promise<State
       state: new SwarmState(channel),
       tickets: new SwarmTickets(captured),
       clients: new SwarmClients(captured),
+      apps: new SwarmApps(captured),
     }).then(() => reject(new TypeError('the call made no write')), reject);
   });
 }

@@ -23,7 +23,7 @@ export interface ReaderParts {
   readonly swarmId: Digest;
   readonly confirmer: Pick<EpochConfirmer, 'prepare' | 'confirmed'>;
   readonly members: Pick<Members, 'withFailover'>;
-  readonly readerId: (limits: CallLimits) => Promise<string | undefined>;
+  readonly readerId: (limits: CallLimits, reads: readonly UnorderedRead[]) => Promise<string | undefined>;
 }
 
 /** How long the client orders all reads after it has found no member that supports unordered reads. */
@@ -92,7 +92,7 @@ export class QuorumReader {
     const { link, trust, proofs, swarmId, confirmer } = this.parts;
     const limits = callLimitsOf(options);
     if (proofs.pinError !== undefined) await confirmer.prepare(limits);
-    const question = createReadQuestion(reads, randomBytes, await this.parts.readerId(limits));
+    const question = createReadQuestion(reads, randomBytes, await this.parts.readerId(limits, reads));
     const response = await call(link, 'read_state', question, options);
     await proofs.reach(response.epoch);
     // The statements show that their epoch is current, unless a quorum of its keys has been stolen. The confirmation

@@ -30,6 +30,7 @@ import {
   type Question,
   type Result,
   type StateOperation,
+  type UnorderedRead,
   type WatchQuestion,
   withoutUnsignedMessage,
 } from '@concordat/shared-state';
@@ -270,7 +271,9 @@ export class SignedChannel implements Channel {
   }
 
   /** The client does not know its own role, so it names itself whenever it could be restricted (Spec §17.7). */
-  async readerId(limits: CallLimits): Promise<string | undefined> {
+  async readerId(limits: CallLimits, reads: readonly UnorderedRead[] = []): Promise<string | undefined> {
+    // A query gets the reader as its `caller`, which must be the same as if the query were ordered.
+    if (reads.some(({ op }) => op === 'query_app')) return this.id;
     const { link, proofs } = this.parts;
     if (link.provenClient === undefined) return undefined;
     // The swarm may have been upgraded since its genesis.

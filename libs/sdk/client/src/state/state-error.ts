@@ -41,8 +41,8 @@ type Details = Pick<Failure, 'entry' | 'limit' | 'max' | 'missing' | 'ticket'> &
 };
 
 /**
- * A call of `swarm.state`, `swarm.tickets` or a `withTicket` function failed, or its outcome is unknown. `code` gives
- * the reason.
+ * A call of `swarm.state`, `swarm.tickets`, an application or a `withTicket` function failed, or its outcome is
+ * unknown. `code` gives the reason.
  */
 export class StateError extends SwarmError {
   override readonly name = 'StateError';

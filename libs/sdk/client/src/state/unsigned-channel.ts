@@ -44,6 +44,16 @@ export function asStateError(thrown: unknown): unknown {
 /** Returns whether the member certainly did not accept the request. */
 const wasNotAccepted = (thrown: unknown): boolean => !isInDoubt(thrown);
 
+/** Returns a request's fields for its route. Routes have JSON values where state operations have JSON text. */
+function routeFieldsOf({ op: _, ...fields }: StateOperation): Readonly<Record<string, unknown>> {
+  if ('input' in fields) return { ...fields, input: JSON.parse(fields.input) };
+  return 'arguments' in fields ? { ...fields, arguments: JSON.parse(fields.arguments) } : fields;
+}
+
+/** Converts a route's response to the result of the state operation. */
+const resultOf = (response: AtRevision): AtRevision | Outcome<'call_app'> =>
+  'output' in response ? { ...response, output: JSON.stringify(response.output) } : response;
+
 /**
  * Sends unsigned requests, which the receiving member signs on the client's behalf. Responses are trusted without
  * verification.
@@ -99,11 +109,8 @@ export class UnsignedChannel implements Channel {
   }
 
   private async send(request: StateOperation, limits: CallLimits): Promise<AtRevision> {
-    const { op, ...requestFields } = request;
-    const isWritten = request.op === 'ask' && request.arguments !== undefined;
-    const fields = isWritten
-      ? { ...requestFields, arguments: JSON.parse(request.arguments) as unknown }
-      : requestFields;
+    const { op } = request;
+    const fields = routeFieldsOf(request);
     const { route: name, repeat } = operationEntry(op);
     if (name === undefined)
       throw new TypeError(
@@ -116,10 +123,11 @@ export class UnsignedChannel implements Channel {
       const timeoutMs = Math.min(GATEWAY_MS.most, Math.max(GATEWAY_MS.least, options.timeoutMs));
       const question = isOnce ? { ...fields, timeout_ms: timeoutMs } : fields;
       try {
-        return (await this.link.ask(routeOf(name).verb as ClientEndpoint, question, {
+        const response = (await this.link.ask(routeOf(name).verb as ClientEndpoint, question, {
           ...options,
           idempotent: !isOnce,
         })) as AtRevision;
+        return resultOf(response);
       } catch (thrown) {
         if (!wasNotAccepted(thrown)) doubt = thrown;
         throw thrown;

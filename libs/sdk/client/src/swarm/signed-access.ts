@@ -1,8 +1,5 @@
-import { SwarmChanges } from '../changes/swarm-changes';
-import { SwarmClients } from '../clients/swarm-clients';
 import { SignedChannel } from '../state/signed-channel';
-import { SwarmState } from '../state/swarm-state';
-import { SwarmTickets } from '../tickets/swarm-tickets';
+import { SwarmTickets, type TicketParts } from '../tickets/swarm-tickets';
 import { type Nonces, noncesFrom } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
 import { call, type SwarmLink } from './links/link';
@@ -16,10 +13,7 @@ export interface SignedAccess {
   readonly submitter: Submitter;
   readonly nonces: Nonces;
   readonly confirmer: EpochConfirmer;
-  readonly state: SwarmState;
-  readonly tickets: SwarmTickets;
-  readonly changes: SwarmChanges;
-  readonly clients: SwarmClients;
+  readonly stateParts: TicketParts;
 }
 
 /** Assembles the parts of a client that has a genesis. They stop when `closed` aborts. */
@@ -33,9 +27,11 @@ export function createSignedAccess(link: SwarmLink, trust: Trust, closed: AbortS
   const submitter = new Submitter(link, trust, proofs);
   const nonces = noncesFrom(Date.now());
   const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed });
-  const state = new SwarmState(channel);
-  const tickets = new SwarmTickets({ channel, closed, checks: { trust, proofs } });
-  const changes = new SwarmChanges({ channel, closed, checks: { trust, proofs } });
-  const clients = new SwarmClients({ channel, closed, checks: { trust, proofs } });
-  return { proofs, submitter, nonces, confirmer: channel.confirmer, state, tickets, changes, clients };
+  const stateParts = { channel, closed, checks: { trust, proofs } };
+  return { proofs, submitter, nonces, confirmer: channel.confirmer, stateParts };
+}
+
+/** Creates only the tickets of such a client, for a bundle that must stay small. */
+export function createSignedTickets(link: SwarmLink, trust: Trust, closed: AbortSignal): SwarmTickets {
+  return new SwarmTickets(createSignedAccess(link, trust, closed).stateParts);
 }

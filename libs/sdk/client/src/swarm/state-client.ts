@@ -9,13 +9,14 @@ import { quickFetch } from './links/local-fetch';
 import { isBrokerUrl } from './links/member-address';
 import type { OpenSocket } from './live-frames';
 import { createSignedAccess } from './signed-access';
+import { createStateFeatures } from './state-features';
 import type { SwarmClient } from './swarm-client';
 import { trustOf } from './trust-of';
 
-/** The part of a SwarmClient that serves keys, leases, locks and tickets. */
+/** The part of a SwarmClient that serves keys, leases, locks, tickets and applications. */
 export type StateClient = Pick<
   SwarmClient,
-  'state' | 'tickets' | 'changes' | 'clients' | 'confirmedEpoch' | 'call' | 'close'
+  'state' | 'tickets' | 'changes' | 'clients' | 'apps' | 'app' | 'confirmedEpoch' | 'call' | 'close'
 >;
 
 const noSocket: OpenSocket = () => {
@@ -41,13 +42,11 @@ export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions
   const trust = trustOf(genesis, { hash: nativeHash, verifySignature: suite.verify.bind(suite) }, options);
   const link = createHttpLink(options, trust, (ca) => ({ fetch: quickFetch(ca), openSocket: noSocket }));
   const closed = new AbortController();
-  const { state, tickets, changes, clients, confirmer, proofs } = createSignedAccess(link, trust, closed.signal);
+  const { stateParts, confirmer, proofs } = createSignedAccess(link, trust, closed.signal);
+  const features = createStateFeatures(stateParts);
   confirmer.start();
   return {
-    state,
-    tickets,
-    changes,
-    clients,
+    ...features,
     async confirmedEpoch(limits = {}) {
       await confirmer.confirmed(callLimitsOf(limits));
       const { epoch, hash } = proofs.epochs.newest;
@@ -55,7 +54,7 @@ export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions
     },
     call: (name, ...rest) => call(link, name, ...rest),
     async close() {
-      await state.close();
+      await features.state.close();
       closed.abort(new SwarmError('the client is closed'));
       await link.close();
     },

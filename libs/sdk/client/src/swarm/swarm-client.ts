@@ -7,16 +7,18 @@ import {
   proposalId as idOf,
   toBase64Url,
 } from '@concordat/protocol';
+import type { SwarmApps } from '../apps/swarm-apps';
+import type { AppModule, SwarmApp, UntypedModule } from '../apps/types';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
 import type { EpochPin } from '../epochs/epoch-pin';
 import { callLimitsOf } from '../state/channel';
-import { SwarmState } from '../state/swarm-state';
+import type { SwarmState } from '../state/swarm-state';
 import type { CallOptions } from '../state/types';
 import { UnsignedChannel } from '../state/unsigned-channel';
-import { SwarmChanges } from '../changes/swarm-changes';
-import { SwarmClients } from '../clients/swarm-clients';
-import { SwarmTickets } from '../tickets/swarm-tickets';
+import type { SwarmChanges } from '../changes/swarm-changes';
+import type { SwarmClients } from '../clients/swarm-clients';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { retryOverloads } from './back-off';
 import { SwarmBallots } from './ballots';
 import { parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
@@ -28,6 +30,7 @@ import { type AskingOptions, call, type ClientEndpoint, type LinkOptions, type S
 import type { LiveFrame } from './live-frames';
 import { createSignedAccess } from './signed-access';
 import { SignedWrite } from './signed-write';
+import { createStateFeatures, type StateFeatures } from './state-features';
 import type { Submitted } from './submitter';
 import type { Proofs } from './proofs';
 import type { Trust } from './trust';
@@ -112,6 +115,9 @@ export class SwarmClient extends Closable {
   readonly changes: SwarmChanges;
   /** The admitted clients and their quotas (docs/operating/clients.md). */
   readonly clients: SwarmClients;
+  /** Deploys, lists and removes applications (docs/applications.md). */
+  readonly apps: SwarmApps;
+  private readonly createApp: StateFeatures['app'];
   private readonly closed = new AbortController();
   private readonly envelopes: Envelopes<Submitted> | undefined;
   private readonly unsigned: UnsignedProposals;
@@ -129,20 +135,18 @@ export class SwarmClient extends Closable {
     const { link, trust } = parts;
     this.unsigned = new UnsignedProposals(link);
     const { signal } = this.closed;
-    if (trust === undefined) {
-      const channel = new UnsignedChannel(link, signal);
-      [this.state, this.tickets] = [new SwarmState(channel), new SwarmTickets({ channel, closed: signal })];
-      this.changes = new SwarmChanges({ channel, closed: signal });
-      this.clients = new SwarmClients({ channel, closed: signal });
-      return;
-    }
-    const { proofs, submitter, nonces, confirmer, state, tickets, changes, clients } = createSignedAccess(
-      link,
-      trust,
-      signal,
+    const access = trust && createSignedAccess(link, trust, signal);
+    const features = createStateFeatures(
+      access?.stateParts ?? { channel: new UnsignedChannel(link, signal), closed: signal },
     );
-    this.changes = changes;
-    this.clients = clients;
+    this.state = features.state;
+    this.tickets = features.tickets;
+    this.changes = features.changes;
+    this.clients = features.clients;
+    this.apps = features.apps;
+    this.createApp = features.app;
+    if (trust === undefined || access === undefined) return;
+    const { proofs, submitter, nonces, confirmer } = access;
     this.proofs = proofs;
     this.envelopes = new Envelopes(trust.signer, trust.genesis.table, nonces, (envelope, terms) =>
       submitter.submit(envelope, terms),
@@ -150,8 +154,6 @@ export class SwarmClient extends Closable {
     this.ownBallots = new SwarmBallots(link, trust, proofs, signal);
     this.confirmer = confirmer;
     if (parts.confirmsAtOnce === true) confirmer.start();
-    this.state = state;
-    this.tickets = tickets;
   }
 
   /** This client's public key in base64url, which identifies it as a voter in ballots. Undefined without a genesis. */
@@ -167,6 +169,19 @@ export class SwarmClient extends Closable {
   get ballots(): SwarmBallots {
     if (this.ownBallots === undefined) throw new TypeError('ballots need the genesis of the swarm');
     return this.ownBallots;
+  }
+
+  /**
+   * Returns the calls, queries and watch of an application (docs/applications.md). It sends no request. For typed
+   * calls, pass the module's type: `swarm.app<typeof import('./board.mjs')>('board')`.
+   *
+   * @example
+   * ```ts
+   * const total = await swarm.app('counter').call('add', { by: 2 });
+   * ```
+   */
+  app<Module extends AppModule = UntypedModule>(name: string): SwarmApp<Module> {
+    return this.createApp(name);
   }
 
   /**

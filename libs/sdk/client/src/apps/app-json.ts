@@ -1,0 +1,31 @@
+import { invalid } from '../state/state-error';
+
+/** Names a value that JSON would lose or alter. Returns undefined for any other value. */
+function nameIfLost(value: unknown): string | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
+  if (value === null || typeof value === 'string' || typeof value === 'boolean') return undefined;
+  const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  return type === 'Object' || type === 'Array' ? undefined : `a value of type ${type}`;
+}
+
+function rejectLost(this: unknown, key: string, value: unknown): unknown {
+  const lost = value === undefined && !Array.isArray(this) ? undefined : nameIfLost(value);
+  if (lost !== undefined) throw new TypeError(key === '' ? lost : `${lost} at '${key}'`);
+  return value;
+}
+
+/** Returns a value's JSON text, without undefined properties. Throws `errorOf` if JSON would lose anything else. */
+export function strictJson(value: unknown, errorOf: (problem: string) => Error): string {
+  let text: unknown;
+  try {
+    text = JSON.stringify(value, rejectLost);
+  } catch (thrown) {
+    throw errorOf(thrown instanceof Error ? thrown.message : String(thrown));
+  }
+  if (typeof text !== 'string') throw errorOf('undefined');
+  return text;
+}
+
+/** Returns the JSON text of a function's input. Throws a StateError if the input is not JSON. */
+export const inputText = (input: unknown = {}): string =>
+  strictJson(input, (problem) => invalid('input', `is not JSON: ${problem}`));

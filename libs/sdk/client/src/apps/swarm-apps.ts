@@ -1,0 +1,62 @@
+import { hasAdmittedClients } from '@concordat/protocol';
+import type { AppDetails, AppSummary, StateOperationName } from '@concordat/shared-state';
+import { order, type Outcome } from '../state/channel';
+import { checkProtocol } from '../state/protocol-check';
+import type { CallOptions } from '../state/types';
+import type { TicketParts } from '../tickets/swarm-tickets';
+import type { DeployOptions } from './types';
+
+export const APPLICATIONS = { isIn: hasAdmittedClients, requirement: 'applications require protocol 4' };
+
+/** Executes an operation on applications, if the swarm's protocol has them. */
+export async function orderOnApps<Op extends StateOperationName>(
+  parts: TicketParts,
+  request: { readonly op: Op } & Readonly<Record<string, unknown>>,
+  options: CallOptions,
+): Promise<Outcome<Op>> {
+  await checkProtocol(parts, APPLICATIONS, options);
+  return order(parts.channel, request, options);
+}
+
+/**
+ * The deployed applications, available as `swarm.apps`. They need protocol 4, and the writes need the genesis and an
+ * operator key. With an operator threshold, a write counts as one approval, and rejects with `APPROVALS_PENDING` until
+ * the change has enough.
+ *
+ * @example
+ * await swarm.apps.deploy('echo', 'export const queries = { echo: (input) => input };', { callers: 'anybody' });
+ */
+export class SwarmApps {
+  constructor(private readonly parts: TicketParts) {}
+
+  /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
+  async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
+    // If a JavaScript program omits the options, the error names the missing `callers`.
+    const { callers, readers, quotaBytes, ...limits } = { ...options };
+    const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes } as const;
+    return (await orderOnApps(this.parts, request, limits)).app;
+  }
+
+  /**
+   * Removes an application, and deletes its data in steps of 1,000 keys. `timeoutMs` applies to each step. If a later
+   * step fails, the application stays removed, and the swarm's next writes delete the rest.
+   */
+  async remove(name: string, options: CallOptions = {}): Promise<void> {
+    let { more } = await orderOnApps(this.parts, { op: 'remove_app', app: name }, options);
+    while (more) {
+      // Every write continues the deletion, and this write has no other effect.
+      await order(this.parts.channel, { op: 'renew', leases: [] }, options);
+      more = (await this.list(options)).some((app) => app.name === name && app.status === 'removed');
+    }
+  }
+
+  /** Lists the applications, sorted by name. */
+  async list(options: CallOptions = {}): Promise<readonly AppSummary[]> {
+    return (await orderOnApps(this.parts, { op: 'list_apps' }, options)).apps;
+  }
+
+  /** Reads an application with its code and permissions. Rejects with `UNKNOWN_APP` if it is not deployed. */
+  async get(name: string, options: CallOptions = {}): Promise<AppDetails> {
+    return (await orderOnApps(this.parts, { op: 'get_app', app: name }, options)).app;
+  }
+}
