@@ -52,6 +52,9 @@ const REFUSED: Readonly<Record<string, string>> = {
   get_ticket: 'UNKNOWN_TICKET',
   get_receipt: 'UNKNOWN_TICKET',
   get_policy: 'NO_POLICY',
+  call_app: 'UNKNOWN_APP',
+  query_app: 'UNKNOWN_APP',
+  get_app: 'UNKNOWN_APP',
 };
 
 const callable = ALL_OPERATIONS.filter(

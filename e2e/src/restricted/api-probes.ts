@@ -10,6 +10,8 @@ export type Known = Planted & { readonly self: string; readonly snapshot: Answer
 const revealing = (requests: Probe<Known>['requests'] = () => [{}]): Probe<Known> => ({ requests, reveals: true });
 /** A proposer cannot show that these requests would find the secret, because it has no session. */
 const inSession = (requests: Probe<Known>['requests']): Probe<Known> => ({ requests, reveals: false });
+const alsoLocally = ({ requests }: Probe): Probe<Known> =>
+  revealing((known) => requests(known).flatMap((read) => [read, { ...read, read: 'any' }]));
 const readers = ({ self, ticket }: Known): object[] => [{}, { reader: self }, { reader: ticket.requester }];
 
 const PROPOSAL = revealing(({ proposal }) => [{ proposal_id: proposal }]);
@@ -28,7 +30,7 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
     ...keys.flatMap((key) => [{ key }, { key, read: 'any' }]),
     { key: neighbour, read: 'proven', at_least: revision },
   ]),
-  list_keys: revealing((known) => STATE.list.requests(known).flatMap((list) => [list, { ...list, read: 'any' }])),
+  list_keys: alsoLocally(STATE.list),
   put_key: STATE.put,
   delete_key: STATE.delete,
   delete_prefix: STATE.delete_prefix,
@@ -68,6 +70,10 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   list_policies: STATE.list_policies,
   list_budgets: STATE.list_budgets,
   list_halts: STATE.list_halts,
+  call_app: STATE.call_app,
+  query_app: alsoLocally(STATE.query_app),
+  get_app: alsoLocally(STATE.get_app),
+  list_apps: alsoLocally(STATE.list_apps),
   get_health: 'example',
   get_cluster_status: 'example',
   get_certified_state: 'example',

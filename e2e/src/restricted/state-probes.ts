@@ -88,4 +88,11 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
   get_quotas: revealing(({ client }) => [{ client }]),
   set_share: plain(() => [{ party: 'node-0' }]),
   set_access: plain(),
+
+  deploy_app: plain(() => [{ app: 'vault', code: '', callers: 'anybody', readers: 'anybody' }]),
+  remove_app: plain(() => [{ app: 'vault' }]),
+  call_app: revealing(() => ['read', 'fail'].map((name) => ({ app: 'vault', function: name }))),
+  query_app: revealing(() => ['read', 'fail'].map((name) => ({ app: 'vault', function: name }))),
+  get_app: revealing(() => [{ app: 'vault' }]),
+  list_apps: revealing(),
 };

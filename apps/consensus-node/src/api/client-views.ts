@@ -1,9 +1,8 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { hasAdmittedClients, protocolOf } from '@concordat/protocol';
 import { type StateView } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { checkedScope, type ReaderId } from './scoped-reads';
-import { checkedRequest } from './state-refusals';
+import { checkedRequest, checkProtocol4 } from './state-refusals';
 
 /** Reports the admitted clients and their quotas from this member's local state. All methods throw ApiErrors. */
 export class ClientViews {
@@ -30,12 +29,7 @@ export class ClientViews {
   }
 
   private get view(): StateView {
-    const { table } = this.member.committee;
-    if (hasAdmittedClients(table)) return this.member.shared.view;
-    throw new ApiError(
-      400,
-      'NOT_SUPPORTED',
-      `admitted clients and quotas require protocol 4, but this swarm uses protocol ${protocolOf(table)}: see \`concordat upgrade\``,
-    );
+    checkProtocol4(this.member, 'admitted clients and quotas');
+    return this.member.shared.view;
   }
 }

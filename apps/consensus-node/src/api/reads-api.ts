@@ -18,7 +18,7 @@ import {
 import { type MemberPort } from '../member/member-port';
 import { checkCapacity } from './proposed';
 import { checkNamedReader, type ReaderId } from './scoped-reads';
-import { behind, checkedRequest, checkProtocol } from './state-refusals';
+import { behind, checkedRequest, checkProtocol, failed } from './state-refusals';
 
 function checkedRead(input: object): UnorderedRead {
   const read = checkedRequest(input) as StateOperation;
@@ -46,7 +46,7 @@ export class ReadsApi {
   }
 
   /** Reads on behalf of a caller that trusts this member. Resolves with undefined if the read must be ordered. */
-  async readUnsigned<Op extends 'get' | 'list'>(
+  async readUnsigned<Op extends UnorderedRead['op']>(
     op: Op,
     fields: object,
     reader: ReaderId,
@@ -56,8 +56,10 @@ export class ReadsApi {
       createReadQuestion([checkedRead({ op, ...fields })], randomBytes, reader),
     );
     const result = response?.results[0];
-    if (response === undefined || result === undefined || isFailure(result)) return undefined;
-    return { revision: response.revision, ...(result as Outcomes[Op]) };
+    if (response === undefined || result === undefined) return undefined;
+    if (!isFailure(result)) return { revision: response.revision, ...(result as Outcomes[Op]) };
+    if (result.error === 'ENVELOPE_FULL') return undefined;
+    throw failed({ revision: response.revision, ...result });
   }
 
   /** Returns this member's statement on another member's questions. */

@@ -9,6 +9,7 @@ import {
   provenEntry,
   proveKey,
   type StateOperationName,
+  type UnorderedRead,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { type OrderedFields, orderState } from './order-state';
@@ -74,13 +75,15 @@ export class StateApi {
     return answer;
   }
 
-  async list(
-    { read, at_least: atLeast, ...fields }: InputOf<'list_keys'>,
+  /** Executes a read with the consistency that its fields ask for. */
+  async read<Op extends UnorderedRead['op']>(
+    op: Op,
+    { read, at_least: atLeast, ...fields }: Pick<InputOf<'list_keys'>, 'read' | 'at_least'>,
     reader: ReaderId,
-  ): Promise<AnswerOf<'list_keys'>> {
-    checkedScope(this.member.shared.view, reader, { op: 'list', ...fields });
-    if (isLatest(read, atLeast)) return this.latest('list', fields, reader, atLeast);
-    return this.here('list', fields, reader, atLeast);
+  ): Promise<AtRevision & Outcomes[Op]> {
+    checkedScope(this.member.shared.view, reader, { op, ...fields });
+    if (isLatest(read, atLeast)) return this.latest(op, fields, reader, atLeast);
+    return this.here(op, fields, reader, atLeast);
   }
 
   /** Acquires a lock or joins its queue, and then waits up to `wait_ms` for the lock. */
@@ -136,7 +139,7 @@ export class StateApi {
     return this.here('get', { key }, reader, atLeast);
   }
 
-  private async latest<Op extends 'get' | 'list'>(
+  private async latest<Op extends UnorderedRead['op']>(
     op: Op,
     fields: OrderedFields,
     reader: ReaderId,
@@ -150,7 +153,7 @@ export class StateApi {
   }
 
   /** The gateway's own read would not be filtered, so for a restricted client it only marks a position in the log. */
-  private async ordered<Op extends 'get' | 'list'>(
+  private async ordered<Op extends UnorderedRead['op']>(
     op: Op,
     fields: OrderedFields,
     reader: ReaderId,
@@ -160,7 +163,7 @@ export class StateApi {
     return readLocally(this.member, reader, op, fields);
   }
 
-  private async here<Op extends 'get' | 'list'>(
+  private async here<Op extends UnorderedRead['op']>(
     op: Op,
     fields: object,
     reader: ReaderId,

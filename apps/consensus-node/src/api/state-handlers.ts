@@ -1,6 +1,7 @@
 import { type OPERATIONS, type OperationName } from '@concordat/api';
 import { type Handlers } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
+import { appHandlers } from './apps-api';
 import { AttestedApi } from './attested-api';
 import { ClientViews } from './client-views';
 import { KeepAliveApi } from './keep-alive-api';
@@ -12,7 +13,7 @@ import { StateApi } from './state-api';
 import { StateViews } from './state-views';
 import { TicketsApi } from './tickets-api';
 
-/** The names of the operations on keys, leases, locks and tickets. */
+/** The names of the operations on keys, leases, locks, tickets and applications. */
 export type StateCallName = {
   [N in OperationName]: (typeof OPERATIONS)[N] extends { readonly verb: `${'state' | 'tickets'}.${string}` }
     ? N
@@ -28,8 +29,9 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
   const clients = new ClientViews(member);
   return {
     ...orderingHandlers(member),
+    ...appHandlers(member, state),
     get_key: (request, call) => state.get(request, call),
-    list_keys: (request, call) => state.list(request, readerOf(call)),
+    list_keys: (request, call) => state.read('list', request, readerOf(call)),
     put_key: (request, call) => state.write('put', request, call),
     delete_key: (request, call) => state.write('delete', request, call),
     watch_state: (request, call) => attested.watch(request, readerOf(call)),

@@ -1,5 +1,5 @@
 import { ApiError } from '@concordat/api';
-import { hasSharedState } from '@concordat/protocol';
+import { hasSharedState, protocolOf } from '@concordat/protocol';
 import {
   type AtRevision,
   type Failure,
@@ -18,6 +18,17 @@ export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): voi
     400,
     'NOT_SUPPORTED',
     'keys, leases, locks and tickets require protocol 2, but this swarm uses protocol 1: see `concordat upgrade`',
+  );
+}
+
+/** Throws an ApiError if the swarm's protocol is older than 4. `features` names what requires it, in the plural. */
+export function checkProtocol4({ committee }: Pick<MemberPort, 'committee'>, features: string): void {
+  const protocol = protocolOf(committee.table);
+  if (protocol >= 4) return;
+  throw new ApiError(
+    400,
+    'NOT_SUPPORTED',
+    `${features} require protocol 4, but this swarm uses protocol ${protocol}: see \`concordat upgrade\``,
   );
 }
 

@@ -20,12 +20,12 @@ type Handler = (request: unknown, call: Call) => object | Promise<object>;
 const noHeader: Call['header'] = () => undefined;
 
 /**
- * Returns the shared-state and ticket operations as frame handlers, by name. A frame has the same fields as the NATS
- * request, and requires the same role as the HTTP request.
+ * Returns the shared-state, ticket and application operations as frame handlers, by name. A frame has the same fields
+ * as the NATS request, and requires the same role as the HTTP request.
  */
 export function stateCalls(handlers: Handlers<StateCallName>): ReadonlyMap<string, FrameCall> {
   const operations = operationsOf('member').filter(({ topic }) =>
-    [OPERATIONS.get_key.topic, OPERATIONS.get_ticket.topic].includes(topic),
+    [OPERATIONS.get_key.topic, OPERATIONS.get_ticket.topic, OPERATIONS.get_app.topic].includes(topic),
   );
   return new Map(
     operations.map((operation): [string, FrameCall] => {

@@ -10,6 +10,21 @@ FAILURE_MESSAGES = {
             "the transaction reads more than the limit of {max} bytes: read fewer keys in one transaction"
         ),
     },
+    "APP_ERROR": {
+        "app_threw": "{message}",
+        "invalid_app_module": "the code is not a valid application: {message}",
+        "app_not_json": "the application returned or stored a value that is not JSON: {message}",
+        "app_crashed": "the application crashed the JavaScript engine, and nothing was changed",
+        "invalid_app_key": (
+            "the application used an invalid key: a key is a text of 1 to {max} bytes without control characters"
+        ),
+        "query_writes": "a query cannot write: move the function to `calls`",
+    },
+    "APP_LIMIT": {
+        "app_limit_reached": (
+            "the application exceeded the limit '{limit}', which is {max} and cannot be raised: do less in one call"
+        ),
+    },
     "ARGUMENTS_DIFFER": {
         "upload_differs": "the digest does not match the kind, the resource and the uploaded arguments",
         "vote_differs": (
@@ -71,6 +86,8 @@ FAILURE_MESSAGES = {
         "halt_is_newer": "the halt began after the approval was prepared: read its reason, and approve again",
     },
     "CONFLICT": {
+        "app_being_removed": "the keys of the removed application '{app}' are still being deleted: try again",
+        "app_keys_exist": "keys with the prefix '{prefix}' already exist: delete them, or choose another name",
         "key_absent": "the key '{key}' does not exist, but the request expects it to exist with a specific revision",
         "revision_differs": (
             "the key '{key}' exists with revision {revision}, but the request expects another revision "
@@ -139,6 +156,9 @@ FAILURE_MESSAGES = {
         "malformed_property": "{field}: a field is not known",
         "missing_property": "{field}: is missing",
         "incomplete_bls_key": "{field}: must be given together with bls_possession, or both must be omitted",
+        "not_app_name": "{field}: must be 1 to 64 lowercase letters, digits, - or _, and start with a letter",
+        "not_function_name": "{field}: must be 1 to 64 letters, digits or _, and not start with a digit",
+        "not_json_text": "{field}: must be valid JSON",
         "not_boolean": "{field}: must be true or false",
         "not_text": "{field}: must be text of at most {max} bytes",
         "control_characters": "{field}: must be text without control characters",
@@ -253,6 +273,11 @@ FAILURE_MESSAGES = {
         "swarm_closed": "the swarm is closed, and no party has admitted the key {id}",
     },
     "NOT_PERMITTED": {
+        "app_key": "only the application '{app}' may write the key '{key}'",
+        "app_needs_key": "only listed clients may call the application '{app}': sign the call with a client key",
+        "not_app_caller": (
+            "the client {client} may not call the application '{app}': ask the operators to add it as a caller"
+        ),
         "delegation_by_gateway": (
             "as: this field is allowed only in a request that a client signs with its own key, but a "
             "member signed this request"
@@ -362,6 +387,10 @@ FAILURE_MESSAGES = {
         "approval_cancelled": "the approval was withdrawn, or its change failed: prepare and sign it again",
     },
     "STATE_FULL": {
+        "app_quota_reached": (
+            "the application '{app}' may store at most {max} bytes: delete data, or ask the operators "
+            "to deploy it with a higher quota"
+        ),
         "limit_reached": (
             "the request would exceed the limit '{limit}', which is {max}: stay within the limit, or "
             "ask an operator to raise it"
@@ -401,6 +430,17 @@ FAILURE_MESSAGES = {
         "too_many_lone_halts": (
             "one operator may halt at most {max} kinds and agents alone: {threshold} operators must "
             "approve it as a change"
+        ),
+    },
+    "UNKNOWN_APP": {
+        "no_such_app": "the application '{app}' is not deployed",
+        "app_outside_scope": (
+            "the application '{app}' is not deployed, or does not list the restricted client {client}: "
+            "check the spelling, or ask the operators to add the client as a caller"
+        ),
+        "no_such_function": (
+            "the application '{app}' has no function '{name}' in its {kind}: `concordat app show {app}` "
+            "lists its functions"
         ),
     },
     "UNKNOWN_CLIENT": {

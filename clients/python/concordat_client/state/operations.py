@@ -71,6 +71,12 @@ STATE_OPERATIONS = {
     "set_share": Operation("operator", repeat="never"),
     "set_access": Operation("operator", repeat="never"),
     "passkey_vote": Operation("anybody", repeat="never"),
+    "deploy_app": Operation("operator", repeat="never"),
+    "remove_app": Operation("operator", repeat="never"),
+    "call_app": Operation("anybody", repeat="never", route="call_app"),
+    "query_app": Operation("anybody", read="unordered", route="query_app"),
+    "get_app": Operation("anybody", read="unordered", route="get_app"),
+    "list_apps": Operation("anybody", read="unordered", route="list_apps"),
 }
 # end of operations
 

@@ -60,6 +60,7 @@ export const ERRORS = {
   NO_SWARM_KEY: [404, 'The genesis does not enable a swarm key.'],
   NOT_FOUND: [404, 'The route does not exist.'],
   PRUNED: [404, 'The member has pruned decisions of that age. Try another member.'],
+  UNKNOWN_APP: [404, 'The application is not deployed, has no such function, or does not list the restricted client.'],
   UNKNOWN_BALLOT: [404, 'The ballot was never opened, or was removed to make room for newer ballots.'],
   UNKNOWN_ENTRY: [404, 'The audit log has not reached that entry or size, or has pruned it.'],
   UNKNOWN_EVIDENCE: [404, 'This service has no evidence with that id.'],
@@ -126,6 +127,8 @@ export const ERRORS = {
   PAYLOAD_TOO_LARGE: [413, 'The request exceeds the size limit.'],
   URI_TOO_LONG: [414, 'A segment of the URL path is longer than 256 characters.'],
   UNSUPPORTED_MEDIA_TYPE: [415, 'The content type of the body is not `application/json`.'],
+  APP_ERROR: [422, "The application's code threw an error or is invalid. Nothing was changed."],
+  APP_LIMIT: [422, "The application's code exceeded a fixed limit, such as its steps or memory. Nothing was changed."],
   DEMO_BUSY: [429, 'Too many demonstrations are running or queued.'],
   ENVELOPE_FULL: [
     429,

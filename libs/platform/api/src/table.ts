@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { Operation, Server } from './operation';
+import { APPLICATIONS } from './operations/applications';
 import { APPROVER } from './operations/approver';
 import { BALLOTS } from './operations/ballots';
 import { CHANGES } from './operations/changes';
@@ -27,6 +28,7 @@ export const OPERATIONS = {
   ...UNORDERED_READS,
   ...KEEP_ALIVES,
   ...TICKETS,
+  ...APPLICATIONS,
   ...SWARM,
   ...EPOCHS,
   ...EPOCH_CONFIRMATION,

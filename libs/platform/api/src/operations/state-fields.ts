@@ -16,7 +16,7 @@ export const reader = anyText
   .regex(/^[\w-]{43}$/, 'must be a client id')
   .exactOptional()
   .describe(
-    'Filters the response for this client. A restricted client must name itself to get signatures. Requires protocol 4. Since 0.4.0.',
+    'Filters the response for this client, which is also the `caller` of queries. A restricted client must name itself to get signatures. Requires protocol 4. Since 0.4.0.',
   );
 
 export const waitMs = (what: string) => integer(0, WAIT_MS_MAX).default(0).describe(what);
@@ -29,6 +29,14 @@ export const prefix = anyText.default('');
 export const value = anyText.describe(`A string of at most ${BOUNDS.valueBytes} bytes.`);
 export const lease = integer(1);
 export const revision = integer(0);
+export const atLeast = revision
+  .optional()
+  .describe('Respond only once the member has reached this revision. With this field, `read` defaults to `any`.');
+/** The fields with which a caller chooses between a linearizable and a local read. */
+export const consistency = {
+  read: oneOf(['latest', 'any']).optional().describe('Default `latest`.'),
+  at_least: atLeast,
+};
 
 const comparison = z.union(
   [

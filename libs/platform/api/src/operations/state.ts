@@ -5,10 +5,12 @@ import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { anyText, bytes, fields, flag, hexDigest, integer, limit, oneOf, timeout } from '../request-fields';
 import {
+  atLeast,
   atRevision,
   attestation,
   attested,
   change,
+  consistency,
   entry,
   key,
   lease,
@@ -31,9 +33,6 @@ import {
 
 const WRITTEN = ['NOT_PERMITTED', 'LEASE_ENDED', 'STATE_FULL', ...ORDERED] as const;
 
-const atLeast = revision
-  .optional()
-  .describe('Respond only once the member has reached this revision. With this field, `read` defaults to `any`.');
 const ifRevision = revision
   .optional()
   .describe('Apply the change only if the key has this revision. 0 means only if the key is absent.');
@@ -114,8 +113,7 @@ export const STATE = topic('Shared state', ['member'], {
       after: key.optional().describe('The last key of the previous page.'),
       limit: limit(BOUNDS.keysAtOnce),
       keys_only: flag.describe('If true, the values in the response are empty.'),
-      read: oneOf(['latest', 'any']).optional().describe('Default `latest`.'),
-      at_least: atLeast,
+      ...consistency,
     }),
     example: { prefix: 'config/' },
     answer: atRevision({ entries: z.array(entry), more }),
