@@ -5,6 +5,7 @@ The `verify_*` functions verify certificates, proofs and receipts offline.
 """
 
 from .access import MemberAddress
+from .aio.apps import AsyncApp, AsyncApps
 from .aio.leases import AsyncHeld, AsyncLease
 from .aio.state import AsyncState
 from .aio.swarm import AsyncChanges, AsyncClients, AsyncSwarm
@@ -12,6 +13,9 @@ from .aio.tickets import AsyncTickets
 from .answers import Batch, Certificate, Decision, Outcome, Status, Why
 from .approvals.decorator import require_approval
 from .approvals.options import ApprovalOptions
+from .apps.answers import AppChange, AppDetails, AppSummary
+from .apps.app import App
+from .apps.client import Apps
 from .ballots import BallotProof, verify_ballot
 from .changes.answers import (
     AppliedChange,
@@ -68,9 +72,16 @@ __all__ = [
     "OPERATIONS",
     "PRIORITIES",
     "AdmittedClient",
+    "App",
+    "AppChange",
+    "AppDetails",
+    "AppSummary",
     "AppliedChange",
     "AppliedOutcome",
     "ApprovalOptions",
+    "Apps",
+    "AsyncApp",
+    "AsyncApps",
     "AsyncChanges",
     "AsyncClients",
     "AsyncHeld",

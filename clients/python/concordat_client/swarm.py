@@ -15,6 +15,8 @@ from typing import Any, cast
 from .access import Access, MemberAddress
 from .addresses import bare_token
 from .answers import Batch, Decision, Json, Status, Why
+from .apps.app import App
+from .apps.client import Apps
 from .back_off import retry_overloads
 from .changes.client import Changes
 from .clients.client import Clients
@@ -148,6 +150,15 @@ class Swarm:
     def clients(self) -> Clients:
         """The clients that parties have admitted, and their quotas."""
         return Clients(lambda: self._session)
+
+    @property
+    def apps(self) -> Apps:
+        """Deploys, lists and removes applications."""
+        return Apps(lambda: self._session)
+
+    def app(self, name: str) -> App:
+        """Returns the calls, queries and watch of an application. It sends no request."""
+        return App(lambda: self._session, name)
 
     @property
     def servers(self) -> list[str]:

@@ -3,30 +3,16 @@ from __future__ import annotations
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-from concordat_client import StateError, Swarm, UnprovenError
-from concordat_client.epochs import Epoch
+from concordat_client import StateError, UnprovenError
 
-from .fakes import EPOCH, Call, confirmation, three_rounds
-from .party_fakes import AGENT_ID, Parties
-from .state_fakes import attested, checkpoint, executing
+from .fakes import Call, three_rounds
+from .party_fakes import AGENT_ID, UpgradedParties
+from .state_fakes import attested, executing
 
-TABLE = {
-    **EPOCH.table,
-    "epoch": 1,
-    "base_sequence": 8,
-    "members": [{**each, "protocol": 4} for each in EPOCH.table["members"]],
-}
-UPGRADED = Epoch(TABLE, EPOCH.swarm_id)
 CHANGED = {"revision": 1, "changes": [{"key": "a"}]}
 
 
-class AdmittedClients(Parties):
-    def connect(self, is_upgraded: bool = True) -> Swarm:
-        if is_upgraded:
-            self.own.changes = [{"table": TABLE, "checkpoint": checkpoint(8, bytes(32), UPGRADED)}]
-            self.own.confirm = lambda nonce: confirmation(nonce, UPGRADED)
-        return self.by_key(members=self.listed[:1])
-
+class AdmittedClients(UpgradedParties):
     def serve_watch(self, **signed: str) -> None:
         question = {"of": "keys", "prefix": "", "after": 0, "through": 1, **signed}
         self.own.answer = lambda _: {**CHANGED, **attested(question, CHANGED)}

@@ -13,6 +13,7 @@ from ..ed25519 import Key
 from ..epochs import EpochPin
 from ..pools import UNLIMITED, Pools
 from ..swarm import Swarm
+from .apps import AsyncApp, AsyncApps
 from .call import AsyncCall
 from .methods import awaitable, iterable, one_step
 from .state import AsyncState
@@ -111,6 +112,15 @@ class AsyncSwarm:
     def clients(self) -> AsyncClients:
         """The clients that parties have admitted, and their quotas."""
         return AsyncClients(self._blocking.clients)
+
+    @property
+    def apps(self) -> AsyncApps:
+        """Deploys, lists and removes applications."""
+        return AsyncApps(self._blocking.apps)
+
+    def app(self, name: str) -> AsyncApp:
+        """Returns the calls, queries and watch of an application. It sends no request."""
+        return AsyncApp(self._blocking.app(name))
 
     propose = awaitable(Swarm.propose, "decisions")
     decide = awaitable(Swarm.decide, "decisions")

@@ -18,6 +18,7 @@ FAILURES = {
     "LEASE_ENDED": 404,
     "NO_POLICY": 404,
     "NOT_ADMITTED": 403,
+    "UNKNOWN_APP": 404,
     "UNKNOWN_CLIENT": 404,
     "UNKNOWN_TICKET": 404,
     "ALREADY_APPLIED": 409,
@@ -35,12 +36,14 @@ FAILURES = {
     "ARGUMENTS_DROPPED": 410,
     "COMPACTED": 410,
     "ANSWER_TOO_LARGE": 413,
+    "APP_ERROR": 422,
+    "APP_LIMIT": 422,
     "STATE_FULL": 507,
 }
 
 
 class StateError(SwarmError):
-    """A call of `swarm.state`, `swarm.tickets`, `swarm.changes` or a `with_ticket` function failed.
+    """A call of `swarm.state`, `swarm.tickets`, `swarm.changes`, an application or a `with_ticket` function failed.
 
     Attributes:
         reason: If members of protocol 4 or newer rejected the request, the code of the exact cause.

@@ -68,9 +68,10 @@ def check_read(epoch: Epoch, question: Json, response: Json) -> None:
 class QuorumReads:
     """Asks one member for a result that a quorum has signed, and verifies it."""
 
-    def __init__(self, members: Members, proofs: Proofs, confirmer: EpochConfirmer, turns: Turns) -> None:
+    def __init__(self, members: Members, proofs: Proofs, confirmer: EpochConfirmer, turns: Turns, client: str) -> None:
         self._members, self._proofs, self._confirmer = members, proofs, confirmer
         self._turns = turns
+        self._client = client
         self._paused_until = -math.inf
 
     def read(self, request: Json, timeout: float, member_timeout: float) -> Any:
@@ -112,6 +113,9 @@ class QuorumReads:
 
     def _ask(self, server: str, request: Json, deadline: float) -> Any:
         reader = reader_field(self._members.access, self._proofs, self._confirmer, server, deadline - time.monotonic())
+        # A query gets the reader as its `caller`, which must be the same as if the query were ordered.
+        if request["op"] == "query_app":
+            reader = {"reader": self._client}
         question = {"nonce": secrets.token_hex(NONCE_BYTES), "reads": [request], **reader}
         response = self._members.call_at(server, "read_state", question, max(0.001, deadline - time.monotonic()))
         epochs = self._proofs.epochs

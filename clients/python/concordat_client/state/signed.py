@@ -73,13 +73,13 @@ class SignedRequests:
         take_nonce: Callable[[], int] | None,
     ) -> None:
         self._confirmer = confirmer
-        self._quorum_reads = QuorumReads(members, proofs, confirmer, turns)
         self._key, self._take_nonce = key, take_nonce
         self._members, self._proofs, self._turns, self._genesis = members, proofs, turns, genesis
         self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
         self._keep_alives = KeepAlives(members, proofs, confirmer, turns, self._session_key)
         self._as = {"as": delegation(key, self._swarm_id, self._session_key)} if key else {}
         self.id = client_name((key or self._session_key).public)
+        self._quorum_reads = QuorumReads(members, proofs, confirmer, turns, self.id)
         self._lock, self._last_nonce = threading.Lock(), 0
 
     def run(self, request: Json, timeout: float, member_timeout: float = MEMBER_TIMEOUT_SECONDS) -> Any:

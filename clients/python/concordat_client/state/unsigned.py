@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 from typing import Any
 
@@ -31,6 +32,13 @@ class UnsignedRequests:
 
     def run(self, request: Json, timeout: float, member_timeout: float = MEMBER_TIMEOUT_SECONDS) -> Any:
         """Returns the request's result. Raises StateError if the request fails, or if a write's outcome is unknown."""
+        if "input" not in request:
+            return self._send(request, timeout, member_timeout)
+        # The routes of applications have JSON values where the state operations have JSON text.
+        response = self._send({**request, "input": JsonText(request["input"])}, timeout, member_timeout)
+        return {**response, "output": json.dumps(response["output"])}
+
+    def _send(self, request: Json, timeout: float, member_timeout: float) -> Any:
         op, fields = request["op"], {name: field for name, field in request.items() if name != "op"}
         if op == "get_lock":
             return self._lock(fields["name"], timeout)

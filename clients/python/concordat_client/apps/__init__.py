@@ -1,0 +1,1 @@
+"""Applications: rules that run on the members."""

@@ -1,0 +1,90 @@
+"""`swarm.app(name)`: the calls, queries and watch of one application."""
+
+from __future__ import annotations
+
+import functools
+import json
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from types import MappingProxyType
+from typing import Any, Generic, TypeVar
+
+from ..state.answers import Change
+from ..state.client import State
+from ..state.requests import TIMEOUT_SECONDS, check_name
+from ..state.session import Session
+from .answers import AppChange
+from .requests import checked_name, input_text, require_apps, run
+
+T = TypeVar("T")
+
+NO_INPUT: Mapping[str, object] = MappingProxyType({})
+
+
+class Functions(Generic[T]):
+    """An application's functions as methods."""
+
+    def __init__(self, invoke: Callable[..., T]) -> None:
+        self._invoke = invoke
+
+    def __getattr__(self, name: str) -> Callable[..., T]:
+        # `copy` and notebooks call methods such as `__deepcopy__` and `_repr_html_`, which must not send a request.
+        if name.startswith("_"):
+            raise AttributeError(f"{name} starts with _: pass the name to `call` or `query`")
+        return functools.partial(self._invoke, name)
+
+
+class App:
+    """One application. The input of a function is a JSON value, and `{}` by default.
+
+    A function that throws or exceeds a limit changes nothing, and raises StateError APP_ERROR or APP_LIMIT. After
+    UNKNOWN_OUTCOME, a call may have been executed once: check before you repeat it.
+
+    Example:
+        counter = swarm.app("counter")
+        print(counter.calls.add({"by": 2}), counter.query("total"))
+    """
+
+    def __init__(self, session: Callable[[], Session], name: str) -> None:
+        self._session = session
+        self.name = checked_name("app", name)
+        self.calls = Functions(self.call)
+        self.queries = Functions(self.query)
+
+    def call(self, function: str, input: object = NO_INPUT, *, timeout: float = TIMEOUT_SECONDS) -> Any:
+        """Runs a call, and returns its result."""
+        return self._invoke("call_app", function, input, timeout)
+
+    def query(self, function: str, input: object = NO_INPUT, *, timeout: float = TIMEOUT_SECONDS) -> Any:
+        """Runs a query, and returns its result. The read is linearizable."""
+        return self._invoke("query_app", function, input, timeout)
+
+    def watch(
+        self,
+        prefix: str = "",
+        *,
+        after: int | None = None,
+        stop: threading.Event | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+    ) -> Iterator[AppChange]:
+        """Yields every change of the application's keys that start with `prefix`. It works like `State.watch`."""
+        check_name("prefix", prefix, may_be_empty=True)
+        require_apps(self._session(), timeout)
+        root = f"~app/{self.name}/"
+        return _converted(root, State(self._session).watch(root + prefix, after=after, stop=stop, timeout=timeout))
+
+    def _invoke(self, op: str, function: str, value: object, timeout: float) -> Any:
+        fields = {"app": self.name, "function": checked_name("function", function), "input": input_text(value)}
+        return json.loads(run(self._session(), op, timeout, **fields)["output"])
+
+
+def _converted(root: str, changes: Iterator[Change]) -> Iterator[AppChange]:
+    for change in changes:
+        is_put = change["kind"] == "put"
+        try:
+            value = json.loads(change["value"]) if is_put else None
+        except ValueError:
+            # An operator can write any text to these keys while the name is not deployed.
+            continue
+        key = change["key"].removeprefix(root)
+        yield AppChange(revision=change["revision"], kind="put" if is_put else "delete", key=key, value=value)

@@ -1,0 +1,60 @@
+"""`swarm.apps`: deploys, lists and removes applications."""
+
+from __future__ import annotations
+
+import builtins
+from collections.abc import Callable, Sequence
+from typing import Literal, cast
+
+from ..state.requests import TIMEOUT_SECONDS
+from ..state.session import Session
+from .answers import AppDetails, AppSummary
+from .requests import checked_name, run
+
+
+class Apps:
+    """The deployed applications. They need protocol 4, and the writes need `genesis` and an operator's `key`.
+
+    With an operator threshold, a write raises StateError APPROVALS_PENDING until enough operators have made it.
+    """
+
+    def __init__(self, session: Callable[[], Session]) -> None:
+        self._session = session
+
+    def deploy(
+        self,
+        name: str,
+        code: str,
+        *,
+        callers: Literal["anybody"] | Sequence[str],
+        readers: Literal["anybody"] | Sequence[str] | None = None,
+        quota_bytes: int | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+    ) -> AppSummary:
+        """Deploys the text of one ES module, or replaces an application's code and all its terms. Its data stays.
+
+        `callers` are the ids of the clients that may run calls. `readers` are the restricted clients that may read
+        the data, by default none. `quota_bytes` limits the data, by default to 16 MiB.
+        """
+        terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes}
+        result = run(self._session(), "deploy_app", timeout, app=checked_name("app", name), code=code, **terms)
+        return cast(AppSummary, result["app"])
+
+    def remove(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> None:
+        """Removes an application, and deletes its data in steps of 1000 keys. `timeout` applies to each step.
+
+        If a later step fails, the application stays removed, and the swarm's next writes delete the rest.
+        """
+        more = run(self._session(), "remove_app", timeout, app=checked_name("app", name))["more"]
+        while more:
+            # Every write continues the deletion, and this write has no other effect.
+            run(self._session(), "renew", timeout, leases=[])
+            more = any(app["name"] == name and app["status"] == "removed" for app in self.list(timeout=timeout))
+
+    def list(self, *, timeout: float = TIMEOUT_SECONDS) -> builtins.list[AppSummary]:
+        """Returns the applications, sorted by name."""
+        return cast("builtins.list[AppSummary]", run(self._session(), "list_apps", timeout)["apps"])
+
+    def get(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppDetails:
+        """Returns an application with its code and permissions. Raises StateError UNKNOWN_APP."""
+        return cast(AppDetails, run(self._session(), "get_app", timeout, app=checked_name("app", name))["app"])
