@@ -29,6 +29,12 @@ export const BENCHMARKS = {
     args: '[pbft | hotstuff | both]',
     processes: true,
   },
+  apps: {
+    file: 'swarm/apps.ts',
+    about: "an application's call compared with a put, and with compare-and-swap on one counter",
+    args: '[pbft | hotstuff | both] [ROUNDS]',
+    processes: true,
+  },
   'held-locks': {
     file: 'swarm/held-locks.ts',
     about: 'how many renewals of 100 held locks are ordered',
