@@ -64,6 +64,7 @@ import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
 import { APPROVER_PAGE } from './approver-page.mjs';
 import { NOTIFICATIONS } from './notifications.mjs';
+import { APP_CLIENT } from './app-client.mjs';
 import { APPROVER_KEYS } from './approver-keys.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
@@ -134,6 +135,7 @@ export const MUTANTS = [
   ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
+  ...APP_CLIENT,
   ...FAILURES,
   ...SUSPENSION,
   ...LOCK_REQUESTS,

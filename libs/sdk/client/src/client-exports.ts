@@ -73,6 +73,7 @@ export type { AccessRules, AdmittedClient, ClientRole, Freed, Quota, QuotaReport
 export { admissionBytes, POOL } from '@concordat/shared-state';
 export type { SwarmClients } from './clients/swarm-clients';
 export type { AppClients, AppDetails, AppSummary } from '@concordat/shared-state';
+export { MemoryAppStore } from './apps/memory-app-store';
 export type { SwarmApps } from './apps/swarm-apps';
 export type { AppChange, AppModule, AppStore, CallContext, DeployOptions, QueryContext, SwarmApp } from './apps/types';
 export * from './deprecated/client';

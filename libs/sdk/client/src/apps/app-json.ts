@@ -1,3 +1,5 @@
+import { utf8Length } from '@concordat/protocol';
+import { APP_BOUNDS } from '@concordat/shared-state';
 import { invalid } from '../state/state-error';
 
 /** Names a value that JSON would lose or alter. Returns undefined for any other value. */
@@ -26,6 +28,10 @@ export function strictJson(value: unknown, errorOf: (problem: string) => Error):
   return text;
 }
 
-/** Returns the JSON text of a function's input. Throws a StateError if the input is not JSON. */
-export const inputText = (input: unknown = {}): string =>
-  strictJson(input, (problem) => invalid('input', `is not JSON: ${problem}`));
+/** Returns the JSON text of a function's input. Throws a StateError if the input is not JSON, or is too large. */
+export function inputText(input: unknown = {}): string {
+  const text = strictJson(input, (problem) => invalid('input', `is not JSON: ${problem}`));
+  const bytes = utf8Length(text);
+  if (bytes <= APP_BOUNDS.jsonBytes) return text;
+  throw invalid('input', `has ${bytes} bytes as JSON, but the limit is ${APP_BOUNDS.jsonBytes}`);
+}

@@ -27,8 +27,10 @@ import {
   keepAliveDigest,
   proveKey,
   type Question,
+  readerField,
   readStateRequest,
   type Result,
+  type Sandbox,
   SharedState,
   statementBytes,
   statementContent,
@@ -113,6 +115,7 @@ export class StateLink implements SwarmLink {
   constructor(
     protocol = 2,
     private readonly history = HISTORY,
+    sandbox?: Sandbox,
   ) {
     const members = this.history.genesis.table.members.map((member) => ({ ...member, protocol }));
     this.state = new SharedState({
@@ -120,6 +123,7 @@ export class StateLink implements SwarmLink {
       swarmId: this.history.swarmId,
       committee: new Committee({ ...this.history.genesis.table, members, operators: [OPERATOR.publicKey] }, nativeHash),
       verify: (...signed) => suite.verify(...signed),
+      ...(sandbox && { sandbox }),
     });
   }
 
@@ -174,7 +178,8 @@ export class StateLink implements SwarmLink {
 
   /** Answers unordered reads with statements that are signed with the keys of an epoch. By default, a quorum signs. */
   read(fields: Fields, epoch = this.epoch, members = [0, 1, 2, ...(epoch > 1 ? [4] : [])]): Fields {
-    const questions = [{ nonce: digest(String(fields['nonce'])), reads: fields['reads'] as UnorderedRead[] }];
+    const reader = readerField(fields['reader'] as string | undefined);
+    const questions = [{ nonce: digest(String(fields['nonce'])), reads: fields['reads'] as UnorderedRead[], ...reader }];
     const { revision } = this.state;
     const evaluations = this.state.evaluate(questions);
     const content = statementContent(nativeHash, questions, revision, evaluations);
