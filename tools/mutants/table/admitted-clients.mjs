@@ -74,7 +74,7 @@ export const ADMITTED_CLIENTS = [
     'never-closed': [ACCESS, 'this.parts.rules.terms.closed', 'false'],
   }),
   ...killedBy(ADMISSIONS, 'keeps its admission, revocation and permanent holdings in a successor', {
-    'successor-open': [`${STATE}/successor-state`, ', SPACES.accessRules]);', ']);'],
+    'successor-open': [`${STATE}/successor-state`, '  SPACES.accessRules,', ''],
     'successor-counts-leases': [`${STATE}/successor-state`, 'store.accounts.dropTransient();', ''],
   }),
   ...killedBy(QUOTAS, 'stops a client and its session keys, but no other client', {

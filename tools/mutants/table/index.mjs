@@ -4,6 +4,7 @@ import { AGENT_HOSTS } from './agent-hosts.mjs';
 import { FRAMEWORKS } from './frameworks.mjs';
 import { AGGREGATES } from './aggregates.mjs';
 import { AGREEMENT } from './agreement.mjs';
+import { APPLICATION_RULES } from './application-rules.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
 import { GUARD_AUTHORITY } from './guard-authority.mjs';
 import { BALLOT_LOG } from './ballot-log.mjs';
@@ -84,6 +85,7 @@ import { WRITE_OUTCOMES } from './write-outcomes.mjs';
 /** All mutants, grouped by topic. */
 export const MUTANTS = [
   ...AGREEMENT,
+  ...APPLICATION_RULES,
   ...VIEWS,
   ...FAST_PATH,
   ...LINEAR,

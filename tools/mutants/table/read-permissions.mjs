@@ -95,8 +95,8 @@ export const READ_PERMISSIONS = [
   ]),
   ...killedBy(KEYS, 'is not dated before the last change of a namespace, a policy or the role', [
     ['since-ignores-role', '`since` covers the role.', SCOPES, 'client?.revision ?? 0', '0'],
-    ['since-ignores-namespace', '`since` covers namespaces.', STATE, "request.op === 'set_namespace' || ", ''],
-    ['since-ignores-policy', '`since` covers policies.', STATE, " || request.op === 'set_policy'", ''],
+    ['since-ignores-namespace', '`since` covers namespaces.', STATE, "'set_namespace', ", ''],
+    ['since-ignores-policy', '`since` covers policies.', STATE, "'set_policy', ", ''],
   ]),
   ...killedBy(KEYS, 'is not dated before a namespace changed, if the member has restarted since', [
     ['since-forgotten', '`since` survives a restart.', STATE, 'state.scopes.lastRuleChange = revision;', ''],

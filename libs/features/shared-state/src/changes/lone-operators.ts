@@ -31,7 +31,8 @@ export class LoneOperators {
     // Resuming a halt that does not exist changes nothing.
     if (request.op === 'resume' && this.halts.get(request) === undefined) return run(operator);
     const outcome = run({ ...operator, isOperator: false });
-    const lacksRights = isFailure(outcome) && outcome.error === 'NOT_PERMITTED';
+    // No number of operators may write an application's keys.
+    const lacksRights = isFailure(outcome) && outcome.error === 'NOT_PERMITTED' && outcome.reason !== 'app_key';
     return lacksRights && operationEntry(request.op).inChangeSince !== undefined
       ? fail('THRESHOLD_REQUIRED', 'lone_operator', { threshold: this.signers().threshold })
       : outcome;

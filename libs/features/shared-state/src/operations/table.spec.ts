@@ -23,6 +23,8 @@ const PRIVILEGED: Record<NameWith<{ permission: 'operator' | 'member' }>, object
   resume: { scope: 'all' },
   set_share: { party: 'n0', keys: 5 },
   set_access: { closed: true },
+  deploy_app: { app: 'a', code: 'x', callers: [] },
+  remove_app: { app: 'a' },
   expire: { leases: [] },
   expire_tickets: { tickets: [] },
   begin_votes: { run_id: 'a'.repeat(16) },

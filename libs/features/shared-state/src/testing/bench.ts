@@ -26,6 +26,7 @@ import { encodeStateRequest, type Delegation, type StateRequest } from '../reque
 import type { Result } from '../results';
 import { SharedState } from '../shared-state';
 import { successorState } from '../successor-state';
+import { scriptedSandbox } from './scripted-sandbox';
 
 const hash = portableHash;
 export const keyOf = (name: string): Uint8Array => hash(asciiBytes(name));
@@ -46,6 +47,7 @@ export function basisOf(epoch = 0, names = MEMBERS, protocol = PROTOCOL_VERSION)
     swarmId: ZERO_DIGEST,
     committee: new Committee(table, hash),
     verify: (key, bytes, signature) => equalBytes(signed(key, bytes), signature),
+    sandbox: scriptedSandbox,
   };
 }
 
