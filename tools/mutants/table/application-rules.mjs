@@ -28,7 +28,7 @@ export const APPLICATION_RULES = [
     section: '19.3',
     rule: 'Only exported functions run.',
     patches: [patch('shared-state/applications/app-handler', '!app[kind].includes(name)', 'false')],
-    killers: [test('shared-state/applications/app-handler', 'rejects the invalid request')],
+    killers: [test('shared-state/applications/app-handler', 'rejects the invalid request 1')],
   },
   {
     name: 'app-instructions-are-free',
@@ -37,35 +37,50 @@ export const APPLICATION_RULES = [
     patches: [
       patch('shared-state/applications/app-handler', 'Math.ceil(instructions / APP_BOUNDS.instructionsPerStep)', '0'),
     ],
-    killers: [test('shared-state/applications/app-handler', 'counts its instructions')],
+    killers: [
+      test(
+        'shared-state/applications/app-handler',
+        'counts its instructions against a work limit that other writes do not share',
+      ),
+    ],
   },
   {
     name: 'app-removed-code-runs',
     section: '19.2',
     rule: 'A removed application runs nothing.',
     patches: [patch('shared-state/applications/app-handler', "app?.status !== 'active'", 'app === undefined')],
-    killers: [test('shared-state/applications/app-handler', 'runs nothing after its removal')],
+    killers: [
+      test(
+        'shared-state/applications/app-handler',
+        'runs nothing after its removal, while each writing batch deletes 1,000 of its keys',
+      ),
+    ],
   },
   {
     name: 'app-inherits-removed-data',
     section: '19.2',
     rule: 'A name is free only when its data is deleted.',
     patches: [patch('shared-state/applications/app-handler', "before?.status === 'removed'", 'false')],
-    killers: [test('shared-state/applications/app-handler', 'runs nothing after its removal')],
+    killers: [
+      test(
+        'shared-state/applications/app-handler',
+        'runs nothing after its removal, while each writing batch deletes 1,000 of its keys',
+      ),
+    ],
   },
   {
     name: 'app-adopts-foreign-keys',
     section: '19.2',
     rule: 'An application starts without data.',
     patches: [patch('shared-state/applications/app-handler', '!new AppData(this.parts, name).isEmpty', 'false')],
-    killers: [test('shared-state/applications/app-handler', 'does not adopt keys')],
+    killers: [test('shared-state/applications/app-handler', 'does not adopt keys that it did not write')],
   },
   {
     name: 'app-visible-to-all-restricted',
     section: '19.2',
     rule: 'A restricted client uses only applications that include it.',
     patches: [patch('shared-state/applications/app-handler', ' || !scope.hasApp(app)', '')],
-    killers: [test('shared-state/applications/app-handler', 'has only the access')],
+    killers: [test('shared-state/applications/app-handler', 'has only the access that the terms give it: 0')],
   },
   {
     name: 'app-callers-read-data',
@@ -74,83 +89,101 @@ export const APPLICATION_RULES = [
     patches: [
       patch('shared-state/scopes/restricted-scope', 'return this.isAmong(app.readers)', 'return this.hasApp(app)'),
     ],
-    killers: [test('shared-state/applications/app-handler', 'has only the access')],
+    killers: [test('shared-state/applications/app-handler', 'has only the access that the terms give it: 1')],
   },
   {
     name: 'app-old-history-visible',
     section: '19.2',
     rule: 'Readers cannot watch an earlier application of the same name.',
     patches: [patch('shared-state/scopes/restricted-scope', '?.created ?? 0', '?.never ?? 0')],
-    killers: [test('shared-state/applications/app-handler', 'cannot watch the history')],
+    killers: [
+      test(
+        'shared-state/applications/app-handler',
+        'cannot watch the history of a removed application with the same name',
+      ),
+    ],
   },
   {
     name: 'app-exceeds-quota',
     section: '19.3',
     rule: 'The data stays within the quota.',
     patches: [patch('shared-state/applications/app-data', '> quotaBytes', '> Infinity')],
-    killers: [test('shared-state/applications/app-handler', 'stays within its quota')],
+    killers: [
+      test(
+        'shared-state/applications/app-handler',
+        'stays within its quota, and may shrink after the quota was lowered',
+      ),
+    ],
   },
   {
     name: 'app-exceeds-state-limits',
     section: '19.3',
     rule: 'The data stays within the limits of the state.',
     patches: [patch('shared-state/applications/app-data', 'store.lackOfRoom(growth.bytes, growth.keys)', 'undefined')],
-    killers: [test('shared-state/applications/app-handler', 'stays within the swarm')],
+    killers: [test('shared-state/applications/app-handler', "stays within the swarm's limit bytes")],
   },
   {
     name: 'app-keys-open-to-operators',
     section: '19.1',
     rule: 'Only the application writes its keys.',
     patches: [patch('shared-state/keys', 'owner !== undefined', 'false')],
-    killers: [test('shared-state/applications/app-handler', 'is the only writer')],
+    killers: [test('shared-state/applications/app-handler', 'is the only writer of its keys, even against operators')],
   },
   {
     name: 'app-prefix-without-separator',
     section: '19.1',
     rule: 'Applications have disjoint keys.',
     patches: [patch('shared-state/applications/types', '${app}/`', '${app}`')],
-    killers: [test('shared-state/applications/app-handler', 'cannot see an application')],
+    killers: [
+      test('shared-state/applications/app-handler', 'cannot see an application whose name starts with its own'),
+    ],
   },
   {
     name: 'app-query-held-before-call',
     section: '19.3',
     rule: 'A result has held only since the last writing call.',
     patches: [patch('shared-state/applications/app-handler', 'this.lastWrites.set(app.name, store.revision);', '')],
-    killers: [test('shared-state/applications/app-handler', 'has held its result')],
+    killers: [
+      test('shared-state/applications/app-handler', 'has held its result only since the last call that wrote: 0'),
+    ],
   },
   {
     name: 'app-failure-held-before-call',
     section: '19.3',
     rule: "A query's failure has held only since the last writing call.",
     patches: [patch('shared-state/reads/evaluation', 'QUERY_FAILURES.includes(result.error)', 'false')],
-    killers: [test('shared-state/applications/app-handler', 'has held its result')],
+    killers: [
+      test('shared-state/applications/app-handler', 'has held its result only since the last call that wrote: 1'),
+    ],
   },
   {
     name: 'app-scope-held-before-deploy',
     section: '19.2',
     rule: 'A deployment changes the scope of restricted readers.',
     patches: [patch('shared-state/shared-state', "'set_policy', 'deploy_app',", "'set_policy',")],
-    killers: [test('shared-state/applications/app-handler', 'has seen a key only since')],
+    killers: [test('shared-state/applications/app-handler', 'has seen a key only since it became a reader')],
   },
   {
     name: 'app-old-approval-downgrades',
     section: '19.2',
     rule: 'A deployment cancels the approvals of other versions.',
     patches: [patch('shared-state/changes/subject', '`app/${request.app}`', 'id')],
-    killers: [test('shared-state/applications/app-handler', 'cancels earlier approvals')],
+    killers: [test('shared-state/applications/app-handler', 'cancels earlier approvals of its other versions')],
   },
   {
     name: 'app-successor-forgets-usage',
     section: '19.1',
     rule: 'A successor inherits applications and their usage.',
     patches: [patch('shared-state/successor-state', 'SPACES.applicationUsage,', '')],
-    killers: [test('shared-state/applications/app-handler', 'keeps its data through')],
+    killers: [test('shared-state/applications/app-handler', 'keeps its data through an upgrade and a succession')],
   },
   {
     name: 'app-store-is-unlimited',
     section: '19.5',
     rule: "A call's store operations are limited.",
     patches: [patch('shared-state/applications/call-store', 'amount > max', 'false')],
-    killers: [test('shared-state/applications/call-store', 'enforces the limit')],
+    killers: [
+      test('shared-state/applications/call-store', 'enforces the limit store_operations after 4096 operations'),
+    ],
   },
 ];

@@ -114,7 +114,7 @@ describe('a query of an application', () => {
     query(['require', 'x']),
     { op: 'get_app', app: 'a' },
     { op: 'list_apps' },
-  ])('has held its result only since the last call that wrote: %j', (read) => {
+  ])('has held its result only since the last call that wrote: %#', (read) => {
     const bench = deployed();
     bench.run('ann', call(['put', 'x', '1']));
     const { revision } = bench.run('ann', call(['delete', 'x']));
