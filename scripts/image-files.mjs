@@ -48,7 +48,8 @@ for (const path of Object.keys(BUNDLES)) {
   const packed = join(target, basename(path));
   const bundles = readdirSync(built).filter((name) => name.endsWith('.cjs'));
   const text = bundles.map((name) => readFileSync(join(built, name), 'utf8')).join('\n');
-  for (const name of bundles) cpSync(join(built, name), join(packed, 'app', name));
+  const binaries = readdirSync(built).filter((name) => name.endsWith('.wasm'));
+  for (const name of [...bundles, ...binaries]) cpSync(join(built, name), join(packed, 'app', name));
   for (const folder of closure(NATIVE.filter((name) => text.includes(`("${name}")`)))) {
     const filter = (source) => isNeeded(relative(folder, source));
     cpSync(folder, join(packed, 'node_modules', relative(MODULES, folder)), { recursive: true, filter });

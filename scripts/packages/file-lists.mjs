@@ -28,6 +28,8 @@ const EXPECTED = {
     ...SERVICES.flatMap((app) => SERVICE_FILES.map((name) => `dist/apps/${app}/${name}.cjs`)),
     'dist/apps/cli/main.cjs',
     'dist/apps/cli/mcp.cjs',
+    'dist/apps/cli/quickjs.wasm',
+    'dist/apps/consensus-node/quickjs.wasm',
     ...below('dist/apps/dashboard/approve', ['icon.svg', 'index.html', 'page.css', 'page.mjs']),
     ...below('dist/apps/consensus-node', ['demo.cjs', 'tracing.cjs', 'webauthn.cjs', 'worker.cjs']),
     ...below('dist/apps/dashboard', [

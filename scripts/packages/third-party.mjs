@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../ensure.mjs';
 import { MANIFEST, readJson, readText, VERSION } from './manifest.mjs';
+import { quickJsFileOf } from './quickjs-file.mjs';
 
 export const SBOM = 'sbom.cdx.json';
 export const LICENSES = 'THIRD-PARTY-LICENSES.txt';
@@ -29,7 +30,9 @@ const listOf = (project) => `dist/bundled/${project}.json`;
 export function recordBundled(project, chunks) {
   const keys = chunks
     .flatMap(({ modules }) => Object.entries(modules))
-    .flatMap(([file, { renderedLength }]) => (renderedLength > 0 ? (packageOf(file) ?? []) : []));
+    .flatMap(([file, { renderedLength }]) => (renderedLength > 0 ? file : []))
+    .concat(quickJsFileOf(chunks) ?? [])
+    .flatMap((file) => packageOf(file) ?? []);
   const file = join(ROOT, listOf(project));
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify([...new Set(keys)], null, 2)}\n`);

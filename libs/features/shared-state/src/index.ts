@@ -37,6 +37,7 @@ export {
   type Change,
   type Claim,
   type Entry,
+  fail,
   type Failure,
   FAILURES,
   isFailure,

@@ -1,5 +1,6 @@
 import type { Module } from '@concordat/consensus';
 import { invariant, type Envelope } from '@concordat/protocol';
+import { quickJsSandbox } from '@concordat/sandbox';
 import { SharedState, type Result, type StateView } from '@concordat/shared-state';
 
 /** The envelope that is being executed. Its requests share one executor, which enforces the envelope's work limit. */
@@ -16,7 +17,8 @@ export const sharedStateModule: Module<StateView, Result> = {
   name: 'shared-state',
   categories: ['state'],
   create(context) {
-    let state = new SharedState(context);
+    const basis = { ...context, sandbox: quickJsSandbox };
+    let state = new SharedState(basis);
     let open: OpenEnvelope | undefined;
     return {
       execute({ request, envelope, time }) {
@@ -40,9 +42,9 @@ export const sharedStateModule: Module<StateView, Result> = {
       encode: (writer) => state.write(writer),
       restore(reader, pages) {
         invariant(pages !== undefined, 'the shared state must be restored with its pages');
-        state = SharedState.read(context, reader, pages.version, pages.revision);
+        state = SharedState.read(basis, reader, pages.version, pages.revision);
       },
-      beginEpoch: (next) => state.beginEpoch(next),
+      beginEpoch: (next) => state.beginEpoch({ ...next, sandbox: quickJsSandbox }),
       view: () => state,
     };
   },

@@ -1,0 +1,2 @@
+export { SANDBOX_LIMITS } from './limits';
+export { quickJsSandbox } from './quickjs-sandbox';
