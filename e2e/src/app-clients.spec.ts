@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, type ConnectOptions, type SwarmClient } from '@concordat/client';
+import { genesisFromJson } from '@concordat/protocol';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 
@@ -26,7 +27,8 @@ let second: SwarmClient;
 
 async function connectAs(manner: string, options: Partial<ConnectOptions>): Promise<SwarmClient> {
   const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
-  const client = await connect({ servers: up.urlOf('node-1'), ...(manner === 'signed' && { genesis }), ...options });
+  const identity = manner === 'signed' ? { genesis } : { swarm: genesisFromJson(genesis).swarm };
+  const client = await connect({ servers: up.urlOf('node-1'), ...identity, ...options });
   clients.push(client);
   return client;
 }
@@ -42,7 +44,9 @@ beforeAll(async () => {
   up = await LocalUp.start('--operators', '3', '--no-guards');
   first = await connectAs('signed', { keyFile: join(up.folder, 'operator.json') });
   second = await connectAs('signed', { keyFile: join(up.folder, 'operator-2.json') });
-  await first.changes.approve(await first.changes.of(({ apps }) => apps.deploy('counter', CODE, { callers: 'anybody' })));
+  await first.changes.approve(
+    await first.changes.of(({ apps }) => apps.deploy('counter', CODE, { callers: 'anybody' })),
+  );
   await second.apps.deploy('counter', CODE, { callers: 'anybody' });
 });
 afterAll(() => Promise.all(clients.map((client) => client.close())).finally(() => up.stop()));

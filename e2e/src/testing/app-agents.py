@@ -30,7 +30,9 @@ def blocking():
             "added": [each - before for each in (count, change["value"], app.query("total"))],
             "key": change["key"],
             "is_caller": app.calls.who() == app.queries.who() == (swarm.state.id or None),
-            "echoed": [json.dumps([*map(each.echo, VALUES)]) == json.dumps(VALUES) for each in (app.calls, app.queries)],
+            "echoed": [
+                json.dumps([*map(each.echo, VALUES)]) == json.dumps(VALUES) for each in (app.calls, app.queries)
+            ],
             "failures": [failure(each) for each in (app.calls.refuse, app.queries.loop, app.queries.absent)],
             "names": [swarm.apps.list()[0]["name"], swarm.apps.get("counter")["name"]],
         }

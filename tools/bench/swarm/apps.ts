@@ -50,6 +50,8 @@ function swapping({ state }: SwarmClient): Attempt {
 
 /** Returns the successful writes per second. Throws unless the counter, if any, has grown by their number. */
 async function rateOf(agents: readonly Attempt[], readCount?: () => Promise<number>): Promise<number> {
+  // An agent that was idle first confirms its epoch, which would count against the load that runs first.
+  await Promise.all(agents.map((attempt) => attempt()));
   const before = (await readCount?.()) ?? 0;
   const untilMs = performance.now() + LOAD_MS;
   let writes = 0;

@@ -13,7 +13,9 @@ const SEED = `for (const key of ['\u{1d655}', '\uff3a', 'b', 'a', ', ', '!']) st
 const functionOf = (body: string): string => `(input, { store, caller, time }) => { ${body} }`;
 
 function described({ reason, params, message }: StateError): unknown {
-  return reason === 'app_threw' ? `threw ${message}` : (params?.['limit'] ?? reason);
+  if (reason !== 'app_threw') return params?.['limit'] ?? reason;
+  // Only the sandbox adds the type and line to a message. In memory, the error's `cause` has them.
+  return `threw ${message.replace(/^TypeError: | \(line \d+\)$/g, '')}`;
 }
 
 function inSandbox(kind: Kind, body: string): Observed {
@@ -55,7 +57,9 @@ const CASES: readonly (readonly [Kind, string, unknown])[] = [
   ['call', 'store.put("a", 2); try { store.get("") } catch {}', 'invalid_app_key'],
   ['call', 'store.put("\\n", 1)', 'invalid_app_key'],
   ['call', 'store.put("\\ud800", 1)', 'invalid_app_key'],
-  ['call', 'store.get(1)', 'invalid_app_key'],
+  ['call', 'store.get(1)', 'threw the key must be a string'],
+  ['call', 'store.list("", 5)', 'threw the options must be an object: { after, limit }'],
+  ['call', 'store.list("", { limit: 1.5 })', 'threw limit must be an integer of at least 0'],
   ['call', 'store.put("k".repeat(400), 1)', null],
   ['call', 'store.put("k".repeat(401), 1)', 'invalid_app_key'],
   ['call', 'store.put("a", "x".repeat(65535))', 'value_bytes'],

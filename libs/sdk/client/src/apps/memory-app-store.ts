@@ -15,13 +15,23 @@ function outputOf(result: unknown): unknown {
   throw new StoreRefusal(fail('APP_LIMIT', 'app_limit_reached', { limit: 'output_bytes', max }));
 }
 
-function keyOf(key: unknown): string {
-  if (typeof key === 'string') return key;
-  throw new StoreRefusal(fail('APP_ERROR', 'invalid_app_key', { max: APP_BOUNDS.keyBytes }));
+function checkedText(text: unknown, name = 'the key'): string {
+  if (typeof text !== 'string') throw new TypeError(`${name} must be a string`);
+  return text;
+}
+
+function listed(texts: CallStore, prefix: unknown = '', options: unknown = {}): ReturnType<CallStore['list']> {
+  if (typeof options !== 'object' || options === null)
+    throw new TypeError('the options must be an object: { after, limit }');
+  const { after = '', limit } = options as { readonly after?: unknown; readonly limit?: number };
+  if (limit !== undefined && !(Number.isSafeInteger(limit) && limit >= 0))
+    throw new TypeError('limit must be an integer of at least 0');
+  return texts.list(checkedText(prefix, 'the prefix'), checkedText(after, 'after'), limit);
 }
 
 function errorOf(cause: unknown): StateError {
-  const message = cause instanceof Error ? cause.message : String(cause);
+  // `instanceof Error` is false for an error from another realm, which test frameworks create.
+  const { message = String(cause) } = Object(cause) as Partial<Error>;
   const failure = cause instanceof StoreRefusal ? cause.failure : fail('APP_ERROR', 'app_threw', { message });
   return new StateError(failure.error, failureMessage(failure), { ...failure, cause });
 }
@@ -38,13 +48,13 @@ function storeOf<Value>(texts: CallStore, refusals: StoreRefusal[]): AppStore<Va
   }
   return {
     get(key) {
-      const json = recorded(() => texts.get(keyOf(key)));
+      const json = recorded(() => texts.get(checkedText(key)));
       return json === undefined ? undefined : (JSON.parse(json) as Value);
     },
-    put: (key, value) => recorded(() => texts.put(keyOf(key), jsonOf(value))),
-    delete: (key) => recorded(() => texts.delete(keyOf(key))),
-    list(prefix = '', { after = '', limit } = {}) {
-      const entries = recorded(() => texts.list(keyOf(prefix), keyOf(after), limit));
+    put: (key, value) => recorded(() => texts.put(checkedText(key), jsonOf(value))),
+    delete: (key) => recorded(() => texts.delete(checkedText(key))),
+    list(prefix, options) {
+      const entries = recorded(() => listed(texts, prefix, options));
       return entries.map(([key, json]) => ({ key, value: JSON.parse(json) as Value }));
     },
   };
@@ -54,7 +64,8 @@ function storeOf<Value>(texts: CallStore, refusals: StoreRefusal[]): AppStore<Va
  * An application's data in memory, for unit tests. Pass it as `store`, or run a function with `call` or `query`.
  *
  * It has the members' key order, key rules and store limits, and throws a {@link StateError} with the members' code.
- * Functions run in your process, so the sandbox's restrictions and the quota do not apply.
+ * Functions run in your process, so the sandbox's restrictions and the quota do not apply. If a function uses `this`,
+ * bind it first.
  *
  * @example
  * const store = new MemoryAppStore();

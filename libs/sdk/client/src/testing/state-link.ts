@@ -179,7 +179,9 @@ export class StateLink implements SwarmLink {
   /** Answers unordered reads with statements that are signed with the keys of an epoch. By default, a quorum signs. */
   read(fields: Fields, epoch = this.epoch, members = [0, 1, 2, ...(epoch > 1 ? [4] : [])]): Fields {
     const reader = readerField(fields['reader'] as string | undefined);
-    const questions = [{ nonce: digest(String(fields['nonce'])), reads: fields['reads'] as UnorderedRead[], ...reader }];
+    const questions = [
+      { nonce: digest(String(fields['nonce'])), reads: fields['reads'] as UnorderedRead[], ...reader },
+    ];
     const { revision } = this.state;
     const evaluations = this.state.evaluate(questions);
     const content = statementContent(nativeHash, questions, revision, evaluations);
