@@ -64,7 +64,7 @@ describe('an application', () => {
     [new Set(), 'input: is not JSON: a value of type Set'],
     ['x'.repeat(65_535), 'input: has 65537 bytes as JSON, but the limit is 65536'],
   ])('rejects invalid input before it sends a request (%#)', async (input, message) => {
-    await expect(app.call('add', input)).rejects.toMatchObject({ code: 'INVALID_FIELD', message });
+    await expect(settled(app.call('add', input))).rejects.toMatchObject({ code: 'INVALID_FIELD', message });
     expect(link.asked).toEqual([]);
   });
 
