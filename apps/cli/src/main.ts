@@ -15,7 +15,7 @@ process.stdout.on('error', () => outClosed.abort());
 process.stderr.on('error', () => undefined);
 
 /** The commands that scripts run often, and whose compiled code is therefore cached. */
-const CACHED_COMMANDS = ['state', 'lock', 'ticket'];
+const CACHED_COMMANDS = ['state', 'lock', 'ticket', 'app'];
 
 async function main(args: readonly string[]): Promise<ExitCode> {
   const [first = ''] = args;

@@ -5,6 +5,7 @@ import { DAY_MS } from '@concordat/protocol';
 import { EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import type { ClientOutcomes } from '@concordat/shared-state';
 import { type Command } from 'commander';
+import { finishRemoval } from '../applications/deployed';
 import { type Session } from '../session';
 import { operatorOptions, type OfflineOptions, pendingError, withSwarm } from '../state/connection';
 import { endWithDraft } from './draft';
@@ -81,6 +82,12 @@ export function leftToFree(
   return next === null ? undefined : { id: String(change.request['id']), after: next };
 }
 
+/** Deletes the remaining data of the application that an applied change has removed. */
+export async function deleteRemovedData(swarm: StateClient, change: OperatorChange, timeoutMs: number): Promise<void> {
+  if (change.kind === 'state' && change.request.op === 'remove_app')
+    await finishRemoval(swarm, String(change.request['app']), { timeoutMs });
+}
+
 /** Waits until an applied change is in effect. Throws a CliError with the exit code `pending` if it lacks approvals. */
 export async function settle(swarm: StateClient, outcome: ApprovalOutcome, options: ApprovalOptions): Promise<Applied> {
   if (outcome.status === 'pending') throw pendingError(pendingMessage(outcome), outcome.id);
@@ -103,6 +110,7 @@ export function approveChange(source: ChangeSource, options: ApprovalOptions, se
     const outcome = await swarm.changes.approve(change, { timeoutMs, lifeMs });
     const rest = leftToFree(change, outcome);
     if (rest !== undefined) await swarm.clients.free(rest.id, { after: rest.after, timeoutMs });
+    if (outcome.status === 'applied') await deleteRemovedData(swarm, change, timeoutMs);
     return settle(swarm, outcome, options);
   });
 }

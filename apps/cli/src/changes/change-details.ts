@@ -1,8 +1,10 @@
 import { type OperatorChange, type PolicyTerms } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { policyWithDefaults } from '@concordat/shared-state';
+import { type DeployApp, policyWithDefaults } from '@concordat/shared-state';
 import { keyName, namesOf } from '@concordat/shared-state/display-names';
 import { cellText } from '@concordat/tooling';
+import { deployIn } from '../applications/app-text';
+import { changedParts, existingApp } from '../applications/deployed';
 import { clientTexts, namesIn } from '../clients/shown-names';
 import { unadmittedKeys, unadmittedText } from '../clients/unadmitted-keys';
 import { tierWarnings } from '../ticket/cost-flags';
@@ -23,7 +25,14 @@ async function policyDetails(swarm: StateClient, terms: PolicyTerms, options: Re
   return { names, effects: policyDifferences(before, after, names), warnings };
 }
 
-/** Reads the names of the clients in a change, and what the change would do to a policy, a namespace or to access. */
+async function deployEffects(swarm: StateClient, request: DeployApp, options: ReviewOptions): Promise<string[]> {
+  const before = await existingApp(swarm, request.app, options);
+  if (before === undefined) return [];
+  const changed = changedParts(before, request).join(', ') || 'nothing';
+  return [`replaces version ${before.version}, keeps its data, and changes: ${changed}`];
+}
+
+/** Reads the names of the clients in a change, and its effect on a policy, an application, a namespace or access. */
 export async function detailsOf(
   swarm: StateClient,
   change: OperatorChange,
@@ -38,6 +47,8 @@ export async function detailsOf(
       effects: (await unadmittedKeys(swarm, options)).map((key) => `refuses ${unadmittedText(key)}`),
     };
   const names = await namesIn(swarm, request, AS_TEXT);
+  const deployed = deployIn(change);
+  if (deployed !== undefined) return { names, effects: await deployEffects(swarm, deployed, options) };
   const effects = ['writers', 'readers'].flatMap((list) => {
     const ids = request[list];
     return Array.isArray(ids) ? `sets the ${list} to ${cellText(clientTexts(ids as string[], names))}` : [];

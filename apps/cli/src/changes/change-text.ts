@@ -2,7 +2,9 @@ import type { NamedKey } from '@concordat/protocol';
 import type { AppliedChange, OperatorChange, PendingChange, SetShare, StateChange } from '@concordat/shared-state';
 import { cellText, inSignedOrder, renderFields, shortened } from '@concordat/tooling';
 import type { ClientNames } from '@concordat/shared-state/display-names';
+import { withoutCode } from '../applications/app-text';
 import { clientText } from '../clients/shown-names';
+import { codeFields } from './change-code';
 
 const SUMMARY_LENGTH_MAX = 60;
 /** The latest time that a Date can represent. */
@@ -16,7 +18,9 @@ const shareText = ({ op: _, party, ...limits }: SetShare): string =>
     .join(', ')}`;
 
 function requestSummary(request: StateChange['request'], names: ClientNames): string {
-  const { op, id, closed, default_shares: defaults, name, key, prefix, ticket, lease, scope } = request;
+  const { op, id, closed, default_shares: defaults, name, key, prefix, ticket, lease, scope, app } = request;
+  if (op === 'deploy_app') return `deploy the application ${cellText(app)}`;
+  if (op === 'remove_app') return `remove the application ${cellText(app)}, and permanently delete its data`;
   if (op === 'revoke_client') return `revoke the client ${clientText(String(id), names)} permanently`;
   if (op === 'free_client') return `remove the keys, leases and unstarted tickets of ${clientText(String(id), names)}`;
   if (op === 'set_share') return shareText(request as SetShare);
@@ -54,8 +58,8 @@ export function summaryOf(change: OperatorChange, operators: readonly NamedKey[]
   }
 }
 
-/** Returns every field of a change. Escapes the characters that could hide or reorder text in a terminal. */
-export const fullText = (change: OperatorChange): string => inSignedOrder(JSON.stringify(change, null, 2));
+/** Returns every field of a change, with code as its hash. Escapes the characters that could hide or reorder text. */
+export const fullText = (change: OperatorChange): string => inSignedOrder(JSON.stringify(change.kind === 'state' ? { ...change, request: withoutCode(change.request) } : change, null, 2));
 
 /** The facts from the current state that explain a pending change. */
 export interface ChangeDetails {
@@ -70,10 +74,12 @@ export const pendingText = (
   { id, change, threshold, approvals, missing }: PendingChange,
   operators: readonly NamedKey[],
   { names, effects, warnings = [] }: ChangeDetails,
+  codeCommand: string,
 ): string =>
   renderFields([
     ['change', id],
     ['summary', summaryOf(change, operators, names)],
+    ...codeFields(change, names, codeCommand),
     ...effects.map((effect) => ['effect', effect] as const),
     ...warnings.map((warning) => ['warning', warning] as const),
     ['operators needed', threshold],

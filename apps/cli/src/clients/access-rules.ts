@@ -45,7 +45,7 @@ export async function close(options: CloseOptions, session: Session): Promise<Ex
   if (dryRun) {
     session.output.result(
       { unadmitted },
-      () => lines.join('\n') || 'closing affects no key in a policy or a namespace',
+      () => lines.join('\n') || 'closing affects no key in a policy, a namespace or an application',
     );
     return EXIT.done;
   }

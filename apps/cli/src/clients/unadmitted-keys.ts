@@ -4,6 +4,7 @@ import { nativeHash } from '@concordat/crypto';
 import { clientId, fromBase64Url } from '@concordat/protocol';
 import { keysOf } from '@concordat/shared-state';
 import { cellText } from '@concordat/tooling';
+import { appsIfSupported, existingApp } from '../applications/deployed';
 
 /** A key that has rights, but that a closed swarm refuses. */
 export interface UnadmittedKey {
@@ -16,8 +17,8 @@ export const unadmittedText = ({ id, uses }: UnadmittedKey): string =>
   `the key ${id}, which no party admitted (${cellText(uses)})`;
 
 /**
- * Finds the keys in policies and namespaces that no party admitted. Operators' and members' keys need no admission.
- * The list of namespaces is one member's unverified response.
+ * Finds the keys in policies, namespaces and applications that no party admitted. Operators' and members' keys need no
+ * admission. The list of namespaces is one member's unverified response.
  */
 export async function unadmittedKeys(swarm: StateClient, options: CallOptions): Promise<UnadmittedKey[]> {
   const [policies, { namespaces }, { operators }] = await Promise.all([
@@ -26,17 +27,22 @@ export async function unadmittedKeys(swarm: StateClient, options: CallOptions): 
     swarm.changes.list(options),
   ]);
   const uses = new Map<string, string[]>();
-  const add = (ids: readonly string[], use: string): void => {
-    for (const id of ids) uses.set(id, [...(uses.get(id) ?? []), use]);
+  const add = (ids: readonly string[] | 'anybody', use: string): void => {
+    for (const id of ids === 'anybody' ? [] : ids) uses.set(id, [...(uses.get(id) ?? []), use]);
   };
   for (const { name, requesters, approvers, executors } of policies) {
-    add(requesters === 'anybody' ? [] : requesters, `requester in the policy ${name}`);
+    add(requesters, `requester in the policy ${name}`);
     add(approvers.flatMap(keysOf), `approver in the policy ${name}`);
     add(executors, `executor in the policy ${name}`);
   }
   for (const { prefix, writers, readers = [] } of namespaces) {
     add(writers, `writer of '${prefix}'`);
     add(readers, `reader of '${prefix}'`);
+  }
+  for (const { name } of await appsIfSupported(swarm, options)) {
+    const app = await existingApp(swarm, name, options);
+    add(app?.callers ?? [], `caller of the application ${name}`);
+    add(app?.readers ?? [], `reader of the application ${name}`);
   }
   for (const { key } of operators) uses.delete(clientId(nativeHash, fromBase64Url(key)));
   for (const key of swarm.clients.memberKeys ?? []) uses.delete(clientId(nativeHash, key));

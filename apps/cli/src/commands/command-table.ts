@@ -26,6 +26,7 @@ export const COMMAND_MODULES: readonly CommandModule[] = [
   { names: ['history'], load: async () => (await import('./proposals/history')).registerHistory },
   { names: ['lock'], load: async () => (await import('./coordination/lock')).registerLock },
   { names: ['state'], load: async () => (await import('./state/state')).registerState },
+  { names: ['app'], load: async () => (await import('./coordination/app')).registerApp },
   { names: ['client'], load: async () => (await import('./state/client')).registerClient },
   { names: ['ticket'], load: async () => (await import('./tickets/ticket')).registerTicket },
   { names: ['verify'], load: async () => (await import('./audit/verify')).registerVerify },

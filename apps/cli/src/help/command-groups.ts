@@ -1,3 +1,4 @@
+import { APP_HELP } from './app-help';
 import { UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
 import { CONTEXT_HELP } from './context-help';
 import { MEMBERSHIP_HELP } from './membership-help';
@@ -86,6 +87,7 @@ export const COMMAND_GROUPS: CommandGroups = {
           'concordat lock backup --quiet --wait 0 -- ./backup.sh',
       },
     },
+    app: APP_HELP,
     ballot: BALLOT_HELP,
     mcp: {
       summary: 'Serve tickets and shared state to an agent over MCP',

@@ -10,7 +10,7 @@ export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] =
   [EXIT.usage, 'invalid command line or input'],
   [EXIT.unreachable, 'the swarm is unreachable'],
   [EXIT.unjudged, 'verification needs more input, such as the epoch chain'],
-  [EXIT.absent, 'the stored key, the ticket or the change does not exist'],
+  [EXIT.absent, 'the stored key, the ticket, the application or the change does not exist'],
   [EXIT.pending, 'the change needs the approval of more operators'],
 ];
 

@@ -103,6 +103,7 @@ export async function reachOf(
 const EXIT_OF: Readonly<Record<string, ExitCode>> = {
   ALREADY_APPLIED: EXIT.done,
   INVALID_FIELD: EXIT.usage,
+  UNKNOWN_APP: EXIT.absent,
   UNKNOWN_CLIENT: EXIT.absent,
   UNKNOWN_TICKET: EXIT.absent,
   UNKNOWN_OUTCOME: EXIT.unreachable,
@@ -203,7 +204,7 @@ export interface OfflineOptions extends StateOptions {
 export function withWrite<T>(
   options: OfflineOptions,
   session: Session,
-  write: (swarm: Pick<StateClient, 'state' | 'tickets' | 'clients'>) => Promise<T>,
+  write: (swarm: Pick<StateClient, 'state' | 'tickets' | 'clients' | 'apps'>) => Promise<T>,
   signer: 'client' | 'operator' = 'client',
 ): Promise<T> {
   const { out } = options;

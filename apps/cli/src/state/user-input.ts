@@ -43,7 +43,7 @@ export const sourceName = (file: string): string => (file === STANDARD_INPUT ? '
  * Reads a file or standard input. Enforces the size limit while reading, because the size of a pipe is not known in
  * advance.
  */
-async function readSource(file: string, bytesMax: number): Promise<Buffer> {
+export async function readSource(file: string, bytesMax: number, sizeAdvice = ''): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   try {
@@ -51,7 +51,7 @@ async function readSource(file: string, bytesMax: number): Promise<Buffer> {
       ? process.stdin
       : createReadStream(file)) as AsyncIterable<Buffer>) {
       bytes += chunk.length;
-      if (bytes > bytesMax) throw usageError(`${sourceName(file)} has more than ${bytesMax} bytes.`);
+      if (bytes > bytesMax) throw usageError(`${sourceName(file)} has more than ${bytesMax} bytes${sizeAdvice}.`);
       chunks.push(chunk);
     }
   } catch (thrown) {

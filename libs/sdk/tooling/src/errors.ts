@@ -10,7 +10,7 @@ export const EXIT = {
   unreachable: 3,
   /** Verification needs data that is not available, such as the epoch chain. */
   unjudged: 4,
-  /** The stored key or the ticket does not exist. */
+  /** The stored key, the ticket or the application does not exist. */
   absent: 5,
   /** The approval was recorded, but the change needs more approvals. */
   pending: 6,

@@ -1,7 +1,8 @@
-import type { ChangeList, PendingChange } from '@concordat/client';
+import type { ChangeList, OperatorChange, PendingChange } from '@concordat/client';
 import type { StateClient } from '@concordat/client/internal';
-import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
+import { CliError, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, type Command } from 'commander';
+import { deployIn, deploymentFields } from '../../applications/app-text';
 import {
   approvalOptions,
   approveChange,
@@ -9,12 +10,14 @@ import {
   withApprover,
   type ApprovalOptions,
 } from '../../changes/approve-change';
+import { CLIENTS_SHOWN_MAX, printCodeOf } from '../../changes/change-code';
 import { detailsOf } from '../../changes/change-details';
 import { createChangeFile } from '../../changes/change-file';
-import { appliedText, fullText, pendingText } from '../../changes/change-text';
+import { appliedText, fullText, pendingText, summaryOf } from '../../changes/change-text';
+import { namesIn } from '../../clients/shown-names';
 import { type Session } from '../../session';
 import { operatorOptions, stateOptions, type StateOptions, withRead } from '../../state/connection';
-import { memberKeyOption, printWithdrawal, registerOffline, showFile } from './offline';
+import { memberKeyOption, printWithdrawal, registerOffline, showFile, type ShowOptions } from './offline';
 
 const isId = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 
@@ -38,11 +41,11 @@ export function registerChange(program: Command, session: Session): void {
   stateOptions(change.command('list'))
     .description('List the pending changes, with their approvals and the operators that are missing.')
     .action(session.action((options: StateOptions) => list(options, session)));
-  stateOptions(change.command('show'))
+  stateOptions(change.command('show').option('--code', 'print only the code that the change deploys; a pipe receives the exact bytes'))
     .description('Print every field of a pending change, or of a change file. A file needs no connection to the swarm.')
     .argument('<change>', 'id of the change, or a file that --out wrote')
     .action(
-      session.action((text: string, options: StateOptions) =>
+      session.action((text: string, options: ShowOptions) =>
         isId(text) ? show(text, options, session) : showFile(text, options, session),
       ),
     );
@@ -62,11 +65,11 @@ function describe(
   swarm: StateClient,
   { changes, operators }: Pick<ChangeList, 'changes' | 'operators'>,
   { genesis, timeoutMs }: StateOptions,
-  { output }: Session,
+  { output, target }: Session,
 ): Promise<string[]> {
   return Promise.all(
     (output.json ? [] : changes).map(async (each) =>
-      pendingText(each, operators, await detailsOf(swarm, each.change, { genesis, timeoutMs })),
+      pendingText(each, operators, await detailsOf(swarm, each.change, { genesis, timeoutMs }), target.commandLine('change', 'show', each.id, '--code')),
     ),
   );
 }
@@ -81,7 +84,7 @@ function list(options: StateOptions, session: Session): Promise<ExitCode> {
   });
 }
 
-function show(id: string, options: StateOptions, session: Session): Promise<ExitCode> {
+function show(id: string, options: ShowOptions, session: Session): Promise<ExitCode> {
   const limits = { timeoutMs: options.timeoutMs };
   return withRead(options, session, async (swarm) => {
     const [{ pending, applied }, { operators }] = await Promise.all([
@@ -89,6 +92,7 @@ function show(id: string, options: StateOptions, session: Session): Promise<Exit
       swarm.changes.list(limits),
     ]);
     if (pending === null && applied === null) throw unknownChange(id);
+    if (options.code === true) return printCodeOf(pending?.change, session.output);
     const texts = [
       ...(pending === null
         ? []
@@ -106,9 +110,21 @@ async function pendingChange({ changes }: StateClient, id: string, timeoutMs: nu
   throw applied === null ? unknownChange(id) : new CliError(EXIT.done, 'ALREADY_APPLIED', `${appliedText(applied)}.`);
 }
 
+/** Prints the code's hash and the terms that an operator is approving. */
+async function announceDeployment(swarm: StateClient, change: OperatorChange, { output }: Session): Promise<void> {
+  const request = deployIn(change);
+  if (request === undefined || output.json) return;
+  const fields = deploymentFields(request, await namesIn(swarm, request, output), CLIENTS_SHOWN_MAX);
+  output.surroundings.err(`${renderFields([['approving', summaryOf(change, [])], ...fields])}\n`);
+}
+
 async function approve(id: string, options: ApprovalOptions, session: Session): Promise<ExitCode> {
   const applied = await approveChange(
-    async (swarm) => (await pendingChange(swarm, id, options.timeoutMs)).change,
+    async (swarm) => {
+      const { change } = await pendingChange(swarm, id, options.timeoutMs);
+      await announceDeployment(swarm, change, session);
+      return change;
+    },
     options,
     session,
   );

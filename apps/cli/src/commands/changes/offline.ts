@@ -11,9 +11,10 @@ import {
   type SigningKey,
   type SwarmIdentity,
 } from '@concordat/shared-state';
-import { cellText, CliError, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { cellText, CliError, commandLine, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
-import { leftToFree, printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
+import { deleteRemovedData, leftToFree, printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
+import { codeFields, printCodeOf } from '../../changes/change-code';
 import {
   readChangeFile,
   swarmOf,
@@ -28,6 +29,11 @@ import { operatorKeyFile, readKeyFor } from '../../state/client-key';
 import { operatorKeyOption, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 
 type SignOptions = Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 'memberKey'>;
+
+/** The options of `concordat change show`. */
+export interface ShowOptions extends StateOptions {
+  readonly code?: boolean;
+}
 
 /** Adds `--member-key`. */
 export const memberKeyOption = (command: Command): Command =>
@@ -58,7 +64,7 @@ export function registerOffline(change: Command, session: Session): void {
 const idOf = (swarm: SwarmIdentity, request: UnsignedRequest): string =>
   request.op === 'approve_change' ? changeId(swarm, request.change) : request.id;
 
-function printFile({ request, signatures }: ChangeFile, genesisFile: string, session: Session): ExitCode {
+function printFile(file: string, { request, signatures }: ChangeFile, genesisFile: string, session: Session): ExitCode {
   const genesis = readGenesisFile(genesisFile);
   const id = idOf(swarmOf(genesisFile), request);
   const approval = request.op === 'approve_change' ? request : undefined;
@@ -66,6 +72,7 @@ function printFile({ request, signatures }: ChangeFile, genesisFile: string, ses
     ['swarm', genesis.swarm],
     [approval === undefined ? 'withdrawal of' : 'approval of', id],
     ['summary', approval && summaryOf(approval.change, namedOperators(genesis.table))],
+    ...codeFields(approval?.change, {}, commandLine('change', 'show', file, '--code', '--genesis', genesisFile)),
     ['expires', approval && timeText(approval.expires_at)],
     ['revision', request.revision],
     ['signatures', signatures.length],
@@ -76,9 +83,12 @@ function printFile({ request, signatures }: ChangeFile, genesisFile: string, ses
   return EXIT.done;
 }
 
-/** Prints a change file in full. */
-export const showFile = (file: string, { genesis }: SignOptions, session: Session): ExitCode =>
-  printFile(readChangeFile(file, swarmOf(genesis)), genesis, session);
+/** Prints a change file in full, or the code that it deploys. */
+export function showFile(file: string, { genesis, code }: ShowOptions, session: Session): ExitCode {
+  const content = readChangeFile(file, swarmOf(genesis));
+  if (code !== true) return printFile(file, content, genesis, session);
+  return printCodeOf(content.request.op === 'approve_change' ? content.request.change : undefined, session.output);
+}
 
 /** Members reject an approval whose expiry is too distant, but its holder could wait until they accept it. */
 function checkExpiry(file: string, expiresAt: number): void {
@@ -102,7 +112,7 @@ function sign(file: string, options: SignOptions, session: Session): ExitCode {
       : signWithdrawal(swarm.swarmId, request.id, request.revision, signer);
   const signed = { request, signatures: [...signatures.filter((each) => each.key !== key), { key, signature }] };
   writeChangeFile(file, swarm, signed);
-  return printFile(signed, options.genesis, session);
+  return printFile(file, signed, options.genesis, session);
 }
 
 /** Submits approvals until the change is applied. An approval that no longer counts does not stop the others. */
@@ -156,6 +166,7 @@ function submit(file: string, options: StateOptions, session: Session): Promise<
         'NOT_FINISHED',
         `the change is applied, but the client is not completely freed: one operator must continue with \`concordat client free --after=${rest.after} -- ${rest.id}\`.`,
       );
+    if (outcome.status === 'applied') await deleteRemovedData(swarm, request.change, timeoutMs);
     return printApplied(await settle(swarm, outcome, options), {}, session);
   });
 }

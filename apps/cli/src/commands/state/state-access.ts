@@ -38,7 +38,7 @@ export function registerStateAccess(state: Command, session: Session): void {
   );
   operatorOptions(state.command('close').option('--dry-run', 'only list those keys'))
     .description(
-      "Refuse all keys that no party admitted, and list those that policies and namespaces name. Requires an operator's key.",
+      "Refuse all keys that no party admitted, and list those that policies, namespaces and applications name. Requires an operator's key.",
     )
     .action(session.action(async (options: Access.CloseOptions) => (await loadAccess()).close(options, session)));
   operatorOptions(state.command('open'))

@@ -45,7 +45,7 @@ export function registerStateTransfer(state: Command, session: Session): void {
     .action(session.action((prefix: string, options: ExportOptions) => exportKeys(prefix, options, session)));
   stateOptions(state.command('import'))
     .description(
-      'Validate a file from `concordat state export`, then write its keys. Keys that were attached to a lease are skipped.',
+      'Validate a file from `concordat state export`, then write its keys. Keys that were attached to a lease, and those of deployed applications, are skipped.',
     )
     .argument('<file>', `JSON lines with "key" and "value"; ${STANDARD_INPUT} for standard input`)
     .option('--prefix <prefix>', 'import only the keys with this prefix', '')
@@ -138,11 +138,14 @@ async function importKeys(file: string, options: ImportOptions, session: Session
     session.output.result({ checked: pairs.length, leased }, () => `${pairs.length} would be imported${left}`);
     return EXIT.done;
   }
-  const revision = await withSwarm(options, session, async (swarm) => {
-    const last = await writeAll(pairs, swarm, timeoutMs);
+  const { imported, revision } = await withSwarm(options, session, async (swarm) => {
+    const writable = await (await import('../../applications/deployed')).withoutAppData(swarm, pairs, { timeoutMs });
+    const last = await writeAll(writable, swarm, timeoutMs);
     await new TtlLeases(swarm, timeoutMs).releaseAll();
-    return last;
+    return { imported: writable.length, revision: last };
   });
-  session.output.result({ imported: pairs.length, leased, revision }, () => `${pairs.length} imported${left}`);
+  if (imported < pairs.length)
+    session.output.warning(`${pairs.length - imported} skipped, because only an application can write its own keys.`);
+  session.output.result({ imported, leased, revision }, () => `${imported} imported${left}`);
   return EXIT.done;
 }

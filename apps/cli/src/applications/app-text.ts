@@ -1,0 +1,39 @@
+import { APP_BOUNDS, type AppClients, type DeployApp, type OperatorChange } from '@concordat/shared-state';
+import { type ClientNames } from '@concordat/shared-state/display-names';
+import { cellText, sha256 } from '@concordat/tooling';
+import { sizeText } from '../arguments/size';
+import { clientTexts } from '../clients/shown-names';
+
+/** The code of an application, and the terms under which it runs. */
+export type Deployment = Omit<DeployApp, 'op' | 'app'>;
+
+/** Returns the request of a change that deploys an application. */
+export const deployIn = (change: OperatorChange): DeployApp | undefined =>
+  change.kind === 'state' && change.request.op === 'deploy_app' ? (change.request as unknown as DeployApp) : undefined;
+
+/** Describes a deployment for its reviewer. The hash is computed here, from the code that the reviewer signs. */
+export function deploymentFields(
+  { code, callers, readers = [], quota_bytes: quotaBytes = APP_BOUNDS.defaultQuotaBytes }: Deployment,
+  names: ClientNames,
+  clientsMax = Infinity,
+): (readonly [name: string, value: string])[] {
+  const listed = (clients: AppClients): string => {
+    if (clients === 'anybody') return clients;
+    const more = clients.length > clientsMax ? `, and ${clients.length - clientsMax} more` : '';
+    return cellText(clientTexts(clients, names).sort().slice(0, clientsMax)) + more;
+  };
+  return [
+    ['sha256', sha256(code)],
+    ['code size', sizeText(Buffer.byteLength(code))],
+    ['callers', listed(callers)],
+    ['restricted readers', listed(readers)],
+    ['quota', sizeText(quotaBytes)],
+  ];
+}
+
+/** Replaces the code in a request by its size and hash. Returns any other request unchanged. */
+export function withoutCode(request: Readonly<Record<string, unknown>>): object {
+  const { op, code } = request;
+  if (op !== 'deploy_app' || typeof code !== 'string') return request;
+  return { ...request, code: { bytes: Buffer.byteLength(code), sha256: sha256(code) } };
+}

@@ -1,0 +1,43 @@
+import { type CallOptions, StateError } from '@concordat/client';
+import { type StateClient } from '@concordat/client/internal';
+import { APP_BOUNDS, APP_KEYS, type AppClients, type AppDetails, appPrefix, type AppSummary } from '@concordat/shared-state';
+import type { Pair } from '../state/import-file';
+import { type Deployment } from './app-text';
+
+type Swarm = Pick<StateClient, 'apps'>;
+
+const orIf =
+  <T>(code: StateError['code'], value: T) =>
+  (thrown: unknown): T => {
+    if (thrown instanceof StateError && thrown.code === code) return value;
+    throw thrown;
+  };
+
+/** Returns an application, or undefined if it is not deployed. */
+export const existingApp = ({ apps }: Swarm, name: string, options: CallOptions): Promise<AppDetails | undefined> =>
+  apps.get(name, options).catch(orIf('UNKNOWN_APP', undefined));
+
+/** Lists the applications, for the commands that also work before protocol 4. */
+export const appsIfSupported = ({ apps }: Swarm, options: CallOptions): Promise<readonly AppSummary[]> =>
+  apps.list(options).catch(orIf('CHANGE_REFUSED', []));
+
+/** Returns the pairs whose keys belong to no application. */
+export async function withoutAppData(swarm: Swarm, pairs: readonly Pair[], options: CallOptions): Promise<Pair[]> {
+  const apps = pairs.some(({ key }) => key.startsWith(APP_KEYS)) ? await appsIfSupported(swarm, options) : [];
+  return pairs.filter(({ key }) => !apps.some(({ name }) => key.startsWith(appPrefix(name))));
+}
+
+/** Gives equal lists one form, so that operators who write them differently approve the same change. */
+export const sortedClients = (clients: AppClients): AppClients =>
+  clients === 'anybody' ? clients : [...new Set(clients)].sort();
+
+/** Returns the names of the parts of an application that a deployment changes. */
+export function changedParts(before: AppDetails, after: Deployment): string[] {
+  const differ = (a: AppClients, b: AppClients): boolean => String(sortedClients(a)) !== String(sortedClients(b));
+  return Object.entries({
+    code: before.code !== after.code,
+    callers: differ(before.callers, after.callers),
+    readers: differ(before.readers, after.readers ?? []),
+    quota: before.quota_bytes !== (after.quota_bytes ?? APP_BOUNDS.defaultQuotaBytes),
+  }).flatMap(([part, isChanged]) => (isChanged ? part : []));
+}

@@ -1,0 +1,48 @@
+import { CertificateError, parseExactly } from '@concordat/client';
+import { cellText, EXIT, type ExitCode, usageError } from '@concordat/tooling';
+import { type Session } from '../session';
+import { type StateOptions, withSwarm } from '../state/connection';
+import { check, readSaved } from '../state/user-input';
+
+/** The options of `concordat app call` and `query`. */
+export interface InvokeOptions extends StateOptions {
+  readonly from?: string;
+}
+
+interface Invocation {
+  readonly kind: 'call' | 'query';
+  readonly app: string;
+  readonly name: string;
+  readonly json: string | undefined;
+}
+
+/** A file may be larger than the largest input, because of its indentation and encoding. */
+const FILE_BYTES_MAX = 1024 * 1024;
+
+async function inputOf(json: string | undefined, from: string | undefined): Promise<unknown> {
+  if (json !== undefined && from !== undefined) throw usageError('pass the input or --from, not both.');
+  const text = from === undefined ? (json ?? '{}') : await readSaved(from, FILE_BYTES_MAX);
+  try {
+    // Reject a repeated key, and an integer that the application would receive rounded.
+    parseExactly(text);
+  } catch (thrown) {
+    if (!(thrown instanceof CertificateError)) throw thrown;
+    const advice = from === undefined && !text.includes('"') ? ' If your shell removes quotes, use --from.' : '';
+    throw usageError(`the input is invalid: ${cellText(thrown.message)}.${advice}`, { cause: thrown });
+  }
+  return JSON.parse(text.trim());
+}
+
+/** Runs `concordat app call` or `query`. The function's result is printed as JSON, with or without `--json`. */
+export async function invoke(
+  { kind, app, name, json }: Invocation,
+  options: InvokeOptions,
+  session: Session,
+): Promise<ExitCode> {
+  const input = await inputOf(json, options.from);
+  check({ op: 'call_app', app, function: name, input: JSON.stringify(input) });
+  const { timeoutMs } = options;
+  const result = await withSwarm(options, session, (swarm) => swarm.app(app)[kind](name, input, { timeoutMs }));
+  session.surroundings.out(`${session.output.displayed(JSON.stringify(result))}\n`);
+  return EXIT.done;
+}

@@ -1,0 +1,30 @@
+import { isUtf8 } from 'node:buffer';
+import { quickJsSandbox } from '@concordat/sandbox';
+import { APP_BOUNDS, failureMessage, isFailure } from '@concordat/shared-state';
+import { cellText, sha256, usageError } from '@concordat/tooling';
+import { readSource, sourceName } from '../state/user-input';
+
+/** Returns the next step for the usual reasons why a file is not an application. */
+function adviceFor(file: string, code: string): string {
+  if (/\.[cm]?tsx?$/i.test(file)) return ' Compile TypeScript to one JavaScript module first.';
+  if (/\bmodule\.exports\b|\bexports\.\w+\s*=/.test(code))
+    return ' CommonJS is not supported: write `export const calls = { ... }`.';
+  return /^import\b|\brequire\(/m.test(code) ? ' Bundle the module and its imports into one file first.' : '';
+}
+
+/**
+ * Reads a module, and evaluates it as the members will. No byte is converted, so that the hash of the code is the hash of
+ * the file. Rejects with a CliError if the members would refuse the module.
+ */
+export async function readModule(file: string): Promise<string> {
+  const source = sourceName(file);
+  const bytes = await readSource(file, APP_BOUNDS.codeBytes, ': shorten or minify the module');
+  // ASCII text in UTF-16 without a byte order mark is also valid UTF-8.
+  if (!isUtf8(bytes) || bytes.subarray(0, 2).includes(0))
+    throw usageError(`${source} is not UTF-8 text: save it as UTF-8.`);
+  const code = bytes.toString('utf8');
+  if (code.trim() === '') throw usageError(`${source} is empty: an application exports \`calls\` or \`queries\`.`);
+  const { outcome } = quickJsSandbox.inspect({ code, sha256: sha256(code) });
+  if (isFailure(outcome)) throw usageError(`${source}: ${cellText(failureMessage(outcome))}.${adviceFor(file, code)}`);
+  return code;
+}

@@ -1,0 +1,26 @@
+import { InvalidArgumentError } from 'commander';
+
+const UNITS: readonly (readonly [name: string, bytes: number])[] = [
+  ['GiB', 2 ** 30],
+  ['GB', 1e9],
+  ['MiB', 2 ** 20],
+  ['MB', 1e6],
+  ['KiB', 2 ** 10],
+  ['kB', 1e3],
+  ['B', 1],
+];
+
+/** Formats a size in the largest exact unit, in a form that `size` parses. */
+export function sizeText(bytes: number): string {
+  const [unit, unitBytes] = UNITS.find(([, each]) => bytes >= each && bytes % each === 0) ?? ['B', 1];
+  return `${bytes / unitBytes} ${unit}`;
+}
+
+/** Parses a size such as `64MiB` to bytes. A number without a unit counts bytes, as in `concordat state limits`. */
+export function size(text: string): number {
+  const [, amount, unit = 'B'] = /^(\d+(?:\.\d+(?= ?[kmg]))?) ?([a-z]+)?$/i.exec(text) ?? [];
+  const [, unitBytes = NaN] = UNITS.find(([name]) => name.toLowerCase() === unit.toLowerCase()) ?? [];
+  const bytes = Math.round(Number(amount) * unitBytes);
+  if (Number.isSafeInteger(bytes)) return bytes;
+  throw new InvalidArgumentError('It must be a size in B, kB, MB, GB, KiB, MiB or GiB, such as 64MiB.');
+}

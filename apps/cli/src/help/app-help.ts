@@ -1,0 +1,35 @@
+import { type CommandHelp, UNGROUPED } from './command-help';
+
+const DEPLOY = { 'Deploy a module on a local swarm.': 'concordat app deploy counter counter.mjs' };
+const CALL = { 'Call the function "add".': `concordat app call counter add '{"by":2}'` };
+
+/** The help of `concordat app` and its subcommands. */
+export const APP_HELP: CommandHelp = {
+  summary: 'Run your own rules on the swarm',
+  examples: { ...DEPLOY, ...CALL },
+  subcommands: {
+    [UNGROUPED]: {
+      deploy: {
+        summary: 'Create or upgrade an application',
+        examples: {
+          ...DEPLOY,
+          'Let only two clients call.': 'concordat app deploy board board.mjs --callers acme/agent,me',
+        },
+      },
+      call: { summary: 'Run a function that may write', examples: CALL },
+      query: {
+        summary: 'Run a function that only reads',
+        examples: { 'Read the total.': 'concordat app query counter total' },
+      },
+      list: { summary: 'List the applications', examples: { 'List all applications.': 'concordat app list' } },
+      show: {
+        summary: "Show an application's terms or code",
+        examples: { 'Print the deployed code.': 'concordat app show counter --code' },
+      },
+      remove: {
+        summary: 'Remove an application and its data',
+        examples: { 'Remove an application that has data.': 'concordat app remove counter --force' },
+      },
+    },
+  },
+};
