@@ -71,6 +71,15 @@ describe.each(INSTALLATIONS)('the CLI installed $how with Node.js $node', ({ nod
     await expect(folder.run('concordat', 'verify', 'changed.json')).rejects.toThrow('exit code 1');
   });
 
+  it('deploys and calls the first application of the guide', async () => {
+    const [, code = ''] = /^```js\n([^]*?)^```$/m.exec(readFileSync(join(ROOT, 'docs/applications.md'), 'utf8')) ?? [];
+    writeFileSync(folder.file('counter.mjs'), code);
+    const app = (...words: string[]): Promise<string> => folder.run('concordat', 'app', ...words, '--swarm', 'local');
+    expect(await app('deploy', 'counter', 'counter.mjs')).toMatch(/callers +anybody/);
+    expect(await app('call', 'counter', 'add', '{"by":2}')).toBe('2');
+    expect(await app('query', 'counter', 'total')).toBe('2');
+  });
+
   it('reports the same version in every service', async () => {
     expect(await folder.run('concordat', '--version')).toBe(VERSION);
     for (const service of SERVICES)

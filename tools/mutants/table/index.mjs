@@ -12,6 +12,7 @@ import { BALLOTS } from './ballots.mjs';
 import { BROKER } from './broker.mjs';
 import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
+import { APP_COMMANDS } from './app-commands.mjs';
 import { CLIENT_NAMES } from './client-names.mjs';
 import { CLIENT_TABLE } from './client-table.mjs';
 import { CONTEXTS } from './contexts.mjs';
@@ -155,6 +156,7 @@ export const MUTANTS = [
   ...APPROVER_PAGE,
   ...APPROVER_KEYS,
   ...APPROVER_VIEWS,
+  ...APP_COMMANDS,
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,

@@ -4,7 +4,7 @@ import { APP_BOUNDS, APP_KEYS, type AppClients, type AppDetails, appPrefix, type
 import type { Pair } from '../state/import-file';
 import { type Deployment } from './app-text';
 
-type Swarm = Pick<StateClient, 'apps'>;
+type Swarm = Pick<StateClient, 'apps' | 'state'>;
 
 const orIf =
   <T>(code: StateError['code'], value: T) =>
@@ -20,6 +20,17 @@ export const existingApp = ({ apps }: Swarm, name: string, options: CallOptions)
 /** Lists the applications, for the commands that also work before protocol 4. */
 export const appsIfSupported = ({ apps }: Swarm, options: CallOptions): Promise<readonly AppSummary[]> =>
   apps.list(options).catch(orIf('CHANGE_REFUSED', []));
+
+/** Deletes the remaining keys of a removed application. Returns true if there were any. */
+export async function finishRemoval({ apps, state }: Swarm, name: string, options: CallOptions): Promise<boolean> {
+  let hadKeys = false;
+  while ((await apps.list(options)).some((app) => app.name === name && app.status === 'removed')) {
+    // Every write continues the deletion, and an empty transaction has no other effect.
+    await state.txn({}, options);
+    hadKeys = true;
+  }
+  return hadKeys;
+}
 
 /** Returns the pairs whose keys belong to no application. */
 export async function withoutAppData(swarm: Swarm, pairs: readonly Pair[], options: CallOptions): Promise<Pair[]> {

@@ -176,6 +176,7 @@ export {
 } from './applications/sandbox';
 export {
   APP_BOUNDS,
+  APP_KEYS,
   APP_NAME,
   type AppClients,
   type AppDetails,

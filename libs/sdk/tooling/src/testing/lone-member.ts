@@ -24,6 +24,7 @@ import {
   encodeStateRequest,
   type Question,
   type Result,
+  type Sandbox,
   SharedState,
   type StateOperation,
   type WatchQuestion,
@@ -49,6 +50,7 @@ export class LoneMember {
   constructor(
     protocol = PROTOCOL_VERSION,
     private readonly logTimeMs = 0,
+    sandbox?: Sandbox,
   ) {
     const operator = suite.generate();
     const members = [{ nodeId: nodeId('n0'), publicKey: this.key.publicKey }];
@@ -59,6 +61,7 @@ export class LoneMember {
       swarmId: swarmId(nativeHash, this.genesis),
       committee: new Committee(table, nativeHash),
       verify: (...signed) => suite.verify(...signed),
+      ...(sandbox && { sandbox }),
     });
     this.operator = this.client(operator.privateKey);
   }

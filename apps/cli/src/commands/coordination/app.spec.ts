@@ -1,0 +1,174 @@
+import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createStateClient } from '@concordat/client/internal';
+import { quickJsSandbox } from '@concordat/sandbox';
+import { APP_BOUNDS } from '@concordat/shared-state';
+import { EXIT } from '@concordat/tooling';
+import { LoneMember, temporaryFolder } from '@concordat/tooling/testing';
+import { runCli } from '../../program';
+import { type Captured, CapturedSurroundings } from '../../testing/captured';
+import { contextSwarm, type ContextSwarm } from '../../testing/context-swarm';
+
+jest.mock('@concordat/client/internal', () => ({
+  ...jest.requireActual<object>('@concordat/client/internal'),
+  createStateClient: jest.fn(),
+}));
+
+const CODE = `export const calls = {
+  fill({ from = 0, keys }, { store }) { for (let n = 0; n < keys; n++) store.put('k' + (from + n), n); },
+  fail(message) { throw new Error(message); },
+};
+export const queries = { echo: (input) => input };
+`;
+const ALICE = 'A'.repeat(43);
+const BOB = `${'B'.repeat(42)}A`;
+const folder = temporaryFolder();
+let remote: ContextSwarm;
+let member: LoneMember;
+
+function saved(content: string | Buffer, name = 'app.mjs'): string {
+  const file = join(folder.path, name);
+  writeFileSync(file, content);
+  return file;
+}
+
+function useProtocol(protocol: number): void {
+  member = new LoneMember(protocol, Date.now(), quickJsSandbox);
+  jest.spyOn(member.operator, 'close').mockResolvedValue();
+  jest.mocked(createStateClient).mockReturnValue(member.operator);
+}
+
+/** Runs a command on a terminal. */
+async function run(line: string, ...more: string[]): Promise<Captured> {
+  const surroundings = Object.assign(new CapturedSurroundings(), { outIsTerminal: true });
+  const exitCode = await runCli([...line.split(' '), ...more, '--context', remote.file], surroundings);
+  return { exitCode, out: surroundings.outText, err: surroundings.errText };
+}
+
+const deploy = (...flags: string[]): Promise<Captured> => run('app deploy a', saved(CODE), ...flags);
+const failure = (exitCode: number, text: string): Captured => ({
+  exitCode,
+  out: '',
+  err: expect.stringContaining(text) as string,
+});
+
+beforeAll(async () => {
+  remote = await contextSwarm(folder.path, 'remote');
+});
+beforeEach(() => useProtocol(4));
+afterAll(async () => {
+  await remote.server.close();
+  folder.remove();
+});
+
+describe('`concordat app deploy`', () => {
+  it.each([
+    ['a byte order mark and CRLF', `\uFEFF${CODE.replaceAll('\n', '\r\n')}`],
+    ['the largest size', CODE.padEnd(APP_BOUNDS.codeBytes)],
+  ])('deploys and shows the hash of a file with %s', async (_, code) => {
+    const file = saved(code);
+    const sha256 = createHash('sha256').update(readFileSync(file)).digest('hex');
+    expect((await run('app deploy a --callers anybody', file)).out).toContain(sha256);
+    expect(await member.operator.apps.get('a')).toMatchObject({ sha256, code });
+  });
+
+  it.each([
+    ['utf16.mjs', Buffer.from(`\uFEFF${CODE}`, 'utf16le'), 'save it as UTF-8'],
+    ['unmarked-utf16.mjs', Buffer.from(CODE, 'utf16le'), 'save it as UTF-8'],
+    ['latin1.mjs', Buffer.from(`${CODE}// ä`, 'latin1'), 'save it as UTF-8'],
+    ['empty.mjs', '\n', 'is empty'],
+    ['large.mjs', CODE.padEnd(APP_BOUNDS.codeBytes + 1), 'more than 131072 bytes: shorten'],
+    ['common.js', 'module.exports = { calls: {} };', 'CommonJS is not supported'],
+    ['typed.ts', 'export const calls = { f: (a: number) => a };', 'Compile TypeScript'],
+    ['imports.mjs', `import 'zod';\n${CODE}`, 'Bundle the module'],
+    ['throws.mjs', 'throw new Error("\\x1b[2J");', '\\u001b[2J'],
+  ])('rejects %s before it contacts the swarm', async (name, content, text) => {
+    member.isDown = true;
+    expect(await run('app deploy a --callers anybody', saved(content, name))).toEqual(failure(EXIT.usage, text));
+  });
+
+  it('requires the callers of a new application unless the swarm is local', async () => {
+    expect(await deploy()).toEqual(failure(EXIT.usage, 'pass --callers anybody'));
+  });
+
+  it.each([
+    ['', 'is not a client id'],
+    ['anybody,me', 'cannot be combined'],
+  ])('rejects the callers %j', async (callers, text) => {
+    expect(await deploy('--callers', callers)).toEqual(failure(EXIT.usage, text));
+  });
+
+  it('sorts the clients, and keeps the terms that an upgrade omits', async () => {
+    await deploy('--callers', `${BOB}, ${ALICE}`, '--callers', BOB, '--readers', BOB, '--quota', '1kB');
+    await run('app deploy a', saved(`${CODE}\n`));
+    const terms = { callers: [ALICE, BOB], readers: [BOB], quota_bytes: 1000 };
+    expect(await member.operator.apps.get('a')).toMatchObject({ version: 2, ...terms });
+  });
+
+  it('makes a new version only if the code or a term differs', async () => {
+    await deploy('--callers', 'anybody');
+    expect((await deploy()).out).toContain('Nothing changed: version 1');
+    expect(await deploy('--out', join(folder.path, 'none'))).toEqual(failure(EXIT.no, 'no file was written'));
+    for (const flag of ['--callers=none', '--readers=anybody', '--quota=0']) await deploy(flag);
+    expect((await run('app show a')).out).toMatch(/version +4\n.*callers +none\n.*readers +anybody\nquota +0 B/s);
+  });
+
+  it('names the upgrade step in protocol 3', async () => {
+    useProtocol(3);
+    expect(await deploy()).toEqual(failure(EXIT.no, 'uses protocol 3: see `concordat upgrade`'));
+  });
+});
+
+describe('a deployed application', () => {
+  beforeEach(() => deploy('--callers', 'anybody'));
+
+  it('cannot control the terminal with a result or an error', async () => {
+    const escaped = '\\u001b[2J\\u009b\\u202e';
+    expect((await run(`app query a echo "${escaped}"`)).out).toBe(`"${escaped}"\n`);
+    expect(await run(`app call a fail "${escaped}"`)).toEqual(failure(EXIT.no, escaped));
+  });
+
+  it.each(['null', '-1', '{"decided_value":[1],"toJSON":2}'])('receives and returns %s unchanged', async (json) => {
+    expect((await run('app query a echo --json', json)).out).toBe(`${json}\n`);
+    const file = saved(Buffer.from(`\uFEFF${json}\r\n`, 'utf16le'), 'input.json');
+    expect((await run('app query a echo --from', file)).out).toBe(`${json}\n`);
+  });
+
+  it.each([
+    ['query a echo {by:2}', EXIT.usage, 'If your shell removes quotes'],
+    ['query a echo {"id":9007199254740993}', EXIT.usage, 'cannot be represented exactly'],
+    ['query a echo 1 --from -', EXIT.usage, 'not both'],
+    ['call a echo', EXIT.absent, "no function 'echo' in its calls"],
+    ['show A', EXIT.usage, 'lowercase letters'],
+    ['remove b', EXIT.absent, 'is not deployed'],
+  ])('is not affected by `app %s`, which fails', async (line, exitCode, text) => {
+    expect(await run(`app ${line}`)).toEqual(failure(exitCode, text));
+  });
+
+  it('loses its data only with --force', async () => {
+    await run('app call a fill {"keys":1}');
+    expect(await run('app remove a')).toEqual(failure(EXIT.usage, 'add --force'));
+    expect(member.state.usage.keys).toBe(1);
+    await run('app remove a --force');
+    expect(member.state.usage.keys).toBe(0);
+  });
+
+  it.each([
+    ['remove', () => run('app remove a')],
+    ['deploy', () => deploy('--callers', 'anybody')],
+  ])('is deleted completely by `app %s` after an interrupted removal', async (_, command) => {
+    for (const from of [0, 700, 1400]) await member.operator.app('a').call('fill', { from, keys: 700 });
+    await member.operator.changes.approve({ kind: 'state', request: { op: 'remove_app', app: 'a' } });
+    expect((await run('app list')).out).toContain('removed');
+    expect(await command()).toMatchObject({ exitCode: EXIT.done });
+    expect(member.state.usage.keys).toBe(0);
+  });
+
+  it('does not stop the import of an export that has its keys', async () => {
+    const file = saved('{"key":"~app/a/k","value":"1"}\n{"key":"plain","value":"1"}', 'keys.jsonl');
+    const { out, err } = await run('state import', file);
+    expect(out).toBe('1 imported\n');
+    expect(err).toContain('1 skipped');
+  });
+});
