@@ -14,10 +14,13 @@ const blocksOf = (page: string) =>
     readFileSync(join(ROOT, page), 'utf8').matchAll(/^```(\w*)\n([^]*?)^```$/gm),
     ([, language = '', code = '']) => ({ language, code }),
   ).filter(({ language }) => language !== 'text');
+/** The only `js` block of this page is a file that its other blocks use. */
+const APPLICATIONS = 'docs/applications.md';
 const PROGRAMS = ['docs/state.md', 'docs/tickets.md'].flatMap((page) =>
   [...new Set(blocksOf(page).map(({ language }) => language))].map((language) => [page, language] as const),
 );
 PROGRAMS.push(['docs/agents.md', 'javascript'], ['docs/agents.md', 'python']);
+for (const language of ['sh', 'ts', 'python']) PROGRAMS.push([APPLICATIONS, language]);
 const CLIENT = pathToFileURL(join(ROOT, 'dist/client/index.mjs')).href;
 
 const asJavaScript = (code: string): string =>
@@ -35,7 +38,7 @@ const COMMANDS: Readonly<Record<string, (code: string) => readonly [string, ...s
 
 // The tutorial starts with an empty swarm, as its reader does.
 describe.each([
-  { title: 'keys, locks and tickets', programs: PROGRAMS },
+  { title: 'keys, locks, tickets and applications', programs: PROGRAMS },
   { title: 'the tutorial', programs: [['docs/tutorial.md', 'sh'] as const] },
 ])('the documented examples for $title', ({ programs }) => {
   let folder: string;
@@ -47,6 +50,8 @@ describe.each([
     writeFileSync(join(folder, 'bin/concordat'), `#!/bin/sh\nexec "${process.execPath}" "${CLI}" "$@"\n`, {
       mode: 0o755,
     });
+    const counter = blocksOf(APPLICATIONS).find(({ language }) => language === 'js');
+    writeFileSync(join(folder, 'counter.mjs'), counter?.code ?? '');
     const how = { command: process.execPath, args: [CLI], env: process.env };
     up = await LocalUp.launch(how, join(folder, '.concordat/local'), ['--no-guards']);
   });

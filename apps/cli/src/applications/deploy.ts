@@ -1,12 +1,12 @@
 import { APP_BOUNDS, type AppClients } from '@concordat/shared-state';
-import { CliError, EXIT, type ExitCode, renderFields, usageError } from '@concordat/tooling';
+import { CliError, EXIT, type ExitCode, readGenesisFile, renderFields, usageError } from '@concordat/tooling';
 import { withApprover } from '../changes/approve-change';
 import { CLIENT_FORMS, ClientArguments, isFile } from '../clients/client-arguments';
 import { namesIn } from '../clients/shown-names';
 import { type Session } from '../session';
 import { type OfflineOptions, withWrite } from '../state/connection';
 import { check } from '../state/user-input';
-import { deploymentFields } from './app-text';
+import { type Deployment, deploymentFields } from './app-text';
 import { changedParts, existingApp, finishRemoval, sortedClients } from './deployed';
 import { readModule } from './module-file';
 
@@ -16,6 +16,9 @@ export interface DeployOptions extends OfflineOptions {
   readonly readers?: readonly string[];
   readonly quota?: number;
 }
+
+/** The room in a batch for the name, the envelope and the signature of an approval. */
+const APPROVAL_BYTES = 1024;
 
 async function clientsOf(values: readonly string[], flag: string, clients: ClientArguments): Promise<AppClients> {
   const texts = values.flatMap((value) => (isFile(value) ? value : value.split(',').map((text) => text.trim())));
@@ -33,6 +36,16 @@ function firstCallers(name: string, { target, output }: Session): AppClients {
   const message = `Anybody may call ${name}, which is the default on a local swarm. --callers restricts that.`;
   output.event({ event: 'default_callers', message }, message);
   return 'anybody';
+}
+
+/** Without this check, operators could sign a file that the swarm can never accept. */
+function checkFitsInBatch(deployment: Deployment, genesisFile: string): void {
+  const { batchBytesMax } = readGenesisFile(genesisFile).table;
+  const bytes = Buffer.byteLength(JSON.stringify(deployment)) + APPROVAL_BYTES;
+  if (bytes > batchBytesMax)
+    throw usageError(
+      `the deployment needs ${bytes} bytes, but this swarm's batch_bytes_max is ${batchBytesMax}: shorten or minify the module.`,
+    );
 }
 
 /** Runs `concordat app deploy`. */
@@ -57,6 +70,7 @@ export async function deploy(name: string, file: string, options: DeployOptions,
   const isUnchanged = before !== undefined && changedParts(before, deployment).length === 0;
   if (isUnchanged && options.out !== undefined)
     throw new CliError(EXIT.no, 'UNCHANGED', `${name} already has this code and these terms, so no file was written.`);
+  if (!isUnchanged) checkFitsInBatch(deployment, options.genesis);
   const { version, sha256 } = isUnchanged
     ? before
     : await withWrite(
