@@ -17,8 +17,8 @@ export interface DeployOptions extends OfflineOptions {
   readonly quota?: number;
 }
 
-/** The room in a batch for the name, the envelope and the signature of an approval. */
-const APPROVAL_BYTES = 1024;
+/** The room in a batch for the name, the envelope and the signature of an approval, also with RSA keys. */
+const APPROVAL_BYTES = 2048;
 
 async function clientsOf(values: readonly string[], flag: string, clients: ClientArguments): Promise<AppClients> {
   const texts = values.flatMap((value) => (isFile(value) ? value : value.split(',').map((text) => text.trim())));

@@ -1,4 +1,4 @@
-import { CertificateError, parseExactly } from '@concordat/client';
+import { CertificateError, parseExactly, StateError } from '@concordat/client';
 import { cellText, EXIT, type ExitCode, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
 import { type StateOptions, withSwarm } from '../state/connection';
@@ -42,7 +42,16 @@ export async function invoke(
   const input = await inputOf(json, options.from);
   check({ op: 'call_app', app, function: name, input: JSON.stringify(input) });
   const { timeoutMs } = options;
-  const result = await withSwarm(options, session, (swarm) => swarm.app(app)[kind](name, input, { timeoutMs }));
+  const result = await withSwarm(options, session, async (swarm) => {
+    try {
+      return await swarm.app(app)[kind](name, input, { timeoutMs });
+    } catch (thrown) {
+      // The application chooses this message, so it must not look like advice from this command.
+      if (thrown instanceof StateError && thrown.reason === 'app_threw' && !session.output.json)
+        thrown.message = `${app}.${name} threw an error: ${thrown.message}`;
+      throw thrown;
+    }
+  });
   session.surroundings.out(`${session.output.displayed(JSON.stringify(result))}\n`);
   return EXIT.done;
 }

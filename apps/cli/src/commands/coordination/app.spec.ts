@@ -82,7 +82,7 @@ describe('`concordat app deploy`', () => {
     ['common.js', 'module.exports = { calls: {} };', 'CommonJS is not supported'],
     ['typed.ts', 'export const calls = { f: (a: number) => a };', 'Compile TypeScript'],
     ['imports.mjs', `import 'zod';\n${CODE}`, 'Bundle the module'],
-    ['throws.mjs', 'throw new Error("\\x1b[2J");', '\\u001b[2J'],
+    ['throws.mjs', 'throw new Error("\u202e");', '\\u202e'],
   ])('rejects %s before it contacts the swarm', async (name, content, text) => {
     member.isDown = true;
     expect(await run('app deploy a --callers anybody', saved(content, name))).toEqual(failure(EXIT.usage, text));
@@ -126,7 +126,7 @@ describe('a deployed application', () => {
   it('cannot control the terminal with a result or an error', async () => {
     const escaped = '\\u001b[2J\\u009b\\u202e';
     expect((await run(`app query a echo "${escaped}"`)).out).toBe(`"${escaped}"\n`);
-    expect(await run(`app call a fail "${escaped}"`)).toEqual(failure(EXIT.no, escaped));
+    expect(await run(`app call a fail "${escaped}"`)).toEqual(failure(EXIT.no, 'a.fail threw an error:  [2J \\u202e'));
   });
 
   it.each(['null', '-1', '{"decided_value":[1],"toJSON":2}'])('receives and returns %s unchanged', async (json) => {
