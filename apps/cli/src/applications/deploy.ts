@@ -1,4 +1,4 @@
-import { APP_BOUNDS, type AppClients } from '@concordat/shared-state';
+import { APP_BOUNDS, type AppClients, BOUNDS } from '@concordat/shared-state';
 import { CliError, EXIT, type ExitCode, readGenesisFile, renderFields, usageError } from '@concordat/tooling';
 import { withApprover } from '../changes/approve-change';
 import { CLIENT_FORMS, ClientArguments, isFile } from '../clients/client-arguments';
@@ -17,7 +17,7 @@ export interface DeployOptions extends OfflineOptions {
   readonly quota?: number;
 }
 
-/** The room in a batch for the name, the envelope and the signature of an approval, also with RSA keys. */
+/** The room for the name, the envelope and the signature of an approval, also with RSA keys. */
 const APPROVAL_BYTES = 2048;
 
 async function clientsOf(values: readonly string[], flag: string, clients: ClientArguments): Promise<AppClients> {
@@ -39,12 +39,12 @@ function firstCallers(name: string, { target, output }: Session): AppClients {
 }
 
 /** Without this check, operators could sign a file that the swarm can never accept. */
-function checkFitsInBatch(deployment: Deployment, genesisFile: string): void {
-  const { batchBytesMax } = readGenesisFile(genesisFile).table;
+function checkRequestSize(deployment: Deployment, genesisFile: string): void {
+  const bytesMax = Math.min(BOUNDS.requestBytes, readGenesisFile(genesisFile).table.batchBytesMax);
   const bytes = Buffer.byteLength(JSON.stringify(deployment)) + APPROVAL_BYTES;
-  if (bytes > batchBytesMax)
+  if (bytes > bytesMax)
     throw usageError(
-      `the deployment needs ${bytes} bytes, but this swarm's batch_bytes_max is ${batchBytesMax}: shorten or minify the module.`,
+      `the deployment needs ${bytes} bytes as a signed request, but this swarm accepts at most ${bytesMax}: shorten or minify the module.`,
     );
 }
 
@@ -70,7 +70,7 @@ export async function deploy(name: string, file: string, options: DeployOptions,
   const isUnchanged = before !== undefined && changedParts(before, deployment).length === 0;
   if (isUnchanged && options.out !== undefined)
     throw new CliError(EXIT.no, 'UNCHANGED', `${name} already has this code and these terms, so no file was written.`);
-  if (!isUnchanged) checkFitsInBatch(deployment, options.genesis);
+  if (!isUnchanged) checkRequestSize(deployment, options.genesis);
   const { version, sha256 } = isUnchanged
     ? before
     : await withWrite(

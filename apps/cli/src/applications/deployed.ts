@@ -1,6 +1,13 @@
 import { type CallOptions, StateError } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { APP_BOUNDS, APP_KEYS, type AppClients, type AppDetails, appPrefix, type AppSummary } from '@concordat/shared-state';
+import {
+  APP_BOUNDS,
+  APP_KEYS,
+  type AppClients,
+  type AppDetails,
+  appPrefix,
+  type AppSummary,
+} from '@concordat/shared-state';
 import type { Pair } from '../state/import-file';
 import { type Deployment } from './app-text';
 

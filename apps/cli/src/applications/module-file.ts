@@ -9,7 +9,7 @@ function adviceFor(file: string, code: string): string {
   if (/\.[cm]?tsx?$/i.test(file)) return ' Compile TypeScript to one JavaScript module first.';
   if (/\bmodule\.exports\b|\bexports\.\w+\s*=/.test(code))
     return ' CommonJS is not supported: write `export const calls = { ... }`.';
-  return /^import\b|\brequire\(/m.test(code) ? ' Bundle the module and its imports into one file first.' : '';
+  return /\brequire\(/.test(code) ? ' Bundle the module and its imports into one file first.' : '';
 }
 
 /**

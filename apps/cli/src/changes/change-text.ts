@@ -59,7 +59,10 @@ export function summaryOf(change: OperatorChange, operators: readonly NamedKey[]
 }
 
 /** Returns every field of a change, with code as its hash. Escapes the characters that could hide or reorder text. */
-export const fullText = (change: OperatorChange): string => inSignedOrder(JSON.stringify(change.kind === 'state' ? { ...change, request: withoutCode(change.request) } : change, null, 2));
+export const fullText = (change: OperatorChange): string =>
+  inSignedOrder(
+    JSON.stringify(change.kind === 'state' ? { ...change, request: withoutCode(change.request) } : change, null, 2),
+  );
 
 /** The facts from the current state that explain a pending change. */
 export interface ChangeDetails {

@@ -64,7 +64,10 @@ function describeTicketNote(note: TicketNote, clients: ClientNames): EntryDescri
       what: `${note.epoch} begins at sequence ${note.first_sequence}: ${note.changed === null ? 'too large to record' : JSON.stringify(note.changed)}`,
     };
   if (note.about === 'request')
-    return { about: 'request', what: `by the operator ${short(note.operator)}: ${JSON.stringify(withoutCode(note.request))}` };
+    return {
+      about: 'request',
+      what: `by the operator ${short(note.operator)}: ${JSON.stringify(withoutCode(note.request))}`,
+    };
   if ('through' in note)
     return {
       about: 'gap',

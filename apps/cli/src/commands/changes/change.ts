@@ -41,7 +41,11 @@ export function registerChange(program: Command, session: Session): void {
   stateOptions(change.command('list'))
     .description('List the pending changes, with their approvals and the operators that are missing.')
     .action(session.action((options: StateOptions) => list(options, session)));
-  stateOptions(change.command('show').option('--code', 'print only the code that the change deploys; a pipe receives the exact bytes'))
+  stateOptions(
+    change
+      .command('show')
+      .option('--code', 'print only the code that the change deploys; a pipe receives the exact bytes'),
+  )
     .description('Print every field of a pending change, or of a change file. A file needs no connection to the swarm.')
     .argument('<change>', 'id of the change, or a file that --out wrote')
     .action(
@@ -69,7 +73,12 @@ function describe(
 ): Promise<string[]> {
   return Promise.all(
     (output.json ? [] : changes).map(async (each) =>
-      pendingText(each, operators, await detailsOf(swarm, each.change, { genesis, timeoutMs }), target.commandLine('change', 'show', each.id, '--code')),
+      pendingText(
+        each,
+        operators,
+        await detailsOf(swarm, each.change, { genesis, timeoutMs }),
+        target.commandLine('change', 'show', each.id, '--code'),
+      ),
     ),
   );
 }

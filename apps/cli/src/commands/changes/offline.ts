@@ -11,9 +11,24 @@ import {
   type SigningKey,
   type SwarmIdentity,
 } from '@concordat/shared-state';
-import { cellText, CliError, commandLine, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import {
+  cellText,
+  CliError,
+  commandLine,
+  EXIT,
+  readGenesisFile,
+  renderFields,
+  usageError,
+  type ExitCode,
+} from '@concordat/tooling';
 import { Option, type Command } from 'commander';
-import { deleteRemovedData, leftToFree, printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
+import {
+  deleteRemovedData,
+  leftToFree,
+  printApplied,
+  settle,
+  type ApprovalOptions,
+} from '../../changes/approve-change';
 import { codeFields, printCodeOf } from '../../changes/change-code';
 import {
   readChangeFile,

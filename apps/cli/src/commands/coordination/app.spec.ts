@@ -81,11 +81,16 @@ describe('`concordat app deploy`', () => {
     ['large.mjs', CODE.padEnd(APP_BOUNDS.codeBytes + 1), 'more than 131072 bytes: shorten'],
     ['common.js', 'module.exports = { calls: {} };', 'CommonJS is not supported'],
     ['typed.ts', 'export const calls = { f: (a: number) => a };', 'Compile TypeScript'],
-    ['imports.mjs', `import 'zod';\n${CODE}`, 'Bundle the module'],
+    ['imports.mjs', `require('zod');\n${CODE}`, 'Bundle the module'],
     ['throws.mjs', 'throw new Error("\u202e");', '\\u202e'],
   ])('rejects %s before it contacts the swarm', async (name, content, text) => {
     member.isDown = true;
     expect(await run('app deploy a --callers anybody', saved(content, name))).toEqual(failure(EXIT.usage, text));
+  });
+
+  it('rejects a module whose escapes exceed the largest request', async () => {
+    const file = saved(CODE.padEnd(APP_BOUNDS.codeBytes, '\n'));
+    expect(await run('app deploy a --callers me', file)).toEqual(failure(EXIT.usage, 'shorten or minify'));
   });
 
   it('requires the callers of a new application unless the swarm is local', async () => {

@@ -37,7 +37,9 @@ export function registerApp(program: Command, session: Session): void {
   stateOptions(app.command('list'))
     .description('List the applications. A removed application is listed until all of its data is deleted.')
     .action(
-      session.action(async (options: StateOptions) => (await import('../../applications/views')).list(options, session)),
+      session.action(async (options: StateOptions) =>
+        (await import('../../applications/views')).list(options, session),
+      ),
     );
   stateOptions(app.command('show').option('--code', 'print only the code; a pipe receives the exact bytes'))
     .description(`Show an application's functions, hash and terms. Exits with ${EXIT.absent} if it is not deployed.`)
@@ -68,7 +70,9 @@ function registerChanges(app: Command, session: Session): void {
       (await import('../../applications/deploy')).deploy(name, file, options, session),
     ),
   );
-  operatorOptions(keyOption(app.command('remove').option('--force', 'confirm the deletion if the application has data')))
+  operatorOptions(
+    keyOption(app.command('remove').option('--force', 'confirm the deletion if the application has data')),
+  )
     .description("Remove an application, and permanently delete its data. Requires an operator's key.")
     .argument('<name>', NAME)
     .action(
