@@ -9,8 +9,8 @@ export const SANDBOX_LIMITS = {
   module_bytes: 2 * 1024 * 1024,
   /** The whole memory, of which the engine's data and stack take about 5 MiB. */
   memory_bytes: 16 * 1024 * 1024,
-  /** The estimated size of the frames on the host's stack. V8's default stack has 984 KiB, or 864 KiB on ARM. */
-  stack_bytes: 256 * 1024,
+  /** An upper bound for the frames on the host's stack. V8's default stack has 984 KiB on x64. */
+  stack_bytes: 512 * 1024,
   /** The part of the engine's own stack that a run may use. That stack holds arguments and local variables. */
   variable_bytes: 2 * 1024 * 1024,
   output_bytes: APP_BOUNDS.jsonBytes,
@@ -31,8 +31,10 @@ export const CHARGES = {
 } as const;
 
 /** Returns the exception that ends a run at a limit. The engine has no instruction that can catch it. */
-export const limitReached = (limit: LimitName): StoreRefusal =>
-  new StoreRefusal(fail('APP_LIMIT', 'app_limit_reached', { limit, max: SANDBOX_LIMITS[limit] }));
+export function limitReached(limit: LimitName): StoreRefusal {
+  const reason = limit.startsWith('module_') ? 'app_module_too_large' : 'app_limit_reached';
+  return new StoreRefusal(fail('APP_LIMIT', reason, { limit, max: SANDBOX_LIMITS[limit] }));
+}
 
 /** Ends a run in which the engine did something that a correct engine never does. */
 export function crash(): never {

@@ -30,9 +30,15 @@ export interface ModuleLayout {
   readonly stackFloor: number;
 }
 
-/** The estimated size of a native frame: a fixed part, and a part for each parameter and local variable. */
-const FRAME_BYTES = 96;
-const LOCAL_BYTES = 8;
+/**
+ * The size of a native frame: a fixed part, and a part for each parameter and local variable. On x64, this exceeds
+ * every frame that `node --print-wasm-code` shows for QuickJS, with both compilers of Node.js 20, 22 and 24.
+ */
+const FRAME_BYTES = 192;
+const LOCAL_BYTES = 16;
+/** Node.js 20 optimizes a huge function, such as the bytecode loop, with a register allocator that needs more stack. */
+const HUGE_BODY_BYTES = 20_000;
+const HUGE_FRAME_BYTES = 2048;
 
 /** The locals that each function gains, and their positions after its own locals. */
 const SCRATCH_TYPES = [TYPE.i32, TYPE.i32, TYPE.i64, TYPE.f32, TYPE.f64];
@@ -48,7 +54,7 @@ export function instrumentBody(body: Uint8Array, signature: Signature, layout: M
   const reader = new WasmReader(body);
   const groups = reader.vector(() => ({ count: reader.number(), type: reader.byte() }));
   const locals = groups.reduce((sum, { count }) => sum + count, signature.parameters);
-  const frame = constant(FRAME_BYTES + LOCAL_BYTES * locals);
+  const frame = constant(body.length > HUGE_BODY_BYTES ? HUGE_FRAME_BYTES : FRAME_BYTES + LOCAL_BYTES * locals);
   const leave = refund(GLOBALS.stackLeft, frame);
   return join([
     vector([...groups.map(({ count, type }) => [...leb(count), type]), ...SCRATCH_TYPES.map((type) => [1, type])]),
