@@ -28,6 +28,7 @@ const ALIASES = {
   lab: 'libs/testing/lab/src',
   threshold: 'libs/features/threshold/src',
   ballots: 'libs/features/ballots/src',
+  sandbox: 'libs/features/sandbox/src',
   modules: 'libs/features/modules/src',
   node: 'apps/consensus-node/src',
   orchestrator: 'apps/orchestrator/src',
