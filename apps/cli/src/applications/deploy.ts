@@ -1,4 +1,5 @@
-import { APP_BOUNDS, type AppClients, BOUNDS } from '@concordat/shared-state';
+import { STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
+import { APP_BOUNDS, type AppClients } from '@concordat/shared-state';
 import { CliError, EXIT, type ExitCode, readGenesisFile, renderFields, usageError } from '@concordat/tooling';
 import { withApprover } from '../changes/approve-change';
 import { CLIENT_FORMS, ClientArguments, isFile } from '../clients/client-arguments';
@@ -40,7 +41,7 @@ function firstCallers(name: string, { target, output }: Session): AppClients {
 
 /** Without this check, operators could sign a file that the swarm can never accept. */
 function checkRequestSize(deployment: Deployment, genesisFile: string): void {
-  const bytesMax = Math.min(BOUNDS.requestBytes, readGenesisFile(genesisFile).table.batchBytesMax);
+  const bytesMax = Math.min(STATE_REQUEST_BYTES_MAX, readGenesisFile(genesisFile).table.batchBytesMax);
   const bytes = Buffer.byteLength(JSON.stringify(deployment)) + APPROVAL_BYTES;
   if (bytes > bytesMax)
     throw usageError(
