@@ -26,8 +26,8 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   explain_proposal: { ...PROPOSAL, reveals: false },
   get_history: revealing(),
   follow_decisions: revealing(() => [{ after: 0 }]),
-  get_key: revealing(({ keys, neighbour, revision }) => [
-    ...keys.flatMap((key) => [{ key }, { key, read: 'any' }]),
+  get_key: revealing(({ keys, appKeys, neighbour, revision }) => [
+    ...[...keys, ...appKeys].flatMap((key) => [{ key }, { key, read: 'any' }]),
     { key: neighbour, read: 'proven', at_least: revision },
   ]),
   list_keys: alsoLocally(STATE.list),
@@ -70,7 +70,8 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   list_policies: STATE.list_policies,
   list_budgets: STATE.list_budgets,
   list_halts: STATE.list_halts,
-  call_app: STATE.call_app,
+  // A caller without a key is not among the application's callers.
+  call_app: { ...STATE.call_app, reveals: false },
   query_app: alsoLocally(STATE.query_app),
   get_app: alsoLocally(STATE.get_app),
   list_apps: alsoLocally(STATE.list_apps),

@@ -26,6 +26,7 @@ export const hasSecret = (text: string): boolean => FORMS.some((form) => text.in
 export interface Planted {
   /** A key outside all namespaces, one in another client's prefix, and one in a namespace inside the agent's. */
   readonly keys: readonly string[];
+  readonly appKeys: readonly string[];
   /** The agent may read this key, which shares a page of the tree with a secret. */
   readonly neighbour: string;
   readonly lock: string;
@@ -67,6 +68,23 @@ async function plantPasskeyVote(parties: PartySwarm, { tickets }: SwarmClient): 
   return passkey.vote(parties.id, { revision, ticket: id, digest, cost_max: 0, approve: true });
 }
 
+const VAULT = `
+export const queries = {
+  read: (_, { store }) => store.get('secret'),
+  fail(_, { store }) { throw new Error(store.get('secret')); },
+};
+export const calls = { ...queries, plant: (_, { store }) => store.put('secret', '${SECRET}') };`;
+
+/** Returns the keys with the secret. The agent may call the application `blind`, but may not read its data. */
+async function plantApps({ apps }: SwarmClient, owner: Agent, control: Agent): Promise<string[]> {
+  const blind = "export const calls = { plant: (secret, { store }) => store.put('secret', secret) };";
+  await apps.deploy('vault', VAULT, { callers: [owner.id, control.id] });
+  await apps.deploy('blind', blind, { callers: 'anybody' });
+  await apps.deploy(SECRET, blind, { callers: [] });
+  for (const app of ['vault', 'blind']) await owner.client.app(app).call('plant', SECRET);
+  return ['~app/vault/secret', '~app/blind/secret'];
+}
+
 /** Leaves one change applied and one pending, and returns the id of the pending one. */
 async function plantChanges(operator: SwarmClient, folder: string): Promise<string> {
   const key = toBase64Url(createKeyFile(join(folder, 'second-operator.json'), 'ed25519').publicKey);
@@ -76,8 +94,8 @@ async function plantChanges(operator: SwarmClient, folder: string): Promise<stri
   return (await operator.changes.approve(put('pending'))).id;
 }
 
-/** Puts the secret into every kind of item that a swarm stores, outside the scope of `agent`. */
-export async function plant(parties: PartySwarm, owner: Agent, agent: Agent): Promise<Planted> {
+/** Puts the secret into every kind of item that a swarm stores, outside the scope of `agent`. `control` can find it. */
+export async function plant(parties: PartySwarm, owner: Agent, agent: Agent, control: Agent): Promise<Planted> {
   const operator = await parties.connect();
   const { state } = owner.client;
   await operator.state.setNamespace('team/', [agent.id]);
@@ -94,6 +112,7 @@ export async function plant(parties: PartySwarm, owner: Agent, agent: Agent): Pr
   const voters = [toBase64Url(owner.signer.publicKey)];
   return {
     ...{ keys, neighbour, lock, lease },
+    appKeys: await plantApps(operator, owner, control),
     ...(await plantTickets(operator, owner)),
     passkeyVote: await plantPasskeyVote(parties, operator),
     proposal: (await owner.client.call('propose', { value: SECRET, wait: true })).proposal_id,

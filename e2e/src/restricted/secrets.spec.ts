@@ -91,7 +91,7 @@ beforeAll(async () => {
   };
   agent = await parties.admit('node-1', 'agent');
   control = await parties.admit('node-0', 'control', 'proposer');
-  planted = await plant(parties, await parties.admit('node-0', 'owner', 'proposer'), agent);
+  planted = await plant(parties, await parties.admit('node-0', 'owner', 'proposer'), agent, control);
   // An item of each watched kind that the agent may see. A watch that reports it has passed the planted items.
   const { state } = agent.client;
   await state.acquire('team/lock', await state.grant(600_000));

@@ -17,10 +17,11 @@ const UNSIGNED = { revision: 0, key: 'AA', signature: 'AA' };
 
 /** The probe of each state operation. Many writes reveal an item through their failure. */
 export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
-  get: revealing(({ keys }) => keys.map((key) => ({ key }))),
+  get: revealing(({ keys, appKeys }) => [...keys, ...appKeys].map((key) => ({ key }))),
   list: revealing(() => [
     { prefix: '', keys_only: true },
     { prefix: '~' },
+    { prefix: '~app/blind/' },
     { prefix: 'team/', after: 'team/private/' },
   ]),
   put: revealing(({ keys }) => keys.map((key) => ({ key, value: '', if_revision: 0 }))),

@@ -16,8 +16,11 @@ import { ordered } from './proposed';
 const READ_BYTES_MAX = 256 * 1024;
 /** The size limit of the response, which must stay below the broker's message limit of 1 MiB. */
 const ANSWER_BYTES_MAX = 512 * 1024;
-/** The size limit of the operators' envelopes of one batch, which must fit into a response with its certificate. */
-const ENVELOPES_BYTES_MAX = 384 * 1024;
+/**
+ * The size limit of the operators' envelopes of one batch, which must fit into a response with its certificate. It
+ * holds a batch of the default size that is full of deployments, in base64url.
+ */
+const ENVELOPES_BYTES_MAX = 704 * 1024;
 
 /** State requests are canonical JSON, so an operation has only one spelling. */
 const OPERATION_MARKERS = UNWATCHED_OPERATIONS.map((op) => Buffer.from(`${op}"`));

@@ -189,8 +189,11 @@ export class NodeApi {
     certificate: boolean,
     decoded: DecodedEnvelope | undefined,
   ): Promise<AnswerOf<'submit_envelope'>> {
-    const cost = SIGNATURES_COST + orderingCost(decoded?.requests ?? requestsIn(this.member, bytes));
-    const { submission, firstId, lastId } = await submitted(this.member, cost, () => this.member.gateway.submit(bytes));
+    const requests = decoded?.requests ?? requestsIn(this.member, bytes);
+    const cost = SIGNATURES_COST + orderingCost(requests);
+    const { submission, firstId, lastId } = await submitted(this.member, requests, cost, () =>
+      this.member.gateway.submit(bytes),
+    );
     if (submission.executed === undefined) decoded?.onAdmitted();
     const executed = wait
       ? await this.member.proposals.executionOf(submission, this.waitsUntil(submission))

@@ -10,6 +10,7 @@ import {
   type Request,
 } from '@concordat/protocol';
 import { type AcceptedProposal, type ExecutedEnvelope, type Proposal, type Submission } from '@concordat/gateway';
+import { isFailure, readStateRequest, type StateOperation } from '@concordat/shared-state';
 import { orderingCost } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
 import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
@@ -42,16 +43,29 @@ export function requestsIn(member: MemberPort, envelope: Uint8Array): readonly R
   }
 }
 
+type Content = Pick<Request, 'category' | 'value'>;
+
+/** Parses the requests that may be about applications. Canonical JSON has only one spelling for a field. */
+const appRequestsIn = (requests: readonly Content[]): StateOperation[] =>
+  requests.flatMap(({ category, value }) => {
+    if (category !== 'state' || !Buffer.from(value.buffer, value.byteOffset, value.length).includes('"app":'))
+      return [];
+    const request = readStateRequest(value);
+    return isFailure(request) ? [] : [request];
+  });
+
 /**
  * Calls `submit` when the member has room for requests of this cost. They count until they are executed, even if their
  * caller does not wait for that. Throws an ApiError if they are not accepted.
  */
 export async function submitted<Accepted extends { readonly submission: Submission }>(
   member: MemberPort,
+  requests: readonly Content[],
   cost: number,
   submit: () => Promise<Accepted | Rejection>,
 ): Promise<Accepted> {
   const { load, proposals } = member;
+  if (!load.code.isEmpty) await load.beforeCode(appRequestsIn(requests));
   const release = await load.ordering.enter(load.job, cost);
   try {
     if (member.isLeaving) throw leaving();
@@ -71,7 +85,7 @@ export function proposed(
   fields: Pick<Proposal, 'value' | 'category' | 'priority' | 'timeoutMs'> & Partial<Proposal>,
 ): Promise<AcceptedProposal> {
   const proposal = { proposer: '', metadata: new Uint8Array(0), ...fields };
-  return submitted(member, orderingCost([proposal]), () => member.gateway.propose(proposal));
+  return submitted(member, [proposal], orderingCost([proposal]), () => member.gateway.propose(proposal));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { ApiError } from '@concordat/api';
+import { ApiError, type InputOf } from '@concordat/api';
 import { hasAdmittedClients, invariant } from '@concordat/protocol';
 import { type Call, invalidFields } from '@concordat/service';
 import {
@@ -39,6 +39,14 @@ export function checkNamedReader(
   // Members of earlier releases would reject the field, and with it the questions of other callers in the same round.
   if (named !== undefined && !hasAdmittedClients(committee.table))
     throw invalidFields([{ field: 'reader', message: 'requires protocol 4' }]);
+}
+
+/** Throws an ApiError if an admitted client asks for a query whose `caller` would be another client. */
+export function checkQueryCaller({ reads, reader }: InputOf<'read_state'>, { caller }: Pick<Call, 'caller'>): void {
+  const own = caller?.admitted?.id;
+  if (own === undefined || reader === undefined || reader === own) return;
+  if (reads.some(({ op }) => op === 'query_app'))
+    throw new ApiError(403, 'FORBIDDEN', `a client may run a query only as itself: set the field reader to ${own}`);
 }
 
 /** Validates a read, and returns the reader's scope. Throws an ApiError if the read names something outside it. */

@@ -159,8 +159,8 @@ export class StateApi {
     reader: ReaderId,
   ): Promise<AtRevision & Outcomes[Op]> {
     if (reader === undefined) return this.order(op, { ...fields, timeout_ms: READ_MS });
-    await this.order('tick', { timeout_ms: READ_MS });
-    return readLocally(this.member, reader, op, fields);
+    await this.member.load.after(this.order('tick', { timeout_ms: READ_MS }));
+    return this.here(op, fields, reader);
   }
 
   private async here<Op extends UnorderedRead['op']>(
@@ -173,6 +173,7 @@ export class StateApi {
     checkProtocol(this.member);
     if (!(await reachRevision(this.member, atLeast, READ_MS)))
       throw behind(`this member is at revision ${shared.view.revision} and has not reached ${atLeast}`);
+    await this.member.load.beforeCode([{ op, ...fields } as UnorderedRead]);
     return readLocally(this.member, reader, op, fields);
   }
 

@@ -8,7 +8,7 @@ import { KeepAliveApi } from './keep-alive-api';
 import { type NodeApi } from './node-api';
 import { orderingHandlers } from './order-state';
 import { ReadsApi } from './reads-api';
-import { readerOf, readLocally } from './scoped-reads';
+import { checkQueryCaller, readerOf, readLocally } from './scoped-reads';
 import { StateApi } from './state-api';
 import { StateViews } from './state-views';
 import { TicketsApi } from './tickets-api';
@@ -46,7 +46,10 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     submit_state: ({ envelope }, call) => attested.submit(envelope, 'write', readerOf(call)),
     submit_state_reads: ({ envelope }, call) => attested.submit(envelope, 'read', readerOf(call)),
     attest_state: (request) => attested.attest(request),
-    read_state: (request, call) => reads.read(request, readerOf(call)),
+    read_state: (request, call) => {
+      checkQueryCaller(request, call);
+      return reads.read(request, readerOf(call));
+    },
     attest_reads: (request) => reads.attest(request),
 
     ask_ticket: (request) => tickets.ask(request),

@@ -1,9 +1,11 @@
 import { type CallPriority } from '@concordat/api';
 import { type CallSource } from '@concordat/service';
+import { type StateOperation } from '@concordat/shared-state';
 import { type LoadResource } from '@concordat/telemetry';
 import { type Job, WAITING_CALLS_MAX } from './call-queue';
 import { CostWindow } from './cost-window';
 import { PartySlots } from './party-slots';
+import { SlowFunctions } from './slow-functions';
 import { TimeSlices } from './time-slices';
 import { Utilization } from './utilization';
 
@@ -39,6 +41,8 @@ export class MemberLoad {
   readonly rounds = new CostWindow(COST_IN_FLIGHT, () => this.onRefused('rounds'));
   /** The calls that are reading stored decisions. Each costs 1. */
   readonly disk = new CostWindow({ least: 4, first: 4, most: 4 }, () => this.onRefused('disk'));
+  /** A refusal here concerns one function, so it does not make the member count as overloaded. */
+  readonly code = new SlowFunctions(() => this.refusals?.inc('code'));
   /** The calls of admitted clients that have no response yet. Most of them wait for a change. */
   readonly openCalls = new PartySlots(WAITING_CALLS_MAX, 'open calls');
   /** Long polls for decisions have a lower limit, so they are shared separately. */
@@ -68,6 +72,12 @@ export class MemberLoad {
     const result = await waiting;
     await this.thread.resume(job);
     return result;
+  }
+
+  /** Waits until the running call may run the slow functions in its requests, if any. Rejects with OVERLOADED. */
+  beforeCode(requests: readonly StateOperation[]): Promise<unknown> | undefined {
+    const waiting = this.code.enter(this.job, requests);
+    return waiting && this.after(waiting);
   }
 
   /** Reads stored decisions for the running call. Rejects with OVERLOADED. */

@@ -413,6 +413,10 @@ export class ConsensusMember implements MemberPort {
       replayFilter: this.replays.filter,
       roundTripMs: () => this.clocks.roundTrips.toQuorumMs(start.committee),
       isBusy: () => this.load.utilization.isBusy,
+      runObserver: {
+        onRun: (request, sha256) => this.load.code.onRun(request, sha256),
+        onFailure: (failure) => logger.error({ err: failure.cause }, failure.message),
+      },
       onReceived: (message) => {
         for (const envelope of envelopesIn(message)) this.proposals.track(envelope);
         if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();

@@ -45,6 +45,7 @@ export class ReadSigner {
     const committee = this.ports.committee();
     if (committee.epoch !== epoch) return undefined;
     return this.afterBarrier(() => {
+      this.ports.load.code.checkRound(questions.flatMap(({ reads }) => reads));
       const view = this.ports.view();
       const evaluations = view.evaluate(questions);
       const content = statementContent(nativeHash, questions, view.revision, evaluations);

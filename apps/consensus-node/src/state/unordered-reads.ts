@@ -9,11 +9,13 @@ import {
   type ReadResponse,
   ReadRound,
   type RoundStep,
+  SandboxFailure,
 } from '@concordat/shared-state';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { overloaded } from '../load/call-queue';
 import { FULL_RESULT_COST, ReadCosts } from '../load/costs';
 import { createJob } from '../load/member-load';
+import { functionsIn } from '../load/slow-functions';
 import { BARRIER_WAIT_MS, ReadSigner, type ReadSignerPorts } from './read-signer';
 import { RoundResponses } from './round-responses';
 
@@ -34,6 +36,13 @@ interface Caller {
   readonly question: ReadQuestion;
   readonly resolve: (response: ProvenRead | undefined) => void;
   readonly reject: (error: unknown) => void;
+}
+
+/** A round that questions can still join. */
+interface OpenRound {
+  readonly callers: Caller[];
+  reads: number;
+  cost: number;
 }
 
 /** The maximum duration of a round, with all of its attempts. */
@@ -57,9 +66,8 @@ export const askReader =
  */
 export class UnorderedReads {
   readonly signer: ReadSigner;
-  private callers: Caller[] = [];
-  private reads = 0;
-  private cost = 0;
+  /** By the functions that the round's questions run, because a member refuses a round as a whole. */
+  private readonly open = new Map<string, OpenRound>();
   private readonly costs = new ReadCosts();
 
   constructor(private readonly ports: UnorderedReadPorts) {
@@ -70,11 +78,19 @@ export class UnorderedReads {
   async read(question: ReadQuestion): Promise<ProvenRead | undefined> {
     const { load, counts } = this.ports;
     const { reads } = question;
+    const { job } = load;
     const cost = this.costs.of(reads);
-    const response = await load.rounds.run(load.job, cost, async () => {
-      const shared = await this.joinRound(question, cost);
-      // With the highest cost, the question is the first of its round, and so cannot be displaced again.
-      return shared !== undefined && isDisplaced(shared) ? this.joinRound(question, FULL_RESULT_COST) : shared;
+    if (!load.code.isEmpty) await load.code.enter(job, reads);
+    const response = await load.rounds.run(job, cost, async () => {
+      try {
+        const shared = await this.joinRound(question, cost);
+        if (shared === undefined || !isDisplaced(shared)) return shared;
+      } catch (error) {
+        // The query that failed may be that of another caller.
+        if (!(error instanceof SandboxFailure)) throw error;
+      }
+      // With the highest cost, the question is alone in its round, and so cannot be displaced again.
+      return this.joinRound(question, FULL_RESULT_COST);
     });
     for (const [index, read] of reads.entries()) {
       const result = response?.results[index];
@@ -87,20 +103,30 @@ export class UnorderedReads {
   /** Each member evaluates a round in one step, so the cost of a round is limited too. */
   private joinRound(question: ReadQuestion, cost: number): Promise<ProvenRead | undefined> {
     const { length } = question.reads;
-    const isFull = this.callers.length === READ_BOUNDS.questions || this.reads + length > READ_BOUNDS.reads;
-    if (isFull || this.cost + cost > FULL_RESULT_COST) this.startRound();
-    if (this.callers.length === 0) setImmediate(() => this.startRound());
-    this.reads += length;
-    this.cost += cost;
-    return new Promise((resolve, reject) => this.callers.push({ question, resolve, reject }));
+    const functions = functionsIn(question.reads).join();
+    const round = this.roundWithRoom(functions, length, cost);
+    round.reads += length;
+    round.cost += cost;
+    return new Promise((resolve, reject) => round.callers.push({ question, resolve, reject }));
   }
 
-  private startRound(): void {
-    const { callers } = this;
-    if (callers.length === 0) return;
-    this.callers = [];
-    this.reads = 0;
-    this.cost = 0;
+  private roundWithRoom(functions: string, reads: number, cost: number): OpenRound {
+    const open = this.open.get(functions);
+    if (open !== undefined) {
+      const isFull = open.callers.length === READ_BOUNDS.questions || open.reads + reads > READ_BOUNDS.reads;
+      if (!isFull && open.cost + cost <= FULL_RESULT_COST) return open;
+      this.startRound(functions);
+    }
+    const round: OpenRound = { callers: [], reads: 0, cost: 0 };
+    this.open.set(functions, round);
+    setImmediate(() => this.startRound(functions));
+    return round;
+  }
+
+  private startRound(functions: string): void {
+    const callers = this.open.get(functions)?.callers;
+    if (callers === undefined) return;
+    this.open.delete(functions);
     this.runRound(callers).then(
       () => callers.forEach(({ resolve }) => resolve(undefined)),
       (error: unknown) => callers.forEach(({ reject }) => reject(error)),

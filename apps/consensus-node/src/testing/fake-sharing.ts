@@ -14,6 +14,7 @@ import { type MemberPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, Attesters } from '../state/attesters';
 import { MemberState } from '../state/member-state';
 import { SavedTimes } from '../state/saved-times';
+import { echoSandbox } from './echo-sandbox';
 import { onlyModuleView } from './module-view';
 
 type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs'>;
@@ -47,6 +48,7 @@ export class FakeSharing {
       swarmId,
       committee,
       verify: (...signed) => suite.verify(...signed),
+      sandbox: echoSandbox,
     });
     this.member = this.start();
   }

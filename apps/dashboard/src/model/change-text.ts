@@ -22,6 +22,8 @@ const REQUEST_TITLES = new Map([
   ['free_client', 'Remove what a revoked client holds'],
   ['set_share', 'Change a share of the shared state'],
   ['set_access', 'Close or open the swarm, or switch the default shares'],
+  ['deploy_app', 'Deploy or upgrade an application'],
+  ['remove_app', 'Remove an application and its data'],
 ]);
 
 /** Returns the heading of a change. It contains no text that the change's author chose. */

@@ -9,6 +9,7 @@ import {
 import { OperatorEnvelopes } from '@concordat/client/internal';
 import { type LogEvent, ticketEvent } from '@concordat/audit-log';
 import { errorMessage, type Digest, type Sequence } from '@concordat/protocol';
+import { recordedRequest } from '@concordat/shared-state';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
 
@@ -178,8 +179,12 @@ export class DecisionFeed {
     const { swarmId, follower, primitives, record } = this.options;
     const committee = follower.epochs.at(sequence as Sequence);
     const basis = { swarmId, committee, hash: primitives.hash, verify: primitives.verifySignature };
-    for (const request of new OperatorEnvelopes(basis).verify(envelopes, batch, certificate.batch?.count ?? 0))
-      record(ticketEvent({ about: 'request', sequence, ...request }));
+    for (const { operator, request } of new OperatorEnvelopes(basis).verify(
+      envelopes,
+      batch,
+      certificate.batch?.count ?? 0,
+    ))
+      record(ticketEvent({ about: 'request', sequence, operator, request: recordedRequest(basis.hash, request) }));
   }
 
   private log({ epoch, sequence, view, batch, time, isIdle }: DecidedBatch): void {

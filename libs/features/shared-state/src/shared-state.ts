@@ -13,6 +13,7 @@ import {
 import { answerBytes, BatchLimits, WorkLimit, type Limiter } from './work-limit';
 import { AppHandler } from './applications/app-handler';
 import { AppRegistry } from './applications/app-registry';
+import type { RunObserver } from './applications/run-observer';
 import { Callers, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
@@ -71,6 +72,8 @@ export interface StateView {
   readonly tickets: TicketView;
   readonly operatorChanges: ChangeView;
   readonly clients: ClientsView;
+  /** It is not part of the agreed state. */
+  runObserver: RunObserver | undefined;
   /** Returns a member's current vote generation (Spec §14.12), if it has begun one. */
   voteGeneration(node: string): VoteGeneration | undefined;
   /** Returns what the client with this id may read. Without an id, that is everything. */
@@ -115,6 +118,7 @@ export class SharedState implements StateView {
   readonly tickets: TicketHandler;
   readonly operatorChanges: ChangeHandler;
   readonly clients: ClientHandler;
+  runObserver: RunObserver | undefined;
   private readonly loneOperators: LoneOperators;
   private readonly store: Store;
   private readonly history: History;
@@ -151,7 +155,7 @@ export class SharedState implements StateView {
     this.generations = new VoteGenerations(store);
     this.keys = new Keys(parts);
     this.locks = new Locks(parts);
-    this.applications = new AppHandler({ ...parts, keys: this.keys }, basis);
+    this.applications = new AppHandler({ ...parts, keys: this.keys }, basis, () => this.runObserver);
     this.tickets = new TicketHandler(parts, basis);
     const holders: HoldingParts = { ...parts, keys: this.keys, tickets: this.tickets, endLease: this.end.bind(this) };
     this.callers = new Callers(basis);
@@ -253,7 +257,7 @@ export class SharedState implements StateView {
   }
 
   evaluate(questions: readonly ReadQuestion[]): Evaluation[] {
-    const roundLimit = new WorkLimit('batch');
+    const roundLimits = new BatchLimits();
     return questions.map(({ reads, reader }) => {
       const caller = this.scopes.callerOf(reader);
       const scope = this.scopes.of(caller);
@@ -261,10 +265,10 @@ export class SharedState implements StateView {
         this.keys.list({ prefix, after, limit: 1, keys_only: true }, scope).entries[0]?.revision ?? this.revision;
       const appWrite = (app: string | undefined): number => this.applications.lastWrite(app);
       const last = { nextKey, appWrite, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
-      const workLimits = [new WorkLimit('envelope'), roundLimit];
+      const workLimit = new WorkLimit('envelope');
       let since = this.scopes.unchangedSince(reader);
       const results = reads.map((read) => {
-        const result = this.signedForm(this.readWithin(workLimits, caller, read));
+        const result = this.signedForm(this.readWithin(workLimit, roundLimits, caller, read));
         since = Math.max(since, unchangedSince(read, result, last));
         return result;
       });
@@ -281,7 +285,8 @@ export class SharedState implements StateView {
       if (isFailure(request)) return { revision: this.revision, ...this.signedForm(request) };
       if (!this.batchHasWrite && !isRead(request)) this.beforeFirstWrite(time);
       const caller = this.callerOf(envelope, request, time);
-      const ofBatch = this.batchLimits.of(isFailure(caller) ? undefined : this.clients.access.workAccount(caller));
+      const payer = isFailure(caller) ? undefined : this.clients.access.workAccount(caller);
+      const ofBatch = this.batchLimits.of(request, payer);
       const outcome = this.within([workLimit, ...ofBatch], request, () =>
         this.execute(envelope, caller, request, time),
       );
@@ -347,12 +352,12 @@ export class SharedState implements StateView {
     );
   }
 
-  private readWithin(workLimits: readonly WorkLimit[], caller: Caller, read: UnorderedRead): object {
+  private readWithin(workLimit: WorkLimit, roundLimits: BatchLimits, caller: Caller, read: UnorderedRead): object {
     const failure = validateRequest(read, protocolOf(this.basis.committee.table));
     if (failure !== undefined) return failure;
     // The read comes from the network. Executing a write here would change only this member's state.
     if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'not_unordered_read', { field: 'op' });
-    return this.within(workLimits, read, () => this.run(caller, read, 0));
+    return this.within([workLimit, ...roundLimits.of(read)], read, () => this.run(caller, read, 0));
   }
 
   private within(workLimits: readonly Limiter[], request: StateRequest, execute: () => object): object {

@@ -1,4 +1,5 @@
 import { utf8Length } from '@concordat/protocol';
+import { runsCode } from './applications/run-observer';
 import { BOUNDS } from './limits';
 import { isRead, operationEntry } from './operations/table';
 import type { StateOperation } from './requests';
@@ -18,6 +19,9 @@ const COST_MAX = {
   batch: { bytes: BOUNDS.batchAnswerBytes, steps: BOUNDS.batchSteps },
   account: { bytes: BOUNDS.batchAnswerBytes / 4, steps: BOUNDS.batchSteps / 4 },
 } as const;
+
+/** The part of a batch's limit for applications that one application may use. */
+const APP_COST_MAX: Cost = COST_MAX.account;
 
 /** The size that is counted for a list item that is neither a string nor an object. */
 const NUMBER_BYTES = 8;
@@ -67,12 +71,13 @@ export class WorkLimit {
     const spent = this.spentOn(request);
     if (spent === undefined) return;
     spent.bytes += bytes;
-    spent.steps += steps;
+    // A member packs the calls of many applications into one envelope, so only the batch limits their steps.
+    if (this.of !== 'envelope' || !runsCode(request)) spent.steps += steps;
   }
 
   private spentOn(request: StateOperation): { bytes: number; steps: number } | undefined {
     if (operationEntry(request.op).unmetered) return undefined;
-    if (operationEntry(request.op).runsCode) return this.applications;
+    if (runsCode(request)) return this.applications;
     return isRead(request) ? this.reads : this.writes;
   }
 }
@@ -89,20 +94,31 @@ export interface WorkAccount {
 /**
  * The work limits of one batch (Spec §17.3). Each account may use only a part. Each party also has a guaranteed part,
  * because another party can admit any number of accounts.
+ *
+ * The work of applications is divided by application instead, and has no guarantee (Spec §19.5). One run can take two
+ * fifths of the limit, so a run for each party would make the duration of a batch grow with the swarm.
  */
 export class BatchLimits {
   private readonly total = new WorkLimit('batch');
   private readonly byAccount = new Map<string, WorkLimit>();
   private readonly byHolder = new Map<string, Limiter>();
+  private readonly byApp = new Map<string, WorkLimit>();
 
   /** Returns the limits for a request whose work counts against this account, or against none. */
-  of(payer: WorkAccount | undefined): Limiter[] {
+  of(request: StateOperation, payer?: WorkAccount): Limiter[] {
+    if (runsCode(request)) return [this.total, this.ofApp(request.app)];
     if (payer === undefined) return [this.total];
     const own = this.byAccount.get(payer.account) ?? new WorkLimit('account');
     const shared = this.byHolder.get(payer.holder) ?? this.totalWithGuarantee(payer.parties + 1);
     this.byAccount.set(payer.account, own);
     this.byHolder.set(payer.holder, shared);
     return [shared, own];
+  }
+
+  private ofApp(app: string): Limiter {
+    const limit = this.byApp.get(app) ?? new WorkLimit('batch', APP_COST_MAX);
+    this.byApp.set(app, limit);
+    return limit;
   }
 
   private totalWithGuarantee(parts: number): Limiter {

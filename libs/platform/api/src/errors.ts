@@ -171,6 +171,7 @@ export const ERRORS = {
     503,
     "Too few members returned a partial signature. Retry, or use the certificate that lists the members' signatures.",
   ],
+  SANDBOX_FAILED: [503, 'The member could not run a query, for example for lack of memory. Try another member.'],
   TOO_MANY_CLIENTS: [503, 'The limit of open WebSockets is reached. Try another member.'],
   UNAVAILABLE: [503, 'The orchestrator found no member to serve the WebSocket.'],
   DISK_FULL: [507, "The member's disk is nearly full, and it did not accept the write. Try another member."],

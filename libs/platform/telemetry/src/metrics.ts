@@ -55,7 +55,7 @@ export const VIEW_END_REASONS = ['timeout', 'joined', 'contradictory-new-view', 
 export type ViewEndReason = (typeof VIEW_END_REASONS)[number];
 
 /** The resources of a member for which calls can wait. */
-export const LOAD_RESOURCES = ['thread', 'ordering', 'rounds', 'disk'] as const;
+export const LOAD_RESOURCES = ['thread', 'ordering', 'rounds', 'disk', 'code'] as const;
 export type LoadResource = (typeof LOAD_RESOURCES)[number];
 
 /** The states that a member can report for each member of its swarm. */

@@ -40,7 +40,9 @@ export const sharedStateModule: Module<StateView, Result> = {
       encode: (writer) => state.write(writer),
       restore(reader, pages) {
         invariant(pages !== undefined, 'the shared state must be restored with its pages');
+        const { runObserver } = state;
         state = SharedState.read(context, reader, pages.version, pages.revision);
+        state.runObserver = runObserver;
       },
       beginEpoch: (next) => state.beginEpoch(next),
       view: () => state,

@@ -6,8 +6,9 @@ import type { Scope } from '../scopes/scope';
 import { AppData, type AppParts } from './app-data';
 import { includesClient, type AppRecord } from './app-registry';
 import { CallStore } from './call-store';
+import { SandboxFailure, type CodeRequest, type RunObserver } from './run-observer';
 import type { Metered, Sandbox } from './sandbox';
-import { APP_BOUNDS, appPrefix, type AppInvocation, type AppOperation, type DeployApp } from './types';
+import { APP_BOUNDS, appPrefix, type AppOperation, type DeployApp } from './types';
 
 /** Executes the operations on applications (Spec §19.2). */
 export class AppHandler {
@@ -17,6 +18,7 @@ export class AppHandler {
   constructor(
     private readonly parts: AppParts,
     private readonly basis: Pick<Basis, 'hash' | 'sandbox'>,
+    private readonly observer: () => RunObserver | undefined,
   ) {}
 
   /** Returns the revision of the latest call that changed this application's data, or that of any application. */
@@ -69,7 +71,7 @@ export class AppHandler {
         return fail('CONFLICT', 'app_keys_exist', { prefix: appPrefix(name) });
     }
     const program = { code, sha256: toHex(this.basis.hash(utf8Bytes(code))) };
-    const exported = this.metered((sandbox) => sandbox.inspect(program));
+    const exported = this.metered(name, (sandbox) => sandbox.inspect(program));
     if (isFailure(exported)) return exported;
     const record: AppRecord = {
       name,
@@ -89,7 +91,7 @@ export class AppHandler {
   }
 
   /** Runs a call, or a query if `time` is undefined. */
-  private invoke(app: AppRecord, { id }: Caller, request: AppInvocation, time: number | undefined): object {
+  private invoke(app: AppRecord, { id }: Caller, request: CodeRequest, time: number | undefined): object {
     const { store } = this.parts;
     const { function: name, input = '{}' } = request;
     const kind = time === undefined ? 'queries' : 'calls';
@@ -97,19 +99,28 @@ export class AppHandler {
     const data = new AppData(this.parts, app.name);
     const callStore = new CallStore(data, kind === 'calls');
     const call = { kind, name, input, caller: id === '' ? null : id, ...(time !== undefined && { time }) } as const;
-    const outcome = this.metered((sandbox) => sandbox.run(app, call, callStore));
+    const stepsBefore = store.steps;
+    const onEnd = this.observer()?.onRun(request, app.sha256);
+    const outcome = this.metered(app.name, (sandbox) => sandbox.run(app, call, callStore));
     store.steps += callStore.steps;
+    onEnd?.(store.steps - stepsBefore);
     if (isFailure(outcome) || callStore.writes.size === 0) return outcome;
     const refusal = data.commit(callStore.writes, app.quota_bytes);
     this.lastWrites.set(app.name, store.revision);
     return refusal ?? outcome;
   }
 
-  private metered<Outcome>(run: (sandbox: Sandbox) => Metered<Outcome>): Outcome | Failure {
+  private metered<Outcome>(app: string, run: (sandbox: Sandbox) => Metered<Outcome>): Outcome | Failure {
     invariant(this.basis.sandbox !== undefined, 'a state with applications needs a sandbox');
-    const { outcome, instructions } = run(this.basis.sandbox);
-    this.parts.store.steps += Math.ceil(instructions / APP_BOUNDS.instructionsPerStep);
-    return outcome;
+    try {
+      const { outcome, instructions } = run(this.basis.sandbox);
+      this.parts.store.steps += Math.ceil(instructions / APP_BOUNDS.instructionsPerStep);
+      return outcome;
+    } catch (cause) {
+      const failure = new SandboxFailure(app, cause);
+      this.observer()?.onFailure(failure);
+      throw failure;
+    }
   }
 
   /** Deletes one page of keys, and the application's record with its last key. Returns true if keys remain. */

@@ -1,4 +1,5 @@
 import { asciiBytes, fromBase64Url, isMemberChange, OPERATORS_MAX } from '@concordat/protocol';
+import { recordedRequest } from '../applications/recorded-request';
 import { bytesOf, type Basis } from '../callers';
 import { encodeJson } from '../layout';
 import type { Parts } from '../parts';
@@ -165,7 +166,7 @@ export class ChangeHandler implements ChangeView {
     { role, approvers }: { readonly role: ChangeSigner['role']; readonly approvers: readonly ChangeSigner[] },
     time: number,
   ): Outcome {
-    const { store, history, effects, signers } = this.parts;
+    const { store, history, effects, signers, basis } = this.parts;
     const { threshold } = signers();
     const before = store.revision;
     const result = effects.apply(change, time);
@@ -179,7 +180,9 @@ export class ChangeHandler implements ChangeView {
     if (signers().threshold < threshold) subjects.push(EVERYTHING);
     for (const subject of subjects) this.closed.recordApplied(subject, record);
     this.pending.prune(time, subjects);
-    const shown = encodeJson(change).length <= CHANGE_BOUNDS.watchedBytes ? change : null;
+    const recorded =
+      change.kind === 'state' ? { ...change, request: recordedRequest(basis.hash, change.request) } : change;
+    const shown = encodeJson(recorded).length <= CHANGE_BOUNDS.watchedBytes ? recorded : null;
     history.record('applied', asciiBytes(`~change/${id}`), encodeJson({ ...record, change: shown }));
     return { status: 'applied', id, result };
   }

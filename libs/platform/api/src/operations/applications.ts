@@ -69,7 +69,7 @@ export const APPLICATIONS = topic('Applications', ['member'], {
     verbatim: ['input'],
     example: { app: 'counter', function: 'total' },
     answer: result,
-    errors: [...CODE_ERRORS, ...READ_ERRORS],
+    errors: [...CODE_ERRORS, 'SANDBOX_FAILED', ...READ_ERRORS],
     idempotent: true,
   },
   get_app: {

@@ -43,7 +43,7 @@ export const UNORDERED_READS = topic('Shared state', ['member'], {
       epoch: whole.describe('The epoch whose members signed the statements.'),
       statements: z.array(statement),
     }),
-    errors: ['NO_READ_QUORUM', 'NOT_SUPPORTED', 'NO_QUORUM', 'LEAVING'],
+    errors: ['NO_READ_QUORUM', 'NOT_SUPPORTED', 'NO_QUORUM', 'LEAVING', 'SANDBOX_FAILED'],
     idempotent: true,
   },
   attest_reads: {
@@ -56,7 +56,7 @@ export const UNORDERED_READS = topic('Shared state', ['member'], {
     request: fields({ epoch: integer(0), questions: listOf(question, READ_BOUNDS.questions) }),
     example: { epoch: 0, questions: [example] },
     answer: statement,
-    errors: ['BEHIND', 'NOT_SUPPORTED'],
+    errors: ['BEHIND', 'NOT_SUPPORTED', 'SANDBOX_FAILED'],
     idempotent: true,
   },
 });

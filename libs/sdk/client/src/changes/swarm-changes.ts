@@ -38,7 +38,7 @@ export interface ChangeList {
 
 /** An applied change, as a watch reports it. */
 export interface WatchedChange extends AppliedChange {
-  /** The change itself, or null if it is larger than 32 KiB as JSON. */
+  /** The change itself, or null if it is larger than 32 KiB as JSON. A deployment has `sha256` for its `code`. */
   readonly change: OperatorChange | null;
 }
 

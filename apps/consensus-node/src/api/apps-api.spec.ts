@@ -1,0 +1,186 @@
+import 'reflect-metadata';
+import { Committee, ZERO_DIGEST } from '@concordat/protocol';
+import { type Caller, OPEN_ACCESS, permissionsOf } from '@concordat/service';
+import { APP_BOUNDS, type CodeRequest, SandboxFailure, type UnorderedRead } from '@concordat/shared-state';
+import { nativeHash } from '@concordat/crypto';
+import { createMetrics } from '@concordat/telemetry';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { overloaded } from '../load/call-queue';
+import { functionsIn } from '../load/slow-functions';
+import { HOST_FAILS } from '../testing/echo-sandbox';
+import { FakeMember, OPERATOR } from '../testing/fake-member';
+import { createHttpApp } from '../testing/http-app-of';
+import { refused, stateEnvelope } from '../testing/state-calls';
+
+const ID = 'a'.repeat(43);
+const CALLERS: Readonly<Record<string, Caller>> = {
+  proposer: { name: 'proposer', role: 'proposer' },
+  reader: { name: 'n1/reader', role: 'reader', admitted: { id: ID, party: 'n1' } },
+  restricted: { name: 'n1/agent', role: 'restricted', admitted: { id: ID, party: 'n1' } },
+};
+const ECHO = { app: 'shop', function: 'echo' };
+const QUERY = { op: 'query_app', ...ECHO } as const;
+const CALL = { op: 'call_app', ...ECHO } as const;
+const PEER_ROUND = { questions: [{ nonce: ZERO_DIGEST, reads: [QUERY] }] };
+
+let member: FakeMember;
+let app: NestFastifyApplication;
+
+async function ask(
+  path: string,
+  payload?: object | string,
+  authorization = 'proposer',
+): Promise<{ status: number; body: unknown; text: string }> {
+  const headers = { authorization, 'content-type': 'application/json' };
+  const response = await app.inject({
+    url: `/api/v1/${path}`,
+    headers,
+    ...(payload !== undefined && { method: 'POST', payload }),
+  });
+  return { status: response.statusCode, body: response.json(), text: response.body };
+}
+const withInput = (json: string): string => `{"app":"shop","function":"echo","input":${json}}`;
+const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels);
+const inOneTurn = (...reads: UnorderedRead[]): Promise<unknown> =>
+  Promise.allSettled(reads.map((read) => member.reads.read({ nonce: ZERO_DIGEST, reads: [read] })));
+
+/** Records a run that began a second ago. */
+function makeSlow(request: CodeRequest): void {
+  const startMs = performance.now() - 1000;
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(startMs);
+  const onEnd = member.load.code.onRun(request, '');
+  clock.mockRestore();
+  onEnd(200_000);
+}
+
+beforeEach(async () => {
+  member = new FakeMember();
+  const fail = (error: unknown): void => expect(error).toBeUndefined();
+  app = await createHttpApp({
+    member,
+    accessPolicy: {
+      ...OPEN_ACCESS,
+      access: { who: (name = '') => CALLERS[name] },
+      permissionOf: permissionsOf('member'),
+    },
+    metrics: createMetrics(undefined, { processMetrics: false }),
+    logger: { error: fail },
+    onFatal: fail,
+  });
+  await app.listen(0, '127.0.0.1');
+  const deploy = { op: 'deploy_app', app: 'shop', code: 'code', callers: 'anybody' } as const;
+  await ask('state/submit', stateEnvelope(member, [deploy], { keys: OPERATOR }).body);
+});
+afterEach(() => {
+  member.shared.stop();
+  return app.close();
+});
+
+describe.each(['apps/call', 'apps/query'])('the route %s', (path) => {
+  it('passes JSON values in and out unchanged', async () => {
+    const largest = `"${'\\"'.repeat(APP_BOUNDS.jsonBytes / 2 - 1)}"`;
+    for (const json of ['null', 'false', '0', '""', '"{}"', '"\\ud800"', '{"__proto__":{"a":1}}', nested(64), largest])
+      expect((await ask(path, withInput(json))).text).toBe(`{"revision":1,"output":${json}}`);
+    expect((await ask(path, ECHO)).body).toEqual({ revision: 1, output: {} });
+  });
+
+  it('reports invalid requests and the failures of the application', async () => {
+    for (const [payload, expected] of [
+      [withInput(nested(65)), refused(400, 'MALFORMED_JSON')],
+      [{ ...ECHO, input: 'x'.repeat(APP_BOUNDS.jsonBytes - 1) }, refused(400, 'INVALID_FIELD')],
+      [{ ...ECHO, app: 'Shop' }, refused(400, 'INVALID_FIELD')],
+      [{ ...ECHO, app: 'other' }, refused(404, 'UNKNOWN_APP')],
+      [{ ...ECHO, function: 'constructor' }, refused(404, 'UNKNOWN_APP')],
+      [{ ...ECHO, function: 'throws' }, refused(422, 'APP_ERROR', { message: 'sold out' })],
+    ] as const)
+      expect(await ask(path, payload)).toMatchObject(expected);
+  });
+});
+
+it('a reader may inspect and query an application, but not call it', async () => {
+  expect((await ask('apps', undefined, 'reader')).body).toMatchObject({ apps: [{ name: 'shop' }] });
+  expect((await ask('apps/shop?at_least=1', undefined, 'reader')).body).toMatchObject({ app: { code: 'code' } });
+  expect(await ask('apps/query', ECHO, 'reader')).toMatchObject({ status: 200 });
+  expect(await ask('apps/call', ECHO, 'reader')).toMatchObject({ status: 403 });
+  expect(await ask('state/read', stateEnvelope(member, [CALL]).body, 'reader')).toMatchObject({ status: 400 });
+});
+
+it('the routes of applications name the required protocol in an older swarm', async () => {
+  const { table } = member.committee;
+  const members = table.members.map((each) => ({ ...each, protocol: 3 }));
+  Object.defineProperty(member, 'committee', { value: new Committee({ ...table, members }, nativeHash) });
+  const message: unknown = expect.stringContaining('applications require protocol 4');
+  for (const asking of [ask('apps'), ask('apps/shop'), ask('apps/call', ECHO), ask('apps/query', ECHO)])
+    expect(await asking).toMatchObject(refused(400, 'NOT_SUPPORTED', { message }));
+});
+
+describe('a query', () => {
+  it.each([
+    ['reader', null],
+    ['restricted', ID],
+  ])('has one caller on the unordered, local and ordered path (%s)', async (role, output) => {
+    const query = { ...ECHO, function: 'caller' };
+    expect((await ask('apps/query', query, role)).body).toMatchObject({ output });
+    expect((await ask('apps/query', { ...query, read: 'any' }, role)).body).toMatchObject({ output });
+    jest.spyOn(member.reads, 'read').mockResolvedValue(undefined);
+    expect((await ask('apps/query', query, role)).body).toMatchObject({ output });
+  });
+
+  it('cannot name another caller than the authenticated client', async () => {
+    const as = (reader: string): Promise<unknown> =>
+      ask(`state/read/${ZERO_DIGEST}`, { reads: [QUERY], reader }, 'reader');
+    expect(await as(ID)).toMatchObject({ status: 200 });
+    expect(await as('b'.repeat(43))).toMatchObject(refused(403, 'FORBIDDEN'));
+  });
+
+  it('is not ordered after it has thrown, or after the host has failed', async () => {
+    const propose = jest.spyOn(member.gateway, 'propose');
+    await ask('apps/query', { ...ECHO, function: 'throws' });
+    for (const read of ['latest', 'any'])
+      expect(await ask('apps/query', { ...ECHO, input: HOST_FAILS, read })).toMatchObject(
+        refused(503, 'SANDBOX_FAILED'),
+      );
+    expect(propose).not.toHaveBeenCalled();
+  });
+
+  it('succeeds although the host fails at another query of its round', async () => {
+    expect(await inOneTurn({ ...QUERY, input: JSON.stringify(HOST_FAILS) }, QUERY)).toMatchObject([
+      { reason: expect.any(SandboxFailure) as unknown },
+      { value: { results: [{ output: '{}' }] } },
+    ]);
+  });
+});
+
+describe('a slow function', () => {
+  it('needs its turn on every route', async () => {
+    makeSlow(CALL);
+    jest
+      .spyOn(member.load.code, 'enter')
+      .mockImplementation((_, requests) =>
+        functionsIn(requests).length > 0 ? Promise.reject(overloaded()) : undefined,
+      );
+    for (const [path, payload] of [
+      ['apps/call', ECHO],
+      ['apps/query', ECHO],
+      ['apps/query', { ...ECHO, read: 'any' }],
+      ['state/submit', stateEnvelope(member, [CALL]).body],
+      ['state/read', stateEnvelope(member, [QUERY]).body],
+    ] as const)
+      expect(await ask(path, payload)).toMatchObject(refused(429, 'OVERLOADED'));
+  });
+
+  it("is refused in another member's round while it is far above its share", async () => {
+    expect(await ask('state/attest/0', PEER_ROUND)).toMatchObject({ status: 200 });
+    makeSlow(QUERY);
+    expect(await ask('state/attest/0', PEER_ROUND)).toMatchObject(refused(429, 'OVERLOADED'));
+  });
+
+  it('does not cause the refusal of other reads of the same turn', async () => {
+    const reading = inOneTurn(QUERY, { op: 'get', key: 'k' });
+    makeSlow(QUERY);
+    expect(await reading).toMatchObject([
+      { reason: { code: 'OVERLOADED' } },
+      { value: { results: [{ entry: null }] } },
+    ]);
+  });
+});

@@ -1,0 +1,104 @@
+import { patch, test } from './build.mjs';
+
+const LIMIT = 'shared-state/work-limit';
+const WORK = 'shared-state/applications/app-work';
+const SLOW = 'node/load/slow-functions';
+const READS = 'node/state/unordered-reads';
+const API = 'node/api/apps-api';
+const ON_EVERY_ROUTE = test(API, 'needs its turn on every route');
+const NOT_ORDERED = test(API, 'is not ordered after it has thrown, or after the host has failed');
+
+/** Mutants of the rules that keep a faulty application from stopping the swarm. */
+export const APPLICATION_LOAD = [
+  {
+    name: 'app-takes-the-batch',
+    section: '19.5',
+    rule: 'One application may use only a part of a batch.',
+    patches: [patch(LIMIT, ', this.ofApp(request.app)]', ']')],
+    killers: [test(WORK, 'has a limit per batch for one application that no party can exceed')],
+  },
+  {
+    name: 'app-batch-unlimited',
+    section: '19.5',
+    rule: 'All applications share one limit per batch.',
+    patches: [patch(LIMIT, '[this.total, this.ofApp', '[this.ofApp')],
+    killers: [test(WORK, 'has a limit per batch for all applications that no party can exceed')],
+  },
+  {
+    name: 'app-takes-the-envelope',
+    section: '19.5',
+    rule: "An application's steps do not count against its envelope.",
+    patches: [patch(LIMIT, "this.of !== 'envelope' || !runsCode(request)", 'true')],
+    killers: [test(WORK, 'leaves the rest of an envelope to other applications after an endless loop')],
+  },
+  {
+    name: 'app-share-per-function',
+    section: '19.5',
+    rule: 'Slow functions divide one share of the time.',
+    patches: [patch(SLOW, '1 + others.length', '1')],
+    killers: [test(SLOW, 'slow functions get a quarter of the time together (2 flooded)')],
+  },
+  {
+    name: 'app-backlog-admitted-at-once',
+    section: '19.5',
+    rule: 'An admitted call reserves its pause before it runs.',
+    patches: [patch(SLOW, 'dueMs + this.pauseMs', 'dueMs')],
+    killers: [test(SLOW, 'waiting calls are admitted one at a time, and a modest caller overtakes a backlog')],
+  },
+  {
+    name: 'app-calls-not-paced',
+    section: '19.5',
+    rule: 'An ordered request for a slow function waits for its turn.',
+    patches: [patch('node/api/proposed', '!load.code.isEmpty', 'false')],
+    killers: [ON_EVERY_ROUTE],
+  },
+  {
+    name: 'app-queries-not-paced',
+    section: '19.5',
+    rule: 'An unordered query of a slow function waits for its turn.',
+    patches: [patch(READS, '!load.code.isEmpty', 'false')],
+    killers: [ON_EVERY_ROUTE],
+  },
+  {
+    name: 'app-local-queries-not-paced',
+    section: '19.5',
+    rule: 'A local query of a slow function waits for its turn.',
+    patches: [patch('node/api/state-api', '[{ op, ...fields } as UnorderedRead]', '[]')],
+    killers: [ON_EVERY_ROUTE],
+  },
+  {
+    name: 'app-peer-rounds-unlimited',
+    section: '19.5',
+    rule: "Other members' queries get a limited time.",
+    patches: [patch('node/state/read-signer', 'questions.flatMap(({ reads }) => reads)', '[]')],
+    killers: [test(API, "is refused in another member's round while it is far above its share")],
+  },
+  {
+    name: 'app-query-shares-round',
+    section: '19.5',
+    rule: 'Only questions that run the same functions share a round.',
+    patches: [patch(READS, 'functionsIn(question.reads).join()', "''")],
+    killers: [test(API, 'does not cause the refusal of other reads of the same turn')],
+  },
+  {
+    name: 'app-failed-query-ordered',
+    section: '19.5',
+    rule: 'A query that has failed is not run again in a batch.',
+    patches: [patch('node/api/reads-api', "result.error === 'ENVELOPE_FULL'", 'true')],
+    killers: [NOT_ORDERED],
+  },
+  {
+    name: 'app-host-failure-fails-round',
+    section: '19.5',
+    rule: 'A failure of the host fails only its own question.',
+    patches: [patch(READS, '!(error instanceof SandboxFailure)', 'true')],
+    killers: [test(API, 'succeeds although the host fails at another query of its round')],
+  },
+  {
+    name: 'app-query-as-another',
+    section: '19.2',
+    rule: 'An authenticated client runs queries only as itself.',
+    patches: [patch('node/api/scoped-reads', 'reader === own', 'true')],
+    killers: [test(API, 'cannot name another caller than the authenticated client')],
+  },
+];
