@@ -143,6 +143,13 @@ export const CONTEXTS = [
     killers: [test(RECOVERY, "rejects the public file of a party that only has the name of the successor's member")],
   },
   {
+    name: 'successor-ignores-applications',
+    section: '7.13',
+    rule: 'A state with applications needs a successor with protocol 4.',
+    patches: [patch('recovery/successor', '!hasAppData(pages)', 'true')],
+    killers: [test('recovery/snapshot', 'cannot start a successor below protocol 4')],
+  },
+  {
     name: 'successor-drops-client-rules',
     section: '7.13',
     rule: 'A state with admitted clients or their rules needs a successor with protocol 4.',

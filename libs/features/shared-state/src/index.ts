@@ -48,7 +48,7 @@ export {
 export { type Scope } from './scopes/scope';
 export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
 export { type ReadOperation, SharedState, type StateView, type Usage } from './shared-state';
-export { hasClientData, type InitialState, revisionAfter, successorState } from './successor-state';
+export { hasAppData, hasClientData, type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
 export { COST_RULE, TICKET_BOUNDS } from './tickets/bounds';
 export { amountText, ruleFor } from './tickets/cost-terms';

@@ -44,12 +44,17 @@ const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
   SPACES.applicationUsage,
 ]);
 
-/** Returns true if a state has applications, admitted clients, their holdings or their rules, which need protocol 4. */
+function hasEntries(pages: Version | undefined, space: number): boolean {
+  const [first] = pages?.entries(Uint8Array.of(space)) ?? [];
+  return first?.[0][0] === space;
+}
+
+/** Returns true if a state has admitted clients, their holdings or their rules, which need protocol 4. */
 export const hasClientData = (pages: Version | undefined): boolean =>
-  [SPACES.accessRules, SPACES.client, SPACES.account, SPACES.application].some((space) => {
-    const [first] = pages?.entries(Uint8Array.of(space)) ?? [];
-    return first?.[0][0] === space;
-  });
+  [SPACES.accessRules, SPACES.client, SPACES.account].some((space) => hasEntries(pages, space));
+
+/** Returns true if a state has applications, which need protocol 4. */
+export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pages, SPACES.application);
 
 /**
  * Returns the revision after which a successor continues: the time at which the old swarm had stopped, in microseconds.

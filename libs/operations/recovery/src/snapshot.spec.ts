@@ -7,7 +7,7 @@ import { genesisFromJson, genesisToJson, swarmId, ZERO_DIGEST } from '@concordat
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { readSnapshot, SnapshotWriter } from './snapshot-file';
 import { type Snapshot, type SnapshotTrust } from './snapshot-verifier';
-import { initialStateFor, predecessorOf } from './successor';
+import { checkSuccessorProtocol, initialStateFor, predecessorOf } from './successor';
 import { RecordedSwarm, type SnapshotParts, writeSnapshot } from './testing/recorded-swarm';
 
 const folder = temporaryFolder();
@@ -159,4 +159,24 @@ describe('a cluster restored from a snapshot', () => {
       expect(() => genesisFromJson(genesisToJson({ ...second.genesis, ...change }))).toThrow(reason);
     },
   );
+});
+
+describe('a snapshot with an application', () => {
+  const code = "export const calls = { add: (_, { store }) => store.put('n', (store.get('n') ?? 0) + 1) };";
+  const add = { op: 'call_app', app: 'counter', function: 'add' } as const;
+  let saved: Snapshot;
+  beforeAll(() => {
+    const swarm = new RecordedSwarm().operate({ op: 'deploy_app', app: 'counter', code, callers: 'anybody' });
+    saved = read(swarm.operate(add).put(2).operate(add).snapshot(4));
+  });
+
+  it('gives a successor the code, and the data of calls before and after the checkpoint', () => {
+    const { state } = read(new RecordedSwarm({}, saved).operate(add).snapshot());
+    expect(state.get('~app/counter/n')).toMatchObject({ value: '3' });
+  });
+
+  it('cannot start a successor below protocol 4', () => {
+    expect(() => checkSuccessorProtocol(saved, 3)).toThrow('it has applications');
+    expect(() => checkSuccessorProtocol(saved, 4)).not.toThrow();
+  });
 });

@@ -1,7 +1,7 @@
 import { must } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { originId, type Predecessor } from '@concordat/protocol';
-import { hasClientData, type InitialState, revisionAfter, successorState } from '@concordat/shared-state';
+import { hasAppData, hasClientData, type InitialState, revisionAfter, successorState } from '@concordat/shared-state';
 import { encodeInitialState, initialStateDigest } from './ledgers';
 import { type Snapshot } from './snapshot-verifier';
 
@@ -14,8 +14,9 @@ function derive({ state, pages, logTime, genesis }: Snapshot, stoppedAt: number)
   return successorState(nativeHash, { pages, limits: state.limits }, stoppedAt);
 }
 
-/** Throws a CertificateError if a successor with this protocol would ignore the snapshot's revocations, roles or quotas. */
+/** Throws a CertificateError if a successor with this protocol would ignore the snapshot's applications or client rules. */
 export function checkSuccessorProtocol({ pages }: Snapshot, protocol: number): void {
+  must(protocol >= 4 || !hasAppData(pages), `it has applications, so the successor needs protocol 4, not ${protocol}`);
   must(
     protocol >= 4 || !hasClientData(pages),
     `it has admitted clients or rules for them, so the successor needs protocol 4, not ${protocol}`,

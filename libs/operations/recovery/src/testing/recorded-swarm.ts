@@ -28,7 +28,7 @@ import {
   ZERO_DIGEST,
 } from '@concordat/protocol';
 import { encodeDecision } from '@concordat/records';
-import { encodeStateRequest } from '@concordat/shared-state';
+import { encodeStateRequest, type StateOperation } from '@concordat/shared-state';
 import { emptyLedger, encodeInitialState, genesisLedger } from '../ledgers';
 import { SnapshotWriter } from '../snapshot-file';
 import { type Snapshot } from '../snapshot-verifier';
@@ -102,6 +102,12 @@ export class RecordedSwarm {
     return this;
   }
 
+  /** Decides one request of the operator. */
+  operate(request: StateOperation): this {
+    this.decide(this.batchOf('state', encodeStateRequest(request), this.operator, this.ledger.executed + 1));
+    return this;
+  }
+
   /** Decides a membership change, and the remaining sequences of the epoch. */
   endEpoch(): this {
     const operation = {
@@ -147,8 +153,8 @@ export class RecordedSwarm {
     };
   }
 
-  private batchOf(category: Category, value: Uint8Array): Batch {
-    const client = createClientSigner({ suite, privateKey: suite.generate().privateKey, hash, swarmId: this.id });
+  private batchOf(category: Category, value: Uint8Array, { privateKey } = suite.generate(), nonce = 1): Batch {
+    const client = createClientSigner({ suite, privateKey, hash, swarmId: this.id });
     const request = {
       value,
       category,
@@ -157,7 +163,9 @@ export class RecordedSwarm {
       metadata: new Uint8Array(0),
       expiresAt: millis(this.time + 1000),
     } as const;
-    return createBatch(hash, millis(this.time), [client.signEnvelope({ firstNonce: 1n, requests: [request] })]);
+    return createBatch(hash, millis(this.time), [
+      client.signEnvelope({ firstNonce: BigInt(nonce), requests: [request] }),
+    ]);
   }
 
   private decide(batch: Batch | undefined): void {
