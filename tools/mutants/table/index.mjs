@@ -47,6 +47,7 @@ import { PROCESSES } from './processes.mjs';
 import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { SIMULATED_APPLICATIONS } from './simulated-applications.mjs';
 import { SIMULATED_CLIENTS } from './simulated-clients.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
 import { SIMULATED_PROOFS } from './simulated-proofs.mjs';
@@ -162,6 +163,7 @@ export const MUTANTS = [
   ...HOSTILE_OPERATORS,
   ...SIMULATED_OPERATORS,
   ...SIMULATED_READS,
+  ...SIMULATED_APPLICATIONS,
   ...SIMULATED_CLIENTS,
   ...SIMULATED_PROOFS,
   ...STATE_SCHEDULES,

@@ -44,7 +44,7 @@ export class OperatorsChecker {
     private readonly blame: Blame,
     committee: Committee,
     private readonly intents: ReadonlyMap<string, Intent>,
-    private readonly stateChecker: Pick<StateChecker, 'operatorsWrote'>,
+    private readonly stateChecker: Pick<StateChecker, 'expectWrite'>,
     private readonly hasTickets: boolean,
   ) {
     this.now = { sequence: 0, time: 0, committee, facts: factsOf(committee.table) };
@@ -191,8 +191,8 @@ export class OperatorsChecker {
 
   private mayFail(change: OperatorChange): boolean {
     if (change.kind !== 'state') return false;
-    const { dependsOnTickets = false, isOfClients = false } = effectOf(change.request);
-    return isOfClients || (this.hasTickets && dependsOnTickets);
+    const { dependsOnTickets = false, isCheckedElsewhere = false } = effectOf(change.request);
+    return isCheckedElsewhere || (this.hasTickets && dependsOnTickets);
   }
 
   /** Adopts the halts that a policy sets after failed tickets. No operator takes part in them. */
@@ -211,7 +211,7 @@ export class OperatorsChecker {
     const { op, key, value } = request;
     const { item } = effectOf(request);
     if (op === 'halt' && !this.facts.has(item)) this.halts.set(item, { by, sequence: this.now.sequence });
-    if (op === 'put') this.stateChecker.operatorsWrote({ revision, key: String(key), value: String(value) });
+    if (op === 'put') this.stateChecker.expectWrite({ revision, key: String(key), value: String(value) });
   }
 
   /** In a schedule, all members sign a system request, or fewer than a quorum. It may fail if a later one overtook it. */

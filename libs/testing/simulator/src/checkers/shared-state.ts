@@ -72,8 +72,8 @@ export class StateChecker {
     else lease.untilMs = Math.max(lease.untilMs, untilMs);
   }
 
-  /** Records a write that the operators were permitted to make. */
-  operatorsWrote(write: Written): void {
+  /** Records a write of the operators or of an application, which the watchers must receive. */
+  expectWrite(write: Written): void {
     this.written.push(write);
   }
 

@@ -26,14 +26,14 @@ export class ClientLog extends ReadLog {
     return cursor;
   }
 
-  /** Yields the keys that have used the other workloads' keys, lock or tickets since the last call. */
+  /** Yields the keys that have used the other workloads' keys, lock, tickets or application since the last call. */
   *newGuests(): Generator<Uint8Array> {
     const blocks = this.blocks.slice(this.scanned);
     this.scanned = this.blocks.length;
     for (const { envelope, value } of blocks.flatMap((block) => [...requestsIn(block)]))
       if (
         envelope.signer.kind === 'client' &&
-        /"key":"(k\/|deed-)|"name":"lock"|"op":"upload_arguments"/.test(utf8Text(value))
+        /"key":"(k\/|deed-)|"name":"lock"|"op":"(upload_arguments|call_app)"/.test(utf8Text(value))
       )
         yield envelope.signer.publicKey;
   }

@@ -17,6 +17,12 @@ export interface Authority {
   hadRights(id: string): boolean;
 }
 
+/** Returns the state request that an approval contains. */
+export const requestInChange = (request: StateOperation): StateOperation | undefined =>
+  request.op === 'approve_change' && request.change.kind === 'state'
+    ? (request.change.request as StateOperation)
+    : undefined;
+
 /** Returns the result of the request inside a change, if an approval has applied the change or made it fail. */
 export const resultOfChange = (result: Result | null | undefined): Result | undefined =>
   result && 'status' in result && result.status !== 'pending'

@@ -1,5 +1,6 @@
 import { namedOperators, toBase64Url, type EpochTable, type TableStep } from '@concordat/protocol';
-import type { OperatorChange, StateChange, StateView } from '@concordat/shared-state';
+import { isFailure, type OperatorChange, type Result, type StateChange, type StateView } from '@concordat/shared-state';
+import { BOARD } from '../applications/board-code';
 import { effectOf } from './request-effects';
 
 /** Everything that operators control in a schedule, by item, such as `member/node-1` or `threshold`. */
@@ -20,6 +21,8 @@ export function factsOf(table: EpochTable, state?: StateView, prefix = ''): Fact
     facts.set(`policy/${name}`, String(lifeMs));
   for (const { name, limit } of state.tickets.budgets.all(0)) facts.set(`budget/${name}`, String(limit));
   for (const { scope, name } of state.tickets.halts.all) facts.set(`halt/${scope}/${name}`, 'halted');
+  const board = state.resultFor(undefined, { op: 'get_app', app: BOARD }, 0) as Result<'get_app'>;
+  if (!isFailure(board)) facts.set(`app/${BOARD}`, String(board.app.code.length));
   return facts;
 }
 

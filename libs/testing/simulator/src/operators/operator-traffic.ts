@@ -182,7 +182,8 @@ export class OperatorTraffic implements Traffic<readonly OperatorEvent[]>, Autho
     this.count('pending_at_snapshot', log.pagedTakeovers);
     this.checkLog();
     // The checkers of the other workloads account for every change of the other keys.
-    const prefix = cluster.options.sharedState || cluster.options.admittedClients ? OPERATOR_KEYS : '';
+    const { sharedState, admittedClients, applications } = cluster.options;
+    const prefix = sharedState || admittedClients || applications ? OPERATOR_KEYS : '';
     for (const { index, runtime } of cluster.correctMembers) {
       if (runtime === undefined) continue;
       const { executed, next = runtime.committee.table } = runtime.replica.state();

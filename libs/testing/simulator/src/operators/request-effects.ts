@@ -9,8 +9,8 @@ export interface RequestEffect {
   readonly value?: string | null;
   /** Whether the tickets and budgets can make the request fail. */
   readonly dependsOnTickets?: true;
-  /** Whether the checker of admitted clients verifies the request's result. */
-  readonly isOfClients?: true;
+  /** Whether the checker of admitted clients or of applications verifies the request's result. */
+  readonly isCheckedElsewhere?: true;
 }
 
 /** The prefix of the keys that only operators write in a schedule. */
@@ -26,7 +26,7 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
         item: `policy/${request.name}`,
         value: String(request.life_ms),
         dependsOnTickets: true,
-        ...(request.if_version !== undefined && { isOfClients: true }),
+        ...(request.if_version !== undefined && { isCheckedElsewhere: true }),
       };
     case 'set_budget':
       return { item: `budget/${request.name}`, value: String(request.limit), dependsOnTickets: true };
@@ -37,16 +37,20 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
     case 'finish':
       return { item: `ticket/${request.ticket}`, dependsOnTickets: true };
     case 'set_share':
-      return { item: `share/${request.party}`, isOfClients: true };
+      return { item: `share/${request.party}`, isCheckedElsewhere: true };
     case 'set_namespace':
-      return { item: `namespace/${request.prefix}`, isOfClients: true };
+      return { item: `namespace/${request.prefix}`, isCheckedElsewhere: true };
     case 'set_access':
     case 'set_limits':
-      return { item: request.op, isOfClients: true };
+      return { item: request.op, isCheckedElsewhere: true };
     case 'revoke_client':
-      return { item: `${request.op}/${request.id}`, isOfClients: true };
+      return { item: `${request.op}/${request.id}`, isCheckedElsewhere: true };
     case 'free_client':
-      return { item: `${request.op}/${request.id}/${request.after ?? ''}`, isOfClients: true };
+      return { item: `${request.op}/${request.id}/${request.after ?? ''}`, isCheckedElsewhere: true };
+    case 'deploy_app':
+      return { item: `app/${request.app}`, value: String(request.code.length), isCheckedElsewhere: true };
+    case 'remove_app':
+      return { item: `app/${request.app}`, value: null, isCheckedElsewhere: true };
     default:
       return undefined;
   }

@@ -10,6 +10,7 @@ import {
   type TableAccess,
   type TableChange,
 } from '@concordat/protocol';
+import { quickJsSandbox } from '@concordat/sandbox';
 import { SharedState, type Result } from '@concordat/shared-state';
 import { orderedIn, type OrderedRequest } from '../state/executed-requests';
 import type { Cluster } from '../world/cluster';
@@ -57,7 +58,7 @@ export interface Replayed {
  * changes of the member table were refused; the operators' checker verifies those refusals.
  */
 export function* replay(cluster: Cluster, blocks: readonly CommittedBlock[]): Generator<Replayed> {
-  const { basis } = cluster.signatures;
+  const basis = { ...cluster.signatures.basis, sandbox: quickJsSandbox };
   const { epochs } = cluster.history;
   let committee: Committee = cluster.committee;
   let table = committee.table;

@@ -44,6 +44,7 @@ export const CALM: ScheduleOptions = {
   tickets: false,
   operators: false,
   admittedClients: false,
+  applications: false,
   clientFocus: 'general',
   unorderedReads: false,
   replica: {

@@ -259,6 +259,8 @@ export interface ScheduleOptions {
   readonly operators: boolean;
   /** Whether parties admit clients, which act under roles and quotas. This option must be set explicitly. */
   readonly admittedClients: boolean;
+  /** Whether agents call an application, which operators deploy and remove. This option must be set explicitly. */
+  readonly applications: boolean;
   /** Whether approvers vote with passkeys and several keys. No other workload may be enabled with it. */
   readonly passkeys?: boolean;
   /** The rules at which the workload of admitted clients aims. */

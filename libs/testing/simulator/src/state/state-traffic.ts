@@ -1,5 +1,6 @@
 import { sharedStateModule } from '@concordat/modules';
 import { BOUNDS, isFailure, type Change, type Result, type StateView } from '@concordat/shared-state';
+import type { ApplicationsChecker } from '../checkers/applications';
 import { LocksChecker, SWARM } from '../checkers/locks';
 import type { StateChecker } from '../checkers/shared-state';
 import type { Authority } from '../operators/authority';
@@ -54,6 +55,7 @@ export class StateTraffic implements Traffic<StateFigures> {
   private actors: Acting[];
   private reads: UnorderedReads | undefined;
   private operators: Authority | undefined;
+  private applications: ApplicationsChecker | undefined;
   /** Whether the run omits the wait for the last leases, which would double the length of a run that only tests reads. */
   private readonly isShort: boolean;
 
@@ -92,6 +94,11 @@ export class StateTraffic implements Traffic<StateFigures> {
   /** Keeps the clients working until the operators have made their last change. */
   addOperators(operators: Authority): void {
     this.operators = operators;
+  }
+
+  /** Lets the watchers expect the writes of applications. */
+  addApplications(applications: ApplicationsChecker): void {
+    this.applications = applications;
   }
 
   get outcome(): StateFigures {
@@ -139,8 +146,9 @@ export class StateTraffic implements Traffic<StateFigures> {
   finish(): void {
     const { cluster, checker } = this;
     this.check();
-    // The operators' model supplies their writes, which the watchers must also have received.
+    // These models supply more writes, which the watchers must also have received.
     this.operators?.checkLog();
+    this.applications?.checkLog();
     const anomaly = findAnomaly(this.history);
     if (anomaly !== undefined) cluster.blame('linearizability', SWARM, anomaly.text);
     for (const watcher of this.watchers) {

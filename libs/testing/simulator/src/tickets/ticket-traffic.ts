@@ -203,7 +203,7 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
   /** The operators' model does not know tickets and spending, so it leaves the reason for a refusal to this check. */
   private checkOperatorStep(step: Step): void {
     const { operation, caller, result } = step;
-    if (findEffect(operation)?.isOfClients) return;
+    if (findEffect(operation)?.isCheckedElsewhere) return;
     if (isFailure(result) && !mayRefuse(this.tickets, step))
       this.cluster.blame(
         'operator-progress',

@@ -4,7 +4,7 @@ import { MIXABLE_WORKLOADS, type Clients } from './table';
 
 const ALL: Clients = Object.fromEntries(MIXABLE_WORKLOADS.map(({ option }) => [option, true]));
 /** The workloads for which the fixed seeds below were chosen. */
-const WITHOUT_ADMISSIONS: Clients = { ...ALL, admittedClients: false };
+const OF_FIXED_SEEDS: Clients = { ...ALL, admittedClients: false, applications: false };
 const TIMEOUT_MS = 120_000;
 
 describe('a simulation that combines several client workloads', () => {
@@ -15,7 +15,7 @@ describe('a simulation that combines several client workloads', () => {
     'makes progress in every workload and violates no invariant, with %s',
     (engine, seed) => {
       const { violations, state, tickets, operators, reads, mixed } = runSchedule(seed, {
-        ...WITHOUT_ADMISSIONS,
+        ...OF_FIXED_SEEDS,
         engine,
       });
       expect(violations).toEqual([]);
@@ -42,11 +42,11 @@ describe('a simulation that combines several client workloads', () => {
   );
 
   it('violates no invariant even if a delayed duplicate of a lock request is executed after the lock was released', () => {
-    expect(runSchedule(350_637_323, { ...WITHOUT_ADMISSIONS, engine: 'pbft' }).violations).toEqual([]);
+    expect(runSchedule(350_637_323, { ...OF_FIXED_SEEDS, engine: 'pbft' }).violations).toEqual([]);
   });
 
   it('has a linearizable history even when many writes get no response', () => {
-    expect(runSchedule(835_173_373, { ...WITHOUT_ADMISSIONS, engine: 'pbft' }).violations).toEqual([]);
+    expect(runSchedule(835_173_373, { ...OF_FIXED_SEEDS, engine: 'pbft' }).violations).toEqual([]);
   });
 
   it.each([true, false])(

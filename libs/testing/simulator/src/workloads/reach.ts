@@ -18,6 +18,11 @@ export const MIXED_EVENTS = [
   // One operator sent `free_client` under a threshold above 1, before or after the operators had begun.
   'lone_free_refused',
   'lone_free_continued',
+  // An application overlapped with another workload.
+  'approved_deploy_app',
+  'approved_remove_app',
+  'app_call_by_admitted_client',
+  'unordered_app_query',
 ] as const;
 export type MixedEvent = (typeof MIXED_EVENTS)[number];
 

@@ -1,3 +1,5 @@
+import { AppTraffic } from '../applications/app-traffic';
+import { APP_EVENTS, type AppEvent } from '../applications/reach';
 import { ClientLog } from '../clients/client-log';
 import { ClientTraffic } from '../clients/client-traffic';
 import { clientOptions } from '../clients/draws';
@@ -107,6 +109,20 @@ export const MIXABLE_WORKLOADS = [
     count: (reached?: readonly ClientEvent[]) => countReached(CLIENT_EVENTS, reached),
   },
   {
+    name: 'applications',
+    option: 'applications',
+    flag: '--applications',
+    help: 'add f Byzantine members, and agents that call an application while it is deployed, upgraded and removed',
+    field: 'applications',
+    unit: 'schedules',
+    writes: true,
+    salt: 0xb0a2d,
+    drawOptions: readOptions,
+    createLog: () => new ClientLog(),
+    createTraffic: (parts: TrafficParts, log: ClientLog) => new AppTraffic(parts, log),
+    count: (reached?: readonly AppEvent[]) => countReached(APP_EVENTS, reached),
+  },
+  {
     name: 'reads',
     option: 'unorderedReads',
     flag: '--unordered-reads',
@@ -155,10 +171,12 @@ export type WorkloadCounts<Key extends 'name' | 'field' = 'name'> = {
 };
 
 /** Lets the workloads of a run use each other. */
-export function connect({ state, tickets, operators, admittedClients, reads }: Running): void {
-  if (reads !== undefined) for (const writer of [state, tickets, operators]) writer?.addReads(reads.access);
+export function connect({ state, tickets, operators, admittedClients, applications, reads }: Running): void {
+  if (reads !== undefined)
+    for (const writer of [state, tickets, operators, applications]) writer?.addReads(reads.access);
   if (operators !== undefined)
-    for (const governed of [state, tickets, admittedClients]) governed?.addOperators(operators);
+    for (const governed of [state, tickets, admittedClients, applications]) governed?.addOperators(operators);
+  if (applications !== undefined) state?.addApplications(applications.checker);
 }
 
 /** Returns the enabled workloads. */

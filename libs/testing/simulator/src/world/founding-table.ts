@@ -27,15 +27,13 @@ export function foundingTable(
     weight: weights[index] ?? 1,
     ...(certificateForm === 'bls-aggregate' ? { bls: stubBlsKey(hash, key) } : {}),
   }));
+  const needsOperator = options.tickets || options.admittedClients || options.applications || options.passkeys === true;
   return createEpochTable({
     members: nodes,
     protocol: options.protocol,
     weightedVoting: weights.length > 0,
     operators:
-      operator !== undefined &&
-      (observers > 0 || changes.length > 0 || options.tickets || options.admittedClients || options.passkeys === true)
-        ? [operator.publicKey]
-        : [],
+      operator !== undefined && (observers > 0 || changes.length > 0 || needsOperator) ? [operator.publicKey] : [],
     ...(options.clientFocus === 'records' && { clientsMax: SMALL_CLIENT_TABLE }),
     ...(several && {
       operators: [...several.honest, ...several.hostile].map(({ publicKey }) => publicKey),

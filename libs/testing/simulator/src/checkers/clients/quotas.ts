@@ -70,7 +70,9 @@ export class QuotaChecker {
     const isLimited = CREATING.includes(request.op) && !actor.hasOperatorRights;
     const ceilings = isLimited ? this.ceilingsOf(account, step) : [];
     if (!isFailure(result)) {
-      this.checkAccounts(step, account);
+      // An application's keys do not count against its caller.
+      this.checkAccounts(step, request.op === 'call_app' ? POOL : account);
+      if (request.op === 'call_app' && account !== POOL) this.findings.reach('app_call_by_admitted_client');
       for (const ceiling of ceilings) this.checkWithin(step, ceiling);
     } else if (result.holder !== undefined) this.checkFull(step, account, ceilings, result.limit as Held, result.max);
   }

@@ -7,7 +7,7 @@ import {
   type StateRequest,
 } from '@concordat/shared-state';
 import type { ClientKeys } from '../../clients/client-keys';
-import { resultOfChange } from '../../operators/authority';
+import { requestInChange, resultOfChange } from '../../operators/authority';
 import type { ReplayedRequest } from '../../reads/replay';
 import { CancellationChecker } from './cancellations';
 import { Census } from './census';
@@ -24,16 +24,11 @@ import { WorkChecker } from './work';
 
 const BY_CHANGE: Actor = { id: '', party: undefined, isOperator: true, isLoneOperator: false, hasOperatorRights: true };
 const SELF_SIGNED: readonly string[] = ['approve_change', 'withdraw_change'];
-const READ = /^(get|list|find|tick)(_|$)/;
+const READ = /^(get|list|find|query|tick)(_|$)/;
 const OF_PROTOCOL_4 = /_clients?$|^set_(share|access)$/;
 
 const parsed = (request: Pick<Request, 'category' | 'value'> | undefined): StateRequest | undefined =>
   request?.category === 'state' ? (JSON.parse(utf8Text(request.value)) as StateRequest) : undefined;
-
-const requestInChange = (request: StateOperation): StateOperation | undefined =>
-  request.op === 'approve_change' && request.change.kind === 'state'
-    ? (request.change.request as StateOperation)
-    : undefined;
 
 const statusOf = (result: Result): string =>
   isFailure(result) ? result.error.replace('THRESHOLD_REQUIRED', 'NOT_PERMITTED') : 'ok';

@@ -22,6 +22,7 @@ const RECORD_STEPS = 8;
 export class WorkChecker {
   private readonly reads = new Map<string, Work>();
   private readonly writes = new Map<string, Work>();
+  private readonly applications = new Map<string, Work>();
 
   constructor(
     private readonly model: ClientModel,
@@ -31,6 +32,7 @@ export class WorkChecker {
   endBatch(): void {
     this.reads.clear();
     this.writes.clear();
+    this.applications.clear();
   }
 
   /** `actor` is undefined if the delegation is invalid. */
@@ -42,7 +44,7 @@ export class WorkChecker {
   ): void {
     if (operationEntry(request.op).unmetered) return;
     const { model, findings } = this;
-    const spent = isRead(request) ? this.reads : this.writes;
+    const spent = this.spentOn(request);
     const account = this.accountOf(actor, request);
     const own = account && `account ${account}`;
     const shared = account && `holder ${model.partyOf(account) ?? account}`;
@@ -65,6 +67,11 @@ export class WorkChecker {
       const before = spent.get(name) ?? { bytes: 0, steps: 0 };
       spent.set(name, { bytes: before.bytes + bytes, steps: before.steps + steps });
     }
+  }
+
+  private spentOn(request: StateOperation): Map<string, Work> {
+    if (request.op === 'call_app' || request.op === 'query_app') return this.applications;
+    return isRead(request) ? this.reads : this.writes;
   }
 
   private accountOf(actor: Actor | undefined, request: StateOperation): string | undefined {

@@ -1,0 +1,132 @@
+import { sharedStateModule } from '@concordat/modules';
+import { utf8Text } from '@concordat/protocol';
+import { appPrefix, isFailure, type DeployApp, type Result, type StateOperation } from '@concordat/shared-state';
+import { BOARD, FIRST_CODE } from '../applications/board-code';
+import {
+  predict,
+  sortedEntries,
+  type BoardCall,
+  type BoardInput,
+  type Prediction,
+  type Task,
+} from '../applications/board-model';
+import type { AppEvent } from '../applications/reach';
+import type { ClientLog } from '../clients/client-log';
+import { requestInChange, resultOfChange } from '../operators/authority';
+import { requestsIn, type OrderedRequest } from '../state/executed-requests';
+import type { TrafficParts } from '../workloads/traffic';
+import { SWARM } from './locks';
+
+const PREFIX = appPrefix(BOARD);
+const OF_UPGRADE: readonly string[] = ['discard', 'overflow'];
+/** The failures that the checker of admitted clients verifies, and those that the operators' checker verifies. */
+const OF_CLIENTS: readonly string[] = ['NOT_ADMITTED', 'ENVELOPE_FULL'];
+const OF_OPERATORS: readonly string[] = ['NOT_PERMITTED', 'THRESHOLD_REQUIRED'];
+
+const errorOf = (result: Result): string => (isFailure(result) ? result.error : 'none');
+
+/**
+ * Follows the log with a model of the task board (Spec §19):
+ *
+ * - `app-result`: each deployment, removal, call and ordered query has the model's result.
+ * - `app-data`: each correct member has the model's keys and values.
+ */
+export class ApplicationsChecker {
+  readonly reached = new Set<AppEvent>();
+  readonly data = new Map<string, Task | number>();
+  deployed: DeployApp | undefined;
+  /** The data as text after each revision that changed it, newest first. */
+  private readonly history = [{ revision: 0, text: '' }];
+  private checkedBlocks = 0;
+
+  constructor(
+    private readonly parts: Pick<TrafficParts, 'cluster' | 'stateChecker' | 'interactions'>,
+    private readonly log: ClientLog,
+  ) {}
+
+  /** Checks the new blocks of the log, and then the running members. */
+  checkLog(): void {
+    const { cluster } = this.parts;
+    for (const block of this.log.blocks.slice(this.checkedBlocks))
+      for (const request of requestsIn(block)) this.checkRequest(request, block.logTime);
+    this.checkedBlocks = this.log.blocks.length;
+    for (const { index, engine } of cluster.correctMembers) {
+      if (engine === undefined) continue;
+      const view = engine.moduleView(sharedStateModule);
+      const { entries } = view.list({ prefix: PREFIX });
+      const found = entries.map(({ key, value }) => `${key}=${value}`).join();
+      const expected = this.history.find(({ revision }) => revision <= view.revision)?.text ?? '';
+      if (found !== expected)
+        cluster.blame('app-data', index, `revision ${view.revision} has [${found}], but must have [${expected}]`);
+      const restored = this.log.restored.get(index);
+      if (restored !== undefined && entries.some(({ revision }) => revision <= restored.revision))
+        this.reached.add(`compared_after_${restored.by}`);
+    }
+  }
+
+  private checkRequest({ envelope, value, result: logged }: OrderedRequest, time: number): void {
+    const { cluster, interactions } = this.parts;
+    if (logged === undefined || (cluster.options.admittedClients && OF_CLIENTS.includes(errorOf(logged)))) return;
+    const sent = JSON.parse(utf8Text(value)) as StateOperation;
+    const request = requestInChange(sent) ?? sent;
+    const result = request === sent ? logged : resultOfChange(logged);
+    if (result === undefined) return;
+    if (request.op === 'call_app' || request.op === 'query_app') {
+      const input = JSON.parse(request.input ?? '{}') as BoardInput;
+      const call = { name: request.function, input, caller: envelope.signerKey.slice(2), time };
+      this.compare(JSON.stringify(call), result, this.refusalOf(request.op, call) ?? predict(this.data, call));
+    } else if (request.op === 'deploy_app' || request.op === 'remove_app') {
+      if (cluster.options.operators && request === sent && OF_OPERATORS.includes(errorOf(result))) return;
+      this.compare(request.op, result, request.op === 'deploy_app' ? this.deploy(request) : this.remove());
+      if (request !== sent && !isFailure(result)) interactions.add(`approved_${request.op}`);
+    }
+  }
+
+  private refusalOf(op: 'call_app' | 'query_app', { name, caller }: BoardCall): Prediction | undefined {
+    if (this.deployed === undefined) return { error: 'UNKNOWN_APP', event: 'unknown_app' };
+    const { callers, code } = this.deployed;
+    if (op === 'call_app' && callers !== 'anybody' && !callers.includes(caller))
+      return { error: 'NOT_PERMITTED', event: 'unlisted_caller' };
+    if (code === FIRST_CODE && OF_UPGRADE.includes(name)) return { error: 'UNKNOWN_APP', event: 'unknown_function' };
+    return undefined;
+  }
+
+  private deploy(request: DeployApp): Prediction {
+    const before = this.deployed;
+    this.deployed = request;
+    if (before === undefined)
+      return { event: this.reached.has('removed_with_data') ? 'deployed_after_removal' : 'deployed' };
+    return before.code !== request.code && this.data.size > 0 ? { event: 'upgraded_with_data' } : {};
+  }
+
+  private remove(): Prediction {
+    if (this.deployed === undefined) return { error: 'UNKNOWN_APP' };
+    this.deployed = undefined;
+    const writes = Object.fromEntries(sortedEntries(this.data).map(([key]) => [key, undefined]));
+    return this.data.size > 0 ? { writes, event: 'removed_with_data' } : {};
+  }
+
+  private compare(request: string, result: Result, prediction: Prediction): void {
+    const { output, writes, error = 'none', message = '', event } = prediction;
+    const found = JSON.stringify(result);
+    const hasOutput = ('output' in result ? result.output : undefined) === JSON.stringify(output);
+    if (errorOf(result) !== error || !hasOutput || !found.includes(message))
+      this.parts.cluster.blame('app-result', SWARM, `${request} returned ${found}, not ${JSON.stringify(prediction)}`);
+    if (event !== undefined) this.reached.add(event);
+    if (writes !== undefined) this.write(writes, result.revision);
+  }
+
+  private write(writes: NonNullable<Prediction['writes']>, revision: number): void {
+    for (const [key, value] of Object.entries(writes)) {
+      if (value === undefined) this.data.delete(key);
+      else this.data.set(key, value);
+      this.parts.stateChecker.expectWrite({
+        revision,
+        key: PREFIX + key,
+        ...(value !== undefined && { value: JSON.stringify(value) }),
+      });
+    }
+    const entries = sortedEntries(this.data).map(([key, value]) => `${PREFIX}${key}=${JSON.stringify(value)}`);
+    this.history.unshift({ revision, text: entries.join() });
+  }
+}

@@ -1,0 +1,30 @@
+import { patch, seeds } from './build.mjs';
+
+const ALONE = { protocol: 4, applications: true };
+const MIX = {
+  ...ALONE,
+  sharedState: true,
+  tickets: true,
+  operators: true,
+  admittedClients: true,
+  unorderedReads: true,
+};
+const HANDLER = 'shared-state/applications/app-handler';
+
+/** @type {import('../types').Mutant[]} */
+export const SIMULATED_APPLICATIONS = [
+  {
+    name: 'mixed-failed-call-writes',
+    section: '19.2',
+    rule: 'A call that fails changes nothing.',
+    patches: [patch(HANDLER, 'isFailure(outcome) || callStore.writes.size === 0', 'callStore.writes.size === 0')],
+    killers: [seeds(40, ['app-data'], { ...MIX, clientFocus: 'general' })],
+  },
+  {
+    name: 'simulated-unlisted-caller-calls',
+    section: '19.2',
+    rule: 'Only the listed callers may call an application.',
+    patches: [patch(HANDLER, 'includesClient(app.callers, caller.id)', 'true')],
+    killers: [seeds(20, ['app-result'], ALONE)],
+  },
+];
