@@ -1,9 +1,9 @@
-import { type ChildProcess, type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { PostgresPython } from './ensured';
+import { imageNode } from './node-binary';
 import type { SwarmAccess } from './shared-swarm';
 import { ROOT } from './swarm';
 
@@ -47,10 +47,7 @@ export interface ExecutorPlan {
  * that the container images use.
  */
 function nodeWithSqlite(): string {
-  if (process.getBuiltinModule('node:sqlite') !== undefined) return process.execPath;
-  const [, version = ''] = /^ARG NODE_IMAGE=node:([\d.]+)/m.exec(readFileSync(join(ROOT, 'Dockerfile'), 'utf8')) ?? [];
-  const line = [version, 'node', '-p', 'process.execPath'];
-  return execFileSync(join(ROOT, '.ci/with-node'), line, { encoding: 'utf8' }).trim();
+  return process.getBuiltinModule('node:sqlite') === undefined ? imageNode() : process.execPath;
 }
 
 /** Starts the script `name` of this directory in the plan's language. `home` is also its working directory. */

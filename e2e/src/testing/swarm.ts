@@ -61,6 +61,8 @@ export interface SwarmOptions {
   readonly protocol?: number;
   /** The program that the members run. Default: the build under test. */
   readonly program?: string;
+  /** The Node.js binary and additional environment of each member. Default: those of the test. */
+  readonly hosts?: readonly { readonly node: string; readonly environment: Readonly<Record<string, string>> }[];
 }
 
 /** The start timeout for every four members. It grows with the swarm, because the members share the machine. */
@@ -98,6 +100,8 @@ const sharingKey = (table: EpochTable, keys: readonly StoredKey[]): EpochTable =
 export class MemberProcess {
   /** The signal or exit code of each exit that the test did not request. */
   readonly unexpectedExits: string[] = [];
+  /** The Node.js binary for the next start. */
+  node = process.execPath;
   private child: ChildProcess | undefined;
   private asked = false;
 
@@ -132,7 +136,7 @@ export class MemberProcess {
   start(more: Readonly<Record<string, string>> = {}): void {
     this.environment = { ...this.environment, ...more };
     const log = openSync(join(this.folder, 'member.log'), 'a');
-    this.child = spawn(process.execPath, [this.program], {
+    this.child = spawn(this.node, [this.program], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...this.environment },
     });
@@ -313,9 +317,11 @@ export class Swarm {
     const swarm = new Swarm(folder, genesis, nats, operator, environment, timeouts);
     for (const [index, name] of names.entries())
       await swarm.make(name, { NATS_URL: options.natsUrls?.[index] ?? nats.url });
-    for (const member of swarm.members) {
+    for (const [index, member] of swarm.members.entries()) {
+      const host = options.hosts?.[index];
+      if (host !== undefined) member.node = host.node;
       member.install(options.program);
-      member.start();
+      member.start(host?.environment);
     }
     try {
       await swarm.healthy();
