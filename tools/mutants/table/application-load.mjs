@@ -91,7 +91,14 @@ export const APPLICATION_LOAD = [
     name: 'app-host-failure-fails-round',
     section: '19.5',
     rule: 'A failure of the host fails only its own question.',
-    patches: [patch(READS, '!(error instanceof SandboxFailure)', 'true')],
+    patches: [patch(READS, '!isSandboxFailure(error)', 'true')],
+    killers: [test(API, 'succeeds although the host fails at another query of its round')],
+  },
+  {
+    name: 'app-peer-failure-ordered',
+    section: '19.5',
+    rule: "A query is not ordered because other members' hosts have failed.",
+    patches: [patch(READS, 'responses.lacksQuorumFromSandbox', 'false')],
     killers: [test(API, 'succeeds although the host fails at another query of its round')],
   },
   {

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { Committee, ZERO_DIGEST } from '@concordat/protocol';
 import { type Caller, OPEN_ACCESS, permissionsOf } from '@concordat/service';
-import { APP_BOUNDS, type CodeRequest, SandboxFailure, type UnorderedRead } from '@concordat/shared-state';
+import { APP_BOUNDS, type CodeRequest, type UnorderedRead } from '@concordat/shared-state';
 import { nativeHash } from '@concordat/crypto';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -145,7 +145,7 @@ describe('a query', () => {
 
   it('succeeds although the host fails at another query of its round', async () => {
     expect(await inOneTurn({ ...QUERY, input: JSON.stringify(HOST_FAILS) }, QUERY)).toMatchObject([
-      { reason: expect.any(SandboxFailure) as unknown },
+      { reason: { code: 'SANDBOX_FAILED' } },
       { value: { results: [{ output: '{}' }] } },
     ]);
   });

@@ -1,15 +1,9 @@
-import {
-  ApiError,
-  type CallPriority,
-  type InputOf,
-  type Operation,
-  type OperationName,
-  OPERATIONS,
-} from '@concordat/api';
+import { type CallPriority, type InputOf, type Operation, type OperationName, OPERATIONS } from '@concordat/api';
 import { type Call } from '@concordat/service';
-import { isFailure, readStateRequest, SandboxFailure } from '@concordat/shared-state';
+import { isFailure, readStateRequest } from '@concordat/shared-state';
 import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
+import { isSandboxFailure, sandboxFailed } from '../state/sandbox-failure';
 import { requestsIn } from './proposed';
 
 type Handler = (request: { readonly timeout_ms?: number }, call: Call) => unknown;
@@ -49,10 +43,7 @@ function schedule(member: MemberPort, name: OperationName, handler: Handler): Ha
       if (hasLargeResponse) await thread.resume(job);
       return response;
     } catch (error) {
-      // After a status of 500, a client would order the query, and the same failure would then stop this member.
-      if (error instanceof SandboxFailure)
-        throw new ApiError(503, 'SANDBOX_FAILED', 'the sandbox of this member failed: try another member');
-      throw error;
+      throw isSandboxFailure(error) ? sandboxFailed() : error;
     } finally {
       free?.();
     }

@@ -8,11 +8,17 @@ export class RoundResponses {
   /** True if a member runs a release without unordered reads. */
   private hasOlderPeer = false;
   private isPeerOverloaded = false;
+  private hasSandboxFailed = false;
 
   constructor(
     private readonly committee: Committee,
     private readonly self: MemberIndex,
   ) {}
+
+  /** True if a query must not be ordered, because it would stop the members whose sandbox has failed. */
+  get lacksQuorumFromSandbox(): boolean {
+    return this.hasSandboxFailed && this.lacksQuorumFromLoad(true);
+  }
 
   beginAttempt(): void {
     this.answered = new Set();
@@ -35,6 +41,7 @@ export class RoundResponses {
     return this.record(member, asking).catch((thrown: unknown) => {
       if (!(thrown instanceof RefusedRequest)) return;
       if (thrown.code === 'OVERLOADED') this.isPeerOverloaded = true;
+      if (thrown.code === 'SANDBOX_FAILED') this.hasSandboxFailed = true;
       if (thrown.status === 400) this.hasOlderPeer = true;
     });
   }

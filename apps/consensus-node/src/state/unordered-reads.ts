@@ -9,7 +9,6 @@ import {
   type ReadResponse,
   ReadRound,
   type RoundStep,
-  SandboxFailure,
 } from '@concordat/shared-state';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { overloaded } from '../load/call-queue';
@@ -18,6 +17,7 @@ import { createJob } from '../load/member-load';
 import { functionsIn } from '../load/slow-functions';
 import { BARRIER_WAIT_MS, ReadSigner, type ReadSignerPorts } from './read-signer';
 import { RoundResponses } from './round-responses';
+import { isSandboxFailure, sandboxFailed } from './sandbox-failure';
 
 /** Requests another member's statement. Rejects if the member returns none. The response is not yet verified. */
 export type AskReader = (node: NodeId, epoch: number, questions: readonly ReadQuestion[]) => Promise<unknown>;
@@ -87,7 +87,7 @@ export class UnorderedReads {
         if (shared === undefined || !isDisplaced(shared)) return shared;
       } catch (error) {
         // The query that failed may be that of another caller.
-        if (!(error instanceof SandboxFailure)) throw error;
+        if (!isSandboxFailure(error)) throw error;
       }
       // With the highest cost, the question is alone in its round, and so cannot be displaced again.
       return this.joinRound(question, FULL_RESULT_COST);
@@ -175,6 +175,7 @@ export class UnorderedReads {
       isOver = true;
       for (const timer of timers) clearTimeout(timer);
     });
+    if (unanswered > 0 && responses.lacksQuorumFromSandbox) throw sandboxFailed();
     if (unanswered > 0 && responses.lacksQuorumFromLoad(load.isOverloaded)) throw overloaded('the swarm');
   }
 }

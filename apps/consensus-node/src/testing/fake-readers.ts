@@ -5,6 +5,7 @@ import { acknowledgementBytes, type KeepAlive, keepAliveDigest, type ReadQuestio
 import { type MemberPort } from '../member/member-port';
 import { KeepAlives } from '../state/keep-alives';
 import { ReadSigner, type ReadSignerPorts } from '../state/read-signer';
+import { isSandboxFailure } from '../state/sandbox-failure';
 import { UnorderedReads } from '../state/unordered-reads';
 import { type FakeSharing } from './fake-sharing';
 
@@ -84,6 +85,10 @@ export class FakeReaders {
     if (fault === 'silent') return new Promise(() => undefined);
     if (fault === 'refuses') throw new Error('refused');
     const answered = fault === 'lies' ? questions.map(({ nonce }) => ({ nonce, reads: [] })) : questions;
-    return (await new ReadSigner(this.portsOf(node)).answer(epoch, answered))?.statement;
+    try {
+      return (await new ReadSigner(this.portsOf(node)).answer(epoch, answered))?.statement;
+    } catch (error) {
+      throw isSandboxFailure(error) ? new RefusedRequest(503, 'SANDBOX_FAILED', 'failed') : error;
+    }
   }
 }

@@ -15,12 +15,19 @@ FAILURE_MESSAGES = {
         "invalid_app_module": "the code is not a valid application: {message}",
         "app_not_json": "the application returned or stored a value that is not JSON: {message}",
         "app_crashed": "the application crashed the JavaScript engine, and nothing was changed",
+        "app_imports": "an application cannot import modules: bundle its code into one file",
+        "app_not_synchronous": "an application must be synchronous: remove await, promises and import()",
+        "no_app_functions": "the module has no functions: export an object of functions as `calls` or `queries`",
+        "invalid_app_function_name": (
+            "the function name '{name}' must be 1 to 64 letters, digits or _, and not start with a digit"
+        ),
         "invalid_app_key": (
             "the application used an invalid key: a key is a text of 1 to {max} bytes without control characters"
         ),
         "query_writes": "a query cannot write: move the function to `calls`",
     },
     "APP_LIMIT": {
+        "too_many_app_functions": "a module may export at most {max} calls and {max} queries",
         "app_limit_reached": (
             "the application exceeded the limit '{limit}', which is {max} and cannot be raised: do less in one call"
         ),

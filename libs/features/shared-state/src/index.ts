@@ -166,7 +166,7 @@ export {
   type SignedVote,
 } from './passkeys/types';
 export { approverWithKey, belongsTo, keysOf } from './tickets/approver-keys';
-export { recordedRequest } from './applications/recorded-request';
+export { recordedChange, recordedRequest } from './applications/recorded-request';
 export { type CodeRequest, type RunObserver, runsCode, SandboxFailure } from './applications/run-observer';
 export { CallStore, type CommittedData } from './applications/call-store';
 export {

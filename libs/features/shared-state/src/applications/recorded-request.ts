@@ -1,5 +1,6 @@
 import { toHex, utf8Bytes } from '@concordat/protocol';
 import type { Basis } from '../callers';
+import type { OperatorChange } from '../changes/types';
 import type { AppClients, DeployApp } from './types';
 
 /** Two lists of this length fit into the size up to which the history shows a change. */
@@ -24,4 +25,10 @@ export function recordedRequest(
     callers: recordedClients(callers),
     ...(readers !== undefined && { readers: recordedClients(readers) }),
   };
+}
+
+/** Applies `recordedRequest` to the request of a change, if it has one. */
+export function recordedChange(hash: Basis['hash'], change: OperatorChange): OperatorChange {
+  if (change.kind !== 'state') return change;
+  return { ...change, request: { ...recordedRequest(hash, change.request), op: change.request.op } };
 }

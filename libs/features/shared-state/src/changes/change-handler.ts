@@ -1,5 +1,5 @@
 import { asciiBytes, fromBase64Url, isMemberChange, OPERATORS_MAX } from '@concordat/protocol';
-import { recordedRequest } from '../applications/recorded-request';
+import { recordedChange } from '../applications/recorded-request';
 import { bytesOf, type Basis } from '../callers';
 import { encodeJson } from '../layout';
 import type { Parts } from '../parts';
@@ -180,8 +180,7 @@ export class ChangeHandler implements ChangeView {
     if (signers().threshold < threshold) subjects.push(EVERYTHING);
     for (const subject of subjects) this.closed.recordApplied(subject, record);
     this.pending.prune(time, subjects);
-    const recorded =
-      change.kind === 'state' ? { ...change, request: recordedRequest(basis.hash, change.request) } : change;
+    const recorded = recordedChange(basis.hash, change);
     const shown = encodeJson(recorded).length <= CHANGE_BOUNDS.watchedBytes ? recorded : null;
     history.record('applied', asciiBytes(`~change/${id}`), encodeJson({ ...record, change: shown }));
     return { status: 'applied', id, result };

@@ -1,4 +1,6 @@
-import { ApiError, OPERATIONS, type ServedBy } from '@concordat/api';
+import { type AnswerOf, ApiError, OPERATIONS, type ServedBy } from '@concordat/api';
+import { nativeHash } from '@concordat/crypto';
+import { recordedChange } from '@concordat/shared-state';
 import { keyName } from '@concordat/shared-state/display-names';
 import { genesisToJson } from '@concordat/protocol';
 import { type Handlers, type HttpRequest } from '../api/handlers';
@@ -11,6 +13,12 @@ import { pageTicket, pageTickets, passVoteOn } from './page-tickets';
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
 /** Only literal local names match, so that a foreign name that resolves to this machine (DNS rebinding) is rejected. */
 const LOCAL_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/;
+
+/** A module is unreadable as one JSON string, so the page shows its hash. `concordat change show` prints the code. */
+const withoutCode = (page: AnswerOf<'list_changes'>): AnswerOf<'list_changes'> => ({
+  ...page,
+  changes: page.changes.map((pending) => ({ ...pending, change: recordedChange(nativeHash, pending.change) })),
+});
 
 /**
  * Throws an ApiError unless the request comes from the live page that this server served to this machine. Browsers set
@@ -42,7 +50,8 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     get_page_tickets: (request) => answers.withNames(pageTickets(answers, request)),
     get_page_ticket: ({ ticket }) => answers.withNames(pageTicket(answers, ticket)),
     get_page_arguments: (request) => answers.ofMembers('get_arguments', request),
-    get_page_changes: (request) => answers.withNames(answers.ofMembers('list_changes', request), keyName),
+    get_page_changes: (request) =>
+      answers.withNames(answers.ofMembers('list_changes', request).then(withoutCode), keyName),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {
       const { control } = source;

@@ -18,7 +18,7 @@ const OF_ENVELOPE: Work = { bytes: 128 * 1024, steps: 100_000 };
 const OF_BATCH: Work = { bytes: 4 * 1024 * 1024, steps: 500_000 };
 const RECORD_STEPS = 8;
 
-/** Checks the limits on the bytes of a batch's results, and on its steps in the tree (Spec §14.3, §17.3). */
+/** Checks the limits on the bytes of a batch's results, and on its steps in the tree (Spec §14.3, §17.3, §19.5). */
 export class WorkChecker {
   private readonly reads = new Map<string, Work>();
   private readonly writes = new Map<string, Work>();
@@ -45,8 +45,9 @@ export class WorkChecker {
     if (operationEntry(request.op).unmetered) return;
     const { model, findings } = this;
     const spent = this.spentOn(request);
-    const account = this.accountOf(actor, request);
-    const own = account && `account ${account}`;
+    const app = request.op === 'call_app' || request.op === 'query_app' ? request.app : undefined;
+    const account = app === undefined ? this.accountOf(actor, request) : undefined;
+    const own = app !== undefined ? `application ${app}` : account && `account ${account}`;
     const shared = account && `holder ${model.partyOf(account) ?? account}`;
     const exceeded = (name: string | undefined, max: Work, parts = 1): keyof Work | undefined =>
       UNITS.find((unit) => (spent.get(name ?? '')?.[unit] ?? 0) > max[unit] / parts);
@@ -56,8 +57,10 @@ export class WorkChecker {
     const isRefused = (exceeded(id, OF_ENVELOPE) ?? ofAccount ?? (isGuaranteed ? undefined : ofBatch)) !== undefined;
     const found = isFailure(result) && result.error === 'ENVELOPE_FULL';
     findings.expect(RULE, 'whether the request exceeds a work limit', found, isRefused);
-    if (ofBatch && !ofAccount) findings.reach(`guaranteed_${ofBatch}${isGuaranteed ? '' : '_used'}`);
-    if (ofAccount && !ofBatch) findings.reach(`${account === POOL ? 'pool' : 'account'}_work_${ofAccount}`);
+    if (app === undefined && ofBatch && !ofAccount)
+      findings.reach(`guaranteed_${ofBatch}${isGuaranteed ? '' : '_used'}`);
+    if (app === undefined && ofAccount && !ofBatch)
+      findings.reach(`${account === POOL ? 'pool' : 'account'}_work_${ofAccount}`);
     if (isRefused) return;
     if (request.op === 'get_clients' && !isFailure(result))
       findings.expect(RULE, 'the number of steps', steps, RECORD_STEPS * request.clients.length);
@@ -65,7 +68,8 @@ export class WorkChecker {
     for (const name of [id, 'batch', own, shared]) {
       if (name === undefined) continue;
       const before = spent.get(name) ?? { bytes: 0, steps: 0 };
-      spent.set(name, { bytes: before.bytes + bytes, steps: before.steps + steps });
+      const counted = app !== undefined && name === id ? 0 : steps;
+      spent.set(name, { bytes: before.bytes + bytes, steps: before.steps + counted });
     }
   }
 

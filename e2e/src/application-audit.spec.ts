@@ -1,0 +1,64 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { createKeyFile } from '@concordat/crypto';
+import type { SwarmClient } from '@concordat/client';
+import { toBase64Url } from '@concordat/protocol';
+import { APP_BOUNDS } from '@concordat/shared-state';
+import { until } from '@concordat/until';
+import { PartySwarm } from './restricted/party-swarm';
+import type { MemberProcess } from './testing/swarm';
+
+const code = "export const calls = { fail() { throw new Error('no'); } }; //".padEnd(APP_BOUNDS.codeBytes, 'x');
+const sha256 = createHash('sha256').update(code).digest('hex');
+const deploy = { op: 'deploy_app', app: 'd', code, callers: 'anybody' } as const;
+
+let parties: PartySwarm;
+let operator: SwarmClient;
+
+async function read({ url }: MemberProcess, path: string): Promise<string> {
+  return (await fetch(`${url}${path}`, { headers: { authorization: `Bearer ${parties.token}` } })).text();
+}
+
+beforeAll(async () => {
+  parties = await PartySwarm.start();
+  operator = await parties.connect();
+});
+afterAll(() => parties.stop());
+
+it('the audit log records the largest deployments by their hash, and removals, also if they are changes', async () => {
+  const logger = await parties.swarm.startGuard('memory-logger', parties.settings);
+  await Promise.all(['a', 'b', 'c'].map((app) => operator.apps.deploy(app, code, { callers: 'anybody' })));
+  await operator.apps.remove('a');
+  const callers = Array.from({ length: APP_BOUNDS.clients }, (_, index) => `${index}_`.padEnd(43, 'A'));
+  await operator.changes.approve({ kind: 'state', request: { ...deploy, callers } });
+  await operator.changes.approve({ kind: 'state', request: { op: 'remove_app', app: 'd' } });
+  await until('the log has all six requests', async () => {
+    const requests = (await read(logger, '/api/v1/log/entries')).match(/\{"app":[^}]*\}/g) ?? [];
+    expect(requests.sort().map((text): unknown => JSON.parse(text))).toEqual([
+      { op: 'deploy_app', app: 'a', sha256, callers: 'anybody' },
+      { op: 'remove_app', app: 'a' },
+      { op: 'deploy_app', app: 'b', sha256, callers: 'anybody' },
+      { op: 'deploy_app', app: 'c', sha256, callers: 'anybody' },
+      { op: 'deploy_app', app: 'd', sha256, callers: APP_BOUNDS.clients },
+      { op: 'remove_app', app: 'd' },
+    ]);
+    return true;
+  });
+});
+
+it('the metrics count a call that throws', async () => {
+  await operator.apps.deploy('e', code, { callers: 'anybody' });
+  await expect(operator.app('e').call('fail')).rejects.toMatchObject({ code: 'APP_ERROR' });
+  await until('the count', async () =>
+    /state_requests_total\{result="APP_ERROR".*\} 1\n/.test(await read(parties.swarm.member(0), '/metrics')),
+  );
+});
+
+it('the live page shows the hash of a pending deployment in place of its code', async () => {
+  const key = toBase64Url(createKeyFile(join(parties.folder, 'second.json'), 'ed25519').publicKey);
+  await operator.changes.approve({ kind: 'operators', add: [{ name: 'second', key }], threshold: 2 });
+  await operator.changes.approve({ kind: 'state', request: deploy });
+  const shown = (): Promise<string> => read(parties.swarm.member(0), '/api/v1/page/changes');
+  await until('the pending change', async () => (await shown()).includes(sha256));
+  expect(await shown()).not.toContain('export');
+});
