@@ -22,6 +22,7 @@ import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { KEY_ACCESS } from './key-access.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
 import { READ_PERMISSIONS } from './read-permissions.mjs';
+import { APPLICATION_LOAD } from './application-load.mjs';
 import { OVERLOAD } from './overload.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
@@ -49,6 +50,7 @@ import { PROCESSES } from './processes.mjs';
 import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { SIMULATED_APPLICATIONS } from './simulated-applications.mjs';
 import { SIMULATED_CLIENTS } from './simulated-clients.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
 import { SIMULATED_PROOFS } from './simulated-proofs.mjs';
@@ -149,6 +151,7 @@ export const MUTANTS = [
   ...KEEP_ALIVES,
   ...READ_PERMISSIONS,
   ...OVERLOAD,
+  ...APPLICATION_LOAD,
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
@@ -168,6 +171,7 @@ export const MUTANTS = [
   ...HOSTILE_OPERATORS,
   ...SIMULATED_OPERATORS,
   ...SIMULATED_READS,
+  ...SIMULATED_APPLICATIONS,
   ...SIMULATED_CLIENTS,
   ...SIMULATED_PROOFS,
   ...STATE_SCHEDULES,

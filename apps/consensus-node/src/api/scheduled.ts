@@ -3,6 +3,7 @@ import { type Call } from '@concordat/service';
 import { isFailure, readStateRequest } from '@concordat/shared-state';
 import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
+import { isSandboxFailure, sandboxFailed } from '../state/sandbox-failure';
 import { requestsIn } from './proposed';
 
 type Handler = (request: { readonly timeout_ms?: number }, call: Call) => unknown;
@@ -41,6 +42,8 @@ function schedule(member: MemberPort, name: OperationName, handler: Handler): Ha
       const response = await handler(request, call);
       if (hasLargeResponse) await thread.resume(job);
       return response;
+    } catch (error) {
+      throw isSandboxFailure(error) ? sandboxFailed() : error;
     } finally {
       free?.();
     }
