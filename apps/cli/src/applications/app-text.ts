@@ -30,10 +30,3 @@ export function deploymentFields(
     ['quota', sizeText(quotaBytes)],
   ];
 }
-
-/** Replaces the code in a request by its size and hash. Returns any other request unchanged. */
-export function withoutCode(request: Readonly<Record<string, unknown>>): object {
-  const { op, code } = request;
-  if (op !== 'deploy_app' || typeof code !== 'string') return request;
-  return { ...request, code: { bytes: Buffer.byteLength(code), sha256: sha256(code) } };
-}

@@ -1,8 +1,8 @@
-import { ticketEvent } from '@concordat/audit-log';
-import { APP_BOUNDS } from '@concordat/shared-state';
+import { nativeHash } from '@concordat/crypto';
+import { APP_BOUNDS, recordedRequest } from '@concordat/shared-state';
 import { renderFields, sha256 } from '@concordat/tooling';
-import { describeEntry } from '../log/entry-description';
 import { codeFields } from './change-code';
+import { summaryOf } from './change-text';
 
 const code = ' '.repeat(APP_BOUNDS.codeBytes);
 const request = { op: 'deploy_app', app: 'a', code, callers: 'anybody' } as const;
@@ -17,9 +17,9 @@ describe('the description of the largest deployment', () => {
   });
 
   it('has the hash in place of the code in the audit log', () => {
-    const event = ticketEvent({ about: 'request', sequence: 1, operator: 'operator', request });
-    const { what } = describeEntry({ index: 0, at: 0, critical: false, event });
-    expect(what).toContain(sha256(code));
-    expect(what.length).toBeLessThan(250);
+    const recorded = { ...recordedRequest(nativeHash, request), op: request.op };
+    expect(summaryOf({ kind: 'state', request: recorded }, [])).toBe(
+      `deploy the application a with the code ${sha256(code)}`,
+    );
   });
 });

@@ -2,7 +2,7 @@ import type { NamedKey } from '@concordat/protocol';
 import type { AppliedChange, OperatorChange, PendingChange, SetShare, StateChange } from '@concordat/shared-state';
 import { cellText, inSignedOrder, renderFields, shortened } from '@concordat/tooling';
 import type { ClientNames } from '@concordat/shared-state/display-names';
-import { withoutCode } from '../applications/app-text';
+import { deployIn } from '../applications/app-text';
 import { clientText } from '../clients/shown-names';
 import { codeFields } from './change-code';
 
@@ -18,8 +18,10 @@ const shareText = ({ op: _, party, ...limits }: SetShare): string =>
     .join(', ')}`;
 
 function requestSummary(request: StateChange['request'], names: ClientNames): string {
-  const { op, id, closed, default_shares: defaults, name, key, prefix, ticket, lease, scope, app } = request;
-  if (op === 'deploy_app') return `deploy the application ${cellText(app)}`;
+  const { op, id, closed, default_shares: defaults, name, key, prefix, ticket, lease, scope, app, sha256 } = request;
+  // Only the audit log's record of a deployment has a hash.
+  const hash = sha256 === undefined ? '' : ` with the code ${cellText(sha256)}`;
+  if (op === 'deploy_app') return `deploy the application ${cellText(app)}${hash}`;
   if (op === 'remove_app') return `remove the application ${cellText(app)}, and permanently delete its data`;
   if (op === 'revoke_client') return `revoke the client ${clientText(String(id), names)} permanently`;
   if (op === 'free_client') return `remove the keys, leases and unstarted tickets of ${clientText(String(id), names)}`;
@@ -58,11 +60,12 @@ export function summaryOf(change: OperatorChange, operators: readonly NamedKey[]
   }
 }
 
-/** Returns every field of a change, with code as its hash. Escapes the characters that could hide or reorder text. */
-export const fullText = (change: OperatorChange): string =>
-  inSignedOrder(
-    JSON.stringify(change.kind === 'state' ? { ...change, request: withoutCode(change.request) } : change, null, 2),
-  );
+/** Returns every field of a change except its code. Escapes the characters that could hide or reorder text. */
+export function fullText(change: OperatorChange): string {
+  const deployed = deployIn(change);
+  const shown = deployed === undefined ? change : { ...change, request: { ...deployed, code: 'omitted: use --code' } };
+  return inSignedOrder(JSON.stringify(shown, null, 2));
+}
 
 /** The facts from the current state that explain a pending change. */
 export interface ChangeDetails {

@@ -2,7 +2,6 @@ import { type LogEntry, type TicketNote, ticketNoteIn, lostHeadIn, Repetitions }
 import { type OperatorChange } from '@concordat/shared-state';
 import { type ClientNames } from '@concordat/shared-state/display-names';
 import { z } from 'zod';
-import { withoutCode } from '../applications/app-text';
 import { summaryOf } from '../changes/change-text';
 
 /** An unverified audit log entry, as returned by a memory logger. */
@@ -64,10 +63,7 @@ function describeTicketNote(note: TicketNote, clients: ClientNames): EntryDescri
       what: `${note.epoch} begins at sequence ${note.first_sequence}: ${note.changed === null ? 'too large to record' : JSON.stringify(note.changed)}`,
     };
   if (note.about === 'request')
-    return {
-      about: 'request',
-      what: `by the operator ${short(note.operator)}: ${JSON.stringify(withoutCode(note.request))}`,
-    };
+    return { about: 'request', what: `by the operator ${short(note.operator)}: ${JSON.stringify(note.request)}` };
   if ('through' in note)
     return {
       about: 'gap',
