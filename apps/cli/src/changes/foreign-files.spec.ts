@@ -47,3 +47,11 @@ it.each(['--operator-key', '--member-key'])(
     expect(err).toContain('client.json');
   },
 );
+
+it('rejects a change file that claims a hash for the code that it deploys', () => {
+  const deploy = { op: 'deploy_app', app: 'a', code: '', callers: 'anybody', sha256: swarm.id };
+  const approval = { op: 'approve_change', change: { kind: 'state', request: deploy }, revision: 1, expires_at: 1 };
+  const content = { format: 'concordat.change.v1', swarm_id: swarm.id, request: approval, signatures: [] };
+  writeFileSync(at('received.json'), JSON.stringify(content));
+  expect(() => readChangeFile(at('received.json'), swarmOf(genesis))).toThrow(/is damaged: .*request/);
+});
