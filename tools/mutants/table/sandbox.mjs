@@ -76,7 +76,7 @@ export const SANDBOX = [
     section: '19.4',
     rule: 'A failed allocation cannot be caught.',
     patches: [patch('sandbox/quickjs-build', '[[THROW_OUT_OF_MEMORY, askForMemory]]', '')],
-    killers: [test('sandbox/limits', 'stop an allocation of 2 GiB, and leave no trace')],
+    killers: [test('sandbox/limits', 'stop an allocation of 4 GiB, and leave no trace')],
   },
   {
     name: 'sandbox-native-nan',

@@ -9,7 +9,7 @@ describe('the limits', () => {
     ['a regular expression', 'instructions', "/(a+)+b/.test('a'.repeat(50))"],
     ['a built-in function', 'instructions', 'new Array(1e9).join()'],
     ['many allocations', 'memory_bytes', 'for (const all = []; ; ) all.push(new ArrayBuffer(1e6))'],
-    ['an allocation of 2 GiB', 'memory_bytes', 'new ArrayBuffer(2 ** 31 - 1)'],
+    ['an allocation of 4 GiB', 'memory_bytes', '[].toReversed.call({ length: 2 ** 29 - 1000 })'],
     ['recursion', 'stack_bytes', 'const f = (n) => n && f(n - 1); f(260)'],
     ['nested JSON', 'stack_bytes', "JSON.parse('['.repeat(1e4))"],
     ['nested code', 'stack_bytes', "eval('{'.repeat(1e4))"],

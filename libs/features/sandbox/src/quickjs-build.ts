@@ -23,7 +23,7 @@ export function instrumentQuickJs(binary: Uint8Array): Uint8Array {
   const found = toHex(sha256(binary));
   if (found !== BINARY_SHA256)
     throw new Error(`quickjs.wasm has the SHA-256 hash ${found} instead of ${BINARY_SHA256}: install Concordat again`);
-  // The allocator refuses 2 GiB without asking the host. The engine would then throw an error that can be caught.
+  // The allocator refuses about 4 GiB without asking the host. The engine would then throw an error that can be caught.
   const askForMemory = Uint8Array.of(0, OP.i32Const, 0, OP.call, RESIZE_HEAP, OP.unreachable, OP.end);
   return instrument(binary, {
     importedFunctions: IMPORTED_FUNCTIONS,

@@ -52,6 +52,14 @@ describe('the sandbox', () => {
     expect(hashOf(memory.bytes)).toBe(baseHash);
   });
 
+  it('recovers from a bug of QuickJS that overwrites the heap', () => {
+    // The size of the new array overflows 32 bits.
+    const crashed = run(withCall('[].toSorted.call({ length: 2 ** 29 + 1, get 0() { throw 1 } })'));
+    expect(crashed.outcome).toMatchObject({ reason: 'app_crashed' });
+    memory.restore(BASE_IMAGE);
+    expect(hashOf(memory.bytes)).toBe(baseHash);
+  });
+
   it('caches 32 modules, and charges the same with and without the cache', () => {
     const programs = Array.from({ length: APP_BOUNDS.applications }, (_, index) => withCall(`return ${index}`));
     const uncached = programs.map(run);
