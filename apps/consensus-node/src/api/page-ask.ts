@@ -35,7 +35,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     propose: (question) => api.propose(parsed(OPERATIONS.propose.request, question)),
     why: (question) => api.why(parsed(OPERATIONS.explain_proposal.request, question).proposal_id),
     'state.usage': () => views.usage(UNFILTERED),
-    'state.list': (question) => state.list(parsed(OPERATIONS.list_keys.request, question), UNFILTERED),
+    'state.list': (question) => state.read('list', parsed(OPERATIONS.list_keys.request, question), UNFILTERED),
     'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question), UNFILTERED),
     'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question), UNFILTERED),
     'state.changes': (question) => views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),

@@ -1,6 +1,6 @@
 import { type AnswerOf, ApiError, OPERATIONS, type ServedBy } from '@concordat/api';
 import { nativeHash } from '@concordat/crypto';
-import { recordedChange } from '@concordat/shared-state';
+import { type OperatorChange, recordedChange } from '@concordat/shared-state';
 import { keyName } from '@concordat/shared-state/display-names';
 import { genesisToJson } from '@concordat/protocol';
 import { type Handlers, type HttpRequest } from '../api/handlers';
@@ -17,7 +17,10 @@ const LOCAL_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/;
 /** A module is unreadable as one JSON string, so the page shows its hash. `concordat change show` prints the code. */
 const withoutCode = (page: AnswerOf<'list_changes'>): AnswerOf<'list_changes'> => ({
   ...page,
-  changes: page.changes.map((pending) => ({ ...pending, change: recordedChange(nativeHash, pending.change) })),
+  changes: page.changes.map((pending) => ({
+    ...pending,
+    change: recordedChange(nativeHash, pending.change as OperatorChange),
+  })),
 });
 
 /**
