@@ -84,6 +84,13 @@ describe.each(['apps/call', 'apps/query'])('the route %s', (path) => {
     expect((await ask(path, ECHO)).body).toEqual({ revision: 1, output: {} });
   });
 
+  it('lets the member find a slow function', async () => {
+    await ask(path, ECHO);
+    expect(member.load.code.isEmpty).toBe(true);
+    await ask(path, { ...ECHO, function: 'slow' });
+    expect(member.load.code.isEmpty).toBe(false);
+  });
+
   it('reports invalid requests and the failures of the application', async () => {
     for (const [payload, expected] of [
       [withInput(nested(65)), refused(400, 'MALFORMED_JSON')],

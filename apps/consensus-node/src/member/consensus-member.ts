@@ -171,6 +171,10 @@ export class ConsensusMember implements MemberPort {
       approvesProposals: settings.local.APPROVE_PROPOSALS,
     });
     this.shared = new MemberState({
+      runObserver: {
+        onRun: (request, sha256) => this.load.code.onRun(request, sha256),
+        onFailure: (failure) => logger.error({ err: failure.cause }, failure.message),
+      },
       ...parts,
       committee: () => this.committee,
       replica: () => this.host.runtime.replica,
@@ -413,10 +417,6 @@ export class ConsensusMember implements MemberPort {
       replayFilter: this.replays.filter,
       roundTripMs: () => this.clocks.roundTrips.toQuorumMs(start.committee),
       isBusy: () => this.load.utilization.isBusy,
-      runObserver: {
-        onRun: (request, sha256) => this.load.code.onRun(request, sha256),
-        onFailure: (failure) => logger.error({ err: failure.cause }, failure.message),
-      },
       onReceived: (message) => {
         for (const envelope of envelopesIn(message)) this.proposals.track(envelope);
         if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();

@@ -10,7 +10,7 @@ import {
   type MessageVerifier,
   signatureSuite,
 } from '@concordat/crypto';
-import { sharedStateModule, STANDARD_MODULES } from '@concordat/modules';
+import { STANDARD_MODULES } from '@concordat/modules';
 import {
   type Committee,
   decodeTransportFrame,
@@ -24,7 +24,6 @@ import {
   type Verified,
 } from '@concordat/protocol';
 import { type EpochRuntime, type EpochStart } from '@concordat/replica-host';
-import { type RunObserver } from '@concordat/shared-state';
 import { type NodeSettings } from '../config/swarm-settings';
 import { type MemberKeys } from '../identity/member-keys';
 import { type SwarmIdentity } from '../identity/read-swarm';
@@ -43,7 +42,6 @@ export interface RuntimeParts {
   /** Returns the measured round trip to a quorum. */
   readonly roundTripMs: () => number;
   readonly isBusy: () => boolean;
-  readonly runObserver: RunObserver;
   /** Called for each valid message from another member. */
   readonly onReceived: (message: Verified) => void;
   /** Called for each message that this member signs. */
@@ -88,7 +86,6 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts): MemberRun
     isBusy: parts.isBusy,
     replayFilter,
   });
-  replica.moduleView(sharedStateModule).runObserver = parts.runObserver;
   // A node that has no key in this epoch's member table signs with the key from `KEY_FILE`. The members do not count
   // those signatures.
   const { privateKey } = keys.in(committee) ?? keys.key;

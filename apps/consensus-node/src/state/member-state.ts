@@ -15,6 +15,7 @@ import {
   type Elapsed,
   type Lease,
   type Result,
+  type RunObserver,
   type StateView,
   type VerifiedKeepAlive,
   type VoterInput,
@@ -35,6 +36,7 @@ export interface StatePorts extends AttesterPorts {
   /** The wall clock, in milliseconds since 1970. */
   readonly clock: () => number;
   readonly savedTimes: SavedTimes;
+  readonly runObserver: RunObserver;
 }
 
 /** The interval at which leases, tickets and waiting callers are checked, while there are any. */
@@ -70,7 +72,10 @@ export class MemberState {
 
   /** The shared state as this member has executed it. Do not keep the value across an `await`. */
   get view(): StateView {
-    return this.ports.replica().moduleView(sharedStateModule);
+    const view = this.ports.replica().moduleView(sharedStateModule);
+    // A state transfer or a new epoch replaces the state. Every query and every executed batch comes through here.
+    view.runObserver = this.ports.runObserver;
+    return view;
   }
 
   /**

@@ -1,6 +1,6 @@
 import { type Sandbox } from '@concordat/shared-state';
 
-const FUNCTIONS = ['echo', 'caller', 'throws'];
+const FUNCTIONS = ['echo', 'caller', 'throws', 'slow'];
 
 /** The input at which the host fails. */
 export const HOST_FAILS = 'the host fails';
@@ -10,6 +10,7 @@ export const echoSandbox: Sandbox = {
   inspect: () => ({ instructions: 0, outcome: { calls: FUNCTIONS, queries: FUNCTIONS } }),
   run(_, { name, input, caller }) {
     if (input.includes(HOST_FAILS)) throw new RangeError('out of memory');
+    if (name === 'slow') return { instructions: 50_000_000, outcome: { output: 'null' } };
     if (name === 'throws')
       return { instructions: 0, outcome: { error: 'APP_ERROR', reason: 'app_threw', params: { message: 'sold out' } } };
     return { instructions: 0, outcome: { output: name === 'echo' ? input : JSON.stringify(caller) } };

@@ -17,7 +17,7 @@ import { SavedTimes } from '../state/saved-times';
 import { echoSandbox } from './echo-sandbox';
 import { onlyModuleView } from './module-view';
 
-type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs'>;
+type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs' | 'load'>;
 
 /** The real shared state for a fake member, with simulated peers that attest its results. */
 export class FakeSharing {
@@ -76,6 +76,7 @@ export class FakeSharing {
       order: (_, value, priority = 'normal') =>
         Promise.resolve(void this.ordered.push({ ...readStateRequest(value), priority })),
       monotonicMs: () => owner.monotonicMs(),
+      runObserver: { onRun: (...run) => owner.load.code.onRun(...run), onFailure: () => undefined },
       clock: () => Date.now(),
     });
   }

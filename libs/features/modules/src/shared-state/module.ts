@@ -42,9 +42,7 @@ export const sharedStateModule: Module<StateView, Result> = {
       encode: (writer) => state.write(writer),
       restore(reader, pages) {
         invariant(pages !== undefined, 'the shared state must be restored with its pages');
-        const { runObserver } = state;
         state = SharedState.read(basis, reader, pages.version, pages.revision);
-        state.runObserver = runObserver;
       },
       beginEpoch: (next) => state.beginEpoch({ ...next, sandbox: quickJsSandbox }),
       view: () => state,
