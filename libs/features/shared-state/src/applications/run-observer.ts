@@ -20,7 +20,7 @@ export class SandboxFailure extends Error {
   override readonly name = 'SandboxFailure';
 
   constructor(app: string, cause: unknown) {
-    super(`the sandbox of this process failed while it ran the application '${app}': ${errorMessage(cause)}`, {
+    super(`the sandbox failed while it ran the application '${app}': ${errorMessage(cause)}`, {
       cause,
     });
   }
