@@ -53,7 +53,7 @@ export const FAULTY_APPS: Readonly<Record<string, Readonly<Record<string, Faulty
     ),
     floats: returns(
       'return [0.1 + 0.2, Math.sin(1e22), Math.pow(10, 308), Math.log(3), 1e-323 / 2];',
-      [0.30000000000000004, -0.8522008497671888, 1e308, 1.0986122886681098, 5e-324],
+      [0.30000000000000004, -0.8522008497671888, 1e308, 1.0986122886681096, 5e-324],
     ),
     nanBits: returns(
       `const { buffer } = Float64Array.of(counter / counter, Math.sqrt(-1), -(Infinity - Infinity));

@@ -90,21 +90,15 @@ describe.each(['pbft', 'hotstuff'] as const)('the task board in a %s swarm', (en
     }
   }
 
-  /** Runs `meanwhile` without one member, which then skips those decisions by a state transfer. */
-  async function transferAfter(meanwhile: () => Promise<void>): Promise<void> {
-    const away = swarm.member(3);
-    const executed = (): Promise<number> => metric(swarm.member(0), 'consensus_executed_sequence');
-    await away.end('SIGKILL');
-    await meanwhile();
-    const missed = await executed();
-    while ((await executed()) < missed + 4 * CHECKPOINT_INTERVAL) await swarm.member(0).decide('further');
-    away.start();
-    await until('the member installs a state', () => tookOver(away, missed));
-    await away.serving();
+  /** Fills the logs until no running member has this sequence, so that a lagging member needs a state transfer. */
+  async function prune(sequence: number): Promise<void> {
+    for (const member of swarm.members.filter(({ isRunning }) => isRunning))
+      while ((await metric(member, 'consensus_oldest_sequence')) <= sequence)
+        await Promise.all(Array.from({ length: 4 }, () => member.decide('x'.repeat(50_000))));
   }
 
   beforeAll(async () => {
-    const environment = { SNAPSHOT_GAP: String(2 * CHECKPOINT_INTERVAL) };
+    const environment = { RETAIN_MEBIBYTES: '16' };
     swarm = await Swarm.start({ engine, timeouts: 'production', checkpointInterval: CHECKPOINT_INTERVAL, environment });
     await connectAgents(swarm.folder, swarm.member(0).url);
   });
@@ -115,10 +109,15 @@ describe.each(['pbft', 'hotstuff'] as const)('the task board in a %s swarm', (en
   });
 
   it('runs at a member that has received its code and data only by state transfer', async () => {
-    await transferAfter(async () => {
-      await deploy(TASK_BOARD);
-      await beginTasks();
-    });
+    const away = swarm.member(3);
+    await away.end('SIGKILL');
+    await deploy(TASK_BOARD);
+    await beginTasks();
+    const missed = await metric(swarm.member(0), 'consensus_executed_sequence');
+    await prune(missed);
+    away.start();
+    await until('the member installs a state', () => tookOver(away, missed));
+    await away.serving();
     await expectDataAndRules();
     await expectAtEveryMember();
   });

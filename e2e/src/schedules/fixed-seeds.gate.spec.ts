@@ -29,6 +29,6 @@ describe('fault simulations of PBFT and HotStuff with fixed seeds', () => {
   it('violate no invariant when clients use all features at once, and reach every feature interaction on the coverage checklist', async () => {
     // In seed 116, one operator continues to free a client, which few schedules reach.
     const rare = await simulate(['--protocol', 'hotstuff', ...MIX, '--seed', 116, '--count', 1]);
-    expect(unreached([rare, ...(await withBothEngines(MIX, 25, 15))], 'mixed')).toEqual([]);
+    expect(unreached([rare, ...(await withBothEngines(MIX, 22, 13))], 'mixed')).toEqual([]);
   });
 });

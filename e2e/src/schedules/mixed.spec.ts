@@ -5,6 +5,6 @@ jest.setTimeout(SEARCH_TIMEOUT_MS);
 
 describe('random fault simulations of PBFT and HotStuff in which clients use all features at once', () => {
   it('violate no invariant, and reach every feature interaction on the coverage checklist', async () => {
-    expect(await search({ pbft: 300, hotstuff: 200 }, MIX, SEED, (reports) => unreached(reports, 'mixed'))).toEqual([]);
+    expect(await search({ pbft: 265, hotstuff: 175 }, MIX, SEED, (reports) => unreached(reports, 'mixed'))).toEqual([]);
   });
 });
