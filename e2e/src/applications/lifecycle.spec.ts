@@ -98,7 +98,8 @@ describe.each(['pbft', 'hotstuff'] as const)('the task board in a %s swarm', (en
   }
 
   beforeAll(async () => {
-    const environment = { RETAIN_MEBIBYTES: '16' };
+    // Members delete whole files, and the size limit keeps those small.
+    const environment = { RETAIN_MEBIBYTES: '16', RETAIN_SEQUENCES: '1' };
     swarm = await Swarm.start({ engine, timeouts: 'production', checkpointInterval: CHECKPOINT_INTERVAL, environment });
     await connectAgents(swarm.folder, swarm.member(0).url);
   });

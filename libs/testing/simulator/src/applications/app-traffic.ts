@@ -1,5 +1,5 @@
 import { protocolOf } from '@concordat/protocol';
-import { isFailure, type AppInvocation, type StateOperation } from '@concordat/shared-state';
+import { isFailure, type StateOperation } from '@concordat/shared-state';
 import { ApplicationsChecker } from '../checkers/applications';
 import { ClientKeys, type Identity } from '../clients/client-keys';
 import type { ClientLog } from '../clients/client-log';
@@ -12,6 +12,8 @@ import type { Traffic, TrafficParts } from '../workloads/traffic';
 import { BOARD, FIRST_CODE, UPGRADED_CODE } from './board-code';
 import type { BoardInput, Task } from './board-model';
 import type { AppEvent } from './reach';
+
+type Query = Extract<StateOperation, { op: 'query_app' }>;
 
 const ROUND_MS = 70;
 /** The number of rounds with each version of the code. Every member runs each call, so a schedule has few. */
@@ -138,11 +140,11 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
     return random.chance(0.15) ? [...calls, this.drawQuery()] : calls;
   }
 
-  private drawQuery(): Extract<StateOperation, { op: 'query_app' }> {
+  private drawQuery(): Query {
     return { op: 'query_app', ...this.invocation(this.parts.random.pick(['task', 'tasks']), this.drawTask()) };
   }
 
-  private invocation(name: string, task: Task | undefined): AppInvocation {
+  private invocation(name: string, task: Task | undefined): Omit<Query, 'op'> {
     const { random } = this.parts;
     const input: BoardInput = {
       id: task?.id ?? 1,
