@@ -50,7 +50,7 @@ describe('the check that the simulator runs production code', () => {
     expect(
       outside.filter(
         (from) =>
-          !/^@concordat\/(ballots|modules|protocol|consensus(\/testing)?|evidence|records|page-tree|shared-state(\/testing)?|replica-host|guards|threat-detection)$/.test(
+          !/^@concordat\/(ballots|modules|protocol|consensus(\/testing)?|evidence|records|page-tree|sandbox|shared-state(\/testing)?|replica-host|guards|threat-detection)$/.test(
             from,
           ),
       ),
