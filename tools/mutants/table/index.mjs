@@ -12,6 +12,7 @@ import { BALLOTS } from './ballots.mjs';
 import { BROKER } from './broker.mjs';
 import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
+import { APP_COMMANDS } from './app-commands.mjs';
 import { CLIENT_NAMES } from './client-names.mjs';
 import { CLIENT_TABLE } from './client-table.mjs';
 import { CONTEXTS } from './contexts.mjs';
@@ -21,6 +22,7 @@ import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { KEY_ACCESS } from './key-access.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
 import { READ_PERMISSIONS } from './read-permissions.mjs';
+import { APPLICATION_LOAD } from './application-load.mjs';
 import { OVERLOAD } from './overload.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
@@ -42,11 +44,13 @@ import { OUTCOMES } from './outcomes.mjs';
 import { OPERATOR_APPROVALS } from './operator-approvals.mjs';
 import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
+import { SANDBOX } from './sandbox.mjs';
 import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
 import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { SIMULATED_APPLICATIONS } from './simulated-applications.mjs';
 import { SIMULATED_CLIENTS } from './simulated-clients.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
 import { SIMULATED_PROOFS } from './simulated-proofs.mjs';
@@ -147,6 +151,7 @@ export const MUTANTS = [
   ...KEEP_ALIVES,
   ...READ_PERMISSIONS,
   ...OVERLOAD,
+  ...APPLICATION_LOAD,
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
@@ -157,13 +162,16 @@ export const MUTANTS = [
   ...APPROVER_PAGE,
   ...APPROVER_KEYS,
   ...APPROVER_VIEWS,
+  ...APP_COMMANDS,
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,
   ...PAGE_TREE,
+  ...SANDBOX,
   ...HOSTILE_OPERATORS,
   ...SIMULATED_OPERATORS,
   ...SIMULATED_READS,
+  ...SIMULATED_APPLICATIONS,
   ...SIMULATED_CLIENTS,
   ...SIMULATED_PROOFS,
   ...STATE_SCHEDULES,

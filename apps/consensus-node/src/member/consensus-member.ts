@@ -171,6 +171,10 @@ export class ConsensusMember implements MemberPort {
       approvesProposals: settings.local.APPROVE_PROPOSALS,
     });
     this.shared = new MemberState({
+      runObserver: {
+        onRun: (request, sha256) => this.load.code.onRun(request, sha256),
+        onFailure: (failure) => logger.error({ err: failure.cause }, failure.message),
+      },
       ...parts,
       committee: () => this.committee,
       replica: () => this.host.runtime.replica,

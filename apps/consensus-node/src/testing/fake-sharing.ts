@@ -14,9 +14,10 @@ import { type MemberPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, Attesters } from '../state/attesters';
 import { MemberState } from '../state/member-state';
 import { SavedTimes } from '../state/saved-times';
+import { echoSandbox } from './echo-sandbox';
 import { onlyModuleView } from './module-view';
 
-type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs'>;
+type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs' | 'load'>;
 
 /** The real shared state for a fake member, with simulated peers that attest its results. */
 export class FakeSharing {
@@ -47,6 +48,7 @@ export class FakeSharing {
       swarmId,
       committee,
       verify: (...signed) => suite.verify(...signed),
+      sandbox: echoSandbox,
     });
     this.member = this.start();
   }
@@ -74,6 +76,7 @@ export class FakeSharing {
       order: (_, value, priority = 'normal') =>
         Promise.resolve(void this.ordered.push({ ...readStateRequest(value), priority })),
       monotonicMs: () => owner.monotonicMs(),
+      runObserver: { onRun: (...run) => owner.load.code.onRun(...run), onFailure: () => undefined },
       clock: () => Date.now(),
     });
   }

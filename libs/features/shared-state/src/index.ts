@@ -49,7 +49,7 @@ export {
 export { type Scope } from './scopes/scope';
 export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
 export { type ReadOperation, SharedState, type StateView, type Usage } from './shared-state';
-export { hasClientData, type InitialState, revisionAfter, successorState } from './successor-state';
+export { hasAppData, hasClientData, type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
 export { COST_RULE, TICKET_BOUNDS } from './tickets/bounds';
 export { amountText, ruleFor } from './tickets/cost-terms';
@@ -166,6 +166,8 @@ export {
   type SignedVote,
 } from './passkeys/types';
 export { approverWithKey, belongsTo, keysOf } from './tickets/approver-keys';
+export { recordedChange, recordedRequest } from './applications/recorded-request';
+export { type CodeRequest, type RunObserver, runsCode, SandboxFailure } from './applications/run-observer';
 export { CallStore, type CommittedData } from './applications/call-store';
 export {
   type Metered,
@@ -177,6 +179,7 @@ export {
 } from './applications/sandbox';
 export {
   APP_BOUNDS,
+  APP_KEYS,
   APP_NAME,
   type AppClients,
   type AppDetails,
