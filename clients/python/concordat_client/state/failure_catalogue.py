@@ -27,6 +27,10 @@ FAILURE_MESSAGES = {
         "query_writes": "a query cannot write: move the function to `calls`",
     },
     "APP_LIMIT": {
+        "app_module_too_large": (
+            "loading the module exceeded the limit '{limit}', which is {max} and cannot be raised: "
+            "shorten the code, or do less at its top level"
+        ),
         "too_many_app_functions": "a module may export at most {max} calls and {max} queries",
         "app_limit_reached": (
             "the application exceeded the limit '{limit}', which is {max} and cannot be raised: do less in one call"
