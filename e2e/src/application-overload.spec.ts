@@ -1,0 +1,81 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { connect, type SwarmClient } from '@concordat/client';
+import { genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
+import { metric } from './testing/metrics';
+import { Swarm } from './testing/swarm';
+
+const CALLERS = 64;
+const TTL_MS = 4_000;
+const FLOOD_MS = 2 * TTL_MS;
+const LOOP =
+  'const loop = () => { for (;;); }; export const calls = { loop }; export const queries = { loop, local: loop };';
+const COUNTER = `
+export const calls = { add: (_, { store }) => store.put('n', (store.get('n') ?? 0) + 1) };
+export const queries = { total: (_, { store }) => store.get('n') };`;
+
+describe.each(['pbft', 'hotstuff'] as const)('a %s swarm in which 64 callers run an endless loop', (engine) => {
+  let swarm: Swarm;
+  let client: SwarmClient;
+  let total = 0;
+
+  const viewChanges = (): Promise<number[]> =>
+    Promise.all(swarm.members.map((member) => metric(member, 'byzantine_view_changes')));
+
+  async function work(endMs: number): Promise<void> {
+    while (performance.now() < endMs) {
+      const revision = await client.state.put('progress', 'x');
+      expect(await client.state.get('progress')).toMatchObject({ revision });
+      const call = await swarm.member(total % 4).post('/api/v1/apps/call', { app: 'counter', function: 'add' });
+      expect(call).toMatchObject({ status: 200 });
+      expect(await client.app('counter').query('total')).toBe(++total);
+    }
+  }
+
+  beforeAll(async () => {
+    swarm = await Swarm.start({ timeouts: 'production', engine });
+    client = await connect({
+      servers: swarm.members.map(({ url }) => url),
+      genesis: genesisToJson(swarm.genesis),
+      keyFile: join(swarm.folder, 'operator.json'),
+    });
+    await client.apps.deploy('broken', LOOP, { callers: 'anybody' });
+    await client.apps.deploy('counter', COUNTER, { callers: 'anybody' });
+  });
+  afterAll(async () => {
+    await client.close();
+    await swarm.stop();
+  });
+
+  it.each([
+    ['unordered queries', 'query', { function: 'loop' }],
+    ['local queries', 'query', { function: 'local', read: 'any' }],
+    ['calls', 'call', { function: 'loop' }],
+  ])('keeps its leader and its locks, and serves other callers (%s)', async (name, route, fields) => {
+    const lock = await client.state.lock(name, { ttlMs: TTL_MS });
+    const before = await viewChanges();
+    const urls = swarm.members.map(({ url }) => `${url}/api/v1/apps/${route}`);
+    const args = [join(__dirname, 'testing/busy-readers.mjs'), String(CALLERS), String(FLOOD_MS), ...urls];
+    const env = { BODY: JSON.stringify({ app: 'broken', ...fields }) };
+    const [{ stdout }] = await Promise.all([
+      promisify(execFile)(process.execPath, args, { env }),
+      work(performance.now() + FLOOD_MS),
+    ]);
+    expect(await viewChanges()).toEqual(before);
+    expect(lock.signal.reason).toBeUndefined();
+    expect(stdout.split('\n').sort()).toEqual(['422 null', '429 1']);
+  });
+
+  it('lets a killed member run the loops again and continue', async () => {
+    const member = swarm.member(3);
+    const call = { app: 'broken', function: 'loop' };
+    const fails = async (): Promise<boolean> => (await member.post('/api/v1/apps/call', call)).status === 422;
+    for (let count = 0; count < 8; count++) await until('a call reaches its limit', fails);
+    await member.end('SIGKILL');
+    member.start();
+    await member.healthy();
+    await until('a call reaches its limit after the restart', fails);
+  });
+});
