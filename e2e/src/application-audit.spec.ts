@@ -33,8 +33,8 @@ it('the audit log records the largest deployments by their hash, and removals, a
   await operator.changes.approve({ kind: 'state', request: { ...deploy, callers } });
   await operator.changes.approve({ kind: 'state', request: { op: 'remove_app', app: 'd' } });
   await until('the log has all six requests', async () => {
-    const requests = (await read(logger, '/api/v1/log/entries')).match(/\{"app":[^}]*\}/g) ?? [];
-    expect(requests.sort().map((text): unknown => JSON.parse(text))).toEqual([
+    const requests: string[] = (await read(logger, '/api/v1/log/entries')).match(/\{"app":[^}]*\}/g) ?? [];
+    expect(requests.sort().map((text) => JSON.parse(text) as unknown)).toEqual([
       { op: 'deploy_app', app: 'a', sha256, callers: 'anybody' },
       { op: 'remove_app', app: 'a' },
       { op: 'deploy_app', app: 'b', sha256, callers: 'anybody' },
