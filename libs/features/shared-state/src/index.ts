@@ -179,6 +179,7 @@ export {
 } from './applications/sandbox';
 export {
   APP_BOUNDS,
+  APP_KEYS,
   APP_NAME,
   type AppClients,
   type AppDetails,
