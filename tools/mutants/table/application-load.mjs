@@ -108,4 +108,11 @@ export const APPLICATION_LOAD = [
     patches: [patch('node/api/scoped-reads', 'reader === own', 'true')],
     killers: [test(API, 'cannot name another caller than the authenticated client')],
   },
+  {
+    name: 'app-watch-too-large',
+    section: '19.5',
+    rule: 'A watch response fits into one message of the broker.',
+    patches: [patch('node/api/attested-api', 'return fits ?', 'return true ?')],
+    killers: [test(API, 'a watch delivers the largest call in a message that a broker accepts (attest: true)')],
+  },
 ];

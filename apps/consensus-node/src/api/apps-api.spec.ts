@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { Committee, ZERO_DIGEST } from '@concordat/protocol';
+import { BROKER_PAYLOAD_BYTES, Committee, ZERO_DIGEST } from '@concordat/protocol';
 import { type Caller, OPEN_ACCESS, permissionsOf } from '@concordat/service';
 import { APP_BOUNDS, type CodeRequest, type UnorderedRead } from '@concordat/shared-state';
 import { nativeHash } from '@concordat/crypto';
@@ -120,6 +120,24 @@ it('the routes of applications name the required protocol in an older swarm', as
   for (const asking of [ask('apps'), ask('apps/shop'), ask('apps/call', ECHO), ask('apps/query', ECHO)])
     expect(await asking).toMatchObject(refused(400, 'NOT_SUPPORTED', { message }));
 });
+
+it.each([false, true])(
+  'a watch delivers the largest call in a message that a broker accepts (attest: %s)',
+  async (attest) => {
+    const put = { op: 'put', key: 'k', value: '\u0001'.repeat(32_000) } as const;
+    for (let count = 0; count < 4; count++) await ask('state/submit', stateEnvelope(member, [put]).body);
+    await ask('apps/call', { ...ECHO, function: 'fill', input: '"'.repeat(32_000) });
+    for (const [after, revision] of [
+      [1, 5],
+      [5, 6],
+    ]) {
+      const { body, text } = await ask(`state/watch?after=${after}&attest=${attest}`);
+      expect(text.length).toBeLessThan(BROKER_PAYLOAD_BYTES);
+      expect(body).toHaveProperty('revision', revision);
+      expect(body).toHaveProperty('changes.length', 4);
+    }
+  },
+);
 
 describe('a query', () => {
   it.each([

@@ -1,6 +1,13 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { nativeHash } from '@concordat/crypto';
-import { decodeEnvelope, LayoutError, proposalId, reject, type Envelope } from '@concordat/protocol';
+import {
+  BROKER_PAYLOAD_BYTES,
+  decodeEnvelope,
+  LayoutError,
+  proposalId,
+  reject,
+  type Envelope,
+} from '@concordat/protocol';
 import {
   isFailure,
   isRead,
@@ -22,6 +29,11 @@ import { reachRevision, VERDICT_MS } from './reached';
 import { leaving, poolFull, refusalOf } from './refusals';
 import { checkNamedReader, checkWatch, forbidden, type ReaderId } from './scoped-reads';
 import { behind, checkedRequest, checkProtocol, compactedError, notAttested, notExecuted } from './state-refusals';
+
+/** The maximum size as JSON of the changes in one response. The rest of a broker's message is for the signatures. */
+const CHANGES_BYTES_MAX = BROKER_PAYLOAD_BYTES - 64 * 1024;
+/** JSON writes a control character as six bytes. */
+const ESCAPED_BYTES_MAX = 6;
 
 /**
  * Serves shared-state results that f + 1 members sign, for clients that trust no single member (Spec §14.7). All
@@ -86,14 +98,14 @@ export class AttestedApi {
     // early with no changes, which advances the watcher's revision. Without such responses, a watcher whose prefix
     // rarely changes would fall behind until its revision is compacted.
     const bytesMax = attest ? Math.min(SCAN_BYTES_MAX, member.shared.view.limits.history_bytes) / 2 : Infinity;
-    let { found, bytes } = this.scan({ ...watched, after });
+    let { found, bytes } = this.page({ ...watched, after });
     while (found.changes.length === 0 && bytes <= bytesMax) {
       const { revision } = found;
       const leftMs = untilMs - member.monotonicMs();
       const hasChanged = (): boolean => member.isLeaving || member.shared.view.revision > revision;
       if (leftMs <= 0 || !(await load.after(member.shared.until(hasChanged, leftMs)))) break;
       if (member.isLeaving) throw leaving();
-      const next = this.scan({ ...watched, after: revision });
+      const next = this.page({ ...watched, after: revision });
       found = next.found;
       bytes += next.bytes;
     }
@@ -127,7 +139,7 @@ export class AttestedApi {
     if (revisions <= 0) return undefined;
     return load.rounds.run(job, Math.min(FULL_RESULT_COST, SIGNATURES_COST + revisions), async () => {
       await load.thread.resume(job);
-      const { found } = this.scan(question);
+      const { found } = this.page(question);
       if (found.changes.length === 0) return undefined;
       return { ...found, ...(await this.gather({ ...question, through: found.revision }, found)) };
     });
@@ -151,6 +163,21 @@ export class AttestedApi {
     if (await this.member.load.after(shared.until(() => shared.view.revision >= question.through, ATTEST_WAIT_MS)))
       return this.scan(question).found;
     throw behind(`this member has not reached revision ${question.through}`);
+  }
+
+  /**
+   * Returns the changes that fit into one message. A scan includes the whole revision that exceeds its size limit, and
+   * the writes of an application's call may fit only without the earlier revisions.
+   */
+  private page(question: WatchQuestion): Scan {
+    const scan = this.scan(question);
+    const { changes } = scan.found;
+    const last = changes.at(-1)?.revision;
+    if (last === undefined || last === changes[0]?.revision) return scan;
+    const fits =
+      scan.bytes * ESCAPED_BYTES_MAX <= CHANGES_BYTES_MAX ||
+      Buffer.byteLength(JSON.stringify(changes)) <= CHANGES_BYTES_MAX;
+    return fits ? scan : this.scan({ ...question, through: last - 1 });
   }
 
   private scan(question: WatchQuestion): Scan {
