@@ -115,4 +115,11 @@ export const APPLICATION_LOAD = [
     patches: [patch('node/api/attested-api', 'return fits ?', 'return true ?')],
     killers: [test(API, 'a watch delivers the largest call in a message that a broker accepts (attest: true)')],
   },
+  {
+    name: 'app-slow-by-padding',
+    section: '19.5',
+    rule: 'A long input makes a function slow only for long inputs.',
+    patches: [patch(SLOW, 'input.length > SHORT_INPUT_LENGTH', 'false')],
+    killers: [test(SLOW, 'a long input does not make its function slow for short inputs')],
+  },
 ];

@@ -48,6 +48,13 @@ it('a slow function delays no other function, and no function is slow because th
   for (const request of [OTHER, { ...LOOP, function: 'add' }]) expect(enter(request)).toBeUndefined();
 });
 
+it('a long input does not make its function slow for short inputs', () => {
+  const padded = { ...LOOP, input: '1'.repeat(1_025) };
+  run(padded);
+  expect(enter(padded)).toBeDefined();
+  expect(enter({ ...LOOP, input: '1'.repeat(1_024) })).toBeUndefined();
+});
+
 it('waiting calls are admitted one at a time, and a modest caller overtakes a backlog', async () => {
   run(LOOP);
   const admitted: string[] = [];

@@ -13,8 +13,12 @@ const ROUND_DEBT_MS = 500;
 const DEBT_MS_MAX = 4_000;
 const FORGET_MS = 60_000;
 const SMOOTHING = 1 / 4;
+/** Parsing an input of this length takes much less than `SLOW_STEPS`. */
+const SHORT_INPUT_LENGTH = 1_024;
 
-const nameOf = (request: CodeRequest): string => `${request.op}/${request.app}/${request.function}`;
+/** Runs with a long input count as another function. Any caller could otherwise make a function slow for all callers. */
+const nameOf = ({ op, app, function: name, input = '' }: CodeRequest): string =>
+  `${op}/${app}/${name}/${input.length > SHORT_INPUT_LENGTH ? 'long' : 'short'}`;
 
 /** Returns the sorted names of the functions that the requests run. */
 export const functionsIn = (requests: readonly StateOperation[]): string[] =>
