@@ -122,4 +122,11 @@ export const APPLICATION_LOAD = [
     patches: [patch(SLOW, 'input.length > SHORT_INPUT_LENGTH', 'false')],
     killers: [test(SLOW, 'a long input does not make its function slow for short inputs')],
   },
+  {
+    name: 'app-refusal-keeps-turn',
+    section: '19.5',
+    rule: 'A refused request causes no pause.',
+    patches: [patch(SLOW, 'this.reservedUntilMs = this.latest.dueMs;', '')],
+    killers: [test(SLOW, 'a call that has ended passes on its turn, unless it has run')],
+  },
 ];

@@ -194,6 +194,19 @@ describe('a slow function', () => {
       expect(await ask(path, payload)).toMatchObject(refused(429, 'OVERLOADED'));
   });
 
+  it.each([
+    ['apps/call', ECHO],
+    ['apps/query', ECHO],
+    ['apps/query', { ...ECHO, read: 'any' }],
+  ])('gets back the turn of a refused request (%s, %j)', async (path, payload) => {
+    makeSlow(CALL);
+    const enter = jest.spyOn(member.load.code, 'enter');
+    const leave = jest.spyOn(member.load.code, 'leave');
+    expect(await ask(path, { ...payload, app: 'other' })).toMatchObject(refused(404, 'UNKNOWN_APP'));
+    expect(leave).toHaveBeenCalledTimes(1);
+    expect(leave.mock.lastCall?.[0]).toBe(enter.mock.lastCall?.[0]);
+  });
+
   it("is refused in another member's round while it is far above its share", async () => {
     expect(await ask('state/attest/0', PEER_ROUND)).toMatchObject({ status: 200 });
     makeSlow(QUERY);

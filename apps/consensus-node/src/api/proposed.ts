@@ -65,8 +65,13 @@ export async function submitted<Accepted extends { readonly submission: Submissi
   submit: () => Promise<Accepted | Rejection>,
 ): Promise<Accepted> {
   const { load, proposals } = member;
+  const { job } = load;
   if (!load.code.isEmpty) await load.beforeCode(appRequestsIn(requests));
-  const release = await load.ordering.enter(load.job, cost);
+  const releaseCost = await load.ordering.enter(job, cost);
+  const release = (isExecuted: boolean): void => {
+    releaseCost(isExecuted);
+    load.code.leave(job);
+  };
   try {
     if (member.isLeaving) throw leaving();
     const accepted = await submit();

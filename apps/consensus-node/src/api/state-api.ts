@@ -169,12 +169,17 @@ export class StateApi {
     reader: ReaderId,
     atLeast = 0,
   ): Promise<AtRevision & Outcomes[Op]> {
-    const { shared } = this.member;
+    const { shared, load } = this.member;
     checkProtocol(this.member);
     if (!(await reachRevision(this.member, atLeast, READ_MS)))
       throw behind(`this member is at revision ${shared.view.revision} and has not reached ${atLeast}`);
-    await this.member.load.beforeCode([{ op, ...fields } as UnorderedRead]);
-    return readLocally(this.member, reader, op, fields);
+    const { job } = load;
+    await load.beforeCode([{ op, ...fields } as UnorderedRead]);
+    try {
+      return readLocally(this.member, reader, op, fields);
+    } finally {
+      load.code.leave(job);
+    }
   }
 
   private async proven(key: string, atLeast: number): Promise<AnswerOf<'get_key'>> {

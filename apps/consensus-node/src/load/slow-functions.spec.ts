@@ -65,6 +65,20 @@ it('waiting calls are admitted one at a time, and a modest caller overtakes a ba
   expect(code.waiting).toBe(3);
 });
 
+it('a call that has ended passes on its turn, unless it has run', () => {
+  run(LOOP);
+  const refused = createJob('call_app');
+  const executed = createJob('call_app');
+  for (const job of [refused, executed, createJob('call_app')]) void code.enter(job, [LOOP]);
+  code.leave(createJob('get_key'));
+  expect(code.waiting).toBe(2);
+  code.leave(refused);
+  expect(code.waiting).toBe(1);
+  run(LOOP);
+  code.leave(executed);
+  expect(code.waiting).toBe(1);
+});
+
 it('a member that has caught up on many slow calls refuses the function for at most 4 s', async () => {
   for (let count = 0; count < 1000; count++) run(LOOP);
   expect(() => code.checkRound([LOOP])).toThrow('overloaded');

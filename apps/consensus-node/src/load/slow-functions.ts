@@ -26,11 +26,13 @@ export const functionsIn = (requests: readonly StateOperation[]): string[] =>
 
 /** The pauses of one slow function, and the calls that wait for them to end. Times are from `performance.now()`. */
 class Pace {
-  readonly queue: CallQueue<WaitingJob & { readonly start: () => void }>;
+  readonly queue: CallQueue<WaitingJob & { readonly job: Job; readonly start: () => void }>;
   /** The end of the pause for the runs so far. */
   pausedUntilMs = -Infinity;
   /** The expected end of the pause after the admitted calls have run too. */
   private reservedUntilMs = -Infinity;
+  /** The call that was admitted last, and the start of the pause that it has reserved. */
+  private latest: { readonly job: Job; readonly dueMs: number } | undefined;
   private pauseMs = 0;
   private timer: NodeJS.Timeout | undefined;
 
@@ -44,9 +46,16 @@ class Pace {
 
   enter(job: Job): Promise<void> {
     return new Promise((start, refuse) => {
-      this.queue.push({ ...job, start, refuse });
+      this.queue.push({ ...job, job, start, refuse });
       this.serve();
     });
+  }
+
+  leave(job: Job): void {
+    if (this.latest?.job !== job) return;
+    this.reservedUntilMs = this.latest.dueMs;
+    this.latest = undefined;
+    this.serve();
   }
 
   pause(startMs: number, pauseMs: number): void {
@@ -66,6 +75,7 @@ class Pace {
     const next = dueMs <= nowMs ? this.queue.shift() : undefined;
     if (next !== undefined) {
       this.reservedUntilMs = dueMs + this.pauseMs;
+      this.latest = { job: next.job, dueMs };
       this.queue.charge(next.flow, 1);
       next.start();
     }
@@ -96,6 +106,11 @@ export class SlowFunctions {
   enter(job: Job, requests: readonly StateOperation[]): Promise<unknown> | undefined {
     const paces = this.pacesOf(requests);
     return paces.length === 0 ? undefined : Promise.all(paces.map((pace) => pace.enter(job)));
+  }
+
+  /** Cancels the pauses that an ended call has reserved. A run has caused its own pause, and a refusal needs none. */
+  leave(job: Job): void {
+    for (const pace of this.paces.values()) pace.leave(job);
   }
 
   /** Throws OVERLOADED if a read round, which has no time to wait, would run a function that is far above its share. */

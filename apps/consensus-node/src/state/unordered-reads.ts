@@ -92,6 +92,7 @@ export class UnorderedReads {
       // With the highest cost, the question is alone in its round, and so cannot be displaced again.
       return this.joinRound(question, FULL_RESULT_COST);
     });
+    load.code.leave(job);
     for (const [index, read] of reads.entries()) {
       const result = response?.results[index];
       if (result !== undefined && !isFailure(result)) this.costs.record(read, result);
