@@ -129,4 +129,11 @@ export const APPLICATION_LOAD = [
     patches: [patch(SLOW, 'this.reservedUntilMs = this.latest.dueMs;', '')],
     killers: [test(SLOW, 'a call that has ended passes on its turn, unless it has run')],
   },
+  {
+    name: 'app-queries-starve-calls',
+    section: '19.5',
+    rule: 'A batch counts queries apart from calls.',
+    patches: [patch(LIMIT, '? this.queries', '? this.applications')],
+    killers: [test(WORK, 'leaves the calls of a batch to callers after the ordered queries of a reader')],
+  },
 ];

@@ -39,7 +39,7 @@ export function answerBytes(value: unknown): number {
 /**
  * Limits the total work of the requests in one envelope or one batch (Spec §14.3). The limit is needed because a small
  * request can produce a large result or traverse a long lock queue. Reads and writes are counted separately, so that
- * readers cannot starve writers. The calls and queries of applications have a third count, and starve neither.
+ * readers cannot starve writers. The calls and queries of applications are counted apart from both.
  *
  * Lease renewals and expiry votes are exempt. A member puts the requests of many callers into one envelope, so one
  * caller could otherwise use up the limit and prevent another caller's lease from being renewed or from expiring.
@@ -50,6 +50,7 @@ export class WorkLimit {
   private readonly reads = { bytes: 0, steps: 0 };
   private readonly writes = { bytes: 0, steps: 0 };
   private readonly applications = { bytes: 0, steps: 0 };
+  private readonly queries = { bytes: 0, steps: 0 };
 
   constructor(
     private readonly of: keyof typeof COST_MAX,
@@ -77,7 +78,8 @@ export class WorkLimit {
 
   private spentOn(request: StateOperation): { bytes: number; steps: number } | undefined {
     if (operationEntry(request.op).unmetered) return undefined;
-    if (runsCode(request)) return this.applications;
+    // Any reader may order a query, so queries must not use up a batch's calls. An envelope's results share one message.
+    if (runsCode(request)) return isRead(request) && this.of !== 'envelope' ? this.queries : this.applications;
     return isRead(request) ? this.reads : this.writes;
   }
 }

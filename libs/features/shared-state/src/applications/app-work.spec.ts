@@ -32,6 +32,13 @@ describe('the work of applications', () => {
     expect(errorsOf(bench.batch('n3', [call('a'), call('d')]))).toEqual(['ok', 'ok']);
   });
 
+  it('leaves the calls of a batch to callers after the ordered queries of a reader', () => {
+    const bench = deployed(() => ({ instructions: 50_000_000, outcome: { output: '0' } }));
+    const queries = APPS.map((app) => ({ ...call(app, 'run'), op: 'query_app' }) as const);
+    expect(errorsOf(bench.envelope('n0', queries))).toEqual(['ok', 'ok', 'ok', FULL]);
+    expect(errorsOf(bench.batch('n1', [call('a')]))).toEqual(['ok']);
+  });
+
   it('has the same limits in a read round', () => {
     const { state } = deployed(() => ({ instructions: 50_000_000, outcome: { output: '0' } }));
     const questions = ['a', ...APPS].map((app) => ({

@@ -47,11 +47,12 @@ export class WorkChecker {
     const spent = this.spentOn(request);
     const app = request.op === 'call_app' || request.op === 'query_app' ? request.app : undefined;
     const account = app === undefined ? this.accountOf(actor, request) : undefined;
-    const own = app !== undefined ? `application ${app}` : account && `account ${account}`;
+    const own = app !== undefined ? `${request.op} ${app}` : account && `account ${account}`;
     const shared = account && `holder ${model.partyOf(account) ?? account}`;
     const exceeded = (name: string | undefined, max: Work, parts = 1): keyof Work | undefined =>
       UNITS.find((unit) => (spent.get(name ?? '')?.[unit] ?? 0) > max[unit] / parts);
-    const ofBatch = exceeded('batch', OF_BATCH);
+    const batch = app === undefined ? 'batch' : request.op;
+    const ofBatch = exceeded(batch, OF_BATCH);
     const ofAccount = exceeded(own, OF_BATCH, 4);
     const isGuaranteed = shared !== undefined && exceeded(shared, OF_BATCH, model.parties.length + 1) === undefined;
     const isRefused = (exceeded(id, OF_ENVELOPE) ?? ofAccount ?? (isGuaranteed ? undefined : ofBatch)) !== undefined;
@@ -65,7 +66,7 @@ export class WorkChecker {
     if (request.op === 'get_clients' && !isFailure(result))
       findings.expect(RULE, 'the number of steps', steps, RECORD_STEPS * request.clients.length);
     const bytes = answerBytes(result);
-    for (const name of [id, 'batch', own, shared]) {
+    for (const name of [id, batch, own, shared]) {
       if (name === undefined) continue;
       const before = spent.get(name) ?? { bytes: 0, steps: 0 };
       const counted = app !== undefined && name === id ? 0 : steps;
