@@ -14,14 +14,14 @@ export const APPLICATION_LOAD = [
     name: 'app-takes-the-batch',
     section: '19.5',
     rule: 'One application may use only a part of a batch.',
-    patches: [patch(LIMIT, ', this.ofApp(request.app)]', ']')],
-    killers: [test(WORK, 'has a limit per batch for one application that no party can exceed')],
+    patches: [patch(LIMIT, 'this.ofApp(request.app, APP_COST_MAX),', '')],
+    killers: [test(WORK, 'gives one caller half of the part of its application')],
   },
   {
     name: 'app-batch-unlimited',
     section: '19.5',
     rule: 'All applications share one limit per batch.',
-    patches: [patch(LIMIT, '[this.total, this.ofApp', '[this.ofApp')],
+    patches: [patch(LIMIT, 'this.total,', '')],
     killers: [test(WORK, 'has a limit per batch for all applications that no party can exceed')],
   },
   {
@@ -135,5 +135,12 @@ export const APPLICATION_LOAD = [
     rule: 'A batch counts queries apart from calls.',
     patches: [patch(LIMIT, '? this.queries', '? this.applications')],
     killers: [test(WORK, 'leaves the calls of a batch to callers after the ordered queries of a reader')],
+  },
+  {
+    name: 'app-caller-takes-the-app',
+    section: '19.5',
+    rule: "One caller may use only half of its application's part of a batch.",
+    patches: [patch(LIMIT, ', CALLER_COST_MAX)', ', APP_COST_MAX)')],
+    killers: [test(WORK, 'gives one caller half of the part of its application')],
   },
 ];

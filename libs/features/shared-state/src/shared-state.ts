@@ -286,7 +286,7 @@ export class SharedState implements StateView {
       if (!this.batchHasWrite && !isRead(request)) this.beforeFirstWrite(time);
       const caller = this.callerOf(envelope, request, time);
       const payer = isFailure(caller) ? undefined : this.clients.access.workAccount(caller);
-      const ofBatch = this.batchLimits.of(request, payer);
+      const ofBatch = this.batchLimits.of(request, payer, isFailure(caller) ? undefined : caller.id);
       const outcome = this.within([workLimit, ...ofBatch], request, () =>
         this.execute(envelope, caller, request, time),
       );

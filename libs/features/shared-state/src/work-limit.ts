@@ -20,8 +20,9 @@ const COST_MAX = {
   account: { bytes: BOUNDS.batchAnswerBytes / 4, steps: BOUNDS.batchSteps / 4 },
 } as const;
 
-/** The part of a batch's limit for applications that one application may use. */
-const APP_COST_MAX: Cost = COST_MAX.account;
+/** The part of a batch's limit for applications that one application may use, and one of its callers. */
+const APP_COST_MAX: Cost = { bytes: COST_MAX.batch.bytes / 2, steps: COST_MAX.batch.steps / 2 };
+const CALLER_COST_MAX: Cost = COST_MAX.account;
 
 /** The size that is counted for a list item that is neither a string nor an object. */
 const NUMBER_BYTES = 8;
@@ -97,8 +98,8 @@ export interface WorkAccount {
  * The work limits of one batch (Spec §17.3). Each account may use only a part. Each party also has a guaranteed part,
  * because another party can admit any number of accounts.
  *
- * The work of applications is divided by application instead, and has no guarantee (Spec §19.5). One run can take two
- * fifths of the limit, so a run for each party would make the duration of a batch grow with the swarm.
+ * The work of applications is divided by application and caller instead, and has no guarantee (Spec §19.5). One run can
+ * take two fifths of the limit, so a run for each party would make the duration of a batch grow with the swarm.
  */
 export class BatchLimits {
   private readonly total = new WorkLimit('batch');
@@ -106,9 +107,14 @@ export class BatchLimits {
   private readonly byHolder = new Map<string, Limiter>();
   private readonly byApp = new Map<string, WorkLimit>();
 
-  /** Returns the limits for a request whose work counts against this account, or against none. */
-  of(request: StateOperation, payer?: WorkAccount): Limiter[] {
-    if (runsCode(request)) return [this.total, this.ofApp(request.app)];
+  /** Returns the limits for a request whose work counts against this account, or against none. `caller` is a client id. */
+  of(request: StateOperation, payer?: WorkAccount, caller = ''): Limiter[] {
+    if (runsCode(request))
+      return [
+        this.total,
+        this.ofApp(request.app, APP_COST_MAX),
+        this.ofApp(`${request.app}/${caller}`, CALLER_COST_MAX),
+      ];
     if (payer === undefined) return [this.total];
     const own = this.byAccount.get(payer.account) ?? new WorkLimit('account');
     const shared = this.byHolder.get(payer.holder) ?? this.totalWithGuarantee(payer.parties + 1);
@@ -117,9 +123,9 @@ export class BatchLimits {
     return [shared, own];
   }
 
-  private ofApp(app: string): Limiter {
-    const limit = this.byApp.get(app) ?? new WorkLimit('batch', APP_COST_MAX);
-    this.byApp.set(app, limit);
+  private ofApp(name: string, max: Cost): Limiter {
+    const limit = this.byApp.get(name) ?? new WorkLimit('batch', max);
+    this.byApp.set(name, limit);
     return limit;
   }
 

@@ -23,13 +23,20 @@ describe('the work of applications', () => {
   });
 
   it.each([
-    ['one application', ['a', 'a', 'a', 'a'], ['ok', FULL, FULL, FULL]],
+    ['callers without a key', ['a', 'a', 'a', 'a'], ['ok', FULL, FULL, FULL]],
     ['all applications', APPS, ['ok', 'ok', 'ok', FULL]],
   ])('has a limit per batch for %s that no party can exceed', (_, apps, expected) => {
     const bench = deployed();
     expect(errorsOf(apps.flatMap((app, party) => bench.envelope(`n${party}`, [call(app)])))).toEqual(expected);
     expect(errorsOf(bench.batch('n3', [PUT]))).toEqual(['ok']);
     expect(errorsOf(bench.batch('n3', [call('a'), call('d')]))).toEqual(['ok', 'ok']);
+  });
+
+  it('gives one caller half of the part of its application', () => {
+    const bench = deployed();
+    const results = ['alice', 'alice', 'bob', 'carol'].flatMap((caller) => bench.envelope(caller, [call('a')]));
+    expect(errorsOf(results)).toEqual(['ok', FULL, 'ok', FULL]);
+    expect(errorsOf(bench.batch('carol', [call('b')]))).toEqual(['ok']);
   });
 
   it('leaves the calls of a batch to callers after the ordered queries of a reader', () => {

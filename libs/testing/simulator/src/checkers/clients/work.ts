@@ -47,13 +47,14 @@ export class WorkChecker {
     const spent = this.spentOn(request);
     const app = request.op === 'call_app' || request.op === 'query_app' ? request.app : undefined;
     const account = app === undefined ? this.accountOf(actor, request) : undefined;
-    const own = app !== undefined ? `${request.op} ${app}` : account && `account ${account}`;
+    const application = app && `${request.op} ${app}`;
+    const own = app !== undefined ? `${application} ${this.callerOf(actor, request)}` : account && `account ${account}`;
     const shared = account && `holder ${model.partyOf(account) ?? account}`;
     const exceeded = (name: string | undefined, max: Work, parts = 1): keyof Work | undefined =>
       UNITS.find((unit) => (spent.get(name ?? '')?.[unit] ?? 0) > max[unit] / parts);
     const batch = app === undefined ? 'batch' : request.op;
     const ofBatch = exceeded(batch, OF_BATCH);
-    const ofAccount = exceeded(own, OF_BATCH, 4);
+    const ofAccount = exceeded(own, OF_BATCH, 4) ?? exceeded(application, OF_BATCH, 2);
     const isGuaranteed = shared !== undefined && exceeded(shared, OF_BATCH, model.parties.length + 1) === undefined;
     const isRefused = (exceeded(id, OF_ENVELOPE) ?? ofAccount ?? (isGuaranteed ? undefined : ofBatch)) !== undefined;
     const found = isFailure(result) && result.error === 'ENVELOPE_FULL';
@@ -66,7 +67,7 @@ export class WorkChecker {
     if (request.op === 'get_clients' && !isFailure(result))
       findings.expect(RULE, 'the number of steps', steps, RECORD_STEPS * request.clients.length);
     const bytes = answerBytes(result);
-    for (const name of [id, batch, own, shared]) {
+    for (const name of [id, batch, application, own, shared]) {
       if (name === undefined) continue;
       const before = spent.get(name) ?? { bytes: 0, steps: 0 };
       const counted = app !== undefined && name === id ? 0 : steps;
@@ -77,6 +78,11 @@ export class WorkChecker {
   private spentOn(request: StateOperation): Map<string, Work> {
     if (request.op === 'call_app' || request.op === 'query_app') return this.applications;
     return isRead(request) ? this.reads : this.writes;
+  }
+
+  /** A refused client counts as a caller without a key. */
+  private callerOf(actor: Actor | undefined, request: StateOperation): string {
+    return actor === undefined || this.model.refusalOf(actor.id, isRead(request)) !== undefined ? '' : actor.id;
   }
 
   private accountOf(actor: Actor | undefined, request: StateOperation): string | undefined {
