@@ -48,6 +48,13 @@ it('a slow function delays no other function, and no function is slow because th
   for (const request of [OTHER, { ...LOOP, function: 'add' }]) expect(enter(request)).toBeUndefined();
 });
 
+it('a long input does not make its function slow for short inputs', () => {
+  const padded = { ...LOOP, input: '1'.repeat(1_025) };
+  run(padded);
+  expect(enter(padded)).toBeDefined();
+  expect(enter({ ...LOOP, input: '1'.repeat(1_024) })).toBeUndefined();
+});
+
 it('waiting calls are admitted one at a time, and a modest caller overtakes a backlog', async () => {
   run(LOOP);
   const admitted: string[] = [];
@@ -56,6 +63,20 @@ it('waiting calls are admitted one at a time, and a modest caller overtakes a ba
   await jest.advanceTimersByTimeAsync(4 * RUN_MS);
   expect(admitted).toEqual(['busy', 'modest']);
   expect(code.waiting).toBe(3);
+});
+
+it('a call that has ended passes on its turn, unless it has run', () => {
+  run(LOOP);
+  const refused = createJob('call_app');
+  const executed = createJob('call_app');
+  for (const job of [refused, executed, createJob('call_app')]) void code.enter(job, [LOOP]);
+  code.leave(createJob('get_key'));
+  expect(code.waiting).toBe(2);
+  code.leave(refused);
+  expect(code.waiting).toBe(1);
+  run(LOOP);
+  code.leave(executed);
+  expect(code.waiting).toBe(1);
 });
 
 it('a member that has caught up on many slow calls refuses the function for at most 4 s', async () => {
