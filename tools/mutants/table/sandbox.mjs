@@ -3,6 +3,13 @@ import { patch, test } from './build.mjs';
 /** Mutants of the sandbox that runs applications. */
 export const SANDBOX = [
   {
+    name: 'sandbox-any-bundled-binary',
+    section: '19.4',
+    rule: 'The instrumented binary has a fixed hash.',
+    patches: [patch('sandbox/engine-file', 'found === INSTRUMENTED_SHA256', 'true')],
+    killers: [test('sandbox/quickjs-sandbox', "accepts only the instrumented binary as a bundle's file")],
+  },
+  {
     name: 'sandbox-any-binary',
     section: '19.4',
     rule: 'The binary has a fixed hash.',

@@ -18,7 +18,7 @@ import {
   type Message,
 } from './messages';
 import { PRELUDE } from './prelude';
-import { DATA_END, functionsOf, importsOf, instrumentQuickJs, type Host, type QuickJs } from './quickjs-build';
+import { DATA_END, functionsOf, importsOf, type Host, type QuickJs } from './quickjs-build';
 import { BASE_IMAGE, PAGE_BYTES, type Image } from './wasm/guest-memory';
 import { Machine } from './wasm/machine';
 
@@ -44,12 +44,12 @@ export class Interpreter {
   /** The store of the current call. Undefined whenever the engine must not call the host. */
   private store: SandboxStore | undefined;
 
-  constructor(binary: Uint8Array) {
+  constructor(instrumented: Uint8Array) {
     const host: Host = {
       onCall: (argument) => this.onCall(argument),
       write: (address, bytes) => this.write(address, bytes),
     };
-    this.machine = new Machine(instrumentQuickJs(binary), (memory) => importsOf(memory, host));
+    this.machine = new Machine(instrumented, (memory) => importsOf(memory, host));
     const quickJs = functionsOf(this.machine.exports);
     this.quickJs = quickJs;
     quickJs.initialize();

@@ -22,7 +22,7 @@ const LOCAL_TIME_BYTES = 40;
 export function instrumentQuickJs(binary: Uint8Array): Uint8Array {
   const found = toHex(sha256(binary));
   if (found !== BINARY_SHA256)
-    throw new Error(`quickjs.wasm has the SHA-256 hash ${found} instead of ${BINARY_SHA256}: install Concordat again`);
+    throw new Error(`QuickJS has the SHA-256 hash ${found} instead of ${BINARY_SHA256}: install Concordat again`);
   // The allocator refuses about 4 GiB without asking the host. The engine would then throw an error that can be caught.
   const askForMemory = Uint8Array.of(0, OP.i32Const, 0, OP.call, RESIZE_HEAP, OP.unreachable, OP.end);
   return instrument(binary, {

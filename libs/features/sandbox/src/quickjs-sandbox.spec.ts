@@ -1,4 +1,7 @@
 import { createHash } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { APP_BOUNDS, type Program } from '@concordat/shared-state';
 import { readEngineFile } from './engine-file';
 import { Interpreter } from './interpreter';
@@ -8,7 +11,8 @@ import { CALL, COUNTER, emptyStore, withCall } from './testing/programs';
 import { BASE_IMAGE } from './wasm/guest-memory';
 
 const hashOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
-const interpreter = new Interpreter(readEngineFile());
+const instrumented = readEngineFile();
+const interpreter = new Interpreter(instrumented);
 const { memory } = interpreter.machine;
 const baseHash = hashOf(memory.bytes);
 const sandbox = new QuickJsSandbox(() => interpreter);
@@ -19,9 +23,7 @@ afterEach(() => jest.restoreAllMocks());
 // Members with other values disagree about results. After a release, a change needs a new protocol version.
 describe('protocol 4', () => {
   it('fixes the instrumented binary and the base image', () => {
-    expect(hashOf(instrumentQuickJs(readEngineFile()))).toBe(
-      '8d9b648d659135de8fed80ea734885ad66d8f16fa8d1caa3c33398f83e72b3cc',
-    );
+    expect(hashOf(instrumented)).toBe('8d9b648d659135de8fed80ea734885ad66d8f16fa8d1caa3c33398f83e72b3cc');
     expect(baseHash).toBe('a00b60468502e68e8f34683890d4bba8fc8e3245429b273f34fd1bdea840c172');
   });
 
@@ -34,7 +36,20 @@ describe('protocol 4', () => {
   });
 
   it('rejects another binary', () => {
-    expect(() => instrumentQuickJs(readEngineFile().with(-1, 7))).toThrow(/has the SHA-256 hash/);
+    expect(() => instrumentQuickJs(instrumented)).toThrow(/has the SHA-256 hash/);
+  });
+
+  it("accepts only the instrumented binary as a bundle's file", () => {
+    const folder = mkdtempSync(join(tmpdir(), 'concordat-sandbox-'));
+    const path = join(folder, 'quickjs.wasm');
+    try {
+      writeFileSync(path, instrumented);
+      expect(readEngineFile(path)).toHaveLength(instrumented.length);
+      writeFileSync(path, instrumented.with(-1, 7));
+      expect(() => readEngineFile(path)).toThrow(/has the SHA-256 hash/);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   });
 });
 
