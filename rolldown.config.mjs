@@ -2,7 +2,7 @@ import { builtinModules } from 'node:module';
 import { basename, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'rolldown';
-import { COPY_QUICKJS } from './scripts/packages/quickjs-file.mjs';
+import { WRITE_QUICKJS } from './scripts/packages/quickjs-file.mjs';
 
 /** The entry files of each app, by output name. Each entry produces `dist/<app>/<name>.cjs`. */
 export const BUNDLES = {
@@ -134,7 +134,7 @@ const forNode = (input, tsconfig, dir) =>
       codeSplitting: false,
       sourcemap: true,
       keepNames: true,
-      plugins: [COPY_QUICKJS],
+      plugins: [WRITE_QUICKJS],
     },
   });
 

@@ -29,16 +29,19 @@ async function instrumented(file) {
   return instrumentQuickJs(readFileSync(file));
 }
 
+/** @type {Promise<Uint8Array> | undefined} */
+let binary;
+
 /**
  * An output plugin that writes the instrumented QuickJS binary beside each bundle that contains the sandbox.
  *
  * @type {import('rolldown').Plugin}
  */
-export const COPY_QUICKJS = {
-  name: 'copy-quickjs',
+export const WRITE_QUICKJS = {
+  name: 'write-quickjs',
   async generateBundle(_options, bundle) {
     const file = quickJsFileOf(Object.values(bundle).filter((output) => output.type === 'chunk'));
     if (file !== undefined)
-      this.emitFile({ type: 'asset', fileName: 'quickjs.wasm', source: await instrumented(file) });
+      this.emitFile({ type: 'asset', fileName: 'quickjs.wasm', source: await (binary ??= instrumented(file)) });
   },
 };

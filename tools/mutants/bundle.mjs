@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
-import { COPY_QUICKJS } from '../../scripts/packages/quickjs-file.mjs';
+import { WRITE_QUICKJS } from '../../scripts/packages/quickjs-file.mjs';
 import patchModule from './patch.cjs';
 
 /** The repository's root directory. */
@@ -27,7 +27,7 @@ export async function bundlePatched({ name, project, file: input }, patches, fol
     transform: { target: 'node20' },
     logLevel: 'silent',
     plugins: [
-      COPY_QUICKJS,
+      WRITE_QUICKJS,
       {
         name: 'mutant',
         async load(id) {
