@@ -118,7 +118,9 @@ export const MODULES = [
     name: 'shared-state-misses-the-epoch',
     section: '14',
     rule: 'Expiry votes of different epochs do not add up.',
-    patches: [patch('modules/shared-state/module', 'state.beginEpoch(next)', 'undefined')],
+    patches: [
+      patch('modules/shared-state/module', 'state.beginEpoch({ ...next, sandbox: quickJsSandbox })', 'undefined'),
+    ],
     killers: [
       test(
         'modules/shared-state/module',
