@@ -66,8 +66,9 @@ export async function submitted<Accepted extends { readonly submission: Submissi
 ): Promise<Accepted> {
   const { load, proposals } = member;
   const { job } = load;
-  if (!load.code.isEmpty) await load.beforeCode(appRequestsIn(requests));
-  const releaseCost = await load.ordering.enter(job, cost);
+  const appRequests = load.code.isEmpty && load.code.costs.isEmpty ? [] : appRequestsIn(requests);
+  if (!load.code.isEmpty) await load.beforeCode(appRequests);
+  const releaseCost = await load.ordering.enter(job, cost + load.code.costs.of(appRequests));
   const release = (isExecuted: boolean): void => {
     releaseCost(isExecuted);
     load.code.leave(job);

@@ -105,3 +105,10 @@ it('a member forgets a slow function that has not run for a minute', () => {
   jest.advanceTimersByTime(61_000);
   expect(enter(LOOP)).toBeUndefined();
 });
+
+it('a function that is not slow costs as much as its recent runs, until it is quick again', () => {
+  run(LOOP, { steps: 9_000 });
+  expect([code.isEmpty, code.costs.of([LOOP, LOOP, OTHER, { op: 'tick' }])]).toEqual([true, 36]);
+  for (let count = 0; count < 20; count++) run(LOOP, { steps: 100 });
+  expect(code.costs.isEmpty).toBe(true);
+});

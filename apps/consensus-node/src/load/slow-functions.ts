@@ -1,5 +1,6 @@
 import { type CodeRequest, runsCode, type StateOperation } from '@concordat/shared-state';
 import { CallQueue, type Job, overloaded, type WaitingJob } from './call-queue';
+import { FunctionCosts, nameOf } from './function-costs';
 
 /** A function is slow above this average. Steps decide, because a pause of the process can make any run long. */
 export const SLOW_STEPS = 10_000;
@@ -13,12 +14,6 @@ const ROUND_DEBT_MS = 500;
 const DEBT_MS_MAX = 4_000;
 const FORGET_MS = 60_000;
 const SMOOTHING = 1 / 4;
-/** Parsing an input of this length takes much less than `SLOW_STEPS`. */
-const SHORT_INPUT_LENGTH = 1_024;
-
-/** Runs with a long input count as another function. Any caller could otherwise make a function slow for all callers. */
-const nameOf = ({ op, app, function: name, input = '' }: CodeRequest): string =>
-  `${op}/${app}/${name}/${input.length > SHORT_INPUT_LENGTH ? 'long' : 'short'}`;
 
 /** Returns the sorted names of the functions that the requests run. */
 export const functionsIn = (requests: readonly StateOperation[]): string[] =>
@@ -90,6 +85,8 @@ class Pace {
  * Every member runs every call and every linearizable query, so the pauses also cover what other members have admitted.
  */
 export class SlowFunctions {
+  /** Many runs of a function that is not slow also take time, so the cost windows count them. */
+  readonly costs = new FunctionCosts();
   private readonly paces = new Map<string, Pace>();
 
   constructor(private readonly onRefused: () => void) {}
@@ -124,6 +121,7 @@ export class SlowFunctions {
   onRun(request: CodeRequest, sha256: string): (steps: number) => void {
     const startMs = performance.now();
     return (steps) => {
+      this.costs.record(request, Math.min(steps, SLOW_STEPS));
       if (this.isEmpty && steps <= SLOW_STEPS) return;
       const name = nameOf(request);
       if (this.paces.get(name)?.sha256 !== sha256) this.forget(name);

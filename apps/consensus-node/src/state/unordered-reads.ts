@@ -79,7 +79,7 @@ export class UnorderedReads {
     const { load, counts } = this.ports;
     const { reads } = question;
     const { job } = load;
-    const cost = this.costs.of(reads);
+    const cost = Math.min(FULL_RESULT_COST, this.costs.of(reads) + load.code.costs.of(reads));
     if (!load.code.isEmpty) await load.code.enter(job, reads);
     const response = await load.rounds.run(job, cost, async () => {
       try {
