@@ -119,7 +119,7 @@ export const APPLICATION_LOAD = [
     name: 'app-slow-by-padding',
     section: '19.5',
     rule: 'A long input makes a function slow only for long inputs.',
-    patches: [patch('consensus-node/load/function-costs', 'input.length > SHORT_INPUT_LENGTH', 'false')],
+    patches: [patch('node/load/function-costs', 'input.length > SHORT_INPUT_LENGTH', 'false')],
     killers: [test(SLOW, 'a long input does not make its function slow for short inputs')],
   },
   {
