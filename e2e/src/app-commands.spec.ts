@@ -53,6 +53,11 @@ describe('the commands for applications, when two operators must approve', () =>
     expect((await run('change list')).out).toBe('no pending changes\n');
   });
 
+  it('report an input that exceeds a batch as invalid, and not as an unknown outcome', async () => {
+    const { err } = await run('app call board fill', JSON.stringify('x'.repeat(40_000)));
+    expect(err).toContain('a batch has only 32768');
+  });
+
   it('describe a pending deployment, and print its code only on request', async () => {
     const id = pendingId(await run('app deploy board --callers me,node-0/agent --quota 1MiB', saved(CODE)));
     for (const { out } of [await run('change list'), await run('change show', id)]) {

@@ -347,8 +347,8 @@ export class SignedChannel implements Channel {
   }
 
   /**
-   * Submits an envelope, and rejects only if it was never sent. Any other failure leaves the outcome unknown:
-   * rejections are not signed, and a Byzantine member can forward a request that it claims to have rejected.
+   * Submits an envelope, and rejects only if it was never sent or fits in no batch. Any other failure leaves the outcome
+   * unknown: rejections are not signed, and a Byzantine member can forward a request that it claims to have rejected.
    */
   private async submit(submitter: Submitter, first: Envelope, terms: SubmitOptions): Promise<EnvelopeOutcome> {
     const name = first.requests.every(({ value }) => reads.has(value)) ? 'submit_state_reads' : 'submit_state';
@@ -375,6 +375,9 @@ export class SignedChannel implements Channel {
       return await submitter.deliver(first, terms, sendWithFailover);
     } catch (doubt) {
       if (openTries === 0) throw doubt;
+      const { batchBytesMax } = this.parts.trust.genesis.table;
+      if (first.bytes.length > batchBytesMax)
+        throw invalid('request', `has ${first.bytes.length} bytes when signed, but a batch has only ${batchBytesMax}`);
       return { doubt };
     }
   }
