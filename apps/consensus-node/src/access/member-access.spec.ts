@@ -215,7 +215,7 @@ describe("a member's gateway", () => {
   it('is named as the signer by every route that orders a state operation, except reads', () => {
     const routes = operationNames(({ route }) => route !== undefined).map((op) => operationEntry(op).route);
     const unmarked = routes.filter((route) => (OPERATIONS[route as OperationName] as Operation).gatewaySigns !== true);
-    expect(unmarked).toEqual(['get_key', 'list_keys']);
+    expect(unmarked).toEqual(['get_key', 'list_keys', 'query_app', 'get_app', 'list_apps']);
   });
 
   it("signs no caller's revocation, on any route and in any category", async () => {
