@@ -309,7 +309,7 @@ FAILURE_MESSAGES = {
         ),
         "outside_scope": (
             "a restricted client has no access to '{name}': use a name that starts with ~{client}/, or "
-            "ask an operator to list the client in a namespace"
+            "ask an operator to list the client in a namespace, or as a reader of the application"
         ),
         "closed_to_restricted": (
             "a restricted client may not use the operation {operation}: use the key of a client with another role"

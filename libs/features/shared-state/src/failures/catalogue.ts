@@ -203,7 +203,7 @@ export const FAILURE_MESSAGES = {
     not_writer:
       "{caller} may not write '{name}', which is in the namespace '{namespace}': use the signing key of one of the namespace's writers",
     outside_scope:
-      "a restricted client has no access to '{name}': use a name that starts with ~{client}/, or ask an operator to list the client in a namespace",
+      "a restricted client has no access to '{name}': use a name that starts with ~{client}/, or ask an operator to list the client in a namespace, or as a reader of the application",
     closed_to_restricted:
       'a restricted client may not use the operation {operation}: use the key of a client with another role',
     other_quota:
