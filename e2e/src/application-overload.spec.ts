@@ -57,7 +57,9 @@ describe.each(['pbft', 'hotstuff'] as const)('a %s swarm in which 64 callers run
     const lock = await client.state.lock(name, { ttlMs: TTL_MS });
     const before = await viewChanges();
     const urls = swarm.members.map(({ url }) => `${url}/api/v1/apps/${route}`);
-    const args = [join(__dirname, 'testing/busy-readers.mjs'), String(CALLERS), String(FLOOD_MS), ...urls];
+    // Only one member runs a local query, so each member needs its own callers to be overloaded.
+    const callers = 'read' in fields ? CALLERS * urls.length : CALLERS;
+    const args = [join(__dirname, 'testing/busy-readers.mjs'), String(callers), String(FLOOD_MS), ...urls];
     const env = { BODY: JSON.stringify({ app: 'broken', ...fields }) };
     const [{ stdout }] = await Promise.all([
       promisify(execFile)(process.execPath, args, { env }),
