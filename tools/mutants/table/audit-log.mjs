@@ -180,6 +180,15 @@ export const AUDIT_LOG = [
     killers: [test('memory-logger/feeds/decision-feed', 'enters the audit log only if an operator sent it')],
   },
   {
+    name: 'deployment-not-audited',
+    section: '19',
+    rule: "The audit log records a single operator's deployment.",
+    patches: [
+      patch('shared-state/operations/applications', 'unwatched: true,\n  },\n  remove_app', '},\n  remove_app'),
+    ],
+    killers: [test('memory-logger/feeds/decision-feed', 'enters the audit log only if an operator sent it')],
+  },
+  {
     name: 'decisions-hidden-as-heads',
     section: '9',
     rule: 'A batch may be omitted from the audit log only if it contains only log heads.',

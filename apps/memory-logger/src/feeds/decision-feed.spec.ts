@@ -4,6 +4,7 @@ import { OperatorEnvelopes } from '@concordat/client/internal';
 import { createSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import {
   type Batch,
+  canonicalJson,
   clientId,
   Committee,
   createBatch,
@@ -18,6 +19,7 @@ import {
   nodeId,
   assembleEnvelope,
   sequence,
+  toHex,
   utf8Bytes,
   view,
 } from '@concordat/protocol';
@@ -200,11 +202,22 @@ it('the audit logger requests fewer decisions after a failed request, and more a
   expect(questions).toMatchObject([256, 16, 32, 64, 128, 256, 256].map((limit) => ({ limit })));
 });
 
-describe('a request that sets limits', () => {
-  const request = { history_bytes: 5, op: 'set_limits' };
+const LIMITS = { history_bytes: 5, op: 'set_limits' };
+const DEPLOYMENT = { app: 'board', callers: 'anybody', op: 'deploy_app' };
+const REMOVAL = { app: 'board', op: 'remove_app' };
+
+describe.each([
+  ['sets limits', LIMITS, LIMITS],
+  [
+    'deploys an application',
+    { ...DEPLOYMENT, code: 'x' },
+    { ...DEPLOYMENT, sha256: toHex(nativeHash(utf8Bytes('x'))) },
+  ],
+  ['removes an application', REMOVAL, REMOVAL],
+])('a request that %s', (_, request, recorded) => {
   const envelopeOf = (publicKey: Uint8Array) => {
     const content = { category: 'state', priority: 'normal', proposer: '', metadata: new Uint8Array(0) } as const;
-    const requests = [{ ...content, value: utf8Bytes(JSON.stringify(request)), expiresAt: millis(9_999) }];
+    const requests = [{ ...content, value: utf8Bytes(canonicalJson(request)), expiresAt: millis(9_999) }];
     const body = { signer: { kind: 'client', publicKey } as const, firstNonce: 1n, requests };
     return assembleEnvelope(nativeHash, body, encodeEnvelopeBody(body), new Uint8Array(64));
   };
@@ -216,7 +229,7 @@ describe('a request that sets limits', () => {
   it('enters the audit log only if an operator sent it', async () => {
     const { feed, events } = feedOf({ '': { ...told([certified(1, batch)]), operator_envelopes: found } });
     await feed.pull();
-    const note = { about: 'request', sequence: 1, operator: clientId(nativeHash, operator), request };
+    const note = { about: 'request', sequence: 1, operator: clientId(nativeHash, operator), request: recorded };
     expect(events).toMatchObject([{ note }, { kind: 'decision' }]);
   });
 
