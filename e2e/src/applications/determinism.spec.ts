@@ -24,13 +24,16 @@ const FUNCTIONS = Object.entries(FAULTY_APPS).flatMap(([app, functions]) =>
   Object.entries(functions).map(([name, { outcome }]) => ({ app, name, outcome })),
 );
 
-describe('members with different versions of Node.js, time zones and locales', () => {
+describe.each(['pbft', 'hotstuff'] as const)('%s members on different Node.js, time zones and locales', (engine) => {
   /** The state digests that members have signed, by sequence. */
   const checkpoints = new Map<number, { readonly senders: Set<number>; readonly digests: Set<string> }>();
   const largestSizes = new Map<string, number>();
   let swarm: Swarm;
   let bus: NatsBus;
   let client: SwarmClient;
+
+  const viewChanges = (): Promise<number[]> =>
+    Promise.all(swarm.members.map((member) => metric(member, 'byzantine_view_changes')));
 
   function recordCheckpoint(bytes: Uint8Array): void {
     const limits = wireLimits(swarm.genesis.table);
@@ -60,19 +63,22 @@ describe('members with different versions of Node.js, time zones and locales', (
     }
   }
 
-  /** Requires that all four have executed every call themselves, in the first view, and have signed equal states. */
-  async function expectAgreement(): Promise<void> {
+  /** Requires that all four have executed every call themselves, without a view change, and signed equal states. */
+  async function expectAgreement(earlierViewChanges = HOSTS.map(() => 0)): Promise<void> {
     const executed = await metric(swarm.member(0), 'consensus_executed_sequence');
     await until('all members sign a later checkpoint', async () => {
       await swarm.decideEverywhere('next');
-      return [...checkpoints].some(([sequence, { senders }]) => sequence > executed && senders.size === HOSTS.length);
+      // On HotStuff, the member that collects a checkpoint does not send its own.
+      const compared = [...checkpoints].filter(([sequence, { senders }]) => sequence > executed && senders.size >= 3);
+      return new Set(compared.flatMap(([, { senders }]) => [...senders])).size === HOSTS.length;
     });
     expect([...checkpoints].filter(([, { digests }]) => digests.size > 1)).toEqual([]);
     for (const member of swarm.members) {
       expect(member.unexpectedExits).toEqual([]);
-      for (const series of ['consensus_view', 'byzantine_view_changes', 'consensus_snapshots_installed_total'])
-        expect([member.name, series, await metric(member, series)]).toEqual([member.name, series, 0]);
+      if (engine === 'pbft') expect(await metric(member, 'consensus_view')).toBe(0);
+      expect(await metric(member, 'consensus_snapshots_installed_total')).toBe(0);
     }
+    expect(await viewChanges()).toEqual(earlierViewChanges);
   }
 
   beforeAll(async () => {
@@ -84,9 +90,10 @@ describe('members with different versions of Node.js, time zones and locales', (
       };
     });
     const environment = { NODE_OPTIONS: `--require ${JSON.stringify(join(__dirname, 'log-runtime.cjs'))}` };
-    swarm = await Swarm.start({ timeouts: 'production', checkpointInterval: 32, hosts, environment });
+    swarm = await Swarm.start({ engine, timeouts: 'production', checkpointInterval: 32, hosts, environment });
     bus = await connectBus({ url: swarm.nats.url, name: 'checkpoints' });
-    bus.subscribe(subjectsOf(swarm.genesis.swarm).allConsensus, recordCheckpoint);
+    const { allConsensus, allDirects } = subjectsOf(swarm.genesis.swarm);
+    for (const subject of [allConsensus, allDirects]) bus.subscribe(subject, recordCheckpoint);
     client = await connectTo(swarm.folder, swarm.member(0).url, swarm.operator.privateKey);
     for (const [app, functions] of Object.entries(FAULTY_APPS))
       await client.apps.deploy(app, moduleOf(functions), { callers: 'anybody' });
@@ -138,11 +145,14 @@ describe('members with different versions of Node.js, time zones and locales', (
     await outcomeOf('memory', 'changePrototypes');
     restarted.start();
     await restarted.serving();
+    await swarm.decideEverywhere('after the restart');
+    // HotStuff rotates its leader, so the views of a stopped member time out.
+    const whileStopped = engine === 'hotstuff' ? await viewChanges() : undefined;
     for (const [resource, size] of largestSizes) {
       expect(await outcomeOf('sized', resource, { size })).toEqual({ output: null });
       expect(await outcomeOf('sized', resource, { size: size + 1 })).toEqual({ code: 'APP_LIMIT' });
     }
     await expectOutcomes();
-    await expectAgreement();
+    await expectAgreement(whileStopped);
   });
 });
