@@ -24,7 +24,7 @@ const RUNNERS = {
 };
 
 /** The numbers of parts among which `.ci/full` divides these checks. Raise one when a part nears 20 minutes. */
-const PROCESS_PARTS = 3;
+const PROCESS_PARTS = 4;
 const MUTANT_PARTS = 2;
 
 /** @param {string} name @param {readonly string[]} args @returns {Step} */
