@@ -1,6 +1,7 @@
 import { until } from '@concordat/until';
 import { signersOf } from './testing/certificates';
 import { expectAllThere, Load } from './testing/load';
+import { metric } from './testing/metrics';
 import { Swarm } from './testing/swarm';
 
 const sequenceOf = (body: Record<string, unknown>): number => (body['certificate'] as { sequence: number }).sequence;
@@ -24,7 +25,6 @@ describe('a member that is far behind', () => {
       return decided !== undefined && sequenceOf(decided) > sequenceOf(before) + 300 ? true : undefined;
     });
     await load.stop();
-    const missed = load.acknowledged[0];
     away.start();
     await away.healthy();
     const votes = (value: string): Promise<true> =>
@@ -35,10 +35,15 @@ describe('a member that is far behind', () => {
     await votes('does it vote?');
     await swarm.decideEverywhere('catch up');
     // This member does not have the decisions that it skipped by state transfer. It has the earlier and later
-    // decisions, and the other members have all of them.
-    expect((await away.get(`/api/v1/consensus/${missed?.proposalId ?? ''}`)).status).toBe(404);
+    // decisions, and the other members have all of them. It fetches decisions until an offer of the state arrives, so
+    // the start of the gap varies.
+    expect(await metric(away, 'consensus_snapshots_installed_total')).toBeGreaterThan(0);
+    const missed = [];
+    for (const decision of load.acknowledged)
+      if ((await away.get(`/api/v1/consensus/${decision.proposalId}`)).status === 404) missed.push(decision);
+    expect(missed.length).toBeGreaterThan(0);
     expect((await away.get(`/api/v1/consensus/${String(before['proposal_id'])}`)).status).toBe(200);
-    if (missed !== undefined && others[1] !== undefined) await expectAllThere(others[1], [missed]);
+    await expectAllThere(swarm.member(1), missed);
     await away.end('SIGKILL');
     away.start();
     await away.healthy();
