@@ -3,6 +3,7 @@ import { type CallSource } from '@concordat/service';
 import { type StateOperation } from '@concordat/shared-state';
 import { type LoadResource } from '@concordat/telemetry';
 import { type Job, WAITING_CALLS_MAX } from './call-queue';
+import { CodeLoading } from './code-loading';
 import { CostWindow } from './cost-window';
 import { PartySlots } from './party-slots';
 import { SlowFunctions } from './slow-functions';
@@ -48,6 +49,7 @@ export class MemberLoad {
   /** Long polls for decisions have a lower limit, so they are shared separately. */
   readonly decisionPolls = new PartySlots(DECISION_POLLS_MAX, 'requests that wait for decisions');
   readonly utilization = new Utilization();
+  readonly codeLoading = new CodeLoading();
   private refusedMs = -Infinity;
 
   constructor(private readonly refusals?: { inc(resource: LoadResource): void }) {}

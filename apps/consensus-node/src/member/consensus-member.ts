@@ -172,7 +172,10 @@ export class ConsensusMember implements MemberPort {
     });
     this.shared = new MemberState({
       runObserver: {
-        onRun: (request, sha256) => this.load.code.onRun(request, sha256),
+        onRun: (request, sha256) => {
+          this.load.codeLoading.onRun();
+          return this.load.code.onRun(request, sha256);
+        },
         onFailure: (failure) => logger.error({ err: failure.cause }, failure.message),
       },
       ...parts,
@@ -411,19 +414,23 @@ export class ConsensusMember implements MemberPort {
     const { identity, settings, logger } = this.options;
     if (!isFirst)
       identity.keys.lookWhileRunning((error) => logger.error({ err: error }, 'the next key cannot be used'));
+    const isFromOperator = (envelope: Envelope): boolean => this.shared.view.isFromOperator(envelope);
     const runtime = createRuntime(start, {
       identity,
       settings,
       replayFilter: this.replays.filter,
       roundTripMs: () => this.clocks.roundTrips.toQuorumMs(start.committee),
       isBusy: () => this.load.utilization.isBusy,
+      expectsPause: () => this.load.codeLoading.isExpected,
       onReceived: (message) => {
         for (const envelope of envelopesIn(message)) this.proposals.track(envelope);
         if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();
+        this.load.codeLoading.onEnvelopes(envelopesIn(message), isFromOperator);
         this.events.onReceived(message);
       },
       onSent: (message) => {
         this.isQuiet = message.kind === 'status' && message.quietIntervalMs !== undefined;
+        this.load.codeLoading.onEnvelopes(envelopesIn(message), isFromOperator);
         this.events.onSent(message);
       },
     });

@@ -42,6 +42,7 @@ export interface RuntimeParts {
   /** Returns the measured round trip to a quorum. */
   readonly roundTripMs: () => number;
   readonly isBusy: () => boolean;
+  readonly expectsPause: () => boolean;
   /** Called for each valid message from another member. */
   readonly onReceived: (message: Verified) => void;
   /** Called for each message that this member signs. */
@@ -84,6 +85,7 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts): MemberRun
     config: settings.replica,
     roundTripMs: parts.roundTripMs,
     isBusy: parts.isBusy,
+    expectsPause: parts.expectsPause,
     replayFilter,
   });
   // A node that has no key in this epoch's member table signs with the key from `KEY_FILE`. The members do not count

@@ -80,6 +80,8 @@ export interface StateView {
   scopeOf(reader: string | undefined): Scope;
   /** Returns the result that a validated read would have for the client `reader`, at the log time `time`. */
   resultFor(reader: string | undefined, read: ReadOperation, time: number): Result;
+  /** Returns true if an operator owns the signer of the envelope. See `Callers.ownerOf`. */
+  isFromOperator(envelope: Envelope): boolean;
   /** See `Callers.actsOnlyFor`. */
   actsOnlyFor(client: string, envelope: Envelope): boolean;
   get(key: string): Entry | null;
@@ -305,6 +307,10 @@ export class SharedState implements StateView {
   recordGroups(envelope: Envelope, sizeOf: (group?: string) => number): readonly string[] | Refusal {
     if (this.revision === 0 || !hasAdmittedClients(this.basis.committee.table)) return [];
     return this.clients.access.recordGroups(this.callers.ownerOf(envelope), sizeOf);
+  }
+
+  isFromOperator(envelope: Envelope): boolean {
+    return this.callers.signers.operatorIds.has(this.callers.ownerOf(envelope));
   }
 
   /** Flushes the change history and resets the per-batch limits. Must be called after each batch. */

@@ -7,13 +7,17 @@ import { Safety } from './safety';
 import { Views } from './views';
 
 it.each([
-  ['after 125 ms if it is not busy', false, false, Infinity, 125],
-  ['after 500 ms if it is busy', true, false, Infinity, 500],
-  ['as soon as the leader is unreachable, even if it is busy', true, false, 300, 301],
-  ['after the timeout that an operator has set, even if it is busy', true, true, Infinity, 125],
-])('a HotStuff member abandons a view %s', (_, isBusy, isPhaseTimeoutFixed, reachableUntilMs, expectedMs) => {
+  ['after 125 ms if it is not busy', 'idle', false, Infinity, 125],
+  ['after 500 ms if it is busy', 'busy', false, Infinity, 500],
+  ['as soon as the leader is unreachable, even if it is busy', 'busy', false, 300, 301],
+  ['after the timeout that an operator has set, even if it is busy', 'busy', true, Infinity, 125],
+  ['after 500 ms if it expects a pause, even if the leader becomes unreachable', 'pause', false, 300, 500],
+  ['after 500 ms if it expects a pause, even if the leader is already unreachable', 'pause', false, -1, 500],
+  ['after the timeout that an operator has set, even if it expects a pause', 'pause', true, Infinity, 125],
+])('a HotStuff member abandons a view %s', (_, load, isPhaseTimeoutFixed, reachableUntilMs, expectedMs) => {
   const config = { ...DEFAULT_REPLICA_CONFIG, isPhaseTimeoutFixed };
-  const context = contextOfEndingEpoch(new Timeouts(config, undefined, () => isBusy));
+  const [isBusy, expectsPause] = [() => load === 'busy', () => load === 'pause'];
+  const context = contextOfEndingEpoch(new Timeouts(config, undefined, isBusy, expectsPause));
   const root = { view: ROOT_VIEW, digest: ZERO_DIGEST, sequence: sequence(0) };
   const chain = new Chain(context, root);
   const views = new Views(context, chain, new Safety(chain.tree, root), root);
@@ -21,7 +25,7 @@ it.each([
   views.updateTimer(touch);
   let [effect] = context.drain();
   while (effect?.kind === 'startTimer' && context.at < 1_000) {
-    context.at = millis(context.at + effect.delayMs);
+    context.at = millis(context.at + Math.ceil(effect.delayMs));
     views.onTimer(touch);
     [effect] = context.drain();
   }

@@ -270,11 +270,11 @@ export class Views {
     else if (!this.extendTimer(touch)) this.giveUp(this.context.view, 'timeout');
   }
 
-  /** Extends the view of a busy member in short steps, so that it ends as soon as a leader is unreachable. */
+  /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
   private extendTimer(touch: Connectivity): boolean {
     const { at, timeouts } = this.context;
-    const leftMs = (this.timed?.startedAt ?? -Infinity) + timeouts.busyViewMs - at;
-    if (leftMs <= 0 || !this.areLeadersReachable(touch)) return false;
+    const leftMs = (this.timed?.startedAt ?? -Infinity) + timeouts.leastViewMs(this.areLeadersReachable(touch)) - at;
+    if (leftMs <= 0) return false;
     const delayMs = Math.ceil(Math.min(leftMs, timeouts.viewMs * ABSENT_SHARE));
     this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
     return true;

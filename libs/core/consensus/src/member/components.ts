@@ -70,6 +70,6 @@ function createContext(options: ReplicaOptions): Context {
   const config = pacedFor(committee.table, options.config);
   const pool = new Pool({ envelopesMax: config.poolEnvelopesMax, bytesMax: config.poolBytesMax, members: committee.n });
   const ledger = new Ledger(options);
-  const timeouts = new Timeouts(config, options.roundTripMs, options.isBusy);
+  const timeouts = new Timeouts(config, options.roundTripMs, options.isBusy, options.expectsPause);
   return new Context(committee, self, hash, config, pool, ledger, epochs, nodeId, replayFilter, addShares, timeouts);
 }

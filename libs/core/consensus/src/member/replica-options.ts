@@ -37,6 +37,8 @@ export interface ReplicaOptions {
   readonly roundTripMs?: () => number;
   /** Returns true if this member's own process is under load (Spec §4.6). */
   readonly isBusy?: () => boolean;
+  /** Returns true if all members probably have slow work that delays their heartbeats (Spec §4.6). */
+  readonly expectsPause?: () => boolean;
   /** The node's replay filter, which is shared across epochs. */
   readonly replayFilter: ReplayFilter;
   /** The data recovered from the data directory. NOTHING_RECOVERED on the first start. */

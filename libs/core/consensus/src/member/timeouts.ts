@@ -16,6 +16,7 @@ export class Timeouts {
     private readonly config: ReplicaConfig,
     readonly roundTripMs: () => number = () => 0,
     private readonly isBusy: () => boolean = () => false,
+    private readonly expectsPause: () => boolean = () => false,
   ) {}
 
   /** PBFT: the time that a request may wait for execution. */
@@ -36,9 +37,10 @@ export class Timeouts {
     return this.adapted(phaseTimeoutMs / VIEWS_PER_PHASE_TIMEOUT, ROUND_TRIPS_PER_VIEW, isPhaseTimeoutFixed);
   }
 
-  /** HotStuff: the least time for a view with reachable leaders. Under load, a pause can exceed `viewMs`. */
-  get busyViewMs(): number {
-    return this.config.isPhaseTimeoutFixed !== true && this.isBusy() ? this.config.phaseTimeoutMs : 0;
+  /** HotStuff: the least time for a view. Under load, a pause can exceed `viewMs`. */
+  leastViewMs(areLeadersReachable: boolean): number {
+    const isExtended = this.expectsPause() || (areLeadersReachable && this.isBusy());
+    return this.config.isPhaseTimeoutFixed !== true && isExtended ? this.config.phaseTimeoutMs : 0;
   }
 
   private adapted(configuredMs: number, roundTrips: number, isFixed = false): number {

@@ -1,0 +1,34 @@
+import { type Envelope } from '@concordat/protocol';
+import { CodeLoading } from './code-loading';
+
+const DEPLOY = { op: 'deploy_app' };
+const APPROVAL = { op: 'approve_change', change: { kind: 'state', request: DEPLOY } };
+const setTime = (ms: number) => jest.spyOn(performance, 'now').mockReturnValue(ms);
+
+beforeEach(() => void setTime(0));
+afterEach(() => jest.restoreAllMocks());
+
+it.each([
+  ["an operator's deployment", true, 'operator', 'state', DEPLOY],
+  ["an operator's approval of a deployment", true, 'operator', 'state', APPROVAL],
+  ["another client's deployment", false, 'agent', 'state', DEPLOY],
+  ["an operator's put", false, 'operator', 'state', { op: 'put', value: JSON.stringify(DEPLOY) }],
+  ["an operator's proposal", false, 'operator', 'general', DEPLOY],
+])('after %s, a member expects loading for one second: %s', (_, isExpected, owner, category, request) => {
+  const envelope = { bytes: Buffer.from(JSON.stringify(request)), summary: { categories: [category] } };
+  const loading = new CodeLoading();
+  loading.onEnvelopes([envelope as unknown as Envelope], () => owner === 'operator');
+  setTime(999);
+  expect(loading.isExpected).toBe(isExpected);
+  setTime(1_000);
+  expect(loading.isExpected).toBe(false);
+});
+
+it('a member expects loading after its first run of an application, but not after later runs', () => {
+  const loading = new CodeLoading();
+  loading.onRun();
+  expect(loading.isExpected).toBe(true);
+  setTime(1_000);
+  loading.onRun();
+  expect(loading.isExpected).toBe(false);
+});
