@@ -145,11 +145,23 @@ export const THREATS = [
     name: 'busy-member-waits-for-crashed-leader',
     section: '4.6',
     rule: 'A busy member extends a view only while its leaders are reachable.',
-    patches: [patch('hotstuff/views', 'leftMs <= 0 || !this.areLeadersReachable(touch)', 'leftMs <= 0')],
+    patches: [patch('member/timeouts', 'areLeadersReachable && this.isBusy()', 'this.isBusy()')],
     killers: [
       test(
         'hotstuff/views',
         'a HotStuff member abandons a view as soon as the leader is unreachable, even if it is busy',
+      ),
+    ],
+  },
+  {
+    name: 'deployment-ends-the-view',
+    section: '4.6',
+    rule: 'A member extends a view while the members load an application.',
+    patches: [patch('member/timeouts', 'this.expectsPause() || ', '')],
+    killers: [
+      test(
+        'hotstuff/views',
+        'a HotStuff member abandons a view after 500 ms if it expects a pause, even if the leader becomes unreachable',
       ),
     ],
   },
