@@ -61,6 +61,10 @@ export class KeptUp {
     return JSON.parse(response) as UpReady;
   }
 
+  get pid(): number {
+    return this.child.pid ?? 0;
+  }
+
   /** Everything that `up` has written to standard error. */
   get errors(): string {
     return readFileSync(this.errorFile, 'utf8');
@@ -68,15 +72,15 @@ export class KeptUp {
 
   /** Kills `up` and all of its child processes with SIGKILL. */
   async cutPower(): Promise<void> {
-    const ended = cutPower(this.child.pid ?? 0);
+    const ended = cutPower(this.pid);
     await until('all are gone', () => (ended.some(lives) ? undefined : true));
   }
 
   /** Stops `up` gracefully and waits for it to exit. */
-  async stop(): Promise<void> {
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     if (this.hasEnded) return;
     const ended = once(this.child, 'exit');
-    this.child.kill('SIGTERM');
+    this.child.kill(signal);
     await ended;
   }
 

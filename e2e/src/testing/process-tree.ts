@@ -12,7 +12,17 @@ function treeOf(root: number): number[] {
   return tree;
 }
 
-function send(pid: number, signal: NodeJS.Signals | 0): boolean {
+/** Returns the ids of the children of a process whose command line contains `text`. */
+export function childrenOf(parent: number, text: string): number[] {
+  const lines = execFileSync('ps', ['-A', '-ww', '-o', 'pid=,ppid=,args='], { encoding: 'utf8' }).split('\n');
+  return lines.flatMap((line) => {
+    const [pid = 0, own] = line.trim().split(/\s+/, 2).map(Number);
+    return own === parent && line.includes(text) ? [pid] : [];
+  });
+}
+
+/** Sends a signal, and returns whether the process exists. */
+export function send(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(pid, signal);
   } catch {

@@ -9,7 +9,9 @@ import {
   GUARDS,
   LocalGuards,
   portsOrOthers,
+  type RunningGuard,
   spawnFrom,
+  StartWait,
   startReaper,
   type Reaper,
 } from '@concordat/local-swarm';
@@ -51,8 +53,6 @@ export interface ProtectOptions {
 }
 
 const HOST = '127.0.0.1';
-const START_TIMEOUT_MS = 15_000;
-const STEP_MS = 200;
 const SAMPLE_EVERY_MS = 1_000;
 /** The maximum number of samples kept for the whole monitoring period. */
 const SAMPLES_MAX = 2_000;
@@ -88,8 +88,8 @@ export class Protection {
     const guards = running === undefined ? await this.deploy() : undefined;
     const lifetime = processLifetime(process);
     try {
-      const url = running ?? guards?.running.find(({ name }) => name === 'orchestrator')?.url ?? '';
-      const orchestrator = await this.connectedOrchestrator(url, lifetime.signal);
+      const started = guards?.running.find(({ name }) => name === 'orchestrator');
+      const orchestrator = await this.connectedOrchestrator(running ?? started?.url ?? '', started, lifetime.signal);
       await this.raise(orchestrator);
       const startMs = performance.now();
       await this.watch(orchestrator, startMs, lifetime.signal);
@@ -142,18 +142,28 @@ export class Protection {
   }
 
   /** Waits until the orchestrator responds and is connected to at least one member, and returns its client. */
-  private async connectedOrchestrator(url: string, signal: AbortSignal): Promise<OrchestratorApi> {
+  private async connectedOrchestrator(
+    url: string,
+    started: RunningGuard | undefined,
+    signal: AbortSignal,
+  ): Promise<OrchestratorApi> {
     const api = new OrchestratorApi(url, tokenOf(this.session));
-    let reason: string | undefined = 'it did not start';
-    for (const deadline = performance.now() + START_TIMEOUT_MS; performance.now() < deadline && !signal.aborted;) {
-      try {
-        if ((await api.call('get_security_status')).consensus.connected_nodes.length > 0) return api;
-        reason = undefined;
-      } catch (thrown) {
-        reason = messageOf(thrown);
-      }
-      await pause(STEP_MS);
-    }
+    const wait = new StartWait({ signal, output: this.session.output });
+    const firstPid = started?.process.pid;
+    let reason = 'it did not start' as string | undefined;
+    const poll = async () => {
+      const status = await api.call('get_security_status', {}, { timeoutMs: wait.probeTimeoutMs }).catch(messageOf);
+      reason = typeof status === 'string' ? status : undefined;
+      // The work of an orchestrator that was restarted after an exit is not progress.
+      const pid = started?.process.pid === firstPid ? firstPid : undefined;
+      return {
+        result: () => (typeof status !== 'string' && status.consensus.connected_nodes.length > 0 ? api : undefined),
+        observed: [{ name: 'orchestrator', pid, responds: reason === undefined }],
+        waitingFor: `the orchestrator to ${reason === undefined ? 'reach a member' : 'respond'}`,
+      };
+    };
+    // The only rejection is Ctrl-C, which is reported with the last reason.
+    if ((await wait.until(poll).catch(() => undefined)) !== undefined) return api;
     if (reason === undefined) throw noMemberReachable(this.genesis, `by the orchestrator at ${url}`);
     throw new CliError(EXIT.unreachable, 'NO_ORCHESTRATOR', `the orchestrator does not respond: ${reason}`);
   }

@@ -3,18 +3,28 @@ import { CliError, EXIT } from '@concordat/tooling';
 import { addressesOf, type Broker } from './broker/broker';
 import { CLIENT_CHANGES } from './folder/client-files';
 import { operatorSetting, memberPathsIn, type MemberPaths, type SwarmState } from './folder/state-folder';
-import { waitUntilHealthy, type MemberAddress, type WaitOptions } from './members/health-wait';
+import { healthy, untilMembersPass, type StartedMember } from './members/health-wait';
 import { lastLines, logSize, repairsIn } from './processes/log-tail';
 import { MemberProcess, type MemberEnd, type MemberSpec, type SpawnMember } from './processes/member-process';
 import { type Reaper } from './processes/reaper';
+import { STALL_ADVICE } from './start/stall-advice';
+import { StartWait, type StartWaitOptions } from './start/start-wait';
 
 /**
  * Makes glibc return freed buffers to the system quickly. Members use many short-lived buffers, which would otherwise
  * stay resident.
  */
 const MEMORY = { MALLOC_MMAP_THRESHOLD_: '65536', MALLOC_TRIM_THRESHOLD_: '131072' };
-/** Defaults for local members. The rate limit per client is off, because all callers are on this machine. */
-const LOCAL = { HTTP_HOST: '127.0.0.1', CLIENT_REQUESTS_PER_SECOND: '0', LOG_LEVEL: 'info', RETAIN_NEW_PERCENT: '5' };
+/** Defaults for local members. */
+const LOCAL = {
+  HTTP_HOST: '127.0.0.1',
+  // All callers are on this machine.
+  CLIENT_REQUESTS_PER_SECOND: '0',
+  LOG_LEVEL: 'info',
+  RETAIN_NEW_PERCENT: '5',
+  // The broker has already responded when a member starts, so a failed connection is most likely just a slow one.
+  NATS_WAIT_MS: '60000',
+};
 
 /** The options of `LocalSwarm`. */
 export interface LocalSwarmOptions {
@@ -37,7 +47,7 @@ export interface LocalSwarmOptions {
 const LOG_LINES_SHOWN = 12;
 
 /** One member of a local swarm. */
-export interface LocalMember extends MemberAddress {
+export interface LocalMember extends StartedMember {
   readonly process: MemberProcess;
 }
 
@@ -112,20 +122,17 @@ export class LocalSwarm {
   }
 
   /**
-   * Starts all members and waits until all are healthy. Rejects with a CliError that includes the last log lines of the
-   * failed member.
+   * Starts all members and waits until all pass `check`, for as long as they make progress. Rejects with a CliError
+   * that includes the last log lines of the failed member, or with the signal's reason.
    */
-  async start(options: WaitOptions): Promise<void> {
+  async start(options: StartWaitOptions & { readonly signal: AbortSignal }, check = healthy): Promise<void> {
     for (const { process } of this.members) process.start();
-    const signal = AbortSignal.any([options.signal, this.startFailed.signal]);
-    const laggards = await waitUntilHealthy(this.members, { ...options, signal });
-    this.started = true;
-    options.signal.throwIfAborted();
-    this.startFailed.signal.throwIfAborted();
+    const wait = new StartWait({ ...options, signal: AbortSignal.any([options.signal, this.startFailed.signal]) });
+    const laggards = await untilMembersPass(this.members, check, wait).finally(() => (this.started = true));
     const [first] = laggards;
     if (first === undefined) return;
     const others = laggards.length > 1 ? ` (${laggards.length - 1} other members are not healthy either)` : '';
-    const what = `${first.nodeId} is not healthy after ${options.timeoutMs / 1000} s${others}: ${first.reason}`;
+    const what = `${wait.stallText}, and ${first.nodeId} is not healthy${others}: ${first.reason}. ${STALL_ADVICE}`;
     throw this.startError('NOT_HEALTHY', first.nodeId, what);
   }
 
@@ -222,7 +229,7 @@ export class LocalSwarm {
 
   private startError(code: string, nodeId: string, what: string): CliError {
     const logged = this.lastLinesOf(nodeId);
-    return new CliError(EXIT.no, code, logged === '' ? what : `${what}; ${logged}`);
+    return new CliError(EXIT.no, code, logged === '' ? what : `${what}\n${logged}`);
   }
 }
 

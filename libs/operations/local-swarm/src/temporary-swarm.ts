@@ -9,8 +9,6 @@ import { spawnFrom } from './processes/member-process';
 import { freePorts } from './processes/ports';
 import { startReaper, type Reaper } from './processes/reaper';
 
-const START_TIMEOUT_MS = 30_000;
-
 /** The options of a temporary swarm. */
 export interface TemporarySwarmOptions {
   readonly nodes: number;
@@ -65,7 +63,7 @@ export class TemporarySwarm<Options extends TemporarySwarmOptions = TemporarySwa
       onMemberRestart: () => undefined,
       onMemberEnd: (end) => this.fail(`${end.nodeId} exited unexpectedly (${describeEnd(end)}).`),
     });
-    await this.swarm.start({ timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined });
+    await this.swarm.start({ signal });
     return state;
   }
 

@@ -77,7 +77,9 @@ function keyIn(files: Files, path: string): string {
   } catch {
     // The error below reports this without quoting the file's content.
   }
-  throw usageError(`${path} does not contain a P-256 private key: restore the file, or delete it.`);
+  throw usageError(
+    `${path} does not contain a P-256 private key: restore the file, or move it away to generate a new key.`,
+  );
 }
 
 const certificateIn = (path: string): X509Certificate | undefined => {

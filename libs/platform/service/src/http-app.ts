@@ -94,6 +94,8 @@ export async function createHttpApp(
     routerOptions: { maxParamLength: PARAM_LENGTH_MAX },
     // Limit how long a client may take to send a request, so that a slow client cannot occupy a socket forever.
     requestTimeout: REQUEST_TIMEOUT_MS,
+    // Fastify's default of 10 s would end a start on a slow machine. No plugin waits for anything but CPU time.
+    pluginTimeout: 0,
     forceCloseConnections: true,
     schemaController: NO_SCHEMAS,
     return503OnClosing: false,

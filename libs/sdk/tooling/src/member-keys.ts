@@ -41,14 +41,12 @@ function freshKey(folder: string, node: NodeId, scheme: SignatureScheme): Stored
     (name) => !['key.json', 'lost+found'].includes(name) && !name.endsWith('.tmp'),
   );
   if (others.length > 0) {
-    throw usageError(
-      `${own} contains a member of another swarm (${others.join(', ')}): choose another directory, or delete it.`,
-    );
+    throw usageError(`${own} contains a member of another swarm (${others.join(', ')}): choose another directory.`);
   }
   const key = readMemberKey(path);
   if (key.scheme !== scheme)
     throw usageError(
-      `the key in ${path} uses the signature scheme "${key.scheme}", not "${scheme}": choose another directory, or delete this one.`,
+      `the key in ${path} uses the signature scheme "${key.scheme}", not "${scheme}": choose another directory.`,
     );
   return key;
 }

@@ -137,6 +137,7 @@ describe('`concordat up` (runs a local cluster)', () => {
       HTTP_HOST: '127.0.0.1',
       CLIENT_REQUESTS_PER_SECOND: '0',
       RETAIN_NEW_PERCENT: '5',
+      NATS_WAIT_MS: '60000',
       LOCAL_OPERATOR_KEY_FILE: join(data, 'operator.json'),
       NODE_ID: 'node-1',
       DATA_DIR: join(data, 'node-1', 'data'),
@@ -229,7 +230,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     const { system, said, ended } = up(['--data', data, '--protocol', 'pbft']);
     expect(await ended).toBe(EXIT.usage);
     expect(said.errText).toBe(
-      `concordat: ${data} contains a swarm that uses "hotstuff", but --protocol is "pbft": choose another --data or --swarm, or delete the directory to create a new swarm.\n`,
+      `concordat: ${data} contains a swarm that uses "hotstuff", but --protocol is "pbft": omit the option to start this swarm, or choose another --data or --swarm to create a new one.\n`,
     );
     expect(system.children).toEqual([]);
   });
@@ -414,7 +415,7 @@ describe('`concordat up` (runs a local cluster)', () => {
   });
 
   it.each([
-    ['is not decided', { proposal_id: 'p', status: 'expired' }, 'the first proposal p is expired, not decided'],
+    ['is not decided', { proposal_id: 'p', status: 'rejected' }, 'the first proposal p is rejected, not decided'],
     ['has an invalid certificate', { proposal_id: 'p', status: 'decided', certificate: {} }, 'is invalid'],
   ])('fails when its first proposal %s', async (_, proposeAnswer, says) => {
     const { system, said, ended } = up(['--data', join(folder.path, 'undecided'), '--nodes', '1'], { proposeAnswer });
@@ -453,7 +454,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     const data = join(folder.path, 'kept');
     const { said, ended } = up(['--data', data, '--nodes', '4']);
     expect(await ended).toBe(EXIT.usage);
-    expect(said.errText).toContain('contains a swarm of 3 members, but --nodes is 4: choose another --data or --swarm');
+    expect(said.errText).toContain('contains a swarm of 3 members, but --nodes is 4: omit the option');
     expect(existsSync(join(data, 'node-3'))).toBe(false);
   });
 });

@@ -1,22 +1,21 @@
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import {
   ControlClient,
   createMemberPaths,
   describeEnd,
+  following,
   freePorts,
   LocalOperators,
   LocalSwarm,
   spawnFrom,
   startReaper,
+  untilItVotes,
   useBroker,
 } from '@concordat/local-swarm';
 import {
   aborted,
-  CliError,
   cliMain,
   EXIT,
-  HttpApi,
   memberMain,
   processLifetime,
   readGenesisFile,
@@ -38,8 +37,6 @@ interface AddOptions extends ServerOptions {
 }
 
 const HOST = '127.0.0.1';
-const START_TIMEOUT_MS = 30_000;
-const STEP_MS = 50;
 
 /**
  * Registers `concordat add-node`, which adds a member to the local swarm that `up` runs. The next `up` starts the new
@@ -118,8 +115,8 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
   });
   try {
     const { signal } = lifetime;
-    const enough = ['degraded'];
-    await swarm.start({ timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined, enough });
+    const waiting = { signal, output: session.output };
+    await swarm.start(waiting, following);
     const { requester } = operators;
     const change = { kind: 'join', ...(await requester.proven(node, readMemberKey(memberFiles.keyFile))) } as const;
     const code = await requester.submit<ExitCode>({
@@ -129,7 +126,8 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
     });
     if (code !== EXIT.done) return code;
     const [member] = swarm.members;
-    await untilItVotes(new HttpApi(member?.url ?? ''), signal);
+    // The new member enters the new epoch slightly later than the member that handled the join request.
+    if (member !== undefined) await untilItVotes(member, waiting);
     const ready = { event: 'ready', node_id: node, url: member?.url, pid: member?.process.pid };
     session.output.result(
       ready,
@@ -137,22 +135,12 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
     );
     await aborted(signal);
     return EXIT.done;
+  } catch (thrown) {
+    if (lifetime.signal.aborted) return EXIT.no;
+    throw thrown;
   } finally {
     await swarm.stop();
     reaper.close();
     lifetime.end();
-  }
-}
-
-/**
- * Waits until the new member can vote. The new member enters the new epoch slightly later than the member that handled
- * the join request. Rejects with a CliError on timeout.
- */
-async function untilItVotes(api: HttpApi, signal: AbortSignal): Promise<void> {
-  const deadlineMs = performance.now() + START_TIMEOUT_MS;
-  while (!signal.aborted && !(await api.call('get_health')).votes) {
-    if (performance.now() > deadlineMs)
-      throw new CliError(EXIT.no, 'NOT_VOTING', `the node at ${api.server} joined, but does not vote yet.`);
-    await pause(STEP_MS, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -2,7 +2,6 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 import {
   connectBus,
   NatsServerError,
-  startNatsServer,
   type NatsBusOptions,
   type NatsServer,
   type NatsServerOptions,
@@ -10,7 +9,9 @@ import {
 import { CliError, EXIT, messageOf } from '@concordat/tooling';
 import { type Reaper } from '../processes/reaper';
 import { RestartPolicy } from '../processes/restart-policy';
+import { StartWait } from '../start/start-wait';
 import { brokerBinary, type BinaryOptions } from './broker-binary';
+import { startServer } from './server-start';
 
 /** The NATS server that a swarm uses. */
 export interface Broker {
@@ -64,23 +65,25 @@ export interface BrokerOptions extends BinaryOptions {
 
 /**
  * Starts a nats-server on `port`. The default is 4222, or a free port if 4222 is in use or `anyPort` is set. Rejects
- * with a CliError on failure.
+ * with a CliError on failure, or with the signal's reason.
  */
 export async function startBroker(options: BrokerOptions): Promise<Broker> {
   const { port, anyPort } = options;
   const binary = await brokerBinary(options);
   try {
     const plan = { binary, ...(options.storeDir === undefined ? {} : { storeDir: options.storeDir }) };
+    const startOn: StartOn = (chosen) => startServer({ ...plan, port: chosen }, options.reaper, new StartWait(options));
     const start = (): Promise<NatsServer> =>
-      port === undefined && !anyPort ? startPreferred(plan) : startNatsServer({ ...plan, port: port ?? 'free' });
+      port === undefined && !anyPort ? startPreferred(startOn) : startOn(port ?? 'free');
     const { server, repaired } = await startOnStore(start, options.storeDir);
     return new OwnBroker(plan, server, { ...options, repaired });
   } catch (thrown) {
+    options.signal?.throwIfAborted();
     if (thrown instanceof NatsServerError && thrown.code === 'port_in_use') {
       const message = `port ${String(port)} is in use: stop the program that listens on it, or choose another with --nats-port.`;
       throw new CliError(EXIT.no, 'PORT_IN_USE', message, { cause: thrown });
     }
-    throw new CliError(EXIT.no, 'NATS_SERVER_FAILED', `${messageOf(thrown)}.`, { cause: thrown });
+    throw new CliError(EXIT.no, 'NATS_SERVER_FAILED', messageOf(thrown).replace(/\.?$/, '.'), { cause: thrown });
   }
 }
 
@@ -123,11 +126,13 @@ async function startOnStore(
   }
 }
 
-async function startPreferred(plan: NatsServerOptions): Promise<NatsServer> {
+type StartOn = (port: number | 'free') => Promise<NatsServer>;
+
+async function startPreferred(startOn: StartOn): Promise<NatsServer> {
   try {
-    return await startNatsServer({ ...plan, port: PREFERRED_PORT });
+    return await startOn(PREFERRED_PORT);
   } catch (thrown) {
-    if (thrown instanceof NatsServerError && thrown.code === 'port_in_use') return startNatsServer(plan);
+    if (thrown instanceof NatsServerError && thrown.code === 'port_in_use') return startOn('free');
     throw thrown;
   }
 }
@@ -136,7 +141,8 @@ async function startPreferred(plan: NatsServerOptions): Promise<NatsServer> {
 class OwnBroker implements Broker {
   readonly url: string;
   readonly repaired: readonly string[];
-  private stopping = false;
+  private readonly stopped = new AbortController();
+  private restarting: Promise<void> | undefined;
   private timer: NodeJS.Timeout | undefined;
   private readonly policy = new RestartPolicy();
 
@@ -151,34 +157,33 @@ class OwnBroker implements Broker {
   }
 
   async stop(): Promise<void> {
-    this.stopping = true;
+    this.stopped.abort();
     clearTimeout(this.timer);
+    await this.restarting;
     await this.server.stop();
   }
 
   private watch(server: NatsServer): void {
     const startMs = performance.now();
-    this.options.reaper.watch(server.pid);
     void server.exited.then(() => {
-      this.options.reaper.forget(server.pid);
-      if (!this.stopping) this.onDeath(performance.now() - startMs);
+      if (!this.stopped.signal.aborted) this.onDeath(performance.now() - startMs);
     });
   }
 
   private onDeath(livedMs: number): void {
     const restartInMs = this.policy.onDeath(livedMs);
     this.options.onEnd({ restartInMs });
-    if (restartInMs !== undefined) this.timer = setTimeout(() => void this.restart(), restartInMs);
+    if (restartInMs !== undefined) this.timer = setTimeout(() => void (this.restarting = this.restart()), restartInMs);
   }
 
   private async restart(): Promise<void> {
+    const { signal } = this.stopped;
     try {
-      const server = await startNatsServer({ ...this.plan, port: this.server.port });
-      this.server = server;
-      if (this.stopping) await server.stop();
-      else this.watch(server);
+      const plan = { ...this.plan, port: this.server.port };
+      this.server = await startServer(plan, this.options.reaper, new StartWait({ signal }));
+      this.watch(this.server);
     } catch {
-      if (!this.stopping) this.onDeath(0);
+      if (!signal.aborted) this.onDeath(0);
     }
   }
 }

@@ -28,7 +28,7 @@ export function restoreGenesis(folder: string, genesisFile: string): string[] {
     replaceFile(genesisFile, text, 0o644);
     return [`${genesisFile} was damaged or missing, and was restored from its copy`];
   }
-  const way = 'restore it from a backup, or delete the directory to create a new swarm';
+  const way = 'restore it from a backup, or choose another --data to create a new swarm';
   throw usageError(`${problem.replace(/\.$/, '')}; its members cannot start without it: ${way}.`);
 }
 

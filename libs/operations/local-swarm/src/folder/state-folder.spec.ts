@@ -120,7 +120,7 @@ describe('the data directory of a local swarm (cluster)', () => {
       name: 'another engine',
       spoil: () => undefined,
       form: { protocol: 'hotstuff' },
-      says: 'contains a swarm that uses "pbft", but --protocol is "hotstuff": choose another --data or --swarm, or delete',
+      says: 'contains a swarm that uses "pbft", but --protocol is "hotstuff": omit the option to start this swarm',
     },
     {
       name: 'another certificate format',
@@ -138,7 +138,7 @@ describe('the data directory of a local swarm (cluster)', () => {
       name: 'another profile',
       spoil: () => undefined,
       form: { profile: 'edge' },
-      says: 'contains a swarm that was not created with --profile edge: choose another --data or --swarm',
+      says: 'contains a swarm that was not created with --profile edge: omit the option',
     },
     { name: 'another swarm name', spoil: () => undefined, swarm: 'other', says: 'contains swarm local, not other' },
     {

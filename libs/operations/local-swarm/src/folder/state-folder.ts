@@ -71,7 +71,7 @@ export function openSwarmState(options: {
   const genesis = readGenesisFile(genesisFile);
   keepCopy(genesisFile);
   const count = genesis.table.members.length;
-  const way = 'choose another --data or --swarm, or delete the directory to create a new swarm';
+  const way = 'omit the option to start this swarm, or choose another --data or --swarm to create a new one';
   if (swarm !== undefined && genesis.swarm !== swarm)
     throw usageError(`${folder} contains swarm ${genesis.swarm}, not ${swarm}: ${way}.`);
   if (nodes !== undefined && nodes !== count) {

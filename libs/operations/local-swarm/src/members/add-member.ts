@@ -4,13 +4,13 @@ import { isId } from '@concordat/protocol';
 import { CliError, EXIT, localNodeId, makeKey, readMemberKey, usageError } from '@concordat/tooling';
 import { type MemberPaths, memberPathsIn, type SwarmState } from '../folder/state-folder';
 import { freePorts } from '../processes/ports';
-import { waitUntilHealthy } from './health-wait';
+import { StartWait } from '../start/start-wait';
+import { following, untilMembersPass } from './health-wait';
 import { LocalOperators } from './local-operators';
 import { untilItVotes, type ChangedSwarm } from './member-change';
 import { statusesOf } from './member-status';
 
 const HOST = '127.0.0.1';
-const START_TIMEOUT_MS = 30_000;
 
 /** A member that was added to a running swarm. */
 export interface Added {
@@ -60,10 +60,7 @@ export async function addMember(wanted: string | undefined, { swarm, state, toke
   const member = swarm.add(paths, port);
   let isAsked = false;
   try {
-    const { signal } = new AbortController();
-    // A joining member reports `degraded`, because it follows the log but does not vote yet.
-    const wait = { timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined, enough: ['degraded'] };
-    const [laggard] = await waitUntilHealthy([member], wait);
+    const [laggard] = await untilMembersPass([member], following, new StartWait());
     if (laggard !== undefined)
       throw new CliError(
         EXIT.no,

@@ -1,12 +1,27 @@
+import { TIMEOUT_MS } from '@concordat/api';
 import { type DecisionProof } from '@concordat/client';
 import { type Genesis } from '@concordat/protocol';
-import { checkDecision, CliError, EXIT, fetchChain, type HttpApi, type ProposalState } from '@concordat/tooling';
+import {
+  checkDecision,
+  CliError,
+  EXIT,
+  fetchChain,
+  messageOf,
+  type HttpApi,
+  type ProposalState,
+} from '@concordat/tooling';
+import { dataIsUnchanged, STALL_ADVICE } from '../start/stall-advice';
+import { type StartWait } from '../start/start-wait';
 import { memberApi } from './member-api';
+import { type LocalMemberStatus, observationOf } from './member-status';
 
 /** The value of a new swarm's first proposal. */
 export const FIRST_VALUE = { action: 'update_strategy', parameters: { algorithm: 'advanced_planning' } };
 
-const TIMEOUT_MS = 15_000;
+const ATTEMPT_TIMEOUT_MS = 15_000;
+/** The errors that a slow machine causes in an intact swarm. */
+const RETRIED_CODES = ['NO_QUORUM', 'OVERLOADED', 'POOL_FULL', 'TIMEOUT', 'UNKNOWN_OUTCOME', 'UNREACHABLE'];
+const RETRIED_STATUSES = ['active', 'expired'];
 
 /** A decision whose certificate was verified. */
 export interface FirstDecision {
@@ -14,41 +29,84 @@ export interface FirstDecision {
   readonly proof: DecisionProof;
 }
 
+/** The options of `decideFirst`. */
+export interface FirstDecisionOptions {
+  readonly genesis: Genesis;
+  readonly token: string | undefined;
+  readonly folder: string;
+  readonly wait: StartWait;
+  /** Queries the current status of all members. */
+  readonly poll: () => Promise<readonly LocalMemberStatus[]>;
+}
+
+interface Decided<Asked> {
+  readonly first: FirstDecision | undefined;
+  readonly asked: Asked;
+}
+
+class NotDecided extends CliError {
+  constructor(readonly state: ProposalState) {
+    super(EXIT.no, 'NOT_DECIDED', `the first proposal ${state.proposal_id} is ${state.status}, not decided.`);
+  }
+}
+
+const hasCode = (thrown: unknown, codes: readonly string[]): boolean =>
+  thrown instanceof CliError && codes.includes(thrown.code);
+
+const isRetried = (thrown: unknown): boolean =>
+  thrown instanceof NotDecided ? RETRIED_STATUSES.includes(thrown.state.status) : hasCode(thrown, RETRIED_CODES);
+
 /**
  * Submits a first proposal and verifies its certificate offline. Tries the members in turn, because one member may fail
- * where others succeed, for example if its gateway's nonce counter is damaged. If all fail, rejects with the first
- * member's CliError. If their disks are nearly full, there is no decision: the swarm must still serve reads and deletes.
+ * where others succeed, for example if its gateway's nonce counter is damaged. After a timeout, tries again until the
+ * start stalls. Otherwise, if all fail, rejects with the first member's CliError. If their disks are nearly full, there
+ * is no decision: the swarm must still serve reads and deletes.
  */
 export async function decideFirst<Asked extends { readonly url: string }>(
   members: readonly Asked[],
-  genesis: Genesis,
-  token?: string,
-): Promise<{ readonly first: FirstDecision | undefined; readonly asked: Asked }> {
-  const failures: unknown[] = [];
-  const deadlineMs = performance.now() + TIMEOUT_MS;
-  for (const asked of members) {
-    const leftMs = Math.ceil(deadlineMs - performance.now());
-    if (leftMs <= 0) break;
-    try {
-      return { first: await decideAt(memberApi(asked.url, token), genesis, leftMs), asked };
-    } catch (thrown) {
-      failures.push(thrown);
+  { genesis, token, folder, wait, poll }: FirstDecisionOptions,
+): Promise<Decided<Asked>> {
+  const ended = new AbortController();
+  let lastFailure: unknown;
+  const tryEach = async (): Promise<Decided<Asked> | undefined> => {
+    const failures: unknown[] = [];
+    for (const asked of members) {
+      ended.signal.throwIfAborted();
+      const timeoutMs = Math.min(wait.progress.scaled(ATTEMPT_TIMEOUT_MS), TIMEOUT_MS.max);
+      try {
+        return { first: await decideAt(memberApi(asked.url, token), genesis, timeoutMs), asked };
+      } catch (thrown) {
+        failures.push(thrown);
+        lastFailure = thrown;
+      }
     }
-  }
-  const full = members[failures.findIndex((thrown) => thrown instanceof CliError && thrown.code === 'DISK_FULL')];
-  if (full === undefined) throw failures[0];
-  return { first: undefined, asked: full };
+    const full = members[failures.findIndex((thrown) => hasCode(thrown, ['DISK_FULL']))];
+    if (full !== undefined) return { first: undefined, asked: full };
+    if (failures.some(isRetried)) return undefined;
+    throw failures[0];
+  };
+  const tryUntilDecided = async (): Promise<Decided<Asked>> => {
+    for (;;) {
+      const decided = await tryEach();
+      if (decided !== undefined) return decided;
+      await wait.pause(ended.signal);
+    }
+  };
+  const round = async () => ({
+    observed: (await poll()).map(observationOf),
+    waitingFor: 'the members to decide a test proposal',
+  });
+  const decided = await wait.during(tryUntilDecided(), round).finally(() => ended.abort());
+  if (decided !== undefined) return decided;
+  const last = lastFailure === undefined ? '' : ` The last attempt failed: ${messageOf(lastFailure)}`;
+  const message = `the members have not decided a test proposal, and ${wait.stallText}.${last}\n${dataIsUnchanged(folder)} ${STALL_ADVICE}`;
+  const { exitCode, code } = lastFailure instanceof CliError ? lastFailure : { exitCode: EXIT.no, code: 'NOT_DECIDED' };
+  throw new CliError(exitCode, code, message, { cause: lastFailure });
 }
 
 async function decideAt(api: HttpApi, genesis: Genesis, timeoutMs: number): Promise<FirstDecision> {
   const state = await api.decide({ value: FIRST_VALUE, category: 'strategy_change', timeout_ms: timeoutMs });
-  if (state.status !== 'decided') {
-    throw new CliError(
-      EXIT.no,
-      'NOT_DECIDED',
-      `the first proposal ${state.proposal_id} is ${state.status}, not decided.`,
-    );
-  }
+  if (state.status !== 'decided') throw new NotDecided(state);
   const verdict = checkDecision(state.certificate, genesis, { chain: await fetchChain(api, genesis) });
   if (verdict.holds) return { state, proof: verdict };
   const message = `the certificate of the first proposal ${state.proposal_id} is invalid: ${verdict.reason}.`;

@@ -1,72 +1,86 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { AnswerOf } from '@concordat/api';
-import { messageOf } from '@concordat/tooling';
+import { type StartWait } from '../start/start-wait';
 import { memberApi } from './member-api';
 
-const STEP_MS = 100;
-const PROBE_TIMEOUT_MS = 2_000;
+type Health = AnswerOf<'get_health'>;
 
-/** A member's name and HTTP address. */
-export interface MemberAddress {
+/** A member's name, HTTP address and process. */
+export interface StartedMember {
   readonly nodeId: string;
   readonly url: string;
+  readonly process: { readonly pid: number | undefined };
 }
 
-/** A member that did not become healthy in time, with its last status or error. */
+/** A member that did not reach the awaited state, with the reason. */
 export interface Laggard {
   readonly nodeId: string;
   readonly reason: string;
 }
 
-/** The options of `waitUntilHealthy`. */
-export interface WaitOptions {
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal;
-  readonly onHealthy: (count: number) => void;
-  /**
-   * Health statuses to accept in addition to `healthy`. For example, a joining member reports `degraded`, and should
-   * not have to wait until all other members are healthy.
-   */
-  readonly enough?: readonly string[];
-}
+/** Returns why a member is not in the awaited state yet, or undefined if it is. A rejection counts as no response. */
+export type MemberCheck = (health: Health, url: string) => string | undefined | Promise<string | undefined>;
 
 /**
  * Returns true if a member is healthy, or is degraded only because it tracks the maximum number of clients. The member
  * frees client entries automatically, so this condition must not make the startup fail.
  */
-export function isWell(health: AnswerOf<'get_health'>): boolean {
+export function isWell(health: Health): boolean {
   const { status, clients = 0, clients_max: clientsMax = Infinity } = health;
   if (status !== 'degraded' || clients < clientsMax) return status === 'healthy';
   return health.not_voting_because === null && health.out_of_reach.length + health.byzantine_nodes.length === 0;
 }
 
+/** Awaits a healthy member. */
+export const healthy: MemberCheck = (health) => (isWell(health) ? undefined : `it reports the status ${health.status}`);
+
+/** Awaits a joining member. It reports `degraded`, because it follows the log but does not vote yet. */
+export const following: MemberCheck = (health, url) =>
+  health.status === 'degraded' ? undefined : healthy(health, url);
+
+/** Returns the numbers in a member's health that grow while it starts. Views are not among them: they grow for ever. */
+export const reachedBy = (health: Health | undefined): Record<string, number> =>
+  health === undefined
+    ? {}
+    : {
+        peers: health.total_nodes - health.out_of_reach.length,
+        decisions: health.total_decisions,
+        epoch: health.epoch,
+      };
+
 /**
- * Waits until all members report that they are healthy. Resolves with the members that did not within `timeoutMs`.
- * Resolves immediately when `signal` aborts.
+ * Waits until each member has passed `check` once. Resolves with the members that had not when the start stalled.
+ * Rejects when the signal of `wait` aborts.
  */
-export async function waitUntilHealthy(members: readonly MemberAddress[], options: WaitOptions): Promise<Laggard[]> {
-  const deadlineMs = performance.now() + options.timeoutMs;
-  let healthy = 0;
-  const waitFor = async ({ nodeId, url }: MemberAddress): Promise<Laggard | undefined> => {
-    const api = memberApi(url);
-    let reason = '';
-    while (performance.now() < deadlineMs && !options.signal.aborted) {
-      try {
-        const health = await api.call('get_health', {}, { timeoutMs: PROBE_TIMEOUT_MS });
-        const { status } = health;
-        if (isWell(health) || options.enough?.includes(status) === true) {
-          healthy += 1;
-          options.onHealthy(healthy);
-          return undefined;
-        }
-        reason = `it reports the status ${status}`;
-      } catch (thrown) {
-        reason = messageOf(thrown);
-      }
-      await pause(STEP_MS, undefined, { signal: options.signal }).catch(() => undefined);
+export async function untilMembersPass(
+  members: readonly StartedMember[],
+  check: MemberCheck,
+  wait: StartWait,
+): Promise<Laggard[]> {
+  const laggards = new Map(members.map((member) => [member, '']));
+  const poll = async (member: StartedMember): Promise<Health | undefined> => {
+    const { url, process } = member;
+    try {
+      const health = await memberApi(url).call('get_health', {}, { timeoutMs: wait.probeTimeoutMs });
+      const reason = await check(health, url);
+      if (reason === undefined) laggards.delete(member);
+      else laggards.set(member, reason);
+      return health;
+    } catch {
+      laggards.set(member, process.pid === undefined ? 'its process has exited' : wait.silenceText(process.pid));
+      return undefined;
     }
-    return { nodeId, reason };
   };
-  const outcomes = await Promise.all(members.map(waitFor));
-  return outcomes.filter((outcome) => outcome !== undefined);
+  const remaining = (): Laggard[] => [...laggards].map(([{ nodeId }, reason]) => ({ nodeId, reason }));
+  await wait.until(async () => {
+    const observed = await Promise.all(
+      [...laggards.keys()].map(async (member) => {
+        const health = await poll(member);
+        const { nodeId: name, process } = member;
+        return { name, pid: process.pid, responds: health !== undefined, reached: reachedBy(health) };
+      }),
+    );
+    const waitingFor = remaining().map(({ nodeId, reason }) => `${nodeId} (${reason})`);
+    return { result: () => laggards.size === 0 || undefined, observed, waitingFor: waitingFor.join(', ') };
+  });
+  return remaining();
 }

@@ -1,11 +1,9 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import { CliError, EXIT, messageOf } from '@concordat/tooling';
+import { CliError, EXIT } from '@concordat/tooling';
 import { type SwarmState } from '../folder/state-folder';
 import { type LocalMember, type LocalSwarm } from '../local-swarm';
+import { StartWait, type StartWaitOptions } from '../start/start-wait';
+import { type MemberCheck, untilMembersPass } from './health-wait';
 import { memberApi } from './member-api';
-
-const VOTES_TIMEOUT_MS = 30_000;
-const STEP_MS = 100;
 
 /** A running local swarm whose members are to be changed. */
 export interface ChangedSwarm {
@@ -15,20 +13,15 @@ export interface ChangedSwarm {
   readonly token: string | undefined;
 }
 
-/** Waits until a member is ready to vote. Rejects with a CliError on timeout. */
-export async function untilItVotes({ nodeId, url }: LocalMember): Promise<void> {
-  const api = memberApi(url);
-  const deadlineMs = performance.now() + VOTES_TIMEOUT_MS;
-  let reason = '';
-  while (performance.now() < deadlineMs) {
-    try {
-      const { ready, reasons } = await api.call('get_readiness');
-      if (ready) return;
-      reason = reasons.join(', and ');
-    } catch (thrown) {
-      reason = messageOf(thrown);
-    }
-    await pause(STEP_MS);
-  }
-  throw new CliError(EXIT.no, 'NOT_VOTING', `${nodeId} has a new key, but does not vote with it yet: ${reason}.`);
+/** Waits until a member is ready to vote. Rejects with a CliError if it stops making progress. */
+export async function untilItVotes(member: LocalMember, options?: StartWaitOptions): Promise<void> {
+  const wait = new StartWait(options);
+  const votes: MemberCheck = async (_, url) => {
+    const { ready, reasons } = await memberApi(url).call('get_readiness', {}, { timeoutMs: wait.probeTimeoutMs });
+    return ready ? undefined : reasons.join(', and ');
+  };
+  const [laggard] = await untilMembersPass([member], votes, wait);
+  if (laggard === undefined) return;
+  const message = `${member.nodeId} has a new key, but does not vote with it yet: ${laggard.reason}.`;
+  throw new CliError(EXIT.no, 'NOT_VOTING', message);
 }

@@ -2,7 +2,7 @@ import { FakeServer } from '@concordat/tooling/testing';
 import { type LocalMember, type LocalSwarm } from '../local-swarm';
 import { MemberProcess } from '../processes/member-process';
 import { FakeChild } from '../testing/fake-child';
-import { untilQuorum } from './member-status';
+import { statusesOf } from './member-status';
 import { missingOf, missingText } from './missing';
 
 /** A fake member: either its health response, or the number of times that its process has exited. */
@@ -23,7 +23,7 @@ function runningProcess(nodeId: string): MemberProcess {
   return made;
 }
 
-describe('waiting for a quorum at swarm startup', () => {
+describe('the status of the members of a local swarm', () => {
   const servers: FakeServer[] = [];
   // Fake the request timeouts, so that a slow response does not count as a missing member.
   beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'performance'] }));
@@ -60,24 +60,21 @@ describe('waiting for a quorum at swarm startup', () => {
     };
     return { members: made, deathsOf, onReady: () => undefined } as unknown as LocalSwarm;
   }
-  const said = async (members: readonly Member[], timeoutMs: number): Promise<string[]> => {
-    const { signal } = new AbortController();
-    const standings = await untilQuorum(await swarmOf(members), { timeoutMs, signal, onReady: () => undefined });
-    return missingOf(standings, 'here').map(missingText);
-  };
+  const said = async (members: readonly Member[]): Promise<string[]> =>
+    missingOf(await statusesOf(await swarmOf(members)), 'here').map(missingText);
 
   it('skips members that are excluded for misbehaviour or keep crashing, and explains how to recover each', async () => {
     const ready = { ready: true };
     const isolated = { ready: false, votes: false, isolated: true };
-    expect(await said([ready, ready, ready, ready, ready, isolated, { deaths: 2 }], 60_000)).toEqual([
+    expect(await said([ready, ready, ready, ready, ready, isolated, { deaths: 2 }])).toEqual([
       'node-5 is not participating: it is isolated, because evidence proved it Byzantine; give it a new key so that it can vote again: concordat replace-node --node-id node-5 --data here',
       'node-6 is not participating: its log is damaged; if its key or its data are lost or damaged, replace it: concordat replace-node --node-id node-6 --data here',
     ]);
   });
 
-  it('reports why each member is not participating if no quorum forms in time', async () => {
+  it('reports why each member is not participating if there is no quorum', async () => {
     const alone = { ready: false };
-    expect(await said([alone, alone, { deaths: 1 }, { deaths: 2 }], 300)).toEqual([
+    expect(await said([alone, alone, { deaths: 1 }, { deaths: 2 }])).toEqual([
       'node-0 is not participating: it exchanges messages with no quorum',
       'node-1 is not participating: it exchanges messages with no quorum',
       'node-2 is not participating: its log is damaged',

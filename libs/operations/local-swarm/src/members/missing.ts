@@ -1,5 +1,7 @@
 import { CliError, commandLine, EXIT } from '@concordat/tooling';
 import { type LocalSwarm } from '../local-swarm';
+import { dataIsUnchanged, STALL_ADVICE } from '../start/stall-advice';
+import { type StartWait } from '../start/start-wait';
 import { type LocalMemberStatus } from './member-status';
 
 /** A member that is not participating in the swarm. */
@@ -47,19 +49,29 @@ export const missingText = ({ nodeId, reason, help }: Missing): string =>
 
 /**
  * Creates the error for a swarm without a quorum, including the last log lines of one member that exited. It does not
- * suggest replacing members, because that needs a quorum.
+ * suggest replacing members, because that needs a quorum. Only a member can tell whether its data is damaged, so the
+ * error never suggests deleting anything.
  */
-export function noQuorum(missing: readonly Missing[], swarm: LocalSwarm, folder: string): CliError {
+export function noQuorum(
+  missing: readonly Missing[],
+  swarm: Pick<LocalSwarm, 'deathsOf' | 'lastLinesOf'>,
+  folder: string,
+  wait: StartWait,
+): CliError {
   const ended = missing.filter(({ nodeId }) => swarm.deathsOf(nodeId) !== undefined);
   const [first] = ended;
   const who = missing.map((one) => missingText({ ...one, help: undefined }));
-  const way = `Fix the problems above. If these members' keys or data are lost, a successor swarm can continue from the decided state (\`${commandLine('sign-succession', '--help')}\`); or delete ${folder} to create a new swarm.`;
+  const way =
+    first === undefined
+      ? STALL_ADVICE
+      : `Fix the problems above, and repeat the command. If these members' keys or data are lost, a successor swarm can continue from the decided state (\`${commandLine('sign-succession', '--help')}\`).`;
+  const stall = wait.progress.isStalled ? `, and ${wait.stallText}` : '';
   const logLines = first === undefined ? [] : [swarm.lastLinesOf(first.nodeId)];
   const code = ended.length === missing.length ? 'MEMBER_ENDED' : 'NO_QUORUM';
   const lines = [
-    'too few members are participating to form a quorum, so nothing can be decided.',
+    `too few members are participating to form a quorum, so nothing can be decided${stall}.`,
     ...who,
-    way,
+    `${dataIsUnchanged(folder)} ${way}`,
     ...logLines,
   ];
   return new CliError(EXIT.no, code, lines.filter((line) => line !== '').join('\n'));

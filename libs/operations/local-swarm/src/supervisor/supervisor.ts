@@ -25,13 +25,15 @@ import { addMember } from '../members/add-member';
 import { decideFirst, type FirstDecision } from '../members/first-decision';
 import { GuardListing } from '../members/guard-listing';
 import { memberPorts } from '../members/left-over';
-import { untilQuorum } from '../members/member-status';
+import { statusesOf, type LocalMemberStatus } from '../members/member-status';
 import { MemberWatch } from '../members/member-watch';
 import { missingOf, missingText, missingValue, noQuorum, type Missing } from '../members/missing';
+import { untilQuorum } from '../members/quorum-wait';
 import { replaceMember } from '../members/replace-member';
 import { type MemberEnd, type SpawnMember } from '../processes/member-process';
 import { portsOrOthers } from '../processes/ports';
 import { type Reaper } from '../processes/reaper';
+import { StartWait } from '../start/start-wait';
 import { reportBrokerEnd, reportDetour, reportPageRequest, reportProcessEnd } from './events';
 import { type SupervisorHost, type SupervisorOptions } from './options';
 import { realSystem, type SupervisorSystem } from './system';
@@ -46,7 +48,6 @@ interface Started {
 }
 
 const HOST = '127.0.0.1';
-const START_TIMEOUT_MS = 30_000;
 /** The size limit of the broker's decision stream, from which late subscribers can read. */
 const DECISION_STREAM_BYTES = String(256 * 1024 * 1024);
 
@@ -169,7 +170,8 @@ export class Supervisor {
     }
     if (this.options.guards) {
       const listing = this.createGuardListing(state, started.asked);
-      await listing.update();
+      await Promise.race([listing.update(), aborted(signal)]);
+      if (signal.aborted) return EXIT.no;
       this.guards = await this.startGuards(state, httpPorts, {
         broker: this.broker,
         reaper: this.reaper,
@@ -198,20 +200,26 @@ export class Supervisor {
   private async start(swarm: LocalSwarm, state: SwarmState, progress: Progress, signal: AbortSignal): Promise<Started> {
     const total = state.members.length;
     const onReady = (count: number): void => progress.update(`${count} of ${total} members are ready`);
+    const { folder } = this.options;
+    const wait = new StartWait({ signal, output: this.host.output });
+    const poll = (): Promise<LocalMemberStatus[]> => statusesOf(swarm, wait);
     swarm.begin();
-    const statuses = await untilQuorum(swarm, { timeoutMs: START_TIMEOUT_MS, signal, onReady });
-    const missing = missingOf(statuses, this.options.folder);
+    const statuses = await untilQuorum({ wait, poll, onReady });
+    const missing = missingOf(statuses, folder);
     const ready = statuses.filter(({ state: its }) => its === 'ready').map(({ member }) => member);
-    if (ready.length === 0) throw noQuorum(missing, swarm, this.options.folder);
+    if (ready.length === 0) throw noQuorum(missing, swarm, folder, wait);
     progress.update('deciding a test proposal');
-    const { first, asked } = await Promise.race([
-      decideFirst(ready, state.genesis, this.host.token()),
-      aborted(signal).then(() => Promise.reject(new Error('stopped'))),
-    ]);
+    const { first, asked } = await decideFirst(ready, {
+      genesis: state.genesis,
+      token: this.host.token(),
+      folder,
+      wait,
+      poll,
+    });
     this.watch = new MemberWatch({
       swarm,
       missing,
-      folder: this.options.folder,
+      folder,
       onMissing: (one) => this.host.output.event({ event: 'member_missing', ...missingValue(one) }, missingText(one)),
       onReady: (node) => this.host.output.event({ event: 'member_ready', node_id: node }, `${node} takes part`),
     });

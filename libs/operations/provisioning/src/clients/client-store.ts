@@ -37,8 +37,10 @@ function readIfPresent(file: string, field: string): unknown {
     if (typeof value[field] !== 'object' || value[field] === null) throw new Error(`it has no "${field}"`);
     return value;
   } catch (thrown) {
-    if (systemCode(thrown) === 'ENOENT') return undefined;
-    throw usageError(`${file} cannot be read (${systemCode(thrown) ?? messageOf(thrown)}): repair or delete it.`);
+    const code = systemCode(thrown);
+    if (code === 'ENOENT') return undefined;
+    const advice = code === undefined ? 'repair or delete it' : 'check its permissions and its disk';
+    throw usageError(`${file} cannot be read (${code ?? messageOf(thrown)}): ${advice}.`);
   }
 }
 

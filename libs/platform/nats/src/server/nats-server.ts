@@ -35,8 +35,12 @@ export interface NatsServerOptions {
    * file, because the log is read from stderr.
    */
   readonly config?: string;
-  /** How long to wait until the server accepts connections. The default is 10000. */
+  /** How long to wait until the server accepts connections. The default is 10000, and Infinity sets no limit. */
   readonly startTimeoutMs?: number;
+  /** Cancels the start, and kills the process. It has no effect on a server that has started. */
+  readonly signal?: AbortSignal;
+  /** Called when the process exists, before it accepts connections. */
+  readonly onSpawn?: (pid: number, exited: Promise<void>) => void;
   /** Called for every line that the server logs. */
   readonly onLog?: (line: string) => void;
 }
@@ -137,12 +141,16 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   const timeoutMs = options.startTimeoutMs ?? 10_000;
   const late = (): Error =>
     new NatsServerError('timeout', `nats-server not ready in ${timeoutMs} ms: ${lines.join('\n')}`);
+  options.signal?.addEventListener('abort', kill);
   try {
+    if (child.pid !== undefined) options.onSpawn?.(child.pid, exited);
     const ready = listeningPort(child, exited, lines, options).then(async (port) => greeting(port).then(() => port));
-    const port = await withDeadline(ready, timeoutMs, late);
+    const port = await (timeoutMs === Infinity ? ready : withDeadline(ready, timeoutMs, late));
     return { url: `nats://127.0.0.1:${port}`, port, pid: child.pid ?? 0, exited, stop };
   } catch (error) {
     await stop('SIGKILL');
     throw error;
+  } finally {
+    options.signal?.removeEventListener('abort', kill);
   }
 }
