@@ -18,7 +18,9 @@ export function recentFiles(root) {
     return status === 0 ? stdout.split('\n').filter((line) => line !== '') : [];
   };
   const uncommitted = [...lines('diff', '--name-only', 'HEAD'), ...lines('ls-files', '--others', '--exclude-standard')];
-  return [...new Set([...uncommitted, ...lines('log', `--max-count=${COMMITS_MAX}`, '--name-only', '--format=')])];
+  // A file that was only renamed has not changed.
+  const log = ['log', `--max-count=${COMMITS_MAX}`, '--name-only', '--format=', '--find-renames=100%', '--diff-filter=r'];
+  return [...new Set([...uncommitted, ...lines(...log)])];
 }
 
 /**

@@ -1,4 +1,8 @@
+import { existsSync } from 'node:fs';
+
 /** @import { Patch, SeedKiller, TestKiller } from '../types' */
+
+const ROOT = new URL('../../../', import.meta.url);
 
 const ALIASES = {
   pbft: 'libs/core/consensus/src/pbft',
@@ -129,10 +133,20 @@ export const liveness = (title) => test('simulator/scenarios/liveness-schedules'
 export const attack = (title) => test('simulator/scenarios/hostile-schedules', title);
 
 /**
+ * Returns the path of a spec file. The short name needs a tier's suffix only if several specs share the name, so a spec
+ * can move to another tier without a change to its mutants.
+ *
+ * @param {string} short
+ */
+const specPathOf = (short) =>
+  ['', '.gate', '.full'].map((tier) => pathOf(`${short}${tier}.spec`)).find((path) => existsSync(new URL(path, ROOT))) ??
+  pathOf(`${short}.spec`);
+
+/**
  * Returns a check that detects a mutant by running the test with this title in the given spec file.
  *
  * @param {string} file
  * @param {string} title
  * @returns {TestKiller}
  */
-export const test = (file, title) => ({ kind: 'test', file: pathOf(`${file}.spec`), title });
+export const test = (file, title) => ({ kind: 'test', file: specPathOf(file), title });

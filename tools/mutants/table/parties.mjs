@@ -8,7 +8,7 @@ import { patch, test } from './build.mjs';
  */
 function mutant(name, rule, [file, find, replace], title) {
   const source = file === 'presence' || file.includes('/') ? file : `party/${file}`;
-  const spec = ['presence', 'party-change'].includes(file) ? source : source.replace(/^(\w+)\/.*/, '$1/$1.gate');
+  const spec = ['presence', 'party-change'].includes(file) ? source : source.replace(/^(\w+)\/.*/, '$1/$1');
   return {
     name: `party-${name}`,
     section: '13.6',
