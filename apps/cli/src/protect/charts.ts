@@ -1,4 +1,4 @@
-import { init, type EChartsOption } from 'echarts';
+import { type BarSeriesOption, init, type EChartsOption } from 'echarts';
 import { type Assessment } from './assessment';
 
 const WIDTH = 720;
@@ -71,5 +71,7 @@ export const countsChart = (counts: Readonly<Record<string, number>>): string =>
     grid: { left: NAME_WIDTH, right: 48, top: 8, bottom: 24 },
     xAxis: { type: 'value', minInterval: 1 },
     yAxis: { type: 'category', data: Object.keys(counts), inverse: true },
-    series: [{ type: 'bar', barMaxWidth: 18, data: Object.values(counts), label: { show: true, position: 'right' } }],
+    series: [
+      { type: 'bar', barMaxWidth: 18, data: Object.values(counts), label: { show: true, position: 'right' } },
+    ] satisfies BarSeriesOption[],
   });

@@ -131,7 +131,7 @@ describe('a member under random admissions, revocations and clock changes', () =
     const cases = [...Object.keys(CODES), ...CACHED.map((each) => `cached, ${each}`)];
     const reached = new Set<string>();
     const missing = (): string[] => cases.filter((each) => !reached.has(each));
-    const histories = fc.sample(fc.array(steps, { minLength: 40, maxLength: 40 }), { numRuns: 200, unbiased: true });
+    const histories = fc.sample(fc.noBias(fc.array(steps, { minLength: 40, maxLength: 40 })), 200);
     for (const history of histories) if (missing().length > 0) await run(history, reached);
     expect(missing()).toEqual([]);
   }, 120_000);

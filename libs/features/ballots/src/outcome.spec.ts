@@ -145,7 +145,7 @@ describe('the computed voting weights and outcomes of polls', () => {
           {
             ...more,
             caps: more.caps,
-            ...(name === undefined ? {} : { rule: name as 'weighted' }),
+            ...(name === undefined ? {} : { rule: name }),
           },
         );
         const cast = who.flatMap((_, voter) => {

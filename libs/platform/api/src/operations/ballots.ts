@@ -69,7 +69,7 @@ const question = fields({
   closes_at: integer(0).optional(),
 }).refine((input) => (input.duration_ms === undefined) !== (input.closes_at === undefined), {
   path: ['duration_ms'],
-  message: 'is required unless closes_at is set; do not set both',
+  error: 'is required unless closes_at is set; do not set both',
 });
 const ofBallot = fields({
   ballot: anyText.refine(isProposalId, 'must be a ballot id, which has the format of a proposal id'),

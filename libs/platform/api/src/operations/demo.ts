@@ -33,7 +33,7 @@ const scenario = fields({
   seed: integer(0, 2 ** 32 - 1).optional(),
 }).refine(({ num_agents: all, byzantine_count: liars }) => liars < all, {
   path: ['byzantine_count'],
-  message: 'must be less than num_agents, so that at least one member is honest',
+  error: 'must be less than num_agents, so that at least one member is honest',
 });
 
 const virtual = duration.describe('Simulated time, in milliseconds.');
