@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import js from '@eslint/js';
 import { createProjectGraphAsync } from '@nx/devkit';
 import nx from '@nx/eslint-plugin';
@@ -8,6 +9,12 @@ import tseslint from 'typescript-eslint';
 // Build the project graph instead of reading Nx's cache. Without a cached graph the boundary rule is silently skipped,
 // and with a stale one it gives wrong results.
 const graph = await createProjectGraphAsync({ exitOnError: true });
+
+/**
+ * Oxlint runs the rules that need types, with the native TypeScript compiler. ESLint has no type information, so it
+ * fails if typescript-eslint's preset gains such a rule that .oxlintrc.json lacks.
+ */
+const RUN_BY_OXLINT = Object.keys(JSON.parse(readFileSync(new URL('.oxlintrc.json', import.meta.url), 'utf8')).rules);
 
 const SOURCES = ['**/*.ts', '**/*.tsx'];
 const SPECS = ['**/*.spec.ts', 'e2e/src/**/*.ts', 'libs/testing/conformance/src/**/*.ts'];
@@ -237,6 +244,8 @@ export default defineConfig(
   {
     rules: {
       'no-restricted-syntax': ['error', NO_FOR_IN, CONSTANT_MESSAGE],
+      // Oxlint has no option to ignore these comments.
+      'no-warning-comments': ['error', { terms: ['oxlint-disable'], location: 'anywhere' }],
       eqeqeq: 'error',
       'no-var': 'error',
       'prefer-const': 'error',
@@ -246,16 +255,11 @@ export default defineConfig(
     files: SOURCES,
     extends: [tseslint.configs.strictTypeChecked],
     plugins: { '@nx': nx },
-    languageOptions: {
-      parserOptions: {
-        project: ['./tsconfig.check.json', './apps/dashboard/tsconfig.json'],
-        tsconfigRootDir: import.meta.dirname,
-      },
-    },
+    languageOptions: { parserOptions: { tsconfigRootDir: import.meta.dirname } },
     rules: {
+      ...Object.fromEntries(RUN_BY_OXLINT.map((rule) => [rule.replace('typescript/', '@typescript-eslint/'), 'off'])),
       '@nx/enforce-module-boundaries': boundaryRule({ specs: false }),
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
-      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
       '@typescript-eslint/no-extraneous-class': ['error', { allowWithDecorator: true }],
       // This codebase uses type parameters that appear only in the return type, to give a number a distinct type, as in
       // `safeCount<View>(n)`.
@@ -263,8 +267,6 @@ export default defineConfig(
       // This codebase declares no enums, and the rule is among the slowest.
       '@typescript-eslint/no-unsafe-enum-assignment': 'off',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true }],
-      '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
     },
   },
   {
@@ -313,16 +315,10 @@ export default defineConfig(
     },
   },
   {
-    // `require.extensions` is the only hook for `require` in Node.js 20.
-    files: ['apps/cli/src/cached-chunks.ts'],
-    rules: { '@typescript-eslint/no-deprecated': 'off' },
-  },
-  {
     files: SPECS,
     rules: {
       '@nx/enforce-module-boundaries': boundaryRule({ specs: true }),
       '@typescript-eslint/no-non-null-assertion': 'off',
-      '@typescript-eslint/unbound-method': 'off',
     },
   },
   {

@@ -12,15 +12,21 @@ const PURE_CONFIGS = readdirSync(join(ROOT, 'libs'))
   )
   .filter((path) => existsSync(join(ROOT, path)));
 
+/** A large young generation saves garbage collections, because syntax trees are short-lived. */
+const NODE_FLAGS = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--single-threaded-gc'];
+
 /** The commands in node_modules, longest first. */
 const CHECKS = {
   lint: [
+    ['oxlint/bin/oxlint'],
     ['eslint/bin/eslint.js', '.', '--max-warnings', '0'],
     ['prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', '**/*.{ts,tsx,mjs,cjs,json,md,css,html}'],
   ],
   // All code is one TypeScript program, so that shared files are read only once. The live page needs browser types.
   types: ['tsconfig.check.json', 'apps/dashboard/tsconfig.json', ...PURE_CONFIGS].map((config) => [
-    'typescript/bin/tsc',
+    '@typescript/native/bin/tsc',
+    // Parallel checkers would each compute the shared types.
+    '--singleThreaded',
     '-p',
     config,
   ]),
@@ -37,7 +43,8 @@ async function runQueue() {
   const options = { cwd: ROOT, stdio: 'inherit', env: { ...process.env, NX_ISOLATE_PLUGINS: 'false' } };
   while (queue.length > 0) {
     const [script, ...args] = queue.shift();
-    const [code] = await once(spawn(process.execPath, [join(ROOT, 'node_modules', script), ...args], options), 'exit');
+    const command = [...NODE_FLAGS, join(ROOT, 'node_modules', script), ...args];
+    const [code] = await once(spawn(process.execPath, command, options), 'exit');
     if (code !== 0) process.exitCode = 1;
   }
 }

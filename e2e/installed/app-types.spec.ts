@@ -69,6 +69,6 @@ it('the installed client types the calls of TypeScript and JavaScript applicatio
   writeFileSync(folder.file('counter.mts'), COUNTER);
   writeFileSync(folder.file('user.mts'), USER);
   const options = ['--strict', '--allowJs', '--skipDefaultLibCheck', '--module', 'nodenext', '--outDir', 'out'];
-  await folder.run(join(ROOT, 'node_modules/.bin/tsc'), ...options, 'user.mts');
+  await folder.run(join(ROOT, 'node_modules/typescript/bin/tsc'), ...options, 'user.mts');
   expect(await folder.run('node', 'out/user.mjs')).toBe('3 3 open');
 });

@@ -41,7 +41,14 @@ it('the framework adapters preserve tool types, and reject a value that is not a
   mkdirSync(folder.file('typed'));
   const files = ['typed/program.mts', 'typed/program.cts'];
   for (const name of files) writeFileSync(folder.file(name), TYPED_PROGRAM);
-  await folder.run(join(ROOT, 'node_modules/.bin/tsc'), '--strict', '--skipLibCheck', '--module', 'nodenext', ...files);
+  await folder.run(
+    join(ROOT, 'node_modules/typescript/bin/tsc'),
+    '--strict',
+    '--skipLibCheck',
+    '--module',
+    'nodenext',
+    ...files,
+  );
   expect(await folder.run('node', 'typed/program.cjs')).toMatch(/^(TypeError: the first argument must be .*\n?){3}$/);
 });
 

@@ -17,6 +17,7 @@ export function cacheChunks(command: string): void {
   const folder = writableUserCache(process.env);
   if (folder === undefined) return;
   const cache = new CodeCache(join(folder, `${command}-node${parseInt(process.versions.node)}.code`), buildOf(process));
+  // `require.extensions` is deprecated (see .oxlintrc.json), but it is the only hook for `require` in Node.js 20.
   const loaders = createRequire(__filename).extensions;
   const loadUncached = loaders['.js'];
   const load: typeof loadUncached = (module, filename) => {
