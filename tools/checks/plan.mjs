@@ -24,7 +24,7 @@ const RUNNERS = {
 };
 
 /** The numbers of parts among which `.ci/full` divides these checks. Raise one when a part nears 20 minutes. */
-const PROCESS_PARTS = 4;
+const PROCESS_PARTS = 5;
 const MUTANT_PARTS = 2;
 
 /** @param {string} name @param {readonly string[]} args @returns {Step} */
@@ -95,7 +95,10 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
   };
   return {
     quick: jest(select('quick')),
-    gate: [{ name: 'npm test', command: ['npm', 'test', '--silent'], reports: true }, ...onImageNode(gate)],
+    gate: [
+      reporting('npm start and npm test', 'tools/checks/beside-swarm.mjs', 'npm', 'test', '--silent'),
+      ...onImageNode(gate),
+    ],
     full: Object.fromEntries(Object.entries(full).map(([part, steps]) => [part, onImageNode(steps)])),
   };
 }
