@@ -19,7 +19,14 @@ export function recentFiles(root) {
   };
   const uncommitted = [...lines('diff', '--name-only', 'HEAD'), ...lines('ls-files', '--others', '--exclude-standard')];
   // A file that was only renamed has not changed.
-  const log = ['log', `--max-count=${COMMITS_MAX}`, '--name-only', '--format=', '--find-renames=100%', '--diff-filter=r'];
+  const log = [
+    'log',
+    `--max-count=${COMMITS_MAX}`,
+    '--name-only',
+    '--format=',
+    '--find-renames=100%',
+    '--diff-filter=r',
+  ];
   return [...new Set([...uncommitted, ...lines(...log)])];
 }
 

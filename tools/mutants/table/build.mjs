@@ -109,7 +109,7 @@ export const epochSeeds = (max, rules, options = {}) => seeds(max, rules, { prof
 export const liar = (member, strategy) => ({ members: 4, f: 1, liars: [{ member, strategy }] });
 
 /**
- * Returns a check that detects a mutant by running the test with this title in `named-schedules.spec.ts`.
+ * Returns a check that detects a mutant by running the test with this title in `named-schedules.gate.spec.ts`.
  *
  * @param {string} title
  * @returns {TestKiller}
@@ -117,7 +117,7 @@ export const liar = (member, strategy) => ({ members: 4, f: 1, liars: [{ member,
 export const schedule = (title) => test('simulator/scenarios/named-schedules', title);
 
 /**
- * Returns a check that detects a mutant by running the test with this title in `liveness-schedules.spec.ts`.
+ * Returns a check that detects a mutant by running the test with this title in `liveness-schedules.gate.spec.ts`.
  *
  * @param {string} title
  * @returns {TestKiller}
@@ -139,8 +139,9 @@ export const attack = (title) => test('simulator/scenarios/hostile-schedules', t
  * @param {string} short
  */
 const specPathOf = (short) =>
-  ['', '.gate', '.full'].map((tier) => pathOf(`${short}${tier}.spec`)).find((path) => existsSync(new URL(path, ROOT))) ??
-  pathOf(`${short}.spec`);
+  ['', '.gate', '.full']
+    .map((tier) => pathOf(`${short}${tier}.spec`))
+    .find((path) => existsSync(new URL(path, ROOT))) ?? pathOf(`${short}.spec`);
 
 /**
  * Returns a check that detects a mutant by running the test with this title in the given spec file.

@@ -2,7 +2,7 @@
 export interface CommandHelp {
   /** The line that describes the command in its parent's list of commands. */
   readonly summary: string;
-  /** Example command lines, each keyed by a sentence that explains it. `help.spec.ts` parses all of them. */
+  /** Example command lines, each keyed by a sentence that explains it. `help.full.spec.ts` parses all of them. */
   readonly examples: Readonly<Record<string, string>>;
   readonly subcommands?: CommandGroups;
 }
