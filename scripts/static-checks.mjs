@@ -39,8 +39,8 @@ const queue = names.flatMap((name) => {
 });
 
 async function runQueue() {
-  // Nx times out if the process of an isolated plugin is slow to start.
-  const options = { cwd: ROOT, stdio: 'inherit', env: { ...process.env, NX_ISOLATE_PLUGINS: 'false' } };
+  // Nx times out if the process of an isolated plugin is slow to start. GOGC makes the native tools collect less often.
+  const options = { cwd: ROOT, stdio: 'inherit', env: { ...process.env, NX_ISOLATE_PLUGINS: 'false', GOGC: '400' } };
   while (queue.length > 0) {
     const [script, ...args] = queue.shift();
     const command = [...NODE_FLAGS, join(ROOT, 'node_modules', script), ...args];

@@ -67,12 +67,11 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
   const onImageNode = (steps) => steps.map((step) => ({ ...step, node }));
 
   const gate = [
-    script('examples', 'scripts/examples.mjs'),
+    reporting('mutants', 'tools/mutants/main.mjs', '--recent'),
     // It uses the CPU while later tests wait. It is not first, because two steps would then download the same Node.js.
     { ...script('lint and types', 'scripts/static-checks.mjs'), background: true },
     ...(hasVectors ? [script('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
     ...jest(select('gate')),
-    reporting('mutants', 'tools/mutants/main.mjs', '--recent'),
   ];
   /** @type {Record<string, Step[]>} */
   const full = {
@@ -87,7 +86,7 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
       jest(select('full', 'processes').filter((_, at) => at % PROCESS_PARTS === index)),
     ),
     releases: jest(select('full', 'released')),
-    packages: jest(select('full', 'installed')),
+    packages: [...jest(select('full', 'installed')), script('examples', 'scripts/examples.mjs')],
     operations: [
       ...jest(select('full', 'browser', 'chart')),
       script('alerts and dashboards', 'observability/test.mjs'),

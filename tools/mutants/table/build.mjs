@@ -125,7 +125,7 @@ export const schedule = (title) => test('simulator/scenarios/named-schedules', t
 export const liveness = (title) => test('simulator/scenarios/liveness-schedules', title);
 
 /**
- * Returns a check that detects a mutant by running the test with this title in `hostile-schedules.spec.ts`.
+ * Returns a check that detects a mutant by running the test with this title in `hostile-schedules.gate.spec.ts`.
  *
  * @param {string} title
  * @returns {TestKiller}
