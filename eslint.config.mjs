@@ -211,6 +211,7 @@ const TIME_STAMPS = [
   'libs/operations/provisioning/src/{party/peers,clients/client-store}.ts',
   'apps/cli/src/commands/party/{client-options,party-invite}.ts',
   'libs/testing/lab/src/{attack/attack-observer,bench/load-clients}.ts',
+  'releases/record/party.mjs',
   'tools/bench/{swarm/reaction.ts,validator/swarm.mjs}',
   'e2e/src/testing/set-clock.cjs',
 ];

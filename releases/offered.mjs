@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { rolldown } from 'rolldown';
+import { loadSources } from './load-sources.mjs';
 import { clientMembers } from './offered/client-members.mjs';
 import { commandsOf } from './offered/commands.mjs';
 import { routesOf } from './offered/routes.mjs';
@@ -13,7 +12,6 @@ import { acceptedBy, refusedOf } from './offered/settings.mjs';
 // earlier release, the script also lists the settings of that release that this version rejects.
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const ENTRY = 'virtual:offered';
 const GUARDS = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'];
 
 /** The modules that describe the public interface: a local name, the file, and optionally a single export. */
@@ -26,38 +24,9 @@ const SOURCES = [
   ...GUARDS.map((name, index) => [`settings${index}`, `apps/${name}/src/config.ts`, 'SCHEMAS']),
 ];
 
-/** Bundles the current sources into one file and loads it. */
-async function loadSources() {
-  const code = SOURCES.map(([name, file, exported]) => {
-    const from = JSON.stringify(join(ROOT, file));
-    return exported === undefined
-      ? `export * as ${name} from ${from};`
-      : `export { ${exported} as ${name} } from ${from};`;
-  });
-  const bundle = await rolldown({
-    input: ENTRY,
-    platform: 'node',
-    external: [/^node:/, 'sodium-native', '@chainsafe/blst', 'classic-level', 'nats', 'zod', /^@nestjs\//],
-    tsconfig: join(ROOT, 'tsconfig.check.json'),
-    transform: { target: 'node20' },
-    logLevel: 'silent',
-    plugins: [
-      {
-        name: 'offered',
-        resolveId: (id) => (id === ENTRY ? id : null),
-        load: (id) => (id === ENTRY ? { code: code.join('\n'), moduleType: 'ts' } : null),
-      },
-    ],
-  });
-  const file = join(ROOT, 'node_modules/.cache/concordat-tools/offered.cjs');
-  await bundle.write({ file, format: 'cjs', codeSplitting: false, keepNames: true });
-  await bundle.close();
-  return createRequire(import.meta.url)(file);
-}
-
 const metrics = JSON.parse(readFileSync(join(ROOT, 'observability/metrics.json'), 'utf8'));
 const namesOf = (exported) => Object.keys(exported).sort();
-const sources = await loadSources();
+const sources = await loadSources(ROOT, 'offered', SOURCES);
 const { REQUIRED, LOCAL, COMPARED, PROFILES } = sources.memberSettings;
 
 const services = {

@@ -1,22 +1,38 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
-import { ensureNatsServer } from '../scripts/ensure.mjs';
 import { until } from '../tools/testing/until.mjs';
-import { buildRelease, RELEASES } from './build.mjs';
-import { recordState } from './record-state.mjs';
+import { RELEASES } from './build.mjs';
+import { recordClients } from './record/clients.mjs';
+import { recordParty } from './record/party.mjs';
+import { recordPasskey } from './record/passkey.mjs';
+import { recordProxy } from './record/proxy.mjs';
+import { ask, end, ReleasedCode, writeExpected } from './record/released-code.mjs';
+import { recordState } from './record/state.mjs';
 
 // Run `node releases/record.mjs NAME` at the commit of a release. It writes releases/NAME, which contains the release's
-// public interface and, for each engine, a data directory with a list of its decisions.
+// public interface and, for each engine, a data directory with a list of its decisions. From protocol 4 on, its
+// subdirectory `home` contains a party of another swarm.
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const ENGINES = ['pbft', 'hotstuff'];
 const SWARM = 'released';
+const PORTS = ['--port', '21001', '--guards-port', '21021', '--nats-port', '21031'];
 /** The values to decide. They cover the JSON types, non-ASCII text, and null. */
 const VALUES = [
   { action: 'scale', replicas: 7 },
@@ -27,48 +43,27 @@ const VALUES = [
   { nested: { deep: [] } },
 ];
 
-const env = { ...process.env, NATS_SERVER_BIN: ensureNatsServer() };
-
 /**
  * Creates a swarm as `concordat up` does, but with a short checkpoint interval. Epochs then end sooner, so the recorded
  * data is smaller.
  */
-function createSwarm(cli, folder, engine) {
+function createSwarm(code, folder, engine) {
   const genesis = join(folder, 'genesis.json');
   const keys = ['--nodes', '4', '--keys', folder, '--operator-key-out', join(folder, 'operator.json')];
-  const args = ['genesis', '--local', '--swarm', SWARM, '--protocol', engine, ...keys, '--out', genesis];
-  if (spawnSync(process.execPath, [cli, ...args], { stdio: 'inherit' }).status !== 0)
-    throw new Error('the genesis could not be created');
+  code.run('genesis', '--local', '--swarm', SWARM, '--protocol', engine, ...keys, '--out', genesis);
   const table = JSON.parse(readFileSync(genesis, 'utf8'));
   writeFileSync(genesis, `${JSON.stringify({ ...table, checkpoint_interval: 4, window_size: 8 }, null, 2)}\n`);
 }
 
-/** Runs a swarm of the release on free ports. */
-async function startSwarm(cli, folder, engine) {
-  const port = 15_000 + Math.floor(Math.random() * 10_000);
-  const places = ['--data', folder, '--port', String(port), '--guards-port', String(port + 20)];
+/** Runs a swarm of the release. */
+async function startSwarm(code, folder, engine) {
   // The guards' data does not depend on the engine, so record it only once.
   const more = engine === ENGINES[0] ? [] : ['--no-guards'];
-  const run = (args, stdout) => spawn(process.execPath, [cli, ...args], { stdio: ['ignore', stdout, 'inherit'], env });
-  const child = run(['up', '--json', '--swarm', SWARM, ...places, ...more], 'pipe');
+  const child = code.start(['up', '--json', '--swarm', SWARM, '--data', folder, ...PORTS, ...more], 'pipe');
   const [line] = await Promise.race([once(createInterface({ input: child.stdout }), 'line'), once(child, 'exit')]);
   if (child.exitCode !== null) throw new Error('the swarm did not start');
   const { nodes, nats_url: nats } = JSON.parse(line);
-  return { urls: nodes.map(({ url }) => url), nats, run: (...args) => run(args, 'inherit'), stop: () => end(child) };
-}
-
-async function end(child) {
-  const ended = once(child, 'exit');
-  child.kill('SIGTERM');
-  await ended;
-}
-
-async function ask(url, path, body) {
-  const init = body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  const answer = await fetch(`${url}${path}`, init);
-  const output = await answer.json();
-  if (!answer.ok) throw new Error(`${path}: ${JSON.stringify(output)}`);
-  return output;
+  return { folder, urls: nodes.map(({ url }) => url), nats, stop: () => end(child) };
 }
 
 /**
@@ -79,8 +74,8 @@ const propose = (urls) =>
   Promise.all(VALUES.map((value, index) => ask(urls[index % urls.length], '/api/v1/propose?wait=true', { value })));
 
 /** Adds a fifth member, which starts a new epoch and creates checkpoints. */
-async function addMember({ urls, nats, run }, folder) {
-  const added = run('add-node', '--data', folder, '--server', urls[0], '--nats', nats);
+async function addMember(code, { folder, urls, nats }) {
+  const added = code.start(['add-node', '--data', folder, '--server', urls[0], '--nats', nats]);
   await until('five members are healthy', async () => {
     const { total_nodes: members, healthy_nodes: healthy } = await ask(urls[0], '/api/v1/cluster/status');
     return members === 5 && healthy === 5;
@@ -88,10 +83,9 @@ async function addMember({ urls, nats, run }, folder) {
   return added;
 }
 
-async function saveSnapshot({ urls, run }, folder) {
+function saveSnapshot(code, { folder, urls }) {
   const swarm = ['--server', urls[0], '--genesis', join(folder, 'genesis.json')];
-  const [code] = await once(run('snapshot', 'save', join(folder, 'saved.snapshot'), ...swarm), 'exit');
-  if (code !== 0) throw new Error('the snapshot could not be saved');
+  code.run('snapshot', 'save', join(folder, 'saved.snapshot'), ...swarm);
 }
 
 /** Returns every decision in a member's history, oldest first. */
@@ -105,35 +99,48 @@ async function decisionsAt(url) {
   return decisions.reverse();
 }
 
-/** Deletes the diagnostic logs of the processes and of LevelDB, which are not part of the stored data. */
-function deleteLogs(folder) {
-  for (const entry of readdirSync(folder, { withFileTypes: true, recursive: true }))
-    if (
-      entry.isFile() &&
-      (entry.name === 'LOG' ||
-        /^(node-\d+|member|nats.*|validator|orchestrator|security-monitor|memory-logger)\.log$/.test(entry.name))
-    )
-      rmSync(join(entry.parentPath, entry.name));
+/** The diagnostic logs of the processes and of LevelDB, and the bank's payments, are not part of the stored data. */
+const UNRECORDED =
+  /^(LOG(\.old)?|payments\.txt|(node-\d+|member|nats.*|validator|orchestrator|security-monitor|memory-logger)\.log)$/;
+
+/** Deletes the command's code caches and the unrecorded files. Throws if another file contains one of `paths`. */
+function cleanUp(folder, paths) {
+  for (const cache of ['.cache', 'home/.cache']) rmSync(join(folder, cache), { recursive: true, force: true });
+  const files = readdirSync(folder, { withFileTypes: true, recursive: true }).filter((entry) => entry.isFile());
+  for (const { name, parentPath } of files) {
+    const file = join(parentPath, name);
+    if (UNRECORDED.test(name)) rmSync(file);
+    else if (paths.some((path) => readFileSync(file).includes(path)))
+      throw new Error(`${file} contains a path of this machine, so the recording would not work on another one`);
+  }
 }
 
-async function record(release, folder, engine) {
-  const checkout = buildRelease(release);
-  const cli = join(checkout, 'dist/apps/cli/main.cjs');
+async function recordSwarm({ protocol }, code, folder, engine) {
   mkdirSync(folder);
-  createSwarm(cli, folder, engine);
-  const swarm = await startSwarm(cli, folder, engine);
+  createSwarm(code, folder, engine);
+  const swarm = await startSwarm(code, folder, engine);
   try {
     await propose(swarm.urls);
-    if (release.protocol >= 2) await recordState(checkout, folder, swarm.urls);
-    const fifth = await addMember(swarm, folder);
+    if (protocol >= 2) await recordState(code, swarm);
+    if (protocol >= 4) for (const record of [recordClients, recordPasskey, recordProxy]) await record(code, swarm);
+    const fifth = await addMember(code, swarm);
     await propose(swarm.urls);
-    writeFileSync(join(folder, 'decisions.json'), `${JSON.stringify(await decisionsAt(swarm.urls[0]), null, 1)}\n`);
-    if (release.protocol >= 3) await saveSnapshot(swarm, folder);
+    writeExpected(join(folder, 'decisions.json'), await decisionsAt(swarm.urls[0]));
+    if (protocol >= 3) saveSnapshot(code, swarm);
     await end(fifth);
   } finally {
     await swarm.stop();
   }
-  deleteLogs(folder);
+}
+
+async function record(release, base, engine) {
+  const folder = join(base, engine);
+  await recordSwarm(release, new ReleasedCode(release, base), folder, engine);
+  if (release.protocol >= 4) {
+    mkdirSync(join(folder, 'home'));
+    await recordParty(new ReleasedCode(release, join(folder, 'home')), engine);
+  }
+  cleanUp(folder, [base, dirname(HERE)]);
 }
 
 /**
@@ -154,9 +161,9 @@ if (release === undefined)
 const kept = join(HERE, release.name);
 mkdirSync(kept, { recursive: true });
 await recordOffer(join(kept, 'offer.json'));
-const base = mkdtempSync(join(tmpdir(), 'concordat-release-'));
+const base = realpathSync(mkdtempSync(join(tmpdir(), 'concordat-release-')));
 for (const engine of ENGINES) {
-  await record(release, join(base, engine), engine);
+  await record(release, base, engine);
   rmSync(join(kept, engine), { recursive: true, force: true });
   cpSync(join(base, engine), join(kept, engine), { recursive: true });
 }

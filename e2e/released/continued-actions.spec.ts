@@ -15,10 +15,10 @@ import {
   upgrade,
   use,
 } from '../src/actions/steps';
-import { RELEASES, rootOf } from './builds';
+import { type Release, RELEASES, rootOf } from './builds';
 
 /** The release performs the steps before `upgrade`. After it, an adapter resumes the run that the release paused. */
-const UPGRADES: Table = {
+const upgradesFrom = ({ version }: Release): Table => ({
   'a waiting call keeps its ticket': [call('waiting'), upgrade, call('waiting'), approve, call('ran'), tickets('done')],
   'an approved call runs without a second vote': [granted, upgrade, call('ran'), tickets('done')],
   'a rejected call stays rejected': [call('waiting'), reject('no'), upgrade, call('rejected'), tickets('refused')],
@@ -40,8 +40,8 @@ const UPGRADES: Table = {
   'a finished call is reported as done on an empty disk': [
     finished,
     upgrade,
-    // The release's proxy kept the key of its fingerprints on the disk, so the ticket may be another tenant's.
-    call({ all: 'done', proxy: 'blocked' }, { disk: 'empty' }),
+    // The proxy of 0.3.0 kept the key of its fingerprints on the disk, so the ticket may be another tenant's.
+    call({ all: 'done', proxy: version === '0.3.0' ? 'blocked' : 'done' }, { disk: 'empty' }),
     tickets('done'),
   ],
   'an interrupted call does not run again, and succeeds after it is settled': [
@@ -71,10 +71,10 @@ const UPGRADES: Table = {
     call(STORED),
     tickets('done'),
   ],
-};
+});
 
 // Earlier releases have no wrapper, adapters or proxy.
 describe.each(RELEASES.filter(({ protocol }) => protocol >= 3))(
   'after a caller is upgraded from release $version, on a swarm of that release',
-  (release) => runTable(UPGRADES, ENTRY_POINTS, () => rootOf(release)),
+  (release) => runTable(upgradesFrom(release), ENTRY_POINTS, () => rootOf(release)),
 );

@@ -1,3 +1,4 @@
-import { describeRecordings, isQuick, RECORDINGS } from './testing/released-data';
+import { isQuick, RECORDINGS } from './testing/recordings';
+import { describeRecordings } from './testing/released-data';
 
 describeRecordings(RECORDINGS.filter(isQuick));

@@ -10,6 +10,8 @@ const TEXTS = {
   PAGE_URLS: ['http://127.0.0.1:8002,http://127.0.0.1:8100'],
   CORS_ORIGINS: ['https://example.org, http://127.0.0.1:3000'],
   CONSENSUS_PROTOCOL: ['pbft', 'hotstuff'],
+  RETAIN_MEBIBYTES: ['auto', '0', '16'],
+  DISK_RESERVE_MEBIBYTES: ['auto', '0', '1'],
   TRACES_URL: ['http://127.0.0.1:4318/v1/traces'],
   TRACES_RATIO: ['0', '0.01', '1'],
 };

@@ -8,6 +8,12 @@ import { until } from '@concordat/until';
 /** Calls a route under `/api/v1/`, and returns the body of the response. */
 export type MemberCall = (path: string, body: object | undefined, bearer: string) => Promise<unknown>;
 
+/** What a device stores: the seed of its private key, and the user handle from its enrolment. */
+export interface StoredPasskey {
+  readonly seed: string;
+  readonly handle: string;
+}
+
 interface Prompt {
   readonly options: { readonly challenge: string; readonly user: { readonly id: string } };
 }
@@ -30,14 +36,16 @@ export const overHttp =
 export class ApproverDevice {
   readonly passkey: SoftwarePasskey;
   session = '';
-  private handle = '';
+  private handle: string;
 
   constructor(
     party: string,
     readonly link: string,
     private readonly send: MemberCall,
+    { seed, handle }: StoredPasskey = { seed: randomBytes(8).toString('hex'), handle: '' },
   ) {
-    this.passkey = new SoftwarePasskey(party, new URL(link).origin, seededSigner(randomBytes(8).toString('hex')));
+    this.passkey = new SoftwarePasskey(party, new URL(link).origin, seededSigner(seed));
+    this.handle = handle;
   }
 
   async enrol(): Promise<this> {

@@ -1,5 +1,4 @@
-import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   connect,
@@ -16,40 +15,16 @@ import { genesisFromJson, genesisToJson, type Genesis } from '@concordat/protoco
 import { until } from '@concordat/until';
 import { sequenceOf } from './certificates';
 import { concordat } from './command-line';
-import { LocalUp } from './local-up';
-import { ROOT } from './swarm';
+import type { LocalUp } from './local-up';
+import { folderOf, json, type Recording, startRecording } from './recordings';
 
 type Answer = Record<string, unknown>;
 
-/** The data that `releases/record-state.mjs` writes. The first ticket is in the state `done`. */
+/** The data that `releases/record/state.mjs` writes. The first ticket is in the state `done`. */
 interface RecordedState {
   readonly entries: readonly unknown[];
   readonly tickets: readonly [Ticket, ...Ticket[]];
   readonly receipt: unknown;
-}
-
-const RELEASES = join(ROOT, 'releases');
-const json = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
-const NAMES = (json(join(RELEASES, 'releases.json')) as { readonly name: string }[]).map(({ name }) => name);
-
-/** The data directory that a release wrote with one engine. `node releases/record.mjs` creates it. */
-export interface Recording {
-  readonly release: string;
-  readonly engine: string;
-}
-
-/** The recordings of all releases. */
-export const RECORDINGS: readonly Recording[] = NAMES.flatMap((release) =>
-  ['hotstuff', 'pbft'].map((engine) => ({ release, engine })),
-);
-
-/** Whether `npm test` uses this recording: that of the newest release with PBFT. */
-export const isQuick = ({ release, engine }: Recording): boolean => release === NAMES.at(-1) && engine === 'pbft';
-
-/** Makes the key files readable only by their owner, because git does not preserve that file mode. */
-function lockKeys(folder: string): void {
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }))
-    if (/(key|operator)\.json$|-key$/.test(name)) chmodSync(join(folder, name), 0o600);
 }
 
 /** Defines the tests that run the current build on each recording. */
@@ -60,8 +35,8 @@ export function describeRecordings(recordings: readonly Recording[]): void {
   );
 }
 
-function defineTests({ release, engine }: Recording): void {
-  const recorded = join(RELEASES, release, engine);
+function defineTests(recording: Recording): void {
+  const recorded = folderOf(recording);
   const known = json(join(recorded, 'decisions.json')) as readonly { readonly id: string; readonly value: unknown }[];
   const hasGuards = existsSync(join(recorded, 'guards'));
   let folder: string;
@@ -70,17 +45,11 @@ function defineTests({ release, engine }: Recording): void {
   let urls: readonly string[];
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'concordat-released-'));
-    cpSync(recorded, folder, { recursive: true });
-    lockKeys(folder);
+    ({ up, urls } = await startRecording(recording, hasGuards));
+    ({ folder } = up);
     genesis = genesisFromJson(json(join(folder, 'genesis.json')));
-    up = await LocalUp.start('--data', folder, '--swarm', genesis.swarm, ...(hasGuards ? [] : ['--no-guards']));
-    urls = (up.ready['nodes'] as readonly { readonly url: string }[]).map(({ url }) => url);
   });
-  afterAll(async () => {
-    await up.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => up.stop());
 
   const ask = async (url: string, path: string, body?: object): Promise<Answer> => {
     const init = body && {
