@@ -43,7 +43,7 @@ x-environment: &environment
 
 x-member: &member
   <<: *service
-  image: ${MEMBER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/consensus-node:0.4.0}
+  image: ${MEMBER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/consensus-node:0.5.0}
   pull_policy: never
   build: { <<: *build, args: { <<: *build-args, APP: consensus-node } }
 
@@ -73,7 +73,7 @@ x-nats: &nats
 services:
   # Creates the keys, TLS certificates and broker permissions on the first run. Later runs keep the existing keys.
   provision:
-    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.4.0}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.5.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: cli } }
     # New volumes belong to root, so this service runs as root and then transfers the files to user 10001.
@@ -156,7 +156,7 @@ services:
 
   orchestrator:
     <<: *service
-    image: ${ORCHESTRATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/orchestrator:0.4.0}
+    image: ${ORCHESTRATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/orchestrator:0.5.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: orchestrator } }
     environment:
@@ -168,7 +168,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8100:8100']
   security-monitor:
     <<: *service
-    image: ${SECURITY_MONITOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/security-monitor:0.4.0}
+    image: ${SECURITY_MONITOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/security-monitor:0.5.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: security-monitor } }
     environment: { <<: *environment, HTTP_PORT: 8101, PROTECTION_LEVEL: '${PROTECTION_LEVEL:-standard}' }
@@ -176,7 +176,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8101:8101']
   validator:
     <<: *service
-    image: ${VALIDATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/validator:0.4.0}
+    image: ${VALIDATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/validator:0.5.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: validator } }
     environment: { <<: *environment, HTTP_PORT: 8102, NODE_ID: validator }
@@ -184,7 +184,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8102:8102']
   memory-logger:
     <<: *service
-    image: ${MEMORY_LOGGER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/memory-logger:0.4.0}
+    image: ${MEMORY_LOGGER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/memory-logger:0.5.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: memory-logger } }
     environment: { <<: *environment, HTTP_PORT: 8103 }
@@ -194,7 +194,7 @@ services:
   # Runs a command as a client: `docker compose run --rm concordat state put color blue`
   concordat: &command
     <<: *service
-    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.4.0}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.5.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: cli } }
     profiles: [tools]
