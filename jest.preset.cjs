@@ -1,8 +1,5 @@
 const { resolve } = require('node:path');
 
-// The commands that tests start must not use the swarm that the developer's shell selects.
-delete process.env.CONCORDAT_CONTEXT;
-
 /** Packages that ship only ES modules or use dynamic imports. Jest's CommonJS runtime needs them transformed. */
 const TRANSFORMED = [
   '@opentelemetry/otlp-exporter-base',
@@ -62,6 +59,7 @@ function jestProject(displayName, rootDir, { testTimeoutMs = 90_000, ...override
     runtime: resolve(__dirname, 'tools/jest/runtime.cjs'),
     testEnvironment: resolve(__dirname, 'tools/jest/environment.cjs'),
     testRunner: resolve(__dirname, 'tools/jest/timed-runner.cjs'),
+    globalTeardown: resolve(__dirname, 'tools/jest/exit-deadline.cjs'),
     testMatch: ['<rootDir>/src/**/*.spec.ts'],
     moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json', 'node'],
     resolver: resolve(__dirname, 'tools/jest/resolver.cjs'),

@@ -6,5 +6,6 @@ module.exports = class extends Environment {
   constructor(config, context) {
     super(config, context);
     this.global.getRunState = () => runState;
+    this.global.keepForLaterSuites = () => this.keepForLaterSuites();
   }
 };

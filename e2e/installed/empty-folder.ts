@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { LocalUp } from '../src/testing/local-up';
 import { GENEROUS_TIMEOUTS } from '../src/testing/timeouts';
+import { USER_ENVIRONMENT } from '../src/testing/user-environment';
 
 export const ROOT = resolve(__dirname, '../..');
 
@@ -34,7 +35,7 @@ export class EmptyFolder {
     EmptyFolder.made.push(this.path);
     const inherited = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => !folder.startsWith(ROOT));
     this.env = {
-      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !OF_CHECKOUT.test(name))),
+      ...process.env,
       PATH: [this.file('bin'), this.file('node_modules/.bin'), dirname(node), ...inherited].join(delimiter),
       // An invalid URL, so that a command without a server option cannot reach a server that happens to run on this
       // machine.
@@ -74,16 +75,24 @@ export class EmptyFolder {
 
   /** Runs a program and returns its standard output. If the program fails, rejects with all of its output. */
   run(command: string, ...args: readonly string[]): Promise<string> {
+    return this.runWith(this.env, command, args);
+  }
+
+  private runWith(env: NodeJS.ProcessEnv, command: string, args: readonly string[]): Promise<string> {
     return new Promise((done, fail) => {
-      execFile(command, args, { cwd: this.path, env: this.env }, (error, out) => {
+      execFile(command, args, { cwd: this.path, env }, (error, out) => {
         if (error === null) done(out.trim());
         else fail(new Error(`exit code ${String(error.code)}: ${error.message}${out}`));
       });
     });
   }
 
+  /** Runs `npm install` with the user's configuration and cache. */
   async install(...args: readonly string[]): Promise<this> {
-    await this.run('npm', 'install', '--prefix', this.path, '--prefer-offline', '--no-audit', '--no-fund', ...args);
+    const user = Object.entries(USER_ENVIRONMENT).filter(([name]) => !OF_CHECKOUT.test(name));
+    const env = { ...Object.fromEntries(user), PATH: this.env['PATH'] };
+    const options = ['--prefix', this.path, '--prefer-offline', '--no-audit', '--no-fund'];
+    await this.runWith(env, 'npm', ['install', ...options, ...args]);
     return this;
   }
 

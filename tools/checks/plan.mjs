@@ -55,8 +55,7 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
   /** @param {Tier} tier @param {readonly Kind[]} kinds all kinds, if empty */
   const select = (tier, ...kinds) =>
     allSpecs.filter((spec) => tierOf(spec) === tier && (kinds.length === 0 || kinds.includes(kindOf(spec))));
-  // With `--forceExit`, Jest exits even if a failed test left processes or sockets open.
-  const options = ['--ci', '--forceExit', `--reporters=${reporter}`, '--runTestsByPath'];
+  const options = ['--ci', `--reporters=${reporter}`, '--runTestsByPath'];
   /** Returns one step for each kind. @param {readonly string[]} selected @returns {Step[]} */
   const jest = (selected) =>
     Object.entries(RUNNERS).flatMap(([kind, runner]) => {

@@ -1,11 +1,14 @@
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
+const { OpenHandles } = require('./open-handles.cjs');
+const { guardPorts } = require('./port-guard.cjs');
+const { enterSurroundings } = require('./surroundings.cjs');
 
 /**
  * Jest's Node.js environment, with an ordinary global object in each sandbox. Jest's own global object is a proxy,
  * which makes every use of a global such as `Math` or `Uint8Array` slow.
  */
-module.exports = class extends TestEnvironment {
+class PlainEnvironment extends TestEnvironment {
   constructor(config, context) {
     // Jest has no option for the kind of context that it creates.
     const { createContext } = vm;
@@ -15,5 +18,56 @@ module.exports = class extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+  }
+}
+
+/**
+ * Isolates a suite from the user's directories, variables and swarm. It fails a suite that uses a default port, or that
+ * leaves a process, socket or timer open.
+ */
+module.exports = class extends PlainEnvironment {
+  #surroundings;
+  #portGuard;
+  #openHandles;
+  /** @type {boolean} */
+  #reportsProblems;
+  #keepsDirectories = false;
+
+  constructor(config, context) {
+    // The sandbox copies `process.env` when it is created.
+    const surroundings = enterSurroundings();
+    super(config, context);
+    const { guardedPorts, reportsProblems = true } = config.projectConfig.testEnvironmentOptions;
+    this.#surroundings = surroundings;
+    this.#portGuard = guardPorts(guardedPorts);
+    this.#openHandles = new OpenHandles();
+    this.#reportsProblems = reportsProblems;
+    this.global.userEnvironment = surroundings.userEnvironment;
+  }
+
+  /** Lets everything that is open now, and the suite's directories, outlive the suite. */
+  keepForLaterSuites() {
+    this.#openHandles = new OpenHandles();
+    this.#keepsDirectories = true;
+  }
+
+  /** @param {{ name: string }} event @param {{ unhandledErrors: Error[] }} state */
+  async handleTestEvent({ name }, { unhandledErrors }) {
+    if (name !== 'run_finish' || !this.#reportsProblems) return;
+    const leaks = await this.#openHandles.leaks();
+    unhandledErrors.push(...this.#portGuard.errors);
+    if (leaks.length === 0) return;
+    const advice = 'Close them in the test or in a hook. `npx jest --detectOpenHandles PATH` shows their origin.';
+    const message = ['The suite left these open:', ...leaks.map((leak) => `- ${leak}`), advice].join('\n');
+    unhandledErrors.push(Object.assign(new Error(message), { stack: '' }));
+  }
+
+  async teardown() {
+    this.#openHandles.release();
+    this.#portGuard.remove();
+    this.#surroundings.leave();
+    await super.teardown();
+    if (this.#keepsDirectories) process.once('exit', this.#surroundings.remove);
+    else this.#surroundings.remove();
   }
 };

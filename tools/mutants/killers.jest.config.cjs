@@ -7,5 +7,9 @@ const ROOT = resolve(__dirname, '../..');
 module.exports = {
   // The timeout is short, because some mutants make their test wait forever.
   ...jestProject('mutants', ROOT, { testTimeoutMs: 20_000, testMatch: ['<rootDir>/{libs/*,apps}/*/src/**/*.spec.ts'] }),
+  // Only a failed test kills a mutant, and such a test may leave sockets open.
+  testEnvironmentOptions: { reportsProblems: false },
+  // The process waits for its next run.
+  globalTeardown: undefined,
   roots: ['<rootDir>/libs', '<rootDir>/apps'],
 };

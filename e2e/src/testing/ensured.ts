@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from './swarm';
+import { USER_ENVIRONMENT } from './user-environment';
 
 /** Python with httpx and websockets. */
 export interface Python {
@@ -13,7 +14,9 @@ export interface Python {
 function ensured(name: string): unknown {
   const script = pathToFileURL(join(ROOT, 'scripts/ensure.mjs')).href;
   const task = `import(${JSON.stringify(script)}).then((e) => console.log(JSON.stringify(e.${name}())))`;
-  return JSON.parse(execFileSync(process.execPath, ['-e', task], { encoding: 'utf8' }));
+  // The tests run Python without the user's PYTHONPATH, so packages on that path do not count as installed.
+  const env = { ...USER_ENVIRONMENT, PYTHONPATH: undefined };
+  return JSON.parse(execFileSync(process.execPath, ['-e', task], { encoding: 'utf8', env }));
 }
 
 /** Finds or installs a Python with the packages that the examples need. Throws if that fails. */

@@ -7,6 +7,7 @@ import { until } from '@concordat/until';
 import { Client } from 'pg';
 import { ensuredPgBouncer, ensuredPostgres, type PostgresPrograms } from './ensured';
 import { freePort } from './free-port';
+import { USER_ENVIRONMENT } from './user-environment';
 
 /** The unprivileged user that runs PostgreSQL when the tests run as root, because PostgreSQL refuses to run as root. */
 const USER = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
@@ -22,7 +23,7 @@ function reachable(programs: PostgresPrograms, folder: string): PostgresPrograms
   const create = ['create', '--yes', '--prefix', copy, '--override-channels', '--channel', 'conda-forge'];
   // The conda-forge programs have their installation path compiled in, so reinstall them instead of copying.
   if (condaPackage === undefined) execFileSync('cp', ['-R', prefix, copy]);
-  else execFileSync('micromamba', [...create, condaPackage]);
+  else execFileSync('micromamba', [...create, condaPackage], { env: USER_ENVIRONMENT });
   execFileSync('chmod', ['-R', 'a+rX', copy]);
   return { bin: bin.replace(prefix, copy), libraries: libraries.replaceAll(prefix, copy) };
 }

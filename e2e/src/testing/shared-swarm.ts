@@ -5,6 +5,9 @@ import { genesisFromJson } from '@concordat/protocol';
 import { runState } from './run-state';
 import { Swarm } from './swarm';
 
+/** Exempts the open processes and sockets from the check for leaks. e2e/environment.cjs defines it. */
+declare function keepForLaterSuites(): void;
+
 /** What a client needs to use a swarm. It gives no control over the processes. */
 export interface SwarmAccess extends Pick<Swarm, 'folder' | 'genesis' | 'operator'> {
   readonly members: readonly { readonly url: string }[];
@@ -18,7 +21,11 @@ export interface SwarmAccess extends Pick<Swarm, 'folder' | 'genesis' | 'operato
  * A suite must use its own names for keys, locks and kinds of tickets, close its clients, and change no limits.
  */
 export async function sharedSwarm(): Promise<SwarmAccess> {
-  const swarm = (runState.swarm ??= await Swarm.start());
+  if (runState.swarm === undefined) {
+    runState.swarm = await Swarm.start();
+    keepForLaterSuites();
+  }
+  const { swarm } = runState;
   const folder = mkdtempSync(join(swarm.folder, 'suite-'));
   for (const name of ['genesis.json', 'operator.json']) copyFileSync(join(swarm.folder, name), join(folder, name));
   // Create all values anew, because arrays from the sandbox of another suite fail `instanceof` checks.

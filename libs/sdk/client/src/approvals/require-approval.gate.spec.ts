@@ -225,7 +225,9 @@ describe('a function wrapped by requireApproval', () => {
         await tickets.finish(other.id, { outcome: 'done' });
       }
     });
+    const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     expect(await exclusive(PAYMENT)).toBe('paid');
+    expect(printed.mock.calls).toEqual([[expect.stringContaining('will try again: the resource is in use')]]);
   });
 
   it('returns its original result object, not a copy, even if reporting the outcome to the cluster needs a retry', async () => {
