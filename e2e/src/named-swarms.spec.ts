@@ -17,6 +17,7 @@ describe('CLI discovery of local swarms', () => {
     TMPDIR: home,
     PATH: [home, process.env['PATH']].join(delimiter),
     NATS_SERVER_BIN: natsServerBinary(),
+    NODE_OPTIONS: process.env['NODE_OPTIONS'],
   };
   const children: ChildProcess[] = [];
 

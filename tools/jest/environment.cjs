@@ -1,8 +1,8 @@
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const { OpenHandles } = require('./open-handles.cjs');
-const { guardPorts } = require('./port-guard.cjs');
 const { enterSurroundings } = require('./surroundings.cjs');
+require('./close-default-ports.cjs');
 
 /**
  * Jest's Node.js environment, with an ordinary global object in each sandbox. Jest's own global object is a proxy,
@@ -22,26 +22,23 @@ class PlainEnvironment extends TestEnvironment {
 }
 
 /**
- * Isolates a suite from the user's directories, variables and swarm. It fails a suite that uses a default port, or that
- * leaves a process, socket or timer open.
+ * Isolates a suite from the user's directories, variables and swarm. It fails a suite that leaves a process, socket or
+ * timer open.
  */
 module.exports = class extends PlainEnvironment {
   #surroundings;
-  #portGuard;
   #openHandles;
   /** @type {boolean} */
-  #reportsProblems;
+  #reportsLeaks;
   #keepsDirectories = false;
 
   constructor(config, context) {
     // The sandbox copies `process.env` when it is created.
     const surroundings = enterSurroundings();
     super(config, context);
-    const { guardedPorts, reportsProblems = true } = config.projectConfig.testEnvironmentOptions;
     this.#surroundings = surroundings;
-    this.#portGuard = guardPorts(guardedPorts);
     this.#openHandles = new OpenHandles();
-    this.#reportsProblems = reportsProblems;
+    this.#reportsLeaks = config.projectConfig.testEnvironmentOptions.reportsLeaks ?? true;
     this.global.userEnvironment = surroundings.userEnvironment;
   }
 
@@ -53,9 +50,8 @@ module.exports = class extends PlainEnvironment {
 
   /** @param {{ name: string }} event @param {{ unhandledErrors: Error[] }} state */
   async handleTestEvent({ name }, { unhandledErrors }) {
-    if (name !== 'run_finish' || !this.#reportsProblems) return;
+    if (name !== 'run_finish' || !this.#reportsLeaks) return;
     const leaks = await this.#openHandles.leaks();
-    unhandledErrors.push(...this.#portGuard.errors);
     if (leaks.length === 0) return;
     const advice = 'Close them in the test or in a hook. `npx jest --detectOpenHandles PATH` shows their origin.';
     const message = ['The suite left these open:', ...leaks.map((leak) => `- ${leak}`), advice].join('\n');
@@ -64,7 +60,6 @@ module.exports = class extends PlainEnvironment {
 
   async teardown() {
     this.#openHandles.release();
-    this.#portGuard.remove();
     this.#surroundings.leave();
     await super.teardown();
     if (this.#keepsDirectories) process.once('exit', this.#surroundings.remove);

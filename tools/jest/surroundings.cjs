@@ -82,6 +82,7 @@ function enterSurroundings() {
     TMPDIR: temporary,
     LANG: 'C.UTF-8',
     NODE_ENV: 'test',
+    NODE_OPTIONS: `--require ${JSON.stringify(join(__dirname, 'close-default-ports.cjs'))}`,
     PYTHONDONTWRITEBYTECODE: '1',
   });
   process.chdir(work);

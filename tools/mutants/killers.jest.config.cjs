@@ -8,7 +8,7 @@ module.exports = {
   // The timeout is short, because some mutants make their test wait forever.
   ...jestProject('mutants', ROOT, { testTimeoutMs: 20_000, testMatch: ['<rootDir>/{libs/*,apps}/*/src/**/*.spec.ts'] }),
   // Only a failed test kills a mutant, and such a test may leave sockets open.
-  testEnvironmentOptions: { reportsProblems: false },
+  testEnvironmentOptions: { reportsLeaks: false },
   // The process waits for its next run.
   globalTeardown: undefined,
   roots: ['<rootDir>/libs', '<rootDir>/apps'],

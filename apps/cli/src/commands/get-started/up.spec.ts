@@ -42,7 +42,7 @@ describe('`concordat up` (runs a local cluster)', () => {
   const folder = temporaryFolder();
   let port = 0;
   beforeAll(async () => {
-    port = await freeBase(8);
+    port = await freeBase(4);
   });
   afterAll(folder.remove);
   // A swarm that a failed test leaves running would block the ports of all later tests.
@@ -54,6 +54,7 @@ describe('`concordat up` (runs a local cluster)', () => {
 
   function up(args: readonly string[], behaviour: FakeBehaviour = {}, env: Record<string, string> = {}): Run {
     const system = new FakeSystem(behaviour);
+    // With a cache of its own, the commands of concurrent test suites do not find these swarms.
     const said = new CapturedSurroundings({ XDG_CACHE_HOME: join(folder.path, 'cache'), ...env });
     const waiting: (() => void)[] = [];
     said.onWrite = () => waiting.forEach((check) => check());
@@ -65,7 +66,7 @@ describe('`concordat up` (runs a local cluster)', () => {
         waiting.push(check);
         check();
       });
-    const ended = runCli(['up', '--port', String(port), '--guards-port', String(port + 4), ...args], said, [
+    const ended = runCli(['up', '--port', String(port), ...args], said, [
       (program, session) => registerUp(program, session, system),
     ]);
     runs.push({ system, ended });

@@ -1,7 +1,5 @@
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -48,12 +46,24 @@ const observer = (name: string): string => `
   writeFileSync(${inBase('user')}, JSON.stringify(globalThis.userEnvironment ?? {}));
   for (const directory of JSON.parse(own).directories) writeFileSync(directory + '/written', '');`;
 
+/**
+ * Resolves with the errors of a connection to a default port, and of a server on it. The host name never resolves, so
+ * that even a broken isolation sends nothing to a user's swarm.
+ */
+const PORT_ERRORS = `((net) => Promise.all([
+  net.connect({ port: 8002, host: 'unresolved', lookup: (_, __, done) => setImmediate(done, new Error('lookup')) }),
+  net.createServer().listen(4222, '127.0.0.1', function () { this.close().emit('error', new Error('listening')); }),
+].map((each) => new Promise((done) => each.once('error', ({ message }) => done(message))))))(require('node:net'))`;
+
 /** The body of each suite's only test. */
-const suitesFor = (port: number): Record<string, string> => ({
+const SUITES = {
   first: observer('first'),
   second: observer('second'),
-  connects: `await fetch('http://127.0.0.1:${port}').catch(() => undefined);`,
-  listens: `try { require('node:net').createServer().on('error', () => undefined).listen(${port}, '127.0.0.1'); } catch {}`,
+  ports: `
+    const script = ${JSON.stringify(`${PORT_ERRORS}.then((errors) => console.log(JSON.stringify(errors)))`)};
+    const child = require('node:child_process').execFileSync(process.execPath, ['-e', script]);
+    require('node:fs').writeFileSync(${inBase('ports-child')}, child);
+    require('node:fs').writeFileSync(${inBase('ports')}, JSON.stringify(await ${PORT_ERRORS}));`,
   leaks: `
     require('node:net').createServer().listen(0, '127.0.0.1');
     setInterval(() => undefined, 1000);
@@ -63,18 +73,11 @@ const suitesFor = (port: number): Record<string, string> => ({
   closes: `
     setInterval(() => undefined, 1000).unref();
     require('node:child_process').spawn('sleep', ['600']).kill();`,
-});
+};
 
 const read = <T>(name: string): T => JSON.parse(readFileSync(join(base, name), 'utf8')) as T;
 
 describe("a Jest run in a user's surroundings", () => {
-  let connections = 0;
-  /** The test guards this server's port instead of the default ports, where a real swarm may run. */
-  const swarm = createServer((socket) => {
-    connections++;
-    socket.destroy();
-  });
-  let port = 0;
   let exit: { readonly code: unknown; readonly errors: string };
 
   function resultOf(suite: string): { readonly status: string; readonly message: string } | undefined {
@@ -83,17 +86,14 @@ describe("a Jest run in a user's surroundings", () => {
   }
 
   beforeAll(async () => {
-    await once(swarm.listen(0, '127.0.0.1'), 'listening');
-    ({ port } = swarm.address() as AddressInfo);
     for (const path of ['checkout/src', 'checkout/.concordat/local', 'home/.config/concordat', 'private/var/T'])
       mkdirSync(join(base, path), { recursive: true });
     symlinkSync('private/var', join(base, 'var'));
-    for (const [name, body] of Object.entries(suitesFor(port)))
+    for (const [name, body] of Object.entries(SUITES))
       writeFileSync(join(checkout, `src/${name}.spec.ts`), `it('runs', async () => { ${body} });`);
     writeFileSync(
       join(checkout, 'jest.config.cjs'),
-      `module.exports = require(${JSON.stringify(join(ROOT, 'jest.preset.cjs'))})
-        .jestProject('user', __dirname, { testEnvironmentOptions: { guardedPorts: [${port}] } });`,
+      `module.exports = require(${JSON.stringify(join(ROOT, 'jest.preset.cjs'))}).jestProject('user', __dirname);`,
     );
     const env = {
       ...SETTINGS,
@@ -112,7 +112,6 @@ describe("a Jest run in a user's surroundings", () => {
       );
     });
   });
-  afterAll(() => once(swarm.close(), 'close'));
 
   describe.each(['first', 'first-child', 'second', 'second-child'])('in the process "%s"', (name) => {
     it('has empty working, home and temporary directories with short, real paths', () => {
@@ -138,13 +137,11 @@ describe("a Jest run in a user's surroundings", () => {
     expect([home, checkout].filter((path) => existsSync(join(path, 'written')))).toEqual([]);
   });
 
-  it.each([
-    ['connects', 'connect to'],
-    ['listens', 'listen on'],
-  ])("fails a suite that %s on a swarm's port, even if the suite catches the error", (suite, action) => {
-    expect(resultOf(suite)?.status).toBe('failed');
-    expect(resultOf(suite)?.message).toContain(`tried to ${action} port ${port}`);
-    expect(connections).toBe(0);
+  it.each(['ports', 'ports-child'])('closes the default ports to the process "%s"', (name) => {
+    expect(read(name)).toEqual([
+      expect.stringContaining('ECONNREFUSED: tests cannot use port 8002'),
+      expect.stringContaining('EADDRINUSE: tests cannot use port 4222'),
+    ]);
   });
 
   it('lists what a suite left open, and kills its processes', () => {
