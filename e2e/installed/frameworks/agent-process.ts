@@ -35,7 +35,7 @@ export interface Report {
 }
 
 /** The agents do not inherit the environment. With a developer's API keys, the frameworks would upload traces. */
-export const ENV = { LANGSMITH_TRACING: 'false', OPENAI_AGENTS_DISABLE_TRACING: '1' };
+export const ENV = { HOME: process.env['HOME'], LANGSMITH_TRACING: 'false', OPENAI_AGENTS_DISABLE_TRACING: '1' };
 
 /** A running agent.mjs or agent.py. */
 export class AgentProcess {
