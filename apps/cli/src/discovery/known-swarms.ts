@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { isUp, readAddresses, type Addresses } from '@concordat/local-swarm';
 import { swarmId } from '@concordat/protocol';
@@ -41,8 +41,14 @@ function attempt<T>(work: () => T): T | undefined {
   }
 }
 
-/** Resolves symbolic links. Returns the absolute path unresolved if it does not exist. */
-export const realPath = (path: string): string => attempt(() => realpathSync(path)) ?? resolve(path);
+/** Returns the absolute path, with the symbolic links resolved in the part of it that exists. */
+export function realPath(path: string): string {
+  const real = attempt(() => realpathSync(path));
+  if (real !== undefined) return real;
+  const absolute = resolve(path);
+  const parent = dirname(absolute);
+  return parent === absolute ? absolute : join(realPath(parent), basename(absolute));
+}
 
 const pathsIn = (folder: string): string[] =>
   (attempt(() => readdirSync(folder)) ?? []).map((name) => join(folder, name));

@@ -1,3 +1,5 @@
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { argumentAbove } from './proxy-home';
 import { planProxy, type ProxyFlags } from './proxy-options';
 
@@ -80,4 +82,11 @@ describe('the command line of the MCP proxy', () => {
       expect(argumentAbove([argument], '/user/work/.concordat/local', '/user')).toBe(found);
     },
   );
+
+  it('detects a key directory that does not exist yet, in a home directory behind a symbolic link', () => {
+    mkdirSync('real-home');
+    symlinkSync('real-home', 'home');
+    const home = resolve('home');
+    expect(argumentAbove(['~'], `${home}/.config/concordat`, home)).toBe(home);
+  });
 });
