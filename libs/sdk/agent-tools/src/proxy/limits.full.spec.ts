@@ -46,7 +46,9 @@ describe('the MCP proxy that requires approval of tool calls', () => {
     const proxy = await scene.proxy();
     const text = 'x'.repeat(16 * 1024 * 1024);
     proxy.result = { content: [{ type: 'text', text }] };
+    const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
     await proxy.lose();
+    expect(warned.mock.calls).toEqual([[expect.stringContaining('the result was not stored'), 'ConcordatWarning']]);
     expect(proxy.host.lines[0]?.length).toBeGreaterThan(text.length);
     proxy.result = DONE;
     expect((await proxy.call()).status).toBe('settled');

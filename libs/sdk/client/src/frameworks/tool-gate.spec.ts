@@ -13,7 +13,7 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
   let store: string;
   const effect = jest.fn((input: unknown) => input);
   const gateWith = (options: ToolApprovalOptions<unknown> = {}): ToolGate =>
-    new ToolGate({}, 'pay', { swarm: scene.payer, store, onWaiting: () => undefined, ...options });
+    new ToolGate({}, 'pay', { swarm: scene.payer, store, cost: 0, onWaiting: () => undefined, ...options });
 
   beforeEach(() => {
     scene = new ApprovalScene();
