@@ -4,4 +4,6 @@ module.exports = {
     (folder) => `<rootDir>/${folder}/jest.config.cjs`,
   ),
   maxWorkers: 2,
+  // On a busy machine, a worker needs more than the default of 500 ms to exit, and Jest would then warn of a leak.
+  workerGracefulExitTimeout: 5_000,
 };

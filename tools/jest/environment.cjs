@@ -38,13 +38,14 @@ module.exports = class extends PlainEnvironment {
     super(config, context);
     this.#surroundings = surroundings;
     this.#openHandles = new OpenHandles();
+    if (config.globalConfig.detectOpenHandles) this.#openHandles.traceTimers();
     this.#reportsLeaks = config.projectConfig.testEnvironmentOptions.reportsLeaks ?? true;
     this.global.userEnvironment = surroundings.userEnvironment;
   }
 
   /** Lets everything that is open now, and the suite's directories, outlive the suite. */
   keepForLaterSuites() {
-    this.#openHandles = new OpenHandles();
+    this.#openHandles.accept();
     this.#keepsDirectories = true;
   }
 
@@ -53,8 +54,7 @@ module.exports = class extends PlainEnvironment {
     if (name !== 'run_finish' || !this.#reportsLeaks) return;
     const leaks = await this.#openHandles.leaks();
     if (leaks.length === 0) return;
-    const advice = 'Close them in the test or in a hook. `npx jest --detectOpenHandles PATH` shows their origin.';
-    const message = ['The suite left these open:', ...leaks.map((leak) => `- ${leak}`), advice].join('\n');
+    const message = ['The suite left these open. Close them in the test or in a hook.', ...leaks].join('\n- ');
     unhandledErrors.push(Object.assign(new Error(message), { stack: '' }));
   }
 

@@ -1,4 +1,4 @@
-const EXIT_WAIT_MS = 10_000;
+const EXIT_WAIT_MS = 5_000;
 
 /**
  * Jest's global teardown. It fails a run whose process does not exit, for example because of a leaked interval timer,

@@ -57,12 +57,16 @@ describe('NatsBus during a broker outage', () => {
   });
 
   it('closes without waiting for a reconnect', async () => {
+    const timers = jest.spyOn(globalThis, 'setTimeout');
     const gone = await broker();
     const bus = await connected(gone.url, { reconnectDelayMinMs: 3_600_000, reconnectDelayMaxMs: 3_600_000 });
     await gone.stop('SIGKILL');
     await until('the loss to be seen', () => bus.status() === 'disconnected');
     await bus.close();
     expect(bus.status()).toBe('closed');
+    // The NATS client does not cancel the timer of its next attempt.
+    for (const { value } of timers.mock.results) (value as NodeJS.Timeout).unref();
+    timers.mockRestore();
   });
 
   it('reports that the broker has entered lame duck mode', async () => {
