@@ -2,6 +2,8 @@
 // public API.
 export { type AccessProver, accessProver } from './swarm/links/access-prover';
 export { AccessRefusals, isAccessRefusal } from './swarm/links/access-refusals';
+export { readAnswer } from './ask-members';
+export { retryOverloads } from './swarm/back-off';
 export { clientOnBus } from './swarm/links/bus-client';
 export { errorIn, exchange as httpExchange, isSuccess } from './swarm/links/http-exchange';
 export { isInDoubt, isWrite, wasNotTaken } from './swarm/write-outcome';

@@ -26,7 +26,7 @@ export interface LoadClock {
   readonly pause: (ms: number) => Promise<unknown>;
 }
 
-/** The time that a client waits after a failure before it retries, as a well-behaved client would. */
+/** The time that a client waits after a failure before it sends its next envelope. */
 const BACKOFF_MS = 20;
 const MICROSECONDS = 1_000;
 const LATENCY_MAX_MS = 120_000;

@@ -1,4 +1,5 @@
 import { connect } from '@concordat/client';
+import { readAnswer, retryOverloads } from '@concordat/client/internal';
 import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
 import {
   asciiBytes,
@@ -9,7 +10,7 @@ import {
   subjectsOf,
   swarmId,
 } from '@concordat/protocol';
-import { type Msg, type NatsConnection } from 'nats';
+import { type NatsConnection } from 'nats';
 import { type LoadClient } from './closed-loop';
 import { valueText, type Scenario } from './scenarios';
 
@@ -42,14 +43,12 @@ export async function createCallers(
 
 /** Creates a client that sends unsigned proposals. A gateway signs each proposal, and responds when it is decided. */
 function gatewayClient({ swarm }: Genesis, connection: NatsConnection): LoadClient {
-  const subject = subjectsOf(swarm).api('propose');
+  const decide = deciding(connection, swarm, 'propose');
   const payloads = values.map((value) => asciiBytes(`{"value":${value},"wait":true}`));
   let sent = 0;
   return {
     async send() {
-      const payload = payloads[sent++ % VALUES];
-      const reply = await connection.request(subject, payload, { timeout: ANSWER_TIMEOUT_MS });
-      assertDecided(reply);
+      await decide(payloads[sent++ % VALUES]);
       return 1;
     },
   };
@@ -60,7 +59,7 @@ function gatewayClient({ swarm }: Genesis, connection: NatsConnection): LoadClie
  * the whole envelope is decided.
  */
 function signedClient(scenario: Scenario, genesis: Genesis, connection: NatsConnection, index: number): LoadClient {
-  const subject = subjectsOf(genesis.swarm).api('submit');
+  const decide = deciding(connection, genesis.swarm, 'submit');
   const suite = signatureSuite(genesis.table.signatureScheme);
   const id = swarmId(nativeHash, genesis);
   const signer = createClientSigner({ suite, privateKey: suite.generate().privateKey, hash: nativeHash, swarmId: id });
@@ -71,7 +70,7 @@ function signedClient(scenario: Scenario, genesis: Genesis, connection: NatsConn
       const requests = Array.from({ length: scenario.envelopeSize }, (_, i) => requestOf(index * 31 + nonce + i));
       nonce += requests.length;
       const { bytes } = signer.signEnvelope({ firstNonce, requests });
-      assertDecided(await connection.request(subject, bytes, { timeout: ANSWER_TIMEOUT_MS }));
+      await decide(bytes);
       return requests.length;
     },
   };
@@ -88,9 +87,24 @@ function requestOf(n: number): Request {
   };
 }
 
-function assertDecided(reply: Msg): void {
-  const failure = reply.headers?.get('Nats-Service-Error');
-  if (failure !== undefined && failure !== '') throw new Error(failure);
-  const { status } = reply.json<{ status?: unknown }>();
-  if (status !== 'decided') throw new Error(`the response has status ${String(status)}`);
+/**
+ * Returns a function that sends a payload and waits for its decision. After an OVERLOADED response, the function pauses
+ * and sends the same payload again, by the rules of the real client. The pause counts as latency.
+ */
+function deciding(
+  connection: NatsConnection,
+  swarm: string,
+  endpoint: 'propose' | 'submit',
+): (payload: Uint8Array | undefined) => Promise<void> {
+  const subject = subjectsOf(swarm).api(endpoint);
+  return (payload) =>
+    retryOverloads(ANSWER_TIMEOUT_MS, undefined, async (timeout = ANSWER_TIMEOUT_MS) => {
+      const { headers, data: bytes } = await connection.request(subject, payload, { timeout });
+      const error = headers?.has('Nats-Service-Error') && {
+        status: Number(headers.get('Nats-Service-Error-Code')),
+        message: headers.get('Nats-Service-Error'),
+      };
+      const { status } = readAnswer(endpoint, { bytes, ...(error && { error }) }) as { readonly status?: unknown };
+      if (status !== 'decided') throw new Error(`the response has status ${String(status)}`);
+    });
 }

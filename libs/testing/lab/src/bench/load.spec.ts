@@ -10,7 +10,7 @@ import {
 } from '@concordat/protocol';
 import { createGenesis, localNodeId } from '@concordat/tooling';
 import { startTestBroker } from '@concordat/tooling/testing';
-import { connect, type Msg, type NatsConnection } from 'nats';
+import { connect, headers, type Msg, type NatsConnection } from 'nats';
 import { runClosedLoop, type LoadClient } from './closed-loop';
 import { createLoadClients } from './load-clients';
 import { REQUEST_BYTES, SCENARIOS, valueText, type Scenario } from './scenarios';
@@ -83,6 +83,8 @@ describe("the benchmark's load generation", () => {
   let connection: NatsConnection;
   let genesis: Genesis;
   let received: Msg[];
+  /** The error codes of the next responses. */
+  let refusals: string[];
   const scenario = (changes: Partial<Scenario>): Scenario => ({
     name: 's',
     title: 's',
@@ -103,12 +105,18 @@ describe("the benchmark's load generation", () => {
     connection.subscribe('bft.bench.api.*', {
       callback: (_, message) => {
         received.push(message);
-        message.respond('{"status":"decided"}');
+        const code = refusals.shift();
+        const failed = headers();
+        failed.set('Nats-Service-Error', 'refused');
+        failed.set('Nats-Service-Error-Code', '429');
+        if (code === undefined) message.respond('{"status":"decided"}');
+        else message.respond(JSON.stringify({ error: { code } }), { headers: failed });
       },
     });
   });
   beforeEach(() => {
     received = [];
+    refusals = [];
   });
   afterAll(async () => {
     await connection.close();
@@ -128,6 +136,21 @@ describe("the benchmark's load generation", () => {
       expect(signatureSuite('ed25519').verify(key, signed, signature)).toBe(true);
     }
     expect(received.every(({ subject }) => subject === 'bft.bench.api.submit')).toBe(true);
+  });
+
+  it.each([true, false])('sends the same payload again after OVERLOADED (signed: %s)', async (signed) => {
+    refusals = ['OVERLOADED'];
+    const [client] = createLoadClients(scenario({ signed, envelopeSize: 1 }), genesis, connection);
+    expect(await client?.send()).toBe(1);
+    expect(received).toHaveLength(2);
+    expect(received[1]?.data).toEqual(received[0]?.data);
+  });
+
+  it('reports any other refusal as a failure, without a retry', async () => {
+    refusals = ['RATE_LIMITED'];
+    const [client] = createLoadClients(scenario({}), genesis, connection);
+    await expect(client?.send()).rejects.toMatchObject({ code: 'RATE_LIMITED' });
+    expect(received).toHaveLength(1);
   });
 
   it("sends plain JSON requests to the members' API if the scenario turns client signatures off", async () => {
