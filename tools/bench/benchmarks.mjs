@@ -5,6 +5,12 @@
  * @type {Readonly<Record<string, { file: string, about: string, args?: string, processes?: true }>>}
  */
 export const BENCHMARKS = {
+  releases: {
+    file: 'swarm/releases/main.ts',
+    about: 'the latency, throughput and CPU time of this checkout, compared with earlier releases (Linux)',
+    args: '[all | SCENARIO,...] [ROUNDS] [pbft | hotstuff | both] [VERSION or CHECKOUT,...]',
+    processes: true,
+  },
   'fast-path': {
     file: 'swarm/fast-path.ts',
     about: 'the latency of a decision with and without the fast path',

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { freePort } from '../../../e2e/src/testing/free-port';
 import { LocalUp } from '../../../e2e/src/testing/local-up';
 import { ROOT } from '../../../e2e/src/testing/swarm';
 import { quantile } from './quantile';
-import { processesOf } from './up-processes';
+import { cpuMsOf, processesOf } from './up-processes';
 
 const IDLE_AFTER_MS = 15_000;
 /** Long enough to include the orchestrator's status report. */
@@ -32,12 +32,6 @@ function printPerSecond(title: string, totals: Totals): void {
   for (const [name, amount] of [...totals].sort(([, a], [, b]) => b - a))
     console.log(`  ${name.padEnd(44)}${(amount / WINDOW_S).toFixed(2).padStart(8)}`);
 }
-
-/** Returns the CPU time of all threads of a process. The clock ticks that `ps` reports are too coarse. */
-const cpuMsOf = (pid: number): number =>
-  readdirSync(`/proc/${pid}/task`)
-    .map((thread) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')))
-    .reduce((sum, nanoseconds) => sum + nanoseconds / 1e6, 0);
 
 async function printIdleCost(up: LocalUp, servers: string): Promise<void> {
   const processes = await processesOf(up);

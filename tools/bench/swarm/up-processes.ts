@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { until } from '@concordat/until';
 import { type LocalUp } from '../../../e2e/src/testing/local-up';
@@ -33,3 +33,9 @@ export async function processesOf(up: LocalUp): Promise<UpProcess[]> {
       megabytes: Number(kilobytes) / 1024,
     }));
 }
+
+/** Returns the CPU time of all threads of a process, on Linux. The clock ticks that `ps` reports are too coarse. */
+export const cpuMsOf = (pid: number): number =>
+  readdirSync(`/proc/${pid}/task`)
+    .map((thread) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')))
+    .reduce((sum, nanoseconds) => sum + nanoseconds / 1e6, 0);

@@ -7,6 +7,7 @@ export type { AttackOutcome, AttackPlan } from './attack/run-attack';
 export { serveBareMember } from './bench/baseline/bare-process';
 export type { BenchOptions } from './bench/bench-options';
 export { CALLERS } from './bench/client-bench';
+export { createLoadClients } from './bench/load-clients';
 export { serveLoad } from './bench/load-process';
 export { runBench } from './bench/run-bench';
 export { SCENARIOS } from './bench/scenarios';

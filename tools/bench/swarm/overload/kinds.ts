@@ -2,8 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { RefusedRequest, type SwarmClient } from '@concordat/client';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
+import { createLoadClients, SCENARIOS } from '@concordat/lab';
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { signKeepAlive } from '@concordat/shared-state';
+import { type NatsConnection } from 'nats';
 import { WebSocket } from 'ws';
 import { VALUE } from '../measured-swarm';
 
@@ -21,8 +23,13 @@ export interface Kind {
   readonly keyless?: true;
   /** The number of clients among which the calls are divided. Default: 4. */
   readonly clients?: number;
-  /** `url` is the address of the client's member. */
-  readonly prepare: (client: SwarmClient, url: string, genesis: Genesis) => Call | Promise<Call>;
+  /** `url` is the address of the client's member, and `connection` is a further connection to the broker. */
+  readonly prepare: (
+    client: SwarmClient,
+    url: string,
+    genesis: Genesis,
+    connection: NatsConnection,
+  ) => Call | Promise<Call>;
 }
 
 const { prefix } = JOBS;
@@ -86,6 +93,20 @@ const peerRound: Kind['prepare'] = (client) => () => {
   return client.call('attest_reads', { epoch: 0, questions: [{ nonce: randomBytes(32).toString('hex'), reads }] });
 };
 
+/** Runs a scenario of `concordat bench`. Each call in flight has its own key. */
+const benchScenario =
+  (name: string): Kind['prepare'] =>
+  (_client, _url, genesis, connection) => {
+    const scenario = SCENARIOS.find((each) => each.name === name);
+    if (scenario === undefined) throw new Error(`\`concordat bench\` has no scenario "${name}".`);
+    const idle: ReturnType<typeof createLoadClients> = [];
+    return async () => {
+      const [client] =
+        idle.length > 0 ? idle.splice(-1) : createLoadClients({ ...scenario, clients: 1 }, genesis, connection);
+      await client?.send().finally(() => idle.push(client));
+    };
+  };
+
 export const KINDS: Readonly<Record<string, Kind>> = {
   get: { from: 256, over: 'nats', prepare: get },
   'get-keyless': { from: 32, over: 'http', keyless: true, prepare: get },
@@ -131,6 +152,8 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   },
   snapshot: { from: 4, over: 'http', prepare: snapshot },
   'peer-round': { from: 4, over: 'nats', prepare: peerRound },
+  'signed-clients': { from: 64, over: 'nats', prepare: benchScenario('signed-clients') },
+  envelopes: { from: 8, over: 'nats', prepare: benchScenario('envelopes') },
   put: { from: 400, over: 'nats', clients: 2, prepare: put },
   'put-http': { from: 400, over: 'http', clients: 2, prepare: put },
   'put-keyless': { from: 64, over: 'nats', keyless: true, prepare: put },

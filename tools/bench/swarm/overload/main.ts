@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { errorMessage, genesisToJson } from '@concordat/protocol';
+import { connect as connectNats } from 'nats';
 import type { Swarm } from '../../../../e2e/src/testing/swarm';
 import { type ConnectClient, enginesOf, totalOf, VALUE, withSwarm } from '../measured-swarm';
 import { rounded } from '../timing';
@@ -95,6 +96,7 @@ async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): 
   const serversOf = (index: number): string => (kind.over === 'nats' ? swarm.nats.url : swarm.member(index).url);
   const { state } = await connectClient();
   await Promise.all(Array.from({ length: JOBS.count }, (_, index) => state.put(`${JOBS.prefix}${index}`, VALUE)));
+  const connection = await connectNats({ servers: swarm.nats.url, noAsyncTraces: true });
   const calls = await Promise.all(
     Array.from({ length: kind.clients ?? 4 }, async (_, index) => {
       const keyless = kind.keyless && { genesis: undefined, swarm: swarm.genesis.swarm };
@@ -102,6 +104,7 @@ async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): 
         await connectClient({ servers: serversOf(index), ...keyless }),
         swarm.member(index).url,
         swarm.genesis,
+        connection,
       );
     }),
   );
@@ -115,6 +118,7 @@ async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): 
     return await criteriaOf(swarm, kind, calls, modest);
   } finally {
     await modest.terminate();
+    await connection.close();
   }
 }
 

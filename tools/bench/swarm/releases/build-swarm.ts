@@ -1,0 +1,130 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { connect, SwarmClient } from '@concordat/client';
+import { type EngineName, type Genesis, subjectsOf, sumOf } from '@concordat/protocol';
+import { readGenesisFile } from '@concordat/tooling';
+import { until } from '@concordat/until';
+import { connect as connectNats, type NatsConnection } from 'nats';
+import { LocalUp } from '../../../../e2e/src/testing/local-up';
+import { cpuMsOf } from '../up-processes';
+import type { Build } from './builds';
+
+const PROBE_MS = 10_000;
+
+interface Member {
+  readonly node_id: string;
+  readonly pid: number;
+}
+
+/**
+ * The swarm of one build. The build's own `concordat up` runs it, so it has that build's protocol and V8 flags. Its
+ * members are suspended outside `run`, because their heartbeats would take CPU time from the swarm that is measured.
+ */
+export class BuildSwarm {
+  readonly genesis: Genesis;
+  private readonly natsUrl: string;
+  private readonly members: readonly Member[];
+  private probe: NatsConnection | undefined;
+  private readonly closers: (() => Promise<unknown>)[] = [];
+
+  private constructor(
+    readonly build: Build,
+    private readonly home: string,
+    private readonly up: LocalUp,
+  ) {
+    this.genesis = readGenesisFile(join(up.folder, 'genesis.json'));
+    this.natsUrl = (this.readJson('addresses.json') as { readonly nats_url: string }).nats_url;
+    this.members = up.ready['nodes'] as readonly Member[];
+    this.signal('SIGSTOP');
+  }
+
+  static async start(build: Build, engine: EngineName): Promise<BuildSwarm> {
+    const home = mkdtempSync(join(tmpdir(), 'concordat-bench-'));
+    const env = { HOME: home, PATH: process.env['PATH'], LOG_LEVEL: 'warn' };
+    const how = { command: process.execPath, args: [join(build.root, 'dist/apps/cli/main.cjs')], cwd: home, env };
+    try {
+      const up = await LocalUp.launch(how, join(home, 'swarm'), ['--no-guards', '--no-restart', '--protocol', engine]);
+      return new BuildSwarm(build, home, up);
+    } catch (error) {
+      rmSync(home, { recursive: true, force: true });
+      throw error;
+    }
+  }
+
+  /** Resumes the members, runs `work` when all of them serve again, and suspends them. */
+  async run<T>(work: () => Promise<T>): Promise<T> {
+    this.signal('SIGCONT');
+    try {
+      await this.untilAllDecide();
+      return await work();
+    } finally {
+      this.signal('SIGSTOP');
+    }
+  }
+
+  /** Connects the build's own client over NATS. The client signs its requests, and verifies the responses. */
+  async client(role?: 'operator'): Promise<SwarmClient> {
+    const library = createRequire(__filename)(join(this.build.root, 'dist/client/index.cjs')) as {
+      connect: typeof connect;
+    };
+    const client = await library.connect({
+      servers: this.natsUrl,
+      genesis: this.readJson('genesis.json'),
+      ...(role && { keyFile: join(this.up.folder, 'operator.json') }),
+    });
+    this.onStop(() => client.close());
+    return client;
+  }
+
+  async connection(): Promise<NatsConnection> {
+    const connection = await connectNats({ servers: this.natsUrl, noAsyncTraces: true });
+    this.onStop(() => connection.close());
+    return connection;
+  }
+
+  /** Returns the CPU time that all members have used so far. */
+  cpuUs(): number {
+    return 1_000 * sumOf(this.members.map(({ pid }) => cpuMsOf(pid)));
+  }
+
+  /** Registers a function that runs before the swarm stops. The last one runs first. */
+  onStop(close: () => Promise<unknown>): void {
+    this.closers.unshift(close);
+  }
+
+  async stop(): Promise<void> {
+    try {
+      this.signal('SIGCONT');
+      for (const close of this.closers) await close();
+    } finally {
+      await this.up.stop();
+      rmSync(this.home, { recursive: true, force: true });
+    }
+  }
+
+  /** A resumed member leaves the shared subjects until it receives heartbeats again. */
+  private async untilAllDecide(): Promise<void> {
+    const connection = (this.probe ??= await this.connection());
+    const subject = subjectsOf(this.genesis.swarm).api('propose');
+    const decide = async (): Promise<string | undefined> => {
+      const reply = await connection.request(subject, '{"value":"resumed","wait":true}', { timeout: PROBE_MS });
+      const { status, proposal_id: id } = reply.json<{ readonly status?: string; readonly proposal_id?: string }>();
+      return status === 'decided' ? id?.split(':')[0] : undefined;
+    };
+    const missing = new Set<string | undefined>(this.members.map(({ node_id: id }) => id));
+    await until(`all members of ${this.build.name} decide`, async () => {
+      for (const id of await Promise.all([...this.members, ...this.members].map(decide))) missing.delete(id);
+      return missing.size === 0;
+    });
+  }
+
+  private signal(name: 'SIGSTOP' | 'SIGCONT'): void {
+    for (const { pid } of this.members) process.kill(pid, name);
+  }
+
+  private readJson(name: string): unknown {
+    return JSON.parse(readFileSync(join(this.up.folder, name), 'utf8'));
+  }
+}

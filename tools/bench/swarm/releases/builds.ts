@@ -1,0 +1,26 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { RELEASES, rootOf } from '../../../../e2e/released/builds';
+
+/** A built version of Concordat. */
+export interface Build {
+  readonly name: string;
+  /** The directory that contains `dist`. */
+  readonly root: string;
+}
+
+/** The scenarios use calls that the clients of earlier protocols lack. */
+const PROTOCOL_MIN = 3;
+const COMPARABLE = RELEASES.filter(({ protocol }) => protocol >= PROTOCOL_MIN);
+
+function buildOf(name: string): Build {
+  const release = COMPARABLE.find(({ version }) => version === name);
+  if (release !== undefined) return { name, root: rootOf(release) };
+  if (existsSync(join(name, 'dist/apps/cli/main.cjs'))) return { name, root: resolve(name) };
+  const versions = COMPARABLE.map(({ version }) => version).join(', ');
+  throw new Error(`cannot compare with "${name}". Pass the directory of a built checkout, or one of ${versions}.`);
+}
+
+/** Returns the builds that a command-line argument lists. The default is every release that can run all scenarios. */
+export const buildsOf = (argument?: string): Build[] =>
+  (argument?.split(',') ?? COMPARABLE.map(({ version }) => version)).map(buildOf);

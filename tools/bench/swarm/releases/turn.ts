@@ -1,0 +1,49 @@
+import { quantile } from '../quantile';
+import { timeOf } from '../timing';
+import type { BuildSwarm } from './build-swarm';
+import type { Caller } from './scenarios';
+
+/** The result of one swarm's turn. */
+export interface Turn {
+  /** The median duration of a call, in milliseconds. */
+  readonly latency: number;
+  /** Requests per second. */
+  readonly throughput: number;
+  /** The CPU time of the members and the clients per request, in microseconds. */
+  readonly cpu: number;
+}
+
+/** A resumed member first does its overdue periodic work, which is not measured. */
+const LEAD_IN_MS = 150;
+
+/**
+ * Runs the callers in a closed loop, and waits for their last calls. Those calls count, because a saturated swarm has
+ * a large part of a short turn's requests in flight. Rejects if a call fails.
+ */
+async function runCallers(
+  callers: readonly Caller[],
+  durationMs: number,
+): Promise<{ requests: number; times: number[] }> {
+  const endMs = performance.now() + durationMs;
+  const times: number[] = [];
+  let requests = 0;
+  const loop = async (call: Caller): Promise<void> => {
+    while (performance.now() < endMs) times.push(await timeOf(() => call().then((count) => (requests += count))));
+  };
+  await Promise.all(callers.map(loop));
+  return { requests, times };
+}
+
+/** Resumes a swarm, and measures its callers for about `durationMs`. */
+export const runTurn = (swarm: BuildSwarm, callers: readonly Caller[], durationMs: number): Promise<Turn> =>
+  swarm.run(async () => {
+    await runCallers(callers.slice(0, 1), LEAD_IN_MS);
+    const membersBeforeUs = swarm.cpuUs();
+    const clientsBefore = process.cpuUsage();
+    const startMs = performance.now();
+    const { requests, times } = await runCallers(callers, durationMs);
+    const elapsedMs = performance.now() - startMs;
+    const { user, system } = process.cpuUsage(clientsBefore);
+    const cpuUs = swarm.cpuUs() - membersBeforeUs + user + system;
+    return { latency: quantile(times, 0.5), throughput: (1_000 * requests) / elapsedMs, cpu: cpuUs / requests };
+  });
