@@ -22,7 +22,7 @@ const MINUTES_MAX = 7 * 24 * 60;
 const LIVE_HEAP = join(ROOT, 'tools/bench/endurance/live-heap.cjs');
 /** The memory options of a deployment, as far as the environment can set them. */
 const MEMORY = {
-  NODE_OPTIONS: `--max-semi-space-size=4 --require ${JSON.stringify(LIVE_HEAP)}`,
+  NODE_OPTIONS: `--max-semi-space-size=8 --require ${JSON.stringify(LIVE_HEAP)}`,
   MALLOC_MMAP_THRESHOLD_: '65536',
   MALLOC_TRIM_THRESHOLD_: '131072',
 };

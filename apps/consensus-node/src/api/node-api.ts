@@ -17,7 +17,7 @@ import {
   type Request,
 } from '@concordat/protocol';
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/gateway';
-import { orderingCost, SIGNATURES_COST } from '../load/costs';
+import { envelopeCost } from '../load/costs';
 import { PartySlots } from '../load/party-slots';
 import { type MemberPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
@@ -190,8 +190,7 @@ export class NodeApi {
     decoded: DecodedEnvelope | undefined,
   ): Promise<AnswerOf<'submit_envelope'>> {
     const requests = decoded?.requests ?? requestsIn(this.member, bytes);
-    const cost = SIGNATURES_COST + orderingCost(requests);
-    const { submission, firstId, lastId } = await submitted(this.member, requests, cost, () =>
+    const { submission, firstId, lastId } = await submitted(this.member, requests, envelopeCost(requests), () =>
       this.member.gateway.submit(bytes),
     );
     if (submission.executed === undefined) decoded?.onAdmitted();

@@ -1,7 +1,6 @@
 import { TIMEOUT_MS } from '@concordat/api';
-import { nativeHash } from '@concordat/crypto';
 import {
-  decodeEnvelope,
+  decodeEnvelopeRequests,
   isRejection,
   LayoutError,
   OUTCOME_NAMES,
@@ -33,10 +32,10 @@ export function checkCapacity(member: MemberPort, wait: boolean): void {
     throw poolFull('too many callers are waiting at this member: retry later');
 }
 
-/** Returns the unverified requests of an envelope, or none if the envelope is malformed. */
+/** Returns the unverified requests of an envelope, or none if they are malformed. */
 export function requestsIn(member: MemberPort, envelope: Uint8Array): readonly Request[] {
   try {
-    return decodeEnvelope(nativeHash, envelope, member.epochs.limits).requests;
+    return decodeEnvelopeRequests(envelope, member.epochs.limits.requestsMax);
   } catch (error) {
     if (error instanceof LayoutError) return [];
     throw error;

@@ -7,8 +7,11 @@ import { Retention, type RetentionPorts } from './retention';
 import { fileBytesFor, type RetentionLimits } from './retention-limits';
 
 const SPACE_INTERVAL_MS = 100;
-/** A measurement reads the size of every file, so a large directory is measured less often. */
-const MEASURE_INTERVAL_MS = { busy: 1_000, idle: 5_000, perFile: 20 };
+/**
+ * A measurement reads the size of every file, so a large directory is measured less often. New decisions trigger an
+ * earlier measurement when they amount to half a file.
+ */
+const MEASURE_INTERVAL_MS = { least: 5_000, perFile: 20 };
 /** A compaction may exceed the size limit briefly. A longer excess is reported. */
 const EXCESS_REPORTED_MS = 60_000;
 const NO_USAGE: FolderUsage = { totalBytes: 0, decisionFiles: [], decisionBytes: 0, indexBytes: 0, pageBytes: 0 };
@@ -116,8 +119,8 @@ export class MemberDisk {
     if (this.isStopped) return false;
     const { folder, limits } = this.options;
     const newBytes = folder.decisions.appendedBytes - this.measuredAtBytes;
-    const { busy, idle, perFile } = MEASURE_INTERVAL_MS;
-    const intervalMs = Math.max(newBytes > 0 ? busy : idle, perFile * this.usage.decisionFiles.length);
+    const { least, perFile } = MEASURE_INTERVAL_MS;
+    const intervalMs = Math.max(least, perFile * this.usage.decisionFiles.length);
     return nowMs - this.measuredAtMs >= intervalMs || newBytes >= fileBytesFor(limits.bytes) / 2;
   }
 

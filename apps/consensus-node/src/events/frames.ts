@@ -36,8 +36,12 @@ export function decidedFrame({ sequence, logTime, batch, certificate, outcomes }
   const decisions: Batch['decisions'][number][] = [];
   let offset = 0;
   for (const envelope of batch?.envelopes ?? []) {
-    for (const [index, { category, value }] of envelope.requests.entries()) {
-      const outcome = outcomes[offset++];
+    const { count, categories } = envelope.summary;
+    const first = offset;
+    offset += count;
+    if (categories.every((category) => OMITTED_CATEGORIES.has(category))) continue;
+    for (const [index, { category, value }] of envelope.decodeRequests().entries()) {
+      const outcome = outcomes[first + index];
       if (outcome === OUTCOMES.duplicate || OMITTED_CATEGORIES.has(category)) continue;
       const status = statusOf(outcome);
       decisions.push({ proposal_id: proposalId(envelope, index), status, category, ...serializeValue('value', value) });

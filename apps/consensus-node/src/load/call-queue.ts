@@ -68,6 +68,7 @@ export class CallQueue<Waiting extends WaitingJob> extends FairQueue<Waiting> {
   }
 
   private refuse(jobs: readonly Waiting[]): void {
+    if (jobs.length === 0) return;
     const error = overloaded();
     for (const { refuse } of jobs) {
       this.owner.onRefused();

@@ -1,12 +1,17 @@
-import { type Request } from '@concordat/protocol';
+import { type Category, ORDINARY_CATEGORIES, type Request } from '@concordat/protocol';
 import { answerBytes, BOUNDS, operationNames, type UnorderedRead } from '@concordat/shared-state';
 
-// Estimates of the work that a call causes at every member. The unit is the cost of one small write. The estimates
-// need only have the right order of magnitude, because the windows adapt to the measured latency.
+// Estimates of the work that a call causes at every member. The unit is the cost of one small write. On a busy machine
+// a window stays at its lower limit, so an estimate that is too high makes batches small and costs throughput.
 
 const BYTES_PER_UNIT = 512;
-/** The cost of creating or verifying the signatures of one envelope or result. */
+/** The cost of creating and verifying the members' signatures on one result. */
 export const SIGNATURES_COST = 8;
+/** The cost of an envelope whose result is not signed. Each member verifies only the client's signature. */
+const UNATTESTED_ENVELOPE_COST = 3;
+/** Members store an ordinary proposal without executing it, which takes this share of the time of an equal write. */
+const ORDINARY_SHARE = 1 / 4;
+const ORDINARY: ReadonlySet<Category> = new Set(ORDINARY_CATEGORIES);
 /** The cost of the largest result that one envelope or question can have. */
 export const FULL_RESULT_COST = BOUNDS.answerBytes / BYTES_PER_UNIT;
 /** The small requests that can read or change a whole page of entries. */
@@ -19,11 +24,21 @@ const isBulk = ({ category, value }: Pick<Request, 'category' | 'value'>): boole
   value.length <= BULK_BYTES_MAX &&
   BULK.test(Buffer.from(value.buffer, value.byteOffset, value.length).toString('latin1'));
 
-/** Returns the cost of ordering and executing the requests of one envelope. */
-export function orderingCost(requests: readonly Pick<Request, 'category' | 'value' | 'metadata'>[]): number {
+type Content = Pick<Request, 'category' | 'value' | 'metadata'>;
+
+const isOrdinary = ({ category }: Content): boolean => ORDINARY.has(category);
+
+/** Returns the cost of ordering and executing requests, without that of any signatures. */
+export function orderingCost(requests: readonly Content[]): number {
   const bytes = requests.reduce((sum, { value, metadata }) => sum + value.length + metadata.length, 0);
-  return requests.length + Math.floor(bytes / BYTES_PER_UNIT) + (requests.some(isBulk) ? FULL_RESULT_COST / 2 : 0);
+  const cost = requests.length + Math.floor(bytes / BYTES_PER_UNIT);
+  if (requests.every(isOrdinary)) return ORDINARY_SHARE * cost;
+  return cost + (requests.some(isBulk) ? FULL_RESULT_COST / 2 : 0);
 }
+
+/** Returns the cost of an envelope that a client has signed. */
+export const envelopeCost = (requests: readonly Content[]): number =>
+  (requests.every(isOrdinary) ? UNATTESTED_ENVELOPE_COST : SIGNATURES_COST) + orderingCost(requests);
 
 /** Returns the cost of computing and hashing a result. A list is estimated from its first item. */
 export function resultCost(result: object): number {

@@ -148,6 +148,7 @@ export { wireLimits } from './limits';
 export {
   clientId,
   decodeEnvelope,
+  decodeEnvelopeRequests,
   encodeEnvelopeBody,
   envelopeBodyHash,
   parseProposalId,

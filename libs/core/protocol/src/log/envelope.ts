@@ -57,11 +57,7 @@ export class Envelope {
 
   /** Decodes the requests without keeping them, for a caller that reads them once. */
   decodeRequests(): Request[] {
-    const reader = new Reader(this.bytes);
-    const { count } = readHeader(reader, this.summary.count);
-    const requests: Request[] = [];
-    for (let i = 0; i < count; i++) requests.push(readRequest(reader));
-    return requests;
+    return decodeEnvelopeRequests(this.bytes, this.summary.count);
   }
 }
 
@@ -154,6 +150,18 @@ function readHeader(reader: Reader, requestsMax: number): { signer: Signer; firs
   if (firstNonce + BigInt(count - 1) > NONCE_MAX)
     throw new LayoutError("the envelope's last nonce exceeds the limit of 2^64-1");
   return { signer, firstNonce, count };
+}
+
+/**
+ * Decodes only the requests of an envelope, which needs no hashing. Throws a LayoutError if they are malformed. Does
+ * not check the envelope's size or its signature.
+ */
+export function decodeEnvelopeRequests(bytes: Uint8Array, requestsMax: number): Request[] {
+  const reader = new Reader(bytes);
+  const { count } = readHeader(reader, requestsMax);
+  const requests: Request[] = [];
+  for (let i = 0; i < count; i++) requests.push(readRequest(reader));
+  return requests;
 }
 
 /** Looks up an already decoded envelope by its id. Reusing it is safe, because equal ids imply equal bytes. */

@@ -41,7 +41,7 @@ const STOP_TIMEOUT_MS = 10_000;
  * Without a minimum size for the old generation, V8 collects the whole heap after every few MB of received batches.
  */
 export const MEMBER_FLAGS: readonly string[] = [
-  '--max-semi-space-size=4',
+  '--max-semi-space-size=8',
   '--initial-old-space-size=80',
   '--single-threaded-gc',
 ];
