@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +18,14 @@ interface Member {
   readonly pid: number;
 }
 
+/** Loads a new copy of a build's client, so that two swarms of one build do not warm up each other's code. */
+function loadClient({ root }: Build): typeof connect {
+  const load = createRequire(__filename);
+  const folder = realpathSync(join(root, 'dist/client'));
+  for (const path of Object.keys(load.cache)) if (path.startsWith(folder)) Reflect.deleteProperty(load.cache, path);
+  return (load(join(folder, 'index.cjs')) as { connect: typeof connect }).connect;
+}
+
 /**
  * The swarm of one build. The build's own `concordat up` runs it, so it has that build's protocol and V8 flags. Its
  * members are suspended outside `run`, because their heartbeats would take CPU time from the swarm that is measured.
@@ -26,6 +34,7 @@ export class BuildSwarm {
   readonly genesis: Genesis;
   private readonly natsUrl: string;
   private readonly members: readonly Member[];
+  private readonly connect: typeof connect;
   private probe: NatsConnection | undefined;
   private readonly closers: (() => Promise<unknown>)[] = [];
 
@@ -37,6 +46,7 @@ export class BuildSwarm {
     this.genesis = readGenesisFile(join(up.folder, 'genesis.json'));
     this.natsUrl = (this.readJson('addresses.json') as { readonly nats_url: string }).nats_url;
     this.members = up.ready['nodes'] as readonly Member[];
+    this.connect = loadClient(build);
     this.signal('SIGSTOP');
   }
 
@@ -66,10 +76,7 @@ export class BuildSwarm {
 
   /** Connects the build's own client over NATS. The client signs its requests, and verifies the responses. */
   async client(role?: 'operator'): Promise<SwarmClient> {
-    const library = createRequire(__filename)(join(this.build.root, 'dist/client/index.cjs')) as {
-      connect: typeof connect;
-    };
-    const client = await library.connect({
+    const client = await this.connect({
       servers: this.natsUrl,
       genesis: this.readJson('genesis.json'),
       ...(role && { keyFile: join(this.up.folder, 'operator.json') }),

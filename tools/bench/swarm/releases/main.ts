@@ -13,7 +13,8 @@ const OWN_BUILDS: readonly Build[] = [
   { name: 'main', root: ROOT },
   { name: 'main again', root: ROOT },
 ];
-const WARM_UP_ROUNDS = 3;
+/** The time for which each swarm runs a scenario before the rounds, so that V8 has optimized the scenario's code. */
+const WARM_UP_MS = 6_000;
 /** Short turns keep the machine's changes of speed out of the ratios. Calls that queue need longer turns. */
 const TURN_MS = { oneCaller: 500, manyCallers: 1_000 };
 /** The share by which main may be worse than another build. */
@@ -25,7 +26,8 @@ async function runRounds(swarms: readonly BuildSwarm[], scenario: Scenario, roun
   const sides = [];
   for (const swarm of swarms)
     sides.push({ swarm, callers: await swarm.run(() => scenario(swarm)), turns: [] as Turn[] });
-  for (let round = 0; round < WARM_UP_ROUNDS + rounds; round++) {
+  for (const { swarm, callers } of sides) await runTurn(swarm, callers, WARM_UP_MS);
+  for (let round = 0; round < rounds; round++) {
     const first = Math.floor(round / 2) % sides.length;
     const order = [...sides.slice(first), ...sides.slice(0, first)];
     for (const { swarm, callers, turns } of round % 2 === 0 ? order : order.reverse()) {
@@ -33,7 +35,7 @@ async function runRounds(swarms: readonly BuildSwarm[], scenario: Scenario, roun
       turns.push(await runTurn(swarm, callers, turnMs));
     }
   }
-  return sides.map(({ turns }) => turns.slice(WARM_UP_ROUNDS));
+  return sides.map(({ turns }) => turns);
 }
 
 const ratiosOf = (own: readonly number[], base: readonly number[]): number[] =>
