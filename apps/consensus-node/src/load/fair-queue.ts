@@ -67,8 +67,9 @@ export class FairQueue<Item extends { readonly flow: Flow }> {
 
   /** Removes and returns the next item, unless `accepts` returns false for it. */
   shift(accepts: (item: Item) => boolean = () => true): Item | undefined {
+    if (this.size === 0) return undefined;
     const leaf = this.descend(({ due }) => due);
-    const [item] = leaf.items;
+    const item = leaf.items[0];
     if (item === undefined || !accepts(item)) return undefined;
     leaf.items.shift();
     this.onRemoved(leaf, 1);

@@ -30,6 +30,8 @@ export class TimeSlices {
   /** The job whose step is running. */
   current: Job | undefined;
   private readonly queue: CallQueue<Step>;
+  /** The only waiting step. Most calls arrive alone, and need no fair order, so this step is not in the queue. */
+  private alone: Step | undefined;
   private readonly averageMs = new Map<string, number>();
   private leftMs = SLICE_MS;
   private nextSliceMs = SLICE_MS;
@@ -41,7 +43,7 @@ export class TimeSlices {
   }
 
   get waiting(): number {
-    return this.queue.size;
+    return this.queue.size + (this.alone === undefined ? 0 : 1);
   }
 
   /** Waits for the first step of a call. Rejects with OVERLOADED. */
@@ -61,15 +63,26 @@ export class TimeSlices {
 
   private wait(job: Job, refuseAtMs: number): Promise<void> {
     return new Promise((start, refuse) => {
-      this.queue.push({ job, flow: job.flow, refuseAtMs, start, refuse });
+      this.add({ job, flow: job.flow, refuseAtMs, start, refuse });
       if (this.isServing) return;
       this.isServing = true;
       afterPromises(() => this.serve());
     });
   }
 
+  private add(step: Step): void {
+    if (!this.isServing && this.leftMs > 0 && this.queue.size === 0) {
+      this.alone = step;
+      return;
+    }
+    if (this.alone !== undefined) this.queue.push(this.alone);
+    this.alone = undefined;
+    this.queue.push(step);
+  }
+
   private serve(): void {
-    const step = this.leftMs > 0 ? this.queue.shift() : undefined;
+    const step = this.alone ?? (this.leftMs > 0 ? this.queue.shift() : undefined);
+    this.alone = undefined;
     this.current = step?.job;
     this.isServing = step !== undefined;
     if (step === undefined) {

@@ -17,7 +17,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const SCRATCH_UNITS = 64 * 1024;
 /** A code unit needs at most three bytes. */
 const scratch = new Uint8Array(3 * SCRATCH_UNITS);
-/** Below this many code units, a loop counts the bytes faster than a call to the encoder. */
+/** Below this many code units, a loop is faster than a call to the encoder. */
 const SHORT_UNITS = 32;
 
 const LONE_SURROGATE = /[\ud800-\udfff]/u;
@@ -44,8 +44,21 @@ export function utf8Length(text: string): number {
   return bytes;
 }
 
+/** Returns the bytes of a text, or undefined if it has a character outside ASCII. */
+function asciiOnly(text: string): Uint8Array | undefined {
+  const bytes = new Uint8Array(text.length);
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    if (unit >= 0x80) return undefined;
+    bytes[at] = unit;
+  }
+  return bytes;
+}
+
 /** Encodes text as UTF-8. Throws a RangeError for an unpaired surrogate. */
 export function utf8Bytes(text: string): Uint8Array {
+  const ascii = text.length < SHORT_UNITS ? asciiOnly(text) : undefined;
+  if (ascii !== undefined) return ascii;
   checkUnicode(text);
   if (text.length > SCRATCH_UNITS) return encoder.encode(text);
   return scratch.slice(0, encoder.encodeInto(text, scratch).written);

@@ -115,19 +115,19 @@ export class ReadQueue {
 
   /** Sends a question when the window has room, and stops retrying once all of its callers have aborted. */
   private ask(batch: readonly Queued[], limits: CallLimits): Promise<readonly Result[] | undefined> {
+    const reads = batch.map(({ read }) => read);
+    const send = (signal?: AbortSignal): Promise<readonly Result[] | undefined> =>
+      this.window.run({ requests: 1, bytes: 0, timeoutMs: limits.timeoutMs, signal }, () =>
+        this.paths.unordered(reads, { ...limits, signal }),
+      );
+    if (batch.some((each) => each.limits.signal === undefined)) return send();
     const abandoned = new AbortController();
-    const { signal } = abandoned;
     const check = (): void => {
       if (batch.every((each) => each.limits.signal?.aborted === true)) abandoned.abort();
     };
     const listeners = batch.map((each) => onAbort(each.limits.signal, check));
     check();
-    const reads = batch.map(({ read }) => read);
-    return this.window
-      .run({ requests: 1, bytes: 0, timeoutMs: limits.timeoutMs, signal }, () =>
-        this.paths.unordered(reads, { ...limits, signal }),
-      )
-      .finally(() => listeners.forEach((forget) => forget()));
+    return send(abandoned.signal).finally(() => listeners.forEach((forget) => forget()));
   }
 
   private settle(batch: readonly Queued[], results: readonly Result[] | undefined): void {
