@@ -8,8 +8,7 @@ const VERSIONS = ['@swc/core', '@swc/jest'].map((name) => require(`${name}/packa
  * The entry points of the libraries. They load a module when a suite first uses one of its exports, because most suites
  * use few of them. The libraries have no import side effects (see rolldown.config.mjs).
  */
-const ENTRY_POINT =
-  process.env.LZ === 'all' ? /(?<!\.spec)\.ts$/ : process.env.LZ === 'no' ? /^$/ : /[\\/](index|internal)\.ts$/;
+const ENTRY_POINT = /[\\/](index|internal)\.ts$/;
 const LAZY_IMPORTS = { type: 'commonjs', lazy: { patterns: ['.'] } };
 
 /**
