@@ -6,7 +6,8 @@ import { EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
 import { BOTH_WAYS, DECIDED, deciding, IMPORT, PYTHON, REQUIRE, wrongCalls } from './programs';
 
 const GENESIS = '.concordat/local/genesis.json';
-const tool = (name: string): string => join(ROOT, 'node_modules/.bin', name);
+const ROLLDOWN = join(ROOT, 'node_modules/.bin/rolldown');
+const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
 
 let command: EmptyFolder;
 let up: LocalUp | undefined;
@@ -78,7 +79,7 @@ describe('the installed @concordat/client', () => {
   it.each(['browser', 'node'])('gets and verifies a decision when bundled for %s', async (platform) => {
     const elsewhere = new EmptyFolder();
     writeFileSync(folder.file('entry.mjs'), program(IMPORT));
-    await folder.run(tool('rolldown'), 'entry.mjs', '--platform', platform, '--file', elsewhere.file('bundle.mjs'));
+    await folder.run(ROLLDOWN, 'entry.mjs', '--platform', platform, '--file', elsewhere.file('bundle.mjs'));
     expect(/["']node:net["']/.test(elsewhere.read('bundle.mjs'))).toBe(platform === 'node');
     expect(await elsewhere.run('node', 'bundle.mjs')).toBe(DECIDED);
   });
@@ -93,7 +94,7 @@ describe('the installed @concordat/client', () => {
       writeFileSync(folder.file('page.mts'), wrongCalls('@concordat/client/browser'));
       const options = ['--strict', '--target', 'es2022', '--module', module, '--moduleResolution', resolution];
       // Type-check all declaration files except the compiler's own.
-      await folder.run(tool('tsc'), ...options, '--skipDefaultLibCheck', '--outDir', resolution, ...files, 'page.mts');
+      await folder.run(TSC, ...options, '--skipDefaultLibCheck', '--outDir', resolution, ...files, 'page.mts');
       for (const name of files)
         expect(await folder.run('node', join(resolution, name.replace(/ts$/, 'js')))).toBe(DECIDED);
     },
@@ -108,7 +109,7 @@ describe('the installed @concordat/client', () => {
       console.log(await swarm.state.withLock('scoped', ({ name }) => name, { waitMs: 0 }));`;
     writeFileSync(folder.file('using.mts'), source);
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--lib', 'es2022,dom,esnext.disposable'];
-    await folder.run(tool('tsc'), ...options, '--skipLibCheck', 'using.mts');
+    await folder.run(TSC, ...options, '--skipLibCheck', 'using.mts');
     expect(await folder.run('node', 'using.mjs')).toBe('scoped');
   });
 });
