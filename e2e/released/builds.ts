@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { connect } from '@concordat/client';
 import { ROOT } from '../src/testing/swarm';
+import { USER_ENVIRONMENT } from '../src/testing/user-environment';
 
 /** An entry of releases/releases.json. */
 export interface Release {
@@ -23,8 +24,8 @@ export const RELEASES = JSON.parse(readFileSync(join(ROOT, 'releases/releases.js
 export function rootOf(release: Release): string {
   const script = pathToFileURL(join(ROOT, 'releases/build.mjs')).href;
   const task = `import(process.argv[1]).then(({ buildRelease }) => console.log(buildRelease(${JSON.stringify(release)})))`;
-  // Jest sets NODE_ENV, which must not affect the build.
-  const env = { ...process.env, NODE_ENV: undefined };
+  // Git may need the user's `safe.directory` setting. Jest sets NODE_ENV, which must not affect the build.
+  const env = { ...USER_ENVIRONMENT, NODE_ENV: undefined };
   return execFileSync(process.execPath, ['-e', task, script], { encoding: 'utf8', env }).trim();
 }
 
