@@ -76,7 +76,8 @@ export async function untilMembersPass(
       [...laggards.keys()].map(async (member) => {
         const health = await poll(member);
         const { nodeId: name, process } = member;
-        return { name, pid: process.pid, responds: health !== undefined, reached: reachedBy(health) };
+        const reached = reachedBy(health);
+        return { name, pid: process.pid, responds: health !== undefined, reached, unbounded: ['decisions'] };
       }),
     );
     const waitingFor = remaining().map(({ nodeId, reason }) => `${nodeId} (${reason})`);

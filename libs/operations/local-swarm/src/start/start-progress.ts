@@ -21,6 +21,8 @@ export interface Observation {
   readonly responds: boolean;
   /** Numbers that grow as the process comes closer to being ready, such as its executed decisions. */
   readonly reached?: Readonly<Record<string, number>>;
+  /** The names in `reached` whose growth is only activity, because clients can make them grow for ever. */
+  readonly unbounded?: readonly string[];
 }
 
 interface Sample extends ProcessUsage {
@@ -63,12 +65,13 @@ export class StartProgress {
   }
 
   /** Only a new maximum is progress, so that a process that restarts or reconnects for ever does not extend the wait. */
-  onObservation({ name, responds, reached }: Observation): void {
+  onObservation({ name, responds, reached, unbounded }: Observation): void {
     for (const [what, value] of Object.entries({ ...reached, responds: Number(responds) })) {
       const key = `${name} ${what}`;
       if (value <= (this.highest.get(key) ?? 0)) continue;
       this.highest.set(key, value);
-      this.onDefiniteProgress();
+      if (unbounded?.includes(what) === true) this.onActivity();
+      else this.onDefiniteProgress();
     }
   }
 

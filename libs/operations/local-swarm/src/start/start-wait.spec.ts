@@ -46,6 +46,11 @@ describe('waiting for a starting process', () => {
     ['gains and loses the same peer', 31, { seen: (s) => ({ responds: true, reached: { peers: s % 2 } }) }],
     ['responds, and has an unknown usage', 30, { usage: () => undefined, seen: responds }],
     ['responds, and is busy for ever', 900, { usage: cpu(1), seen: responds }],
+    [
+      "follows other clients' decisions for ever",
+      900,
+      { seen: (s) => ({ responds: true, reached: { decisions: s }, unbounded: ['decisions'] }) },
+    ],
     ['never responds, and only runs its timers', 900, { usage: cpu(0.003) }],
     ['never responds, and has an unknown usage', 900, { usage: () => undefined }],
     ['has exited for good', 30, { usage: cpu(1), seen: () => ({ pid: undefined }) }],
