@@ -13,8 +13,8 @@ const OWN_BUILDS: readonly Build[] = [
   { name: 'main', root: ROOT },
   { name: 'main again', root: ROOT },
 ];
-/** The time for which each swarm runs a scenario before the rounds, so that V8 has optimized the scenario's code. */
-const WARM_UP_MS = 6_000;
+/** V8 needs seconds to optimize a scenario's code. The turns stay short, so that no suspended connection times out. */
+const WARM_UP = { rounds: 3, turnMs: 2_000 };
 /** Short turns keep the machine's changes of speed out of the ratios. Calls that queue need longer turns. */
 const TURN_MS = { oneCaller: 500, manyCallers: 1_000 };
 /** The share by which main may be worse than another build. */
@@ -26,7 +26,8 @@ async function runRounds(swarms: readonly BuildSwarm[], scenario: Scenario, roun
   const sides = [];
   for (const swarm of swarms)
     sides.push({ swarm, callers: await swarm.run(() => scenario(swarm)), turns: [] as Turn[] });
-  for (const { swarm, callers } of sides) await runTurn(swarm, callers, WARM_UP_MS);
+  for (let round = 0; round < WARM_UP.rounds; round++)
+    for (const { swarm, callers } of sides) await runTurn(swarm, callers, WARM_UP.turnMs);
   for (let round = 0; round < rounds; round++) {
     const first = Math.floor(round / 2) % sides.length;
     const order = [...sides.slice(first), ...sides.slice(0, first)];

@@ -1,3 +1,4 @@
+import { errorMessage } from '@concordat/protocol';
 import { quantile } from '../quantile';
 import { timeOf } from '../timing';
 import type { BuildSwarm } from './build-swarm';
@@ -30,12 +31,12 @@ async function runCallers(
   const loop = async (call: Caller): Promise<void> => {
     while (performance.now() < endMs) times.push(await timeOf(() => call().then((count) => (requests += count))));
   };
-  await Promise.all(callers.map(loop));
+  const failure = (await Promise.allSettled(callers.map(loop))).find((result) => result.status === 'rejected');
+  if (failure !== undefined) throw failure.reason;
   return { requests, times };
 }
 
-/** Resumes a swarm, and measures its callers for about `durationMs`. */
-export const runTurn = (swarm: BuildSwarm, callers: readonly Caller[], durationMs: number): Promise<Turn> =>
+const measure = (swarm: BuildSwarm, callers: readonly Caller[], durationMs: number): Promise<Turn> =>
   swarm.run(async () => {
     await runCallers(callers.slice(0, 1), LEAD_IN_MS);
     const membersBeforeUs = swarm.cpuUs();
@@ -46,4 +47,14 @@ export const runTurn = (swarm: BuildSwarm, callers: readonly Caller[], durationM
     const { user, system } = process.cpuUsage(clientsBefore);
     const cpuUs = swarm.cpuUs() - membersBeforeUs + user + system;
     return { latency: quantile(times, 0.5), throughput: (1_000 * requests) / elapsedMs, cpu: cpuUs / requests };
+  });
+
+/**
+ * Resumes a swarm, and measures its callers for about `durationMs`. A pause of the machine can make members refuse
+ * calls, so a turn with a failed call is reported and repeated once.
+ */
+export const runTurn = (swarm: BuildSwarm, callers: readonly Caller[], durationMs: number): Promise<Turn> =>
+  measure(swarm, callers, durationMs).catch((error: unknown) => {
+    console.log(`A call to ${swarm.build.name} failed, so its turn is repeated: ${errorMessage(error)}`);
+    return measure(swarm, callers, durationMs);
   });
