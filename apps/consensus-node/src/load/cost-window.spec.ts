@@ -1,5 +1,5 @@
 import { WAITING_CALLS_MAX } from './call-queue';
-import { CostWindow, HOLD_MS_MAX } from './cost-window';
+import { CostWindow, HOLD_MS_MAX, URGENT_HOLDS_MAX } from './cost-window';
 import { createJob } from './member-load';
 
 let window: CostWindow;
@@ -53,6 +53,43 @@ describe('a window for the cost of work in flight', () => {
     enter('modest', 0.5);
     await jest.advanceTimersByTimeAsync(0);
     expect(outcomes).toEqual(['heavy', 'modest']);
+  });
+
+  it('admits a small call of an idle caller while renewals fill the window and their reserve', async () => {
+    enter('renewals', 64, 'urgent');
+    enter('renewals', 8, 'urgent');
+    enter('modest', 0.5);
+    enter('heavy', 1);
+    await jest.advanceTimersByTimeAsync(0);
+    expect(outcomes).toEqual(['renewals', 'renewals', 'modest']);
+  });
+
+  it('admits only some renewals of one caller to the reserve', async () => {
+    enter('put', 64);
+    for (let index = 0; index < 64; index++) enter('flood', 0.25, 'urgent');
+    await jest.advanceTimersByTimeAsync(0);
+    expect(outcomes).toEqual(['put', ...Array<string>(URGENT_HOLDS_MAX).fill('flood')]);
+  });
+
+  it('limits the reserve of idle callers, and reuses it when their work ends', async () => {
+    enter('heavy', 100);
+    const release = await window.enter(jobOf('first'), 0.5);
+    for (const name of ['a', 'b', 'c', 'd', 'e']) enter(name, 0.5);
+    await jest.advanceTimersByTimeAsync(0);
+    expect(outcomes).toEqual(['heavy', 'a', 'b', 'c']);
+    release(false);
+    await jest.advanceTimersByTimeAsync(0);
+    expect(outcomes).toEqual(['heavy', 'a', 'b', 'c', 'd']);
+  });
+
+  it.each([
+    [2, 5],
+    [1, 9],
+  ])('admits %i calls of cost %i at a lower limit of 8', async (admitted, cost) => {
+    window = new CostWindow({ least: 8, first: 8, most: 512 }, () => undefined);
+    for (let index = 0; index < 3; index++) enter('envelope', cost);
+    await jest.advanceTimersByTimeAsync(0);
+    expect(outcomes).toHaveLength(admitted);
   });
 
   it('refuses a call of the caller with the most waiting calls when its queue is full', async () => {

@@ -17,7 +17,14 @@ interface Request extends WaitingJob {
 
 type Work = Pick<Request, 'flow' | 'cost'>;
 
+/**
+ * Two reserves lie beyond the shared limit: one for renewals, and one for a small call of a caller with nothing in
+ * flight. Each is counted separately, so that other work cannot fill it.
+ */
+type Part = 'shared' | 'urgent' | 'modest';
+
 interface Hold {
+  readonly part: Part;
   readonly instance: string;
   readonly cost: number;
   readonly startMs: number;
@@ -27,6 +34,8 @@ interface Hold {
 
 /** Work stops counting after this time, so that lost requests cannot keep the window closed. */
 export const HOLD_MS_MAX = 1_500;
+/** A caller with this many calls in flight gets no reserve, so that its renewals cannot double the others' latency. */
+export const URGENT_HOLDS_MAX = 16;
 /** The latency at which a window stops growing: a multiple of the latency without load, plus a fixed time. */
 const TARGET = { factor: 1.5, queueingMs: 50 };
 /** The largest relative change of the limit while one window of work completes. */
@@ -45,7 +54,7 @@ export class CostWindow {
   /** Oldest first. */
   private readonly holds = new Set<Hold>();
   private readonly holdsByInstance = new Map<string, number>();
-  private inFlight = 0;
+  private readonly used: Record<Part, number> = { shared: 0, urgent: 0, modest: 0 };
   private limit: number;
   private unloadedMs = Infinity;
 
@@ -63,7 +72,8 @@ export class CostWindow {
 
   /** Waits until the cost fits. Rejects with OVERLOADED. */
   enter({ flow, refuseAtMs }: Job, cost: number): Promise<Release> {
-    if (this.queue.size === 0 && this.fits({ flow, cost })) return Promise.resolve(this.hold({ flow, cost }));
+    const part = this.queue.size === 0 ? this.partFor({ flow, cost }) : undefined;
+    if (part !== undefined) return Promise.resolve(this.hold({ flow, cost }, part));
     return new Promise((start, refuse) => {
       this.queue.push({ flow, refuseAtMs, cost, start, refuse });
       this.serve();
@@ -81,12 +91,21 @@ export class CostWindow {
     }
   }
 
-  /** Renewals, and a small call of a caller with nothing in flight, need not wait until other work ends. */
-  private fits({ flow: [priority, , , , instance], cost }: Work): boolean {
+  private get inFlight(): number {
+    const { shared, urgent, modest } = this.used;
+    return shared + urgent + modest;
+  }
+
+  /** Returns the part of the window that has room for the work, or undefined if the work must wait. */
+  private partFor({ flow: [priority, , , , instance], cost }: Work): Part | undefined {
     const { least } = this.limits;
-    const isModest = cost <= least / 16 && !this.holdsByInstance.has(instance);
-    const reserve = (priority === 'urgent' ? least : 0) + (isModest ? least / 4 : 0);
-    return this.holds.size === 0 || this.inFlight + cost <= this.limit + reserve;
+    const { shared, urgent, modest } = this.used;
+    if (this.holds.size === 0 || shared + cost <= this.limit) return 'shared';
+    // A full envelope costs more than half of the lower limit. Admitting only one at a time would leave batches small.
+    if (shared < least && cost <= least) return 'shared';
+    const holds = this.holdsByInstance.get(instance) ?? 0;
+    if (priority === 'urgent' && holds < URGENT_HOLDS_MAX && urgent + cost <= least) return 'urgent';
+    return holds === 0 && cost <= least / 16 && modest + cost <= least / 4 ? 'modest' : undefined;
   }
 
   private serve(): void {
@@ -97,17 +116,17 @@ export class CostWindow {
       this.end(hold, true);
     }
     for (;;) {
-      const request = this.queue.shift((next) => this.fits(next));
+      const request = this.queue.shift((next) => this.partFor(next) !== undefined);
       if (request === undefined) break;
       this.queue.charge(request.flow, request.cost);
-      request.start(this.hold(request));
+      request.start(this.hold(request, this.partFor(request) as Part));
     }
     this.queue.startSweeping();
   }
 
-  private hold({ flow: [, , , , instance], cost }: Work): Release {
-    this.inFlight += cost;
-    const hold = { instance, cost, startMs: performance.now(), inFlight: this.inFlight };
+  private hold({ flow: [, , , , instance], cost }: Work, part: Part): Release {
+    this.used[part] += cost;
+    const hold = { part, instance, cost, startMs: performance.now(), inFlight: this.inFlight };
     this.holds.add(hold);
     this.count(instance, 1);
     return (isComplete) => {
@@ -119,7 +138,7 @@ export class CostWindow {
   private end(hold: Hold, isMeasured: boolean): void {
     if (!this.holds.delete(hold)) return;
     if (isMeasured) this.adapt(hold, performance.now() - hold.startMs);
-    this.inFlight -= hold.cost;
+    this.used[hold.part] -= hold.cost;
     this.count(hold.instance, -1);
   }
 
