@@ -30,8 +30,6 @@ export class TimeSlices {
   /** The job whose step is running. */
   current: Job | undefined;
   private readonly queue: CallQueue<Step>;
-  /** The only waiting step. Most calls arrive alone, and need no fair order, so this step is not in the queue. */
-  private alone: Step | undefined;
   private readonly averageMs = new Map<string, number>();
   private leftMs = SLICE_MS;
   private nextSliceMs = SLICE_MS;
@@ -43,7 +41,7 @@ export class TimeSlices {
   }
 
   get waiting(): number {
-    return this.queue.size + (this.alone === undefined ? 0 : 1);
+    return this.queue.size;
   }
 
   /** Waits for the first step of a call. Rejects with OVERLOADED. */
@@ -63,26 +61,15 @@ export class TimeSlices {
 
   private wait(job: Job, refuseAtMs: number): Promise<void> {
     return new Promise((start, refuse) => {
-      this.add({ job, flow: job.flow, refuseAtMs, start, refuse });
+      this.queue.push({ job, flow: job.flow, refuseAtMs, start, refuse });
       if (this.isServing) return;
       this.isServing = true;
       afterPromises(() => this.serve());
     });
   }
 
-  private add(step: Step): void {
-    if (!this.isServing && this.leftMs > 0 && this.queue.size === 0) {
-      this.alone = step;
-      return;
-    }
-    if (this.alone !== undefined) this.queue.push(this.alone);
-    this.alone = undefined;
-    this.queue.push(step);
-  }
-
   private serve(): void {
-    const step = this.alone ?? (this.leftMs > 0 ? this.queue.shift() : undefined);
-    this.alone = undefined;
+    const step = this.leftMs > 0 ? this.queue.shift() : undefined;
     this.current = step?.job;
     this.isServing = step !== undefined;
     if (step === undefined) {
@@ -106,8 +93,9 @@ export class TimeSlices {
     this.leftMs -= elapsedMs;
   }
 
+  /** A refill costs an idle member a turn of the event loop, so several short steps share one. */
   private refillInNextTurn(): void {
-    if (this.isRefilling || this.leftMs === SLICE_MS) return;
+    if (this.isRefilling || this.leftMs > SLICE_MS / 2) return;
     this.isRefilling = true;
     setImmediate(() => {
       this.isRefilling = false;
