@@ -5,6 +5,7 @@ import { errorMessage, genesisToJson } from '@concordat/protocol';
 import { connect as connectNats } from 'nats';
 import type { Swarm } from '../../../../e2e/src/testing/swarm';
 import { type ConnectClient, enginesOf, totalOf, VALUE, withSwarm } from '../measured-swarm';
+import { quantile } from '../quantile';
 import { rounded } from '../timing';
 import { type Call, JOBS, type Kind, KINDS } from './kinds';
 import type { ModestReport } from './modest-client';
@@ -20,11 +21,24 @@ const OVERLOAD_FACTOR = 10;
 const SATURATED = 0.9;
 const THROUGHPUT_MIN = 0.8;
 const SLOWDOWN_MAX = 3;
+/**
+ * The numbers of rounds after which the median ratios are checked. Further rounds run only after a miss, because the
+ * speed of a machine can change by a third between two steps.
+ */
+const ROUNDS = [1, 3, 5];
 
 interface Step extends ModestReport {
   readonly inFlight: number;
   readonly perSecond: number;
   readonly failures: readonly string[];
+}
+
+/** The step with an overload, and its ratios to the steps before it. */
+interface Round extends Step {
+  /** The highest throughput of these steps. */
+  readonly best: number;
+  readonly share: number;
+  readonly slowdown: number;
 }
 
 async function reportOf(modest: Worker): Promise<ModestReport> {
@@ -59,10 +73,7 @@ async function runStep(calls: readonly Call[], modest: Worker, inFlight: number,
 }
 
 /** Doubles the calls in flight until the throughput stops growing, and then overloads the swarm. */
-async function criteriaOf(swarm: Swarm, kind: Kind, calls: readonly Call[], modest: Worker): Promise<object> {
-  const viewChanges = (): Promise<number> => totalOf(swarm.members, 'byzantine_view_changes');
-  await runStep(calls, modest, 2 * kind.from, WARM_UP_MS);
-  const changesBefore = await viewChanges();
+async function runRound(kind: Kind, calls: readonly Call[], modest: Worker): Promise<Round> {
   let saturated = await runStep(calls, modest, kind.from, STEP_MS);
   let next = await runStep(calls, modest, 2 * kind.from, STEP_MS);
   while (saturated.perSecond < SATURATED * next.perSecond) {
@@ -71,19 +82,43 @@ async function criteriaOf(swarm: Swarm, kind: Kind, calls: readonly Call[], mode
   }
   const overloaded = await runStep(calls, modest, OVERLOAD_FACTOR * saturated.inFlight, OVERLOAD_MS);
   const best = Math.max(saturated.perSecond, next.perSecond, overloaded.perSecond);
-  const changes = (await viewChanges()) - changesBefore;
-  const share = overloaded.perSecond / best;
-  const slowdown = overloaded.medianMs / saturated.medianMs;
   return {
-    'in flight': overloaded.inFlight,
-    'best/s': rounded(best),
-    failed: overloaded.failures.length,
+    ...overloaded,
+    best,
+    share: overloaded.perSecond / best,
+    slowdown: overloaded.medianMs / saturated.medianMs,
+  };
+}
+
+async function criteriaOf(swarm: Swarm, kind: Kind, calls: readonly Call[], modest: Worker): Promise<object> {
+  const viewChanges = (): Promise<number> => totalOf(swarm.members, 'byzantine_view_changes');
+  await runStep(calls, modest, 2 * kind.from, WARM_UP_MS);
+  const changesBefore = await viewChanges();
+  const rounds: Round[] = [];
+  const median = (figure: Exclude<keyof Round, 'failures' | 'hasLock'>): number =>
+    quantile(
+      rounds.map((round) => round[figure]),
+      0.5,
+    );
+  const keepsThroughput = (): boolean => median('share') >= THROUGHPUT_MIN;
+  const isFair = (): boolean => median('slowdown') <= SLOWDOWN_MAX;
+  for (const count of ROUNDS) {
+    while (rounds.length < count) rounds.push(await runRound(kind, calls, modest));
+    if (keepsThroughput() && isFair()) break;
+  }
+  const changes = (await viewChanges()) - changesBefore;
+  const hasLock = rounds.every((round) => round.hasLock);
+  return {
+    rounds: rounds.length,
+    'in flight': median('inFlight'),
+    'best/s': rounded(median('best')),
+    failed: rounds.flatMap(({ failures }) => failures).length,
     'reads ordered': await totalOf(swarm.members, 'state_unordered_reads_total{result="no_quorum"}'),
-    'modest ms': rounded(overloaded.medianMs),
+    'modest ms': rounded(median('medianMs')),
     'view changes': verdict(changes, changes === 0),
-    lock: verdict(overloaded.hasLock ? 'kept' : 'lost', overloaded.hasLock),
-    'of best': verdict(share.toFixed(2), share >= THROUGHPUT_MIN),
-    'modest slowdown': verdict(slowdown.toFixed(1), slowdown <= SLOWDOWN_MAX),
+    lock: verdict(hasLock ? 'kept' : 'lost', hasLock),
+    'of best': verdict(median('share').toFixed(2), keepsThroughput()),
+    'modest slowdown': verdict(median('slowdown').toFixed(1), isFair()),
   };
 }
 
