@@ -4,6 +4,7 @@ import {
   BROKER_PAYLOAD_BYTES,
   decodeEnvelope,
   LayoutError,
+  merged,
   proposalId,
   reject,
   type Envelope,
@@ -88,33 +89,33 @@ export class AttestedApi {
     const reader = attest ? question.reader : (question.reader ?? caller);
     checkNamedReader(member, reader, caller);
     if (lease !== undefined) return this.turns.wait(lease, question, reader);
-    const watched = { of, prefix, ...readerField(reader) };
+    const asked = { of, prefix, after, ...readerField(reader) };
     const untilMs = member.monotonicMs() + waitMs;
     if (after > member.shared.view.revision) await reachRevision(member, after, Math.max(waitMs, VERDICT_MS));
-    const past = attest ? await load.after(this.pastChanges({ ...watched, after })) : undefined;
+    const past = attest ? await load.after(this.pastChanges(asked)) : undefined;
     if (past !== undefined) return past;
     // Limit how many bytes of non-matching changes the watch skips before it responds. Other members must scan all
     // skipped changes to sign the response, and they refuse if there are too many. At the limit, the watch responds
     // early with no changes, which advances the watcher's revision. Without such responses, a watcher whose prefix
     // rarely changes would fall behind until its revision is compacted.
     const bytesMax = attest ? Math.min(SCAN_BYTES_MAX, member.shared.view.limits.history_bytes) / 2 : Infinity;
-    let { found, bytes } = this.page({ ...watched, after });
+    let { found, bytes } = this.page(asked);
     while (found.changes.length === 0 && bytes <= bytesMax) {
       const { revision } = found;
       const leftMs = untilMs - member.monotonicMs();
       const hasChanged = (): boolean => member.isLeaving || member.shared.view.revision > revision;
       if (leftMs <= 0 || !(await load.after(member.shared.until(hasChanged, leftMs)))) break;
       if (member.isLeaving) throw leaving();
-      const next = this.page({ ...watched, after: revision });
+      const next = this.page({ ...asked, after: revision });
       found = next.found;
       bytes += next.bytes;
     }
     if (!attest) return found;
-    const answer = this.scan({ ...watched, after, through: found.revision }).found;
+    const answer = this.scan(merged(asked, { through: found.revision })).found;
     // The time that the watch has waited for changes does not count as time in a queue.
     const job = { ...load.job, refuseAtMs: performance.now() + QUEUE_WAIT_MS.normal };
-    const gather = (): Promise<Attested> => this.gather({ ...watched, after, through: answer.revision }, answer);
-    return { ...answer, ...(await load.rounds.run(job, SIGNATURES_COST + resultCost(answer), gather)) };
+    const gather = (): Promise<Attested> => this.gather(merged(asked, { through: answer.revision }), answer);
+    return merged(answer, await load.rounds.run(job, SIGNATURES_COST + resultCost(answer), gather));
   }
 
   /**
@@ -141,7 +142,7 @@ export class AttestedApi {
       await load.thread.resume(job);
       const { found } = this.page(question);
       if (found.changes.length === 0) return undefined;
-      return { ...found, ...(await this.gather({ ...question, through: found.revision }, found)) };
+      return merged(found, await this.gather(merged(question, { through: found.revision }), found));
     });
   }
 

@@ -23,10 +23,9 @@ export const WAIT_SLACK_MS = 2_000;
 /** Throws an ApiError if this member is stopping, cannot reach a quorum, or has no room for another waiting caller. */
 export function checkCapacity(member: MemberPort, wait: boolean): void {
   if (member.isLeaving) throw leaving();
-  const swarm = member.swarm();
-  if (!swarm.reachesQuorum) {
+  if (!member.reachesQuorum()) {
     const { committee } = member;
-    throw noQuorum(committee.weightOf(swarm.connectivity.inReach), committee.quorumWeight);
+    throw noQuorum(committee.weightOf(member.swarm().connectivity.inReach), committee.quorumWeight);
   }
   if (wait && !member.proposals.hasRoomForWaiter)
     throw poolFull('too many callers are waiting at this member: retry later');

@@ -32,16 +32,20 @@ export function checkProtocol4({ committee }: Pick<MemberPort, 'committee'>, fea
   );
 }
 
+function rejectSurrogates(field: string, value: unknown): unknown {
+  if (typeof value === 'string' && /\p{Cs}/u.test(value))
+    throw invalidFields([{ field, message: 'contains an unpaired surrogate' }]);
+  return value;
+}
+
 /**
  * Validates a request as the members would, and returns it as plain JSON without undefined fields. Throws an ApiError
  * that names the invalid field.
  */
 export function checkedRequest(request: object): object {
-  const text = JSON.stringify(request, (field, value: unknown) => {
-    if (typeof value === 'string' && /\p{Cs}/u.test(value))
-      throw invalidFields([{ field, message: 'contains an unpaired surrogate' }]);
-    return value;
-  });
+  const text = JSON.stringify(request);
+  // A replacer is slow. JSON.stringify escapes every unpaired surrogate, so most requests need none.
+  if (text.includes('\\ud')) JSON.stringify(request, rejectSurrogates);
   const json = JSON.parse(text) as object;
   const failure = validateRequest(json);
   if (failure === undefined) return json;

@@ -373,6 +373,10 @@ export class ConsensusMember implements MemberPort {
     return this.watch.view;
   }
 
+  reachesQuorum(): boolean {
+    return this.watch.reachesQuorum;
+  }
+
   fastPathShare(): number | undefined {
     return this.fastPath.value;
   }

@@ -126,6 +126,8 @@ export interface MemberPort {
   waitingEnvelope(id: Digest): Envelope | undefined;
   /** Returns the status of the swarm as this member sees it, accurate to about one heartbeat. */
   swarm(): SwarmView;
+  /** See `SwarmWatch.reachesQuorum`. */
+  reachesQuorum(): boolean;
   views(): ViewCounts;
   /**
    * Returns the fraction of recent sequences that were decided on the fast path. Undefined until this process has

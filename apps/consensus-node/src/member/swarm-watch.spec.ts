@@ -6,6 +6,29 @@ import { SwarmWatch } from './swarm-watch';
 
 const AT = 1_700_000_000_000;
 
+it('assumes a reachable quorum for 200 ms, and notices within 25 ms that a quorum has returned', () => {
+  const fake = new FakeMember();
+  const reachable = fake.state();
+  const startMs = reachable.peers[0]?.receivedAt ?? NaN;
+  let state = reachable;
+  let elapsedMs = 0;
+  const options = { committee: fake.committee, self: fake.self, silenceMaxMs: 1_000, lagMax: 8 };
+  const watch = new SwarmWatch(
+    () => state,
+    () => millis(startMs + elapsedMs),
+    options,
+  );
+  const reachesQuorumAt = (ms: number): boolean => {
+    elapsedMs = ms;
+    return watch.reachesQuorum;
+  };
+  expect(reachesQuorumAt(0)).toBe(true);
+  state = { ...reachable, peers: [] };
+  expect([199, 200].map(reachesQuorumAt)).toEqual([true, false]);
+  state = reachable;
+  expect(reachesQuorumAt(225)).toBe(true);
+});
+
 describe('peer health tracking after a membership change renumbers the members', () => {
   const fake = new FakeMember();
   const { committee } = fake;

@@ -6,6 +6,8 @@ import { type LivenessOptions, type SwarmView, viewSwarm } from '@concordat/gate
  * How long the computed status of the swarm is cached. The cache avoids recomputing the status for every API request.
  */
 const FRESH_MS = 25;
+/** How long a reachable quorum is assumed to stay reachable. A silent member is noticed only after a longer time. */
+const QUORUM_FRESH_MS = 200;
 
 /** The state of the peers at the end of the previous epoch. */
 export interface Earlier {
@@ -34,6 +36,12 @@ export class SwarmWatch {
     if (this.seen === undefined || at - this.seen.at >= FRESH_MS)
       this.seen = { at, view: viewSwarm(this.look(), at, this.options) };
     return this.seen.view;
+  }
+
+  /** Like `view.reachesQuorum`, but a positive result may be older, because every call of a client checks it. */
+  get reachesQuorum(): boolean {
+    const { seen } = this;
+    return (seen?.view.reachesQuorum === true && this.now() - seen.at < QUORUM_FRESH_MS) || this.view.reachesQuorum;
   }
 
   /** The current state of the peers, to be passed to the SwarmWatch of the next epoch. */

@@ -1,5 +1,5 @@
 import { nativeHash } from '@concordat/crypto';
-import { type Committee, type Digest } from '@concordat/protocol';
+import { type Committee, type Digest, merged } from '@concordat/protocol';
 import {
   type Attestation,
   createReadGate,
@@ -50,7 +50,7 @@ export class ReadSigner {
       const evaluations = view.evaluate(questions);
       const content = statementContent(nativeHash, questions, view.revision, evaluations);
       const attestation = sign(statementBytes({ hash: nativeHash, swarmId, committee }, content));
-      return attestation && { statement: { ...content, ...attestation }, evaluations };
+      return attestation && { statement: merged(content, attestation), evaluations };
     }, job);
   }
 

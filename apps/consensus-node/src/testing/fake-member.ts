@@ -385,6 +385,10 @@ export class FakeMember implements MemberPort {
     return this.pool.find((envelope) => envelope.id === id);
   }
 
+  reachesQuorum(): boolean {
+    return this.swarm().reachesQuorum;
+  }
+
   swarm(): SwarmView {
     return viewSwarm(this.state(), NOW, {
       committee: this.committee,

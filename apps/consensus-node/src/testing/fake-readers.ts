@@ -32,7 +32,7 @@ export class FakeReaders {
     private readonly sharing: Pick<FakeSharing, 'state' | 'faults' | 'member'>,
     private readonly keys: readonly { readonly privateKey: Uint8Array }[],
   ) {
-    const replica = { readBarrier: () => this.barrier, state: () => this };
+    const replica = { readBarrier: () => this.barrier, executed: () => this.executed };
     this.reads = new UnorderedReads({
       ...this.portsOf(owner.nodeId),
       replica: () => replica,
@@ -65,7 +65,7 @@ export class FakeReaders {
     const { owner } = this;
     const key = this.keys[owner.committee.indexOf(node) ?? -1];
     const sign = key && signatureSuite('ed25519').prepareSigner(key.privateKey);
-    const replica = { readBarrier: () => 0, state: () => ({ executed: 0 }) };
+    const replica = { readBarrier: () => 0, executed: () => 0 };
     return {
       load: owner.load,
       fillSequence: () => Promise.resolve(this.filledSequences++),

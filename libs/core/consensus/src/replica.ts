@@ -465,6 +465,8 @@ export interface Replica {
    */
   unknownVote(message: Verified): string | undefined;
   state(): ReplicaState;
+  /** Returns `state().executed`, without the cost of the other fields. */
+  executed(): Sequence;
   /**
    * Returns the sequence that this member must have executed before it answers an unordered read that arrives now (Spec
    * §14.11). Returns undefined if the member must not answer such reads: it does not vote, has halted, or knows that

@@ -1,4 +1,4 @@
-import { utf8Bytes, utf8Text } from './utf8';
+import { temporaryUtf8, utf8Text } from './utf8';
 
 const HEX = asciiBytes('0123456789abcdef');
 const BASE64URL_CODES = asciiBytes('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_');
@@ -10,15 +10,18 @@ const sharedCodes = new Uint8Array(4096);
 /** Returns a buffer for at least `count` character codes. The next call may return the same buffer. */
 const codesFor = (count: number): Uint8Array => (count <= sharedCodes.length ? sharedCodes : new Uint8Array(count));
 
+/** The codes of one digest. `String.fromCharCode` converts so few codes faster than the UTF-8 decoder. */
+const digestCodes = Array.from({ length: 64 }, () => 0);
+
 /** Encodes bytes as lower-case hexadecimal text. */
 export function toHex(bytes: Uint8Array): string {
-  const codes = codesFor(bytes.length * 2);
+  const codes = bytes.length * 2 === digestCodes.length ? digestCodes : codesFor(bytes.length * 2);
   for (let i = 0; i < bytes.length; i++) {
     const byte = bytes[i] ?? 0;
     codes[2 * i] = HEX[byte >> 4] ?? 0;
     codes[2 * i + 1] = HEX[byte & 15] ?? 0;
   }
-  return utf8Text(codes.subarray(0, bytes.length * 2));
+  return Array.isArray(codes) ? String.fromCharCode(...codes) : utf8Text(codes.subarray(0, bytes.length * 2));
 }
 
 /** Decodes hexadecimal text. Throws a RangeError for an odd length or an invalid character. */
@@ -112,7 +115,7 @@ const digitAt = (codes: Uint8Array, at: number): number =>
 /** Decodes base64url without padding (RFC 4648 §5). Throws a RangeError if the text is invalid or not canonical. */
 export function fromBase64Url(text: string): Uint8Array {
   const bytes = new Uint8Array((text.length * 3) >> 2);
-  const codes = utf8Bytes(text);
+  const codes = temporaryUtf8(text);
   let word = 0;
   for (let i = 0, at = 0; i < codes.length; i += 4, at += 3) {
     word =

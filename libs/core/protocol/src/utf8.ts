@@ -64,6 +64,16 @@ export function utf8Bytes(text: string): Uint8Array {
   return scratch.slice(0, encoder.encodeInto(text, scratch).written);
 }
 
+/**
+ * Like `utf8Bytes`, but the next call to this module may overwrite the result. Use it for bytes that are read once,
+ * because V8 allocates every array above 64 bytes outside its heap.
+ */
+export function temporaryUtf8(text: string): Uint8Array {
+  if (text.length > SCRATCH_UNITS) return utf8Bytes(text);
+  checkUnicode(text);
+  return scratch.subarray(0, encoder.encodeInto(text, scratch).written);
+}
+
 /** Decodes UTF-8. Throws a RangeError for invalid input, including overlong forms and surrogates. */
 export function utf8Text(bytes: Uint8Array): string {
   try {

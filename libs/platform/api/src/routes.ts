@@ -19,7 +19,12 @@ export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempot
 };
 
 const ROUTES = new Map(Object.entries(routes as Readonly<Record<string, Route>>));
+const ROUTES_BY_ENDPOINT = new Map<string | undefined, readonly Route[]>();
+for (const route of ROUTES.values())
+  ROUTES_BY_ENDPOINT.set(route.verb, [...(ROUTES_BY_ENDPOINT.get(route.verb) ?? []), route]);
 const PATH_FIELD = /\{(\w+)\}/g;
+/** Caches `pathFields`, which every call uses. Its keys come from the table of operations. */
+const fieldsByRoute = new Map<string | undefined, readonly string[]>();
 /** The timeout for a response that does not wait for a decision. */
 export const ANSWER_MS = 5_000;
 /** The default of `timeout_ms`. */
@@ -29,8 +34,14 @@ const fieldOf = (request: unknown, field: string): unknown =>
   (request as Readonly<Record<string, unknown>> | null)?.[field];
 
 /** Returns the names of an operation's path parameters. */
-export const pathFields = ({ http }: Pick<Operation, 'http'>): string[] =>
-  [...(http ?? '').matchAll(PATH_FIELD)].map(([, field = '']) => field);
+export function pathFields({ http }: Pick<Operation, 'http'>): readonly string[] {
+  let fields = fieldsByRoute.get(http);
+  if (fields === undefined) {
+    fields = [...(http ?? '').matchAll(PATH_FIELD)].map(([, field = '']) => field);
+    fieldsByRoute.set(http, fields);
+  }
+  return fields;
+}
 
 /**
  * Selects among operations that share a NATS endpoint: the single-item operation if the request names an item,
@@ -44,8 +55,7 @@ export const selectOperation = <T extends Pick<Operation, 'http'>>(
 
 /** Returns the route of an operation, given its name or its NATS endpoint. Throws a TypeError if neither matches. */
 export function routeOf(name: string, request: object = {}): Route {
-  const sharing = (): Route[] => [...ROUTES.values()].filter(({ verb }) => verb === name);
-  const route = ROUTES.get(name) ?? selectOperation(sharing(), request);
+  const route = ROUTES.get(name) ?? selectOperation(ROUTES_BY_ENDPOINT.get(name) ?? [], request);
   if (route === undefined) throw new TypeError(`unknown operation ${name}`);
   return route;
 }

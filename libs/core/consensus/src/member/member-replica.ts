@@ -104,6 +104,10 @@ export class MemberReplica implements Replica {
     return stateOf(context, engine.report(), catchUp.peerStates(), snapshotFetch.progress());
   }
 
+  executed(): Sequence {
+    return this.components.context.ledger.executed;
+  }
+
   readBarrier(): Sequence | undefined {
     const { context, engine, reconfiguration } = this.components;
     if (this.halted || !context.votes) return undefined;

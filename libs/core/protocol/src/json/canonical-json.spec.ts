@@ -107,6 +107,19 @@ it('canonicalJson round-trips, and returns the same text for any key order', () 
   );
 });
 
+it.each([
+  ['many first keys', (index: number) => [`z${index}`, 'a']],
+  ['one first key', (index: number) => ['z', `a${index}`]],
+  ['long keys', (index: number) => ['z', `${'a'.repeat(400)}${index}`]],
+])('canonicalJson keeps objects apart that have more shapes than it caches (%s)', (_, keysOf) => {
+  for (let index = 0; index < 400; index++) {
+    const [last = '', first = ''] = keysOf((index >> 1) % 100);
+    expect(canonicalJson({ [last]: { [last]: 0 }, [first]: index })).toBe(
+      `{"${first}":${index},"${last}":{"${last}":0}}`,
+    );
+  }
+});
+
 /** Returns the same value with the field order of every object reversed. */
 function shuffled(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shuffled);

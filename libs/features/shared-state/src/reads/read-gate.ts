@@ -1,7 +1,7 @@
 /** The parts of a replica that determine when its member may answer an unordered read. */
 export interface ReadingReplica {
   readBarrier(): number | undefined;
-  state(): { readonly executed: number };
+  executed(): number;
 }
 
 /**
@@ -13,6 +13,6 @@ export function createReadGate(current: () => ReadingReplica): () => 'answer' | 
   const barrier = replica.readBarrier();
   return () => {
     if (barrier === undefined || current() !== replica || replica.readBarrier() === undefined) return 'refuse';
-    return replica.state().executed >= barrier ? 'answer' : 'wait';
+    return replica.executed() >= barrier ? 'answer' : 'wait';
   };
 }

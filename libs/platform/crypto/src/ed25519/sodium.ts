@@ -32,18 +32,22 @@ function keysOf(sodium: typeof Sodium, seed: Uint8Array): SodiumKeys {
 export function sodiumBackend(): Ed25519Backend | undefined {
   const sodium = load();
   if (sodium === undefined) return undefined;
+  // V8 keeps an array of this size in its heap, and would have to move it out before native code can use it.
+  const scratch = Buffer.alloc(SIGNATURE_BYTES);
   return createBackend<Buffer>({
     name: 'sodium-native',
     importKey: (publicKey) => asBuffer(new Uint8Array(publicKey)),
-    verify: (key, message, signature) =>
-      sodium.crypto_sign_verify_detached(asBuffer(signature), asBuffer(message), key),
+    verify(key, message, signature) {
+      if (signature.length !== SIGNATURE_BYTES) return false;
+      scratch.set(signature);
+      return sodium.crypto_sign_verify_detached(scratch, asBuffer(message), key);
+    },
     isPrimeOrderPoint: (publicKey) => sodium.crypto_core_ed25519_is_valid_point(asBuffer(publicKey)),
     prepareSigner(seed) {
       const { secretKey } = keysOf(sodium, seed);
       return (message) => {
-        const signature = new Uint8Array(SIGNATURE_BYTES);
-        sodium.crypto_sign_detached(asBuffer(signature), asBuffer(message), secretKey);
-        return signature;
+        sodium.crypto_sign_detached(scratch, asBuffer(message), secretKey);
+        return new Uint8Array(scratch);
       };
     },
     publicKeyOf: (seed) => new Uint8Array(keysOf(sodium, seed).publicKey),

@@ -57,6 +57,20 @@ export function skipUnusedRequestErrors(connection: NatsConnection): void {
   };
 }
 
+/**
+ * Takes the buffers of outgoing commands from the pool of Node.js. The NATS client allocates one outside the heap for
+ * each command line, and another for each write.
+ */
+export function poolOutgoingBuffers(connection: NatsConnection): void {
+  const protocol = protocolOf(connection);
+  const { outbound } = protocol;
+  const send = protocol.sendCommand.bind(protocol);
+  protocol.sendCommand = (line, ...payloads) => send(typeof line === 'string' ? Buffer.from(line) : line, ...payloads);
+  outbound.pack = () => {
+    if (outbound.buffers.length > 1) outbound.buffers = [Buffer.concat(outbound.buffers, outbound.byteLength)];
+  };
+}
+
 function resolveRequest(this: RequestOne, error: Error | null, reply: Msg): void {
   if (error !== null) {
     RequestOne.prototype.resolver.call(this, error, reply);

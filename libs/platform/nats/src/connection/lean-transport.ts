@@ -1,5 +1,5 @@
 import { type SecureContextOptions } from 'node:tls';
-import { type ConnectionOptions, deferred, ErrorCode, NatsError } from 'nats';
+import { type ConnectionOptions, type Deferred, ErrorCode, NatsError } from 'nats';
 import { hostPort } from 'nats/lib/nats-base-client/servers';
 import { NodeTransport } from 'nats/lib/src/node_transport';
 import { acceptedHosts } from './broker-identity';
@@ -108,8 +108,8 @@ export class LeanTransport extends NodeTransport {
       for (let chunk = this.yields.shift(); chunk !== undefined; chunk = this.yields.shift())
         for (const ready of assembler.push(chunk)) yield ready;
       if (this.done) return;
-      this.signal = deferred();
-      await this.signal;
+      // The base class only resolves its signal. A whole Deferred for each read would take longer to create.
+      await new Promise<void>((resolve) => (this.signal = { resolve } as Deferred<void>));
     }
   }
 

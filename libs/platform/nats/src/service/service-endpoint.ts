@@ -41,7 +41,6 @@ export interface EndpointCounts {
 }
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
-const JSON_BYTES = new TextEncoder();
 const HEADER_BYTES_MAX = 1_024;
 const HEADER_LENGTH_MAX = 200;
 const MESSAGE_LENGTH_MAX = 1_024;
@@ -114,7 +113,7 @@ export class ServiceEndpoint {
   }
 
   private respond(message: ServiceMsg, value: unknown): void {
-    const bytes = JSON_BYTES.encode(writeJson(value));
+    const bytes = Buffer.from(writeJson(value));
     const bytesMax = this.options.replyBytesMax();
     if (bytes.length > bytesMax) {
       throw new ApiError(
@@ -132,7 +131,7 @@ export class ServiceEndpoint {
     if (!intended) this.log(thrown, 'handler failed');
     // A header must be a single line. The body contains the full message.
     const line = body.error.message.replace(/\p{Cc}+/gu, ' ').slice(0, HEADER_LENGTH_MAX);
-    this.send(() => message.respondError(status, line, JSON_BYTES.encode(this.bodyText(body))));
+    this.send(() => message.respondError(status, line, Buffer.from(this.bodyText(body))));
     if (thrown instanceof InvariantError) this.options.onFatal(thrown);
   }
 

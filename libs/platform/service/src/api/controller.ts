@@ -1,7 +1,8 @@
 import { selectOperation, type NamedOperation } from '@concordat/api';
 import { NATS_SERVICE, type ServiceContext } from '@concordat/nats';
 import { Get, HttpCode, Post, Req, Res, type Type } from '@nestjs/common';
-import { Ctx, MessagePattern, Payload } from '@nestjs/microservices';
+import { MessagePattern } from '@nestjs/microservices';
+import { PARAM_ARGS_METADATA } from '@nestjs/microservices/constants';
 import { whileAuthorized } from '../access/access-watch';
 import { httpSource, natsSource } from '../access/call-source';
 import { callerOf } from '../access/caller-check';
@@ -60,6 +61,13 @@ const RELEASES_WITH_REQUIRED_ENDPOINTS: readonly string[] = ['0.1.0', '0.2.0'];
 export const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since'>[]): boolean =>
   !sharing.some(({ since }) => RELEASES_WITH_REQUIRED_ENDPOINTS.includes(since));
 
+/**
+ * Makes Nest pass the payload and the context unchanged. With `@Payload()` and `@Ctx()`, it would create about ten
+ * promises per request to apply pipes, of which there are none.
+ */
+const passArguments: ParameterDecorator = ({ constructor }, method) =>
+  Reflect.defineMetadata(PARAM_ARGS_METADATA, {}, constructor, method as string);
+
 function endpointMethod(endpoint: string, first: NamedOperation, sharing: readonly NamedOperation[]): Method {
   const read = natsReader(first, ...sharing.slice(1));
   const extras = {
@@ -69,7 +77,7 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
   };
   return {
     decorators: [MessagePattern(endpoint, NATS_SERVICE, extras)],
-    parameters: [Payload(), Ctx()],
+    parameters: [passArguments],
     value(payload: unknown, context: ServiceContext) {
       const header: Call['header'] = (name) => context.header(name);
       const { request, document } = read(payload, header, context.payload);

@@ -67,7 +67,8 @@ export class Members {
    * enough members agree on that failure.
    */
   withFailover<T>(failover: FailoverOptions, ask: (options: AskingOptions) => Promise<T>): Promise<T> {
-    return underAny([failover.signal, this.closed], async (signal) => {
+    const attemptAll = async (signal: AbortSignal): Promise<T> => {
+      signal.throwIfAborted();
       const verdicts: (string | undefined)[] = [];
       const byMember = new Map<string, string | undefined>();
       let tryMs = firstTryMs(failover.timeoutMs);
@@ -98,7 +99,11 @@ export class Members {
         pausedMs += pauseMs;
         tryMs *= FIRST_TRY.growth;
       }
-    });
+    };
+    // Creating a signal is slow, and most reads have none of their own.
+    return failover.signal === undefined
+      ? attemptAll(this.closed)
+      : underAny([failover.signal, this.closed], attemptAll);
   }
 
   /**

@@ -8,6 +8,8 @@ import type { FailoverOptions, CallLimits } from './members';
 import { StateError } from './state-error';
 import type { CallOptions } from './types';
 
+const ENDED = new Error('the call has ended');
+
 /**
  * Throws FUTURE_REVISION if the revision `wanted` is greater than `current`. `current` must come from a linearizable
  * read.
@@ -108,7 +110,8 @@ export class RevisionCheck {
     try {
       return await underAny([signal, ended.signal], (any) => work(any, suspect));
     } finally {
-      ended.abort();
+      // Without a reason, `abort` would capture a stack trace.
+      ended.abort(ENDED);
     }
   }
 }

@@ -7,6 +7,7 @@ import {
   hasAdmittedClients,
   hasKeepAlive,
   hasSharedState,
+  merged,
   type Millis,
   type Request,
   reservedClientKeys,
@@ -230,7 +231,7 @@ export class SignedChannel implements Channel {
     // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
     else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.order(SMALLEST_READ, limits);
     let isAlone = operation.op !== 'put' && limits.startMs - this.diskFullAtMs < ALONE_AFTER_DISK_FULL_MS;
-    for (let terms = { ...limits, wait: true }; ;) {
+    for (let terms: SubmitOptions = merged(limits, { wait: true }); ;) {
       const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms, isAlone);
       // A member with a full disk rejects a whole envelope if it contains one new write.
       const hadNoSpace = 'doubt' in outcome && isDiskFull(outcome.doubt);
@@ -262,7 +263,7 @@ export class SignedChannel implements Channel {
 
   async verifyChanges(question: WatchQuestion, response: Changes & Signed, limits: CallLimits): Promise<Changes> {
     const { revision, changes } = response;
-    await this.checkAttested({ ...question, through: revision }, { revision, changes }, response, limits);
+    await this.checkAttested(merged(question, { through: revision }), { revision, changes }, response, limits);
     return { revision, changes };
   }
 
@@ -359,10 +360,12 @@ export class SignedChannel implements Channel {
         const limits = callLimitsOf(options);
         openTries++;
         const [question, once] = [{ envelope: toBase64Url(envelope.bytes) }, name === 'submit_state'];
-        const response = await call(this.parts.link, name, question, { ...options, once }).catch((thrown: unknown) => {
-          if (thrown instanceof NotSentError) openTries--;
-          throw thrown;
-        });
+        const response = await call(this.parts.link, name, question, merged(options, { once })).catch(
+          (thrown: unknown) => {
+            if (thrown instanceof NotSentError) openTries--;
+            throw thrown;
+          },
+        );
         const results = Array.isArray(response.results) ? response.results.map(withoutUnsignedMessage) : [];
         const checked = this.checkAttested({ envelope: envelope.id }, results, response, limits, {
           envelope,

@@ -1,3 +1,4 @@
+import { merged } from '@concordat/protocol';
 import { UnreachableError } from './errors';
 import { onAbort, timerMs } from './waiting';
 
@@ -46,7 +47,7 @@ export class SendWindow {
    * the signal's reason.
    */
   async run<T>(load: Load, send: (waitedMs: number) => Promise<T>): Promise<T> {
-    const call = { ...load, first: this.counted };
+    const call = merged(load, { first: this.counted });
     this.counted += load.requests;
     load.signal?.throwIfAborted();
     try {
