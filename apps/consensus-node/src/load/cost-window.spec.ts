@@ -71,6 +71,13 @@ describe('a window for the cost of work in flight', () => {
     expect(outcomes).toEqual(['put', ...Array<string>(URGENT_HOLDS_MAX).fill('flood')]);
   });
 
+  it('admits a renewal of the caller whose ordinary calls fill the window', async () => {
+    for (let index = 0; index < 64; index++) enter('busy', 1);
+    enter('busy', 1, 'urgent');
+    await jest.advanceTimersByTimeAsync(0);
+    expect(outcomes).toHaveLength(65);
+  });
+
   it('limits the reserve of idle callers, and reuses it when their work ends', async () => {
     enter('heavy', 100);
     const release = await window.enter(jobOf('first'), 0.5);

@@ -26,6 +26,7 @@ type Part = 'shared' | 'urgent' | 'modest';
 interface Hold {
   readonly part: Part;
   readonly instance: string;
+  readonly isUrgent: boolean;
   readonly cost: number;
   readonly startMs: number;
   /** The cost in flight just after this work started. */
@@ -34,7 +35,7 @@ interface Hold {
 
 /** Work stops counting after this time, so that lost requests cannot keep the window closed. */
 export const HOLD_MS_MAX = 1_500;
-/** A caller with this many calls in flight gets no reserve, so that its renewals cannot double the others' latency. */
+/** A caller with this many renewals in flight gets no reserve, because more work in flight delays all other calls. */
 export const URGENT_HOLDS_MAX = 16;
 /** The latency at which a window stops growing: a multiple of the latency without load, plus a fixed time. */
 const TARGET = { factor: 1.5, queueingMs: 50 };
@@ -53,7 +54,7 @@ export class CostWindow {
   private readonly queue: CallQueue<Request>;
   /** Oldest first. */
   private readonly holds = new Set<Hold>();
-  private readonly holdsByInstance = new Map<string, number>();
+  private readonly holdsByInstance = new Map<string, { all: number; urgent: number }>();
   private readonly used: Record<Part, number> = { shared: 0, urgent: 0, modest: 0 };
   private limit: number;
   private unloadedMs = Infinity;
@@ -101,11 +102,12 @@ export class CostWindow {
     const { least } = this.limits;
     const { shared, urgent, modest } = this.used;
     if (this.holds.size === 0 || shared + cost <= this.limit) return 'shared';
-    // A full envelope costs more than half of the lower limit. Admitting only one at a time would leave batches small.
+    // The last call may exceed the lower limit. A full envelope costs more than half of that limit, and admitting only
+    // one at a time would leave batches small.
     if (shared < least && cost <= least) return 'shared';
-    const holds = this.holdsByInstance.get(instance) ?? 0;
-    if (priority === 'urgent' && holds < URGENT_HOLDS_MAX && urgent + cost <= least) return 'urgent';
-    return holds === 0 && cost <= least / 16 && modest + cost <= least / 4 ? 'modest' : undefined;
+    const holds = this.holdsByInstance.get(instance);
+    if (priority === 'urgent' && (holds?.urgent ?? 0) < URGENT_HOLDS_MAX && urgent + cost <= least) return 'urgent';
+    return holds === undefined && cost <= least / 16 && modest + cost <= least / 4 ? 'modest' : undefined;
   }
 
   private serve(): void {
@@ -124,11 +126,12 @@ export class CostWindow {
     this.queue.startSweeping();
   }
 
-  private hold({ flow: [, , , , instance], cost }: Work, part: Part): Release {
+  private hold({ flow: [priority, , , , instance], cost }: Work, part: Part): Release {
     this.used[part] += cost;
-    const hold = { part, instance, cost, startMs: performance.now(), inFlight: this.inFlight };
+    const isUrgent = priority === 'urgent';
+    const hold = { part, instance, isUrgent, cost, startMs: performance.now(), inFlight: this.inFlight };
     this.holds.add(hold);
-    this.count(instance, 1);
+    this.count(hold, 1);
     return (isComplete) => {
       this.end(hold, isComplete);
       this.serve();
@@ -139,12 +142,14 @@ export class CostWindow {
     if (!this.holds.delete(hold)) return;
     if (isMeasured) this.adapt(hold, performance.now() - hold.startMs);
     this.used[hold.part] -= hold.cost;
-    this.count(hold.instance, -1);
+    this.count(hold, -1);
   }
 
-  private count(instance: string, more: 1 | -1): void {
-    const holds = (this.holdsByInstance.get(instance) ?? 0) + more;
-    if (holds === 0) this.holdsByInstance.delete(instance);
+  private count({ instance, isUrgent }: Hold, more: 1 | -1): void {
+    const holds = this.holdsByInstance.get(instance) ?? { all: 0, urgent: 0 };
+    holds.all += more;
+    if (isUrgent) holds.urgent += more;
+    if (holds.all === 0) this.holdsByInstance.delete(instance);
     else this.holdsByInstance.set(instance, holds);
   }
 

@@ -93,7 +93,7 @@ export class TimeSlices {
     this.leftMs -= elapsedMs;
   }
 
-  /** A refill costs an idle member a turn of the event loop, so several short steps share one. */
+  /** A refill costs an idle member a turn of the event loop, so it waits until half of the slice is used. */
   private refillInNextTurn(): void {
     if (this.isRefilling || this.leftMs > SLICE_MS / 2) return;
     this.isRefilling = true;

@@ -38,7 +38,7 @@ export class SwarmWatch {
     return this.seen.view;
   }
 
-  /** Like `view.reachesQuorum`, but a positive result may be older, because every call of a client checks it. */
+  /** Like `view.reachesQuorum`, but true may be up to QUORUM_FRESH_MS old, because every call checks it. */
   get reachesQuorum(): boolean {
     const { seen } = this;
     return (seen?.view.reachesQuorum === true && this.now() - seen.at < QUORUM_FRESH_MS) || this.view.reachesQuorum;

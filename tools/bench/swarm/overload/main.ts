@@ -86,7 +86,7 @@ async function runRound(kind: Kind, calls: readonly Call[], modest: Worker): Pro
     ...overloaded,
     best,
     share: overloaded.perSecond / best,
-    slowdown: overloaded.medianMs / saturated.medianMs,
+    slowdown: Number.isFinite(saturated.medianMs) ? overloaded.medianMs / saturated.medianMs : Infinity,
   };
 }
 

@@ -7,7 +7,7 @@ import { timeOf } from '../timing';
 
 /** The modest client's experience since its previous report. */
 export interface ModestReport {
-  /** The median time for one put and one get. */
+  /** The median time for one put and one get. Infinity if none has ended. */
   readonly medianMs: number;
   readonly hasLock: boolean;
 }
@@ -25,7 +25,7 @@ export async function runModestClient(options: ConnectOptions): Promise<never> {
   const times: number[] = [];
   const report = (): void =>
     parentPort?.postMessage({
-      medianMs: quantile(times.splice(0), 0.5),
+      medianMs: times.length === 0 ? Infinity : quantile(times.splice(0), 0.5),
       hasLock: !lock.signal.aborted,
     } satisfies ModestReport);
   parentPort?.on('message', report);

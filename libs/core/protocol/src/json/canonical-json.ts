@@ -26,7 +26,7 @@ export function canonicalJson(value: unknown): string {
   }
   if (Array.isArray(value)) return canonicalArray(value);
   if (typeof value !== 'object') throw new RangeError(`JSON cannot represent a value of type ${typeof value}`);
-  return canonicalObject(value);
+  return canonicalObject(value, layoutOf(value));
 }
 
 function canonicalText(text: string): string {
@@ -36,8 +36,10 @@ function canonicalText(text: string): string {
   return written;
 }
 
-function layoutOf(value: object): Layout {
+/** Returns the layout of an object. Reuses `previous` if it has the same keys, as the items of a list usually do. */
+function layoutOf(value: object, previous?: Layout): Layout {
   const keys = Object.keys(value);
+  if (previous !== undefined && hasKeys(previous, keys)) return previous;
   const similar = layouts.get(keys[0]) ?? [];
   for (const known of similar) if (hasKeys(known, keys)) return known;
   // By default, sort() compares UTF-16 code units, as RFC 8785 requires.
@@ -57,15 +59,22 @@ function hasKeys(layout: Layout, keys: readonly string[]): boolean {
   return true;
 }
 
-function canonicalObject(value: object): string {
+function canonicalObject(value: object, { fields }: Layout): string {
   let text = '{';
-  for (const { key, prefix } of layoutOf(value).fields)
+  for (const { key, prefix } of fields)
     text += prefix + canonicalJson((value as Readonly<Record<string, unknown>>)[key]);
   return `${text}}`;
 }
 
 function canonicalArray(items: readonly unknown[]): string {
   let text = '';
-  for (const item of items) text += text === '' ? canonicalJson(item) : `,${canonicalJson(item)}`;
+  let layout: Layout | undefined;
+  for (const item of items) {
+    if (text !== '') text += ',';
+    if (typeof item === 'object' && item !== null && !Array.isArray(item)) {
+      layout = layoutOf(item, layout);
+      text += canonicalObject(item, layout);
+    } else text += canonicalJson(item);
+  }
   return `[${text}]`;
 }

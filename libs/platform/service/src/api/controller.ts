@@ -62,8 +62,8 @@ export const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since
   !sharing.some(({ since }) => RELEASES_WITH_REQUIRED_ENDPOINTS.includes(since));
 
 /**
- * Makes Nest pass the payload and the context unchanged. With `@Payload()` and `@Ctx()`, it would create about ten
- * promises per request to apply pipes, of which there are none.
+ * Declares empty parameter metadata, with which Nest passes the payload and the context unchanged. With `@Payload()`
+ * and `@Ctx()`, Nest would create about ten promises per request to apply pipes, of which there are none.
  */
 const passArguments: ParameterDecorator = ({ constructor }, method) =>
   Reflect.defineMetadata(PARAM_ARGS_METADATA, {}, constructor, method as string);
