@@ -135,6 +135,13 @@ export const THREATS = [
     killers: [test('member/timeouts', 'ignore the round trip if an operator has set them')],
   },
   {
+    name: 'idle-member-waits-longer',
+    section: '3.5',
+    rule: 'A leader gets more time for a request only from a busy member.',
+    patches: [patch('member/timeouts', ' || !this.isBusy()', '')],
+    killers: [test('pbft/progress', 'for a request, a PBFT member gives the leader one timeout if the member is idle')],
+  },
+  {
     name: 'leader-never-ends-epoch',
     section: '3.5',
     rule: 'A reachable leader that does not end the epoch is replaced.',

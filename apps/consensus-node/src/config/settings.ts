@@ -47,7 +47,7 @@ export const LOCAL = {
   ...PAGE_SETTINGS,
   /**
    * How long a request may wait for execution before the member requests a view change. Unless you set it, long round
-   * trips to a quorum raise it.
+   * trips to a quorum and load raise it.
    */
   PHASE_TIMEOUT_MS: integer(10, DAY_MS),
   /**

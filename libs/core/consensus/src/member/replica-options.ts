@@ -35,7 +35,7 @@ export interface ReplicaOptions {
   readonly config: ReplicaConfig;
   /** Returns the measured round trip to a quorum, which the timeouts follow. Defaults to 0. */
   readonly roundTripMs?: () => number;
-  /** Returns true if this member's own process is under load (Spec §4.6). */
+  /** Returns true if this member's own process is under load (Spec §3.5, §4.6). */
   readonly isBusy?: () => boolean;
   /** Returns true if all members probably have slow work that delays their heartbeats (Spec §4.6). */
   readonly expectsPause?: () => boolean;

@@ -9,6 +9,8 @@ const ROUND_TRIPS_PER_REQUEST = 6;
 const ROUND_TRIPS_PER_VIEW = 3;
 /** A HotStuff view is one round of votes, so its configured timeout is a fraction of that of a whole PBFT request. */
 const VIEWS_PER_PHASE_TIMEOUT = 4;
+/** Under load, each of a PBFT request's three phases can meet a member that pauses for a garbage collection. */
+const TIMEOUTS_WHILE_BUSY = 3;
 
 /** The timeouts after which a member gives up on a leader, before any doubling (Spec §3.5, §4.6; ADR 50). */
 export class Timeouts {
@@ -23,6 +25,13 @@ export class Timeouts {
   get progressMs(): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed } = this.config;
     return this.adapted(phaseTimeoutMs, ROUND_TRIPS_PER_REQUEST, isPhaseTimeoutFixed);
+  }
+
+  /** PBFT: the least time that a reachable leader gets for a request. It does not double. */
+  get leastProgressMs(): number {
+    const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
+    if (isPhaseTimeoutFixed === true || !this.isBusy()) return 0;
+    return Math.min(TIMEOUTS_WHILE_BUSY * phaseTimeoutMs, viewChangeTimeoutMaxMs);
   }
 
   /** PBFT: the time to wait for NEW-VIEW. */

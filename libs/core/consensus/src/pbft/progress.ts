@@ -132,11 +132,12 @@ export class Progress {
     this.cancel('progress');
   }
 
-  /** Distance does not interrupt heartbeats, so a leader that has crashed gets only the configured timeout. */
+  /** Distance and load do not stop heartbeats, so an unreachable leader gets only the configured timeout. */
   private startProgressTimer(): void {
     const { config, timeouts } = this.context;
     const configuredMs = this.doubled(config.phaseTimeoutMs, this.failedViews);
-    const lengthMs = this.doubled(timeouts.progressMs, this.failedViews) * (isRest(this.timed) ? TIMEOUTS_PER_REST : 1);
+    const neededMs = this.doubled(timeouts.progressMs, this.failedViews) * (isRest(this.timed) ? TIMEOUTS_PER_REST : 1);
+    const lengthMs = Math.max(neededMs, timeouts.leastProgressMs);
     this.extensionMs = lengthMs - configuredMs;
     this.startTimer('progress', configuredMs, lengthMs);
   }
