@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { errorMessage, genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { connect as connectNats } from 'nats';
 import type { Swarm } from '../../../../e2e/src/testing/swarm';
 import { type ConnectClient, enginesOf, totalOf, VALUE, withSwarm } from '../measured-swarm';
@@ -59,6 +60,8 @@ async function runStep(calls: readonly Call[], modest: Worker, inFlight: number,
         (error: unknown) => failures.push(errorMessage(error)),
       );
   });
+  // This process can need a second to send thousands of first calls, and reads no response in that time.
+  await until('a first call ends', () => succeeded + failures.length > 0);
   await pause(SETTLE_MS);
   await reportOf(modest);
   succeeded = 0;
