@@ -109,7 +109,9 @@ export class LeanTransport extends NodeTransport {
         for (const ready of assembler.push(chunk)) yield ready;
       if (this.done) return;
       // The base class only resolves its signal. A whole Deferred for each read would take longer to create.
-      await new Promise<void>((resolve) => (this.signal = { resolve } as Deferred<void>));
+      await new Promise<void>((resolve) => {
+        this.signal = { resolve } as Deferred<void>;
+      });
     }
   }
 
