@@ -94,7 +94,7 @@ export class Link {
       return;
     }
     const broker = connect(this.brokerPort, HOST);
-    broker.on('error', () => member.resetAndDestroy());
+    broker.on('error', () => end(member, 'reset'));
     member.setNoDelay(true);
     broker.setNoDelay(true);
     const pair: Pair = [member, broker];
@@ -140,7 +140,9 @@ export class Link {
 
 function end(socket: Socket, style: CutStyle): void {
   if (style === 'reset') {
-    socket.resetAndDestroy();
+    // A reset fails with EINVAL while the socket shuts down. Node.js then never closes it, and cannot exit.
+    if (socket.writableEnded) socket.destroy();
+    else socket.resetAndDestroy();
     return;
   }
   // Keep reading, because closing a socket with unread data would send a TCP reset.
