@@ -17,6 +17,8 @@ import { MUTANTS } from './table/index.mjs';
 /** The number of processes that run concurrently. */
 const WORKERS = 2;
 const PROGRESS_INTERVAL = 50;
+/** The number of test files in one run without a mutant. All files together can exceed a run's time limit. */
+const BASELINE_FILES = 16;
 
 /** @type {Record<string, number>} */
 const knownSeeds = JSON.parse(readFileSync(resolve(ROOT, KNOWN_SEEDS), 'utf8'));
@@ -96,10 +98,11 @@ async function checkBaseline(kills, newFolder) {
   /** @type {string[]} */
   const faults = [];
   const tests = kills.map(({ killer }) => killer).filter((killer) => killer.kind === 'test');
-  const testBaseline = async () => {
-    if (tests.length > 0)
-      for (const text of await failuresWithoutMutant(tests)) faults.push(`without any mutant: ${text}`);
-  };
+  const files = [...new Set(tests.map(({ file }) => file))];
+  const testBaselines = Array.from({ length: Math.ceil(files.length / BASELINE_FILES) }, (_, group) => async () => {
+    const some = tests.filter(({ file }) => Math.floor(files.indexOf(file) / BASELINE_FILES) === group);
+    for (const text of await failuresWithoutMutant(some)) faults.push(`without any mutant: ${text}`);
+  });
   const harness = async () => {
     faults.push(...(await selfCheck(newFolder)));
   };
@@ -108,7 +111,7 @@ async function checkBaseline(kills, newFolder) {
     if (outcome.verdict !== 'survived')
       faults.push(`without any mutant: options ${options}, seed ${outcome.seed}: ${outcome.reason}`);
   });
-  await inParallel([testBaseline, harness, ...seedBaselines]);
+  await inParallel([...testBaselines, harness, ...seedBaselines]);
   return faults;
 }
 

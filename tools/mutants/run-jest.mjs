@@ -17,14 +17,12 @@ const RUNS_MAX = 25;
 /** The idle worker processes, each with its number of runs. @type {{ child: ChildProcess, runs: number }[]} */
 const idle = [];
 
-/** Returns an idle worker, or starts a new one. */
-function take() {
-  const child = () =>
-    fork(fileURLToPath(new URL('jest-child.cjs', import.meta.url)), {
-      cwd: ROOT,
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-    });
-  return idle.pop() ?? { child: child(), runs: 0 };
+function startWorker() {
+  const child = fork(fileURLToPath(new URL('jest-child.cjs', import.meta.url)), {
+    cwd: ROOT,
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+  });
+  return { child, runs: 0 };
 }
 
 /**
@@ -35,8 +33,19 @@ function take() {
  * @param {string} pattern a regular expression for the test titles
  * @returns {Promise<TestRun>}
  */
-export function runJest(patches, files, pattern) {
-  const worker = take();
+export async function runJest(patches, files, pattern) {
+  const request = { patches, files, pattern };
+  const used = idle.pop();
+  if (used?.child.connected) {
+    const run = await runIn(used, request);
+    // An earlier mutant's failed test can leave work behind, whose error ends the worker during this run.
+    if (used.child.exitCode === null) return run;
+  }
+  return runIn(startWorker(), request);
+}
+
+/** @param {(typeof idle)[number]} worker @param {object} request @returns {Promise<TestRun>} */
+function runIn(worker, request) {
   const { child } = worker;
   return new Promise((done) => {
     const end = (/** @type {TestRun} */ run) => {
@@ -51,7 +60,7 @@ export function runJest(patches, files, pattern) {
       end(/** @type {TestRun} */ ({ suites: [], .../** @type {object} */ (message) })),
     );
     child.once('exit', (code) => end({ fault: `the test process exited with code ${code}`, suites: [] }));
-    child.send({ patches, files, pattern });
+    child.send(request);
   });
 }
 
