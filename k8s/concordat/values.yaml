@@ -54,7 +54,7 @@ members:
   spreadOver: [topology.kubernetes.io/zone]
   # If true, two members never share a node, and a member stays pending if no node is free.
   ownMachines: false
-  # Member settings, such as PHASE_TIMEOUT_MS: '1000'. See docs/operating/settings.md.
+  # Member settings, such as PHASE_TIMEOUT_MS: '2000'. See docs/operating/settings.md.
   settings: {}
   nodeSelector: {}
   tolerations: []

@@ -142,6 +142,13 @@ export const THREATS = [
     killers: [test('pbft/progress', 'for a request, a PBFT member gives the leader one timeout if the member is idle')],
   },
   {
+    name: 'time-for-load-is-renewed',
+    section: '3.5',
+    rule: 'A busy member extends the wait for a request only once.',
+    patches: [patch('pbft/progress', 'this.grantedMs += configuredMs;', 'this.grantedMs = configuredMs;')],
+    killers: [test('pbft/progress', 'does not grant the time for load again after the member was out of touch')],
+  },
+  {
     name: 'leader-never-ends-epoch',
     section: '3.5',
     rule: 'A reachable leader that does not end the epoch is replaced.',

@@ -6,7 +6,7 @@ export interface ReplicaConfig {
   readonly phaseTimeoutMs: number;
   /** The time to wait for NEW-VIEW once a quorum has requested the view. Doubles with each failed view. */
   readonly viewChangeTimeoutMs: number;
-  /** True if `phaseTimeoutMs` applies as it is. Otherwise long round trips raise it (Spec §3.5). */
+  /** True if `phaseTimeoutMs` applies as it is. Otherwise long round trips and load raise it (Spec §3.5). */
   readonly isPhaseTimeoutFixed?: boolean;
   /** The same for `viewChangeTimeoutMs`. */
   readonly isViewChangeTimeoutFixed?: boolean;

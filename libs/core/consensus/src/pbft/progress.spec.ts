@@ -5,12 +5,19 @@ import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
 import { contextOfEndingEpoch } from '../testing/ending-epoch';
 import { Progress } from './progress';
 
+function contextWithRequest(isBusy: () => boolean, config = {}): Context {
+  const context = contextOfEndingEpoch(new Timeouts({ ...DEFAULT_REPLICA_CONFIG, ...config }, undefined, isBusy));
+  Object.defineProperty(context, 'boundary', { value: 0 });
+  jest.spyOn(context.pool, 'oldest').mockReturnValue(ZERO_DIGEST);
+  return context;
+}
+
 /** Returns how long a member waits before it blames the leader. */
-function waitedMs(context: Context, isReachable: boolean): number {
+function waitedMs(context: Context, isReachable: boolean, isOutOfTouchAt = (_expiry: number) => false): number {
   const progress = new Progress(context);
   progress.update();
-  const touch = { isOutOfTouch: false, isReachable: () => isReachable };
-  for (let expiries = 0; expiries < 1_000; expiries++) if (progress.isLeadersFault(touch)) break;
+  for (let expiry = 1; expiry < 1_000; expiry++)
+    if (progress.isLeadersFault({ isOutOfTouch: isOutOfTouchAt(expiry), isReachable: () => isReachable })) break;
   return context.drain().reduce((sum, effect) => sum + (effect.kind === 'startTimer' ? effect.delayMs : 0), 0);
 }
 
@@ -30,8 +37,21 @@ it.each([
   ['one timeout if an operator has set it', true, true, { isPhaseTimeoutFixed: true }, 500],
   ['no more than the cap', true, true, { viewChangeTimeoutMaxMs: 1_000 }, 1_000],
 ])('for a request, a PBFT member gives the leader %s', (_, isBusy, isReachable, config, expectedMs) => {
-  const context = contextOfEndingEpoch(new Timeouts({ ...DEFAULT_REPLICA_CONFIG, ...config }, undefined, () => isBusy));
-  Object.defineProperty(context, 'boundary', { value: 0 });
-  jest.spyOn(context.pool, 'oldest').mockReturnValue(ZERO_DIGEST);
+  const context = contextWithRequest(() => isBusy, config);
   expect(waitedMs(context, isReachable)).toBe(expectedMs);
+});
+
+it('gives the leader three timeouts if the member becomes busy while the timer runs', () => {
+  let isBusy = false;
+  const progress = new Progress(contextWithRequest(() => isBusy));
+  progress.update();
+  isBusy = true;
+  expect(progress.isLeadersFault({ isOutOfTouch: false, isReachable: () => true })).toBe(false);
+  expect(progress.clock?.lengthMs).toBe(1_500);
+});
+
+it('does not grant the time for load again after the member was out of touch', () => {
+  const context = contextWithRequest(() => true);
+  // The ninth expiry is at 1,300 ms. One status interval and one configured timeout follow.
+  expect(waitedMs(context, true, (expiry) => expiry % 9 === 0)).toBe(1_900);
 });

@@ -39,6 +39,8 @@ export class Progress {
   private excused = false;
   /** The part of the timeout that remains after the running timer. It applies only while the leader is reachable. */
   private extensionMs = 0;
+  /** The time that the leader has been given for `timed`, including the time before a restart of the timer. */
+  private grantedMs = 0;
   /** The view for whose NEW-VIEW the timer waits. */
   private awaited: View | undefined;
   /** The running timer, kept for diagnostics. */
@@ -67,6 +69,7 @@ export class Progress {
     if (oldest === this.timed && (oldest !== undefined) === this.running) return;
     this.timed = oldest;
     this.excused = false;
+    this.grantedMs = 0;
     this.running = oldest !== undefined;
     if (oldest === undefined) this.cancel('progress');
     else this.startProgressTimer();
@@ -97,6 +100,7 @@ export class Progress {
   isLeadersFault(touch: Connectivity): boolean {
     const { config, leader } = this.context;
     const { isOutOfTouch } = touch;
+    this.allowForLoad();
     if (isOutOfTouch) this.startTimer('progress', config.statusIntervalMs);
     else if (this.excused) this.startProgressTimer();
     else if (this.extensionMs > 0 && touch.isReachable(leader)) this.extend();
@@ -132,19 +136,28 @@ export class Progress {
     this.cancel('progress');
   }
 
-  /** Distance and load do not stop heartbeats, so an unreachable leader gets only the configured timeout. */
+  /** An unreachable leader gets only the configured timeout, so that distance and load do not delay a failover. */
   private startProgressTimer(): void {
     const { config, timeouts } = this.context;
     const configuredMs = this.doubled(config.phaseTimeoutMs, this.failedViews);
-    const neededMs = this.doubled(timeouts.progressMs, this.failedViews) * (isRest(this.timed) ? TIMEOUTS_PER_REST : 1);
-    const lengthMs = Math.max(neededMs, timeouts.leastProgressMs);
+    const lengthMs = this.doubled(timeouts.progressMs, this.failedViews) * (isRest(this.timed) ? TIMEOUTS_PER_REST : 1);
+    this.grantedMs += configuredMs;
     this.extensionMs = lengthMs - configuredMs;
     this.startTimer('progress', configuredMs, lengthMs);
+  }
+
+  /** Runs when the timer expires, because a burst of calls can begin after the timer has started. */
+  private allowForLoad(): void {
+    const addedMs = this.context.timeouts.leastProgressMs - this.grantedMs - this.extensionMs;
+    if (addedMs <= 0) return;
+    this.extensionMs += addedMs;
+    this.started &&= { ...this.started, lengthMs: this.started.lengthMs + addedMs };
   }
 
   private extend(): void {
     const delayMs = Math.min(this.extensionMs, this.context.config.statusIntervalMs);
     this.extensionMs -= delayMs;
+    this.grantedMs += delayMs;
     this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
   }
 
