@@ -40,7 +40,9 @@ describe('the REST API for ballots (polls among clients)', () => {
       url: `/api/v1/ballots${path}`,
       ...(body === undefined ? {} : { payload: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
     });
-    return { status: response.statusCode, body: response.json<Body>() };
+    const answer = { status: response.statusCode, body: response.json<Body>() };
+    // The voters and all four members compute in this thread, so a call can exceed its waiting time on a slow machine.
+    return answer.body.error?.code === 'OVERLOADED' ? ask(method, path, body) : answer;
   }
   const textsOf = ({ voter, vote, signature }: ReturnType<BallotSwarm['vote']>): object => ({
     voter,
