@@ -8,7 +8,7 @@ export interface ReplicaConfig {
   readonly viewChangeTimeoutMs: number;
   /** True if `phaseTimeoutMs` applies as it is. Otherwise long round trips and load raise it (Spec §3.5). */
   readonly isPhaseTimeoutFixed?: boolean;
-  /** The same for `viewChangeTimeoutMs`. */
+  /** True if `viewChangeTimeoutMs` applies as it is. Otherwise long round trips raise it. */
   readonly isViewChangeTimeoutFixed?: boolean;
   /**
    * The cap on the doubled timeouts (Spec §3.5). Liveness assumes that network delays eventually stay below this cap.
