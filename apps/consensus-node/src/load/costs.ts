@@ -7,8 +7,11 @@ import { answerBytes, BOUNDS, operationNames, type UnorderedRead } from '@concor
 const BYTES_PER_UNIT = 512;
 /** The cost of creating and verifying the members' signatures on one result. */
 export const SIGNATURES_COST = 8;
-/** The cost of an envelope whose result is not signed. Each member verifies only the client's signature. */
-const UNATTESTED_ENVELOPE_COST = 3;
+/**
+ * The cost of an envelope whose result is not signed. Each member verifies only the client's signature. All envelopes in
+ * flight can end up in one HotStuff block, so a slow machine must be able to verify them within one view.
+ */
+const UNATTESTED_ENVELOPE_COST = 5;
 /** Members store an ordinary proposal without executing it, which takes this share of the time of an equal write. */
 const ORDINARY_SHARE = 1 / 4;
 const ORDINARY: ReadonlySet<Category> = new Set(ORDINARY_CATEGORIES);

@@ -2,6 +2,8 @@ import { millis, ROOT_VIEW, sequence, ZERO_DIGEST } from '@concordat/protocol';
 import { Timeouts } from '../member/timeouts';
 import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
 import { contextOfEndingEpoch } from '../testing/ending-epoch';
+import { envelopeOf } from '../testing/fixtures';
+import { LinearDriver } from '../testing/linear-driver';
 import { Chain } from './chain';
 import { Safety } from './safety';
 import { Views } from './views';
@@ -30,4 +32,18 @@ it.each([
     [effect] = context.drain();
   }
   expect([effect?.kind, context.at]).toEqual(['viewLeft', expectedMs]);
+});
+
+it.each([
+  ['300 ms if it is idle', false, {}, 300],
+  ['500 ms if it is busy', true, {}, 500],
+  ['300 ms if an operator has set the timeout', true, { isPhaseTimeoutFixed: true }, 300],
+])('a HotStuff member shortens the view of a leader that is silent for more than %s', (_, isBusy, config, limitMs) => {
+  const timers = [limitMs, limitMs + 1].flatMap((silenceMs) => {
+    const member = new LinearDriver(3, { isBusy, config }).start();
+    member.now += silenceMs;
+    const effects = member.submit(envelopeOf('A')).drained().takeEffects(['start ']);
+    return effects.filter((effect) => effect.startsWith('start progress'));
+  });
+  expect(timers).toEqual(['start progress 125', 'start progress 15.625']);
 });

@@ -285,8 +285,10 @@ export class Views {
    * are not. Otherwise the swarm would wait a full timeout every time that a crashed member is due to lead.
    */
   private areLeadersReachable(touch: Connectivity): boolean {
-    const { committee, view, leader } = this.context;
-    return touch.isReachable(leader) && touch.isReachable(committee.leaderOf((view + 1) as View));
+    const { committee, view, leader, timeouts } = this.context;
+    const { leastSilenceMs } = timeouts;
+    const next = committee.leaderOf((view + 1) as View);
+    return touch.isReachable(leader, leastSilenceMs) && touch.isReachable(next, leastSilenceMs);
   }
 
   private startTimer(lengthMs: number): void {

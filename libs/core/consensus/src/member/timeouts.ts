@@ -17,7 +17,7 @@ export class Timeouts {
   constructor(
     private readonly config: ReplicaConfig,
     readonly roundTripMs: () => number = () => 0,
-    private readonly isBusy: () => boolean = () => false,
+    readonly isBusy: () => boolean = () => false,
     private readonly expectsPause: () => boolean = () => false,
   ) {}
 
@@ -50,6 +50,11 @@ export class Timeouts {
   leastViewMs(areLeadersReachable: boolean): number {
     const isExtended = this.expectsPause() || (areLeadersReachable && this.isBusy());
     return this.config.isPhaseTimeoutFixed !== true && isExtended ? this.config.phaseTimeoutMs : 0;
+  }
+
+  /** HotStuff: the least silence after which a leader counts as unreachable. Load delays heartbeats as well as votes. */
+  get leastSilenceMs(): number {
+    return this.config.isPhaseTimeoutFixed !== true && this.isBusy() ? this.config.phaseTimeoutMs : 0;
   }
 
   private adapted(configuredMs: number, roundTrips: number, isFixed = false): number {

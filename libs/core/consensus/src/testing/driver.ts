@@ -57,7 +57,7 @@ export class Driver {
 
   constructor(
     readonly self: number,
-    options: { committee?: Committee; config?: Partial<ReplicaConfig>; recovered?: Recovered } = {},
+    options: { committee?: Committee; config?: Partial<ReplicaConfig>; recovered?: Recovered; isBusy?: boolean } = {},
   ) {
     this.committee = options.committee ?? testCommittee();
     this.replica = createReplica({
@@ -71,6 +71,7 @@ export class Driver {
       modules: [],
       replayFilter: new ReplayFilter(1n),
       addShares: addStubShares,
+      isBusy: () => options.isBusy === true,
       // Allow two sequences in flight, so that a test can start one while another is pending.
       config: { ...DEFAULT_REPLICA_CONFIG, eagerDepth: 2, ...options.config },
       ...(options.recovered === undefined ? {} : { recovered: options.recovered }),
