@@ -168,6 +168,25 @@ export const THREATS = [
     ],
   },
   {
+    name: 'late-heartbeat-ends-the-view',
+    section: '4.6',
+    rule: 'A busy member allows for late heartbeats of the leaders.',
+    patches: [patch('hotstuff/views', 'touch.isReachable(leader, leastSilenceMs)', 'touch.isReachable(leader)')],
+    killers: [
+      test(
+        'hotstuff/views',
+        'a HotStuff member shortens the view of a leader that is silent for more than 500 ms if it is busy',
+      ),
+    ],
+  },
+  {
+    name: 'relay-interval-has-no-limit',
+    section: '3.5',
+    rule: 'Slow decisions delay a relay by at most a twentieth of the progress timeout.',
+    patches: [patch('member/relay', 'ofTimeout * config.phaseTimeoutMs', 'Infinity')],
+    killers: [test('member/relay', 'waits for the next relay for at most 25 ms by default')],
+  },
+  {
     name: 'deployment-ends-the-view',
     section: '4.6',
     rule: 'A member extends a view while the members load an application.',

@@ -2,8 +2,8 @@ import { sequence, view } from '@concordat/protocol';
 import { Driver } from '../testing/driver';
 import { envelopeOf, testCommittee } from '../testing/fixtures';
 
-function member({ self = 1, protocol = 2, config = {} } = {}): Driver {
-  const driver = new Driver(self, { committee: testCommittee(4, { protocol }), config }).start();
+function member({ self = 1, protocol = 2, config = {}, isBusy = false } = {}): Driver {
+  const driver = new Driver(self, { committee: testCommittee(4, { protocol }), config, isBusy }).start();
   driver.takeEffects();
   return driver;
 }
@@ -31,6 +31,26 @@ describe('a client request accepted by a member', () => {
     expect(relays(submit(submit(after(m, 2), 'B'), 'C'))).toEqual([TO_LEADER, 'start relay 3']);
     expect(relays(after(m, 3).timer('relay'))).toEqual([TO_LEADER, 'start relay 95']);
     expect(relays(submit(after(m, 5), 'D'))).toEqual([TO_LEADER]);
+  });
+
+  it.each([
+    ['5 ms if the member is idle', false, 400, {}, 5],
+    ['5 ms if a busy member decides quickly', true, 12, {}, 5],
+    ['a quarter of the wait of an earlier request if the member is busy', true, 60, {}, 15],
+    ['at most 25 ms by default', true, 400, {}, 25],
+    ['less with a shorter timeout', true, 400, { phaseTimeoutMs: 400 }, 20],
+  ])('waits for the next relay for %s', (_, isBusy, waitMs, config, expectedMs) => {
+    const m = submit(member({ isBusy, config }), 'A');
+    decide(after(m, waitMs), 'A').drained().takeEffects();
+    expect(relays(submit(submit(m, 'B'), 'C'))).toEqual([TO_LEADER, `start relay ${expectedMs}`]);
+  });
+
+  it('is relayed after 5 ms again when a busy member decides quickly again', () => {
+    const m = submit(member({ isBusy: true }), 'A');
+    submit(decide(after(m, 400), 'A').drained(), 'B');
+    const second = { sequence: 2 };
+    after(m, 8).prePrepare('B', second).prepare(2, 'B', second).prepare(3, 'B', second).drained().takeEffects();
+    expect(relays(submit(submit(m, 'C'), 'D'))).toEqual([TO_LEADER, 'start relay 5']);
   });
 
   it.each<[string, (m: Driver) => unknown, string[]]>([

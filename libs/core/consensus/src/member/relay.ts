@@ -11,6 +11,11 @@ import type { Context } from './context';
 
 /** Envelopes that arrive within this many milliseconds after a relay are sent together in the next relay. */
 const RELAY_INTERVAL_MS = 5;
+/**
+ * A busy member lengthens that interval, because each relay costs a signature and its verifications. These are the
+ * largest fractions of the time that its requests wait anyway, and of the progress timeout.
+ */
+const BUSY_INTERVAL_SHARE = { ofWait: 1 / 4, ofTimeout: 1 / 20 };
 /** The maximum fraction of the progress timeout during which only the leader knows of a request. */
 const DELAY_SHARE_MAX = 0.25;
 
@@ -36,6 +41,9 @@ export class Relay {
   private readonly proposed = new Set<Digest>();
   private leaderOnlyView = 0 as View;
   private relayedAt = -Infinity;
+  /** The envelope whose time in the pool is being measured, and the result for the previous one. */
+  private sample: { readonly id: Digest; readonly addedAt: number } | undefined;
+  private sampledWaitMs = 0;
   /** True while the unrelayed envelopes wait for the relay timer. */
   private isPaced = false;
   private timerEndsAt = Infinity;
@@ -49,6 +57,7 @@ export class Relay {
   /** Queues an envelope that this member has admitted. */
   add(envelope: Envelope): void {
     const { relaysToLeaderOnly, context } = this;
+    this.sample ??= { id: envelope.id, addedAt: context.at };
     if (relaysToLeaderOnly) context.pool.setCommon(envelope.id, false);
     if (relaysToLeaderOnly && context.leads) this.markLeaderOnly(envelope);
     else this.unrelayed.set(envelope.id, envelope);
@@ -61,10 +70,11 @@ export class Relay {
    */
   onDrained(): void {
     const { at, leads } = this.context;
+    this.measureWait();
     if (this.unrelayed.size === 0 || this.isPaced) return;
     if (leads) this.dropProposed();
     if (this.unrelayed.size === 0) return;
-    const dueAt = (leads ? at : this.relayedAt) + RELAY_INTERVAL_MS;
+    const dueAt = (leads ? at : this.relayedAt) + this.intervalMs;
     this.isPaced = dueAt > at;
     if (this.isPaced) this.wakeAt(dueAt);
     else this.relay();
@@ -115,6 +125,20 @@ export class Relay {
 
   private get relaysToLeaderOnly(): boolean {
     return this.asksLeaderFirst && this.context.active && this.context.boundary === 0;
+  }
+
+  private measureWait(): void {
+    const { at, pool } = this.context;
+    if (this.sample === undefined || pool.get(this.sample.id) !== undefined) return;
+    this.sampledWaitMs = at - this.sample.addedAt;
+    this.sample = undefined;
+  }
+
+  private get intervalMs(): number {
+    const { config, timeouts } = this.context;
+    const { ofWait, ofTimeout } = BUSY_INTERVAL_SHARE;
+    const busyMs = Math.floor(Math.min(ofWait * this.sampledWaitMs, ofTimeout * config.phaseTimeoutMs));
+    return busyMs > RELAY_INTERVAL_MS && timeouts.isBusy() ? busyMs : RELAY_INTERVAL_MS;
   }
 
   private dropProposed(): void {
