@@ -171,7 +171,7 @@ export const THREATS = [
     name: 'late-heartbeat-ends-the-view',
     section: '4.6',
     rule: 'A busy member allows for late heartbeats of the leaders.',
-    patches: [patch('hotstuff/views', 'touch.isReachable(leader, leastSilenceMs)', 'touch.isReachable(leader)')],
+    patches: [patch('hotstuff/views', 'touch.isReachable(leader, heartbeatGraceMs)', 'touch.isReachable(leader)')],
     killers: [
       test(
         'hotstuff/views',
@@ -184,7 +184,7 @@ export const THREATS = [
     section: '3.5',
     rule: 'Slow decisions delay a relay by at most a twentieth of the progress timeout.',
     patches: [patch('member/relay', 'ofTimeout * config.phaseTimeoutMs', 'Infinity')],
-    killers: [test('member/relay', 'waits for the next relay for at most 25 ms by default')],
+    killers: [test('member/relay', 'waits for the next relay for less with a shorter timeout')],
   },
   {
     name: 'deployment-ends-the-view',

@@ -11,7 +11,7 @@ import { Views } from './views';
 it.each([
   ['after 125 ms if it is not busy', 'idle', false, Infinity, 125],
   ['after 500 ms if it is busy', 'busy', false, Infinity, 500],
-  ['as soon as the leader is unreachable, even if it is busy', 'busy', false, 300, 301],
+  ['as soon as the leader is unreachable, even if it is busy', 'busy', false, 100, 301],
   ['after the timeout that an operator has set, even if it is busy', 'busy', true, Infinity, 125],
   ['after 500 ms if it expects a pause, even if the leader becomes unreachable', 'pause', false, 300, 500],
   ['after 500 ms if it expects a pause, even if the leader is already unreachable', 'pause', false, -1, 500],
@@ -23,7 +23,10 @@ it.each([
   const root = { view: ROOT_VIEW, digest: ZERO_DIGEST, sequence: sequence(0) };
   const chain = new Chain(context, root);
   const views = new Views(context, chain, new Safety(chain.tree, root), root);
-  const touch = { isOutOfTouch: false, isReachable: () => context.at <= reachableUntilMs };
+  const touch = {
+    isOutOfTouch: false,
+    isReachable: (_member: number, graceMs = 0) => context.at <= reachableUntilMs + graceMs,
+  };
   views.updateTimer(touch);
   let [effect] = context.drain();
   while (effect?.kind === 'startTimer' && context.at < 1_000) {
@@ -37,7 +40,7 @@ it.each([
 it.each([
   ['300 ms if it is idle', false, {}, 300],
   ['500 ms if it is busy', true, {}, 500],
-  ['300 ms if an operator has set the timeout', true, { isPhaseTimeoutFixed: true }, 300],
+  ['five intervals if it is busy and heartbeats are less frequent', true, { statusIntervalMs: 120 }, 600],
 ])('a HotStuff member shortens the view of a leader that is silent for more than %s', (_, isBusy, config, limitMs) => {
   const timers = [limitMs, limitMs + 1].flatMap((silenceMs) => {
     const member = new LinearDriver(3, { isBusy, config }).start();

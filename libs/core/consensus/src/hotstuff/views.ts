@@ -286,9 +286,9 @@ export class Views {
    */
   private areLeadersReachable(touch: Connectivity): boolean {
     const { committee, view, leader, timeouts } = this.context;
-    const { leastSilenceMs } = timeouts;
+    const { heartbeatGraceMs } = timeouts;
     const next = committee.leaderOf((view + 1) as View);
-    return touch.isReachable(leader, leastSilenceMs) && touch.isReachable(next, leastSilenceMs);
+    return touch.isReachable(leader, heartbeatGraceMs) && touch.isReachable(next, heartbeatGraceMs);
   }
 
   private startTimer(lengthMs: number): void {

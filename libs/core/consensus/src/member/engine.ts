@@ -85,8 +85,8 @@ export interface Connectivity {
    * disconnected or far behind.
    */
   readonly isOutOfTouch: boolean;
-  /** Returns false if no message has arrived from the member for several heartbeat intervals, and for `leastMs`. */
-  isReachable(member: MemberIndex, leastMs?: number): boolean;
+  /** Returns false if no message has arrived from the member for several heartbeat intervals plus `graceMs`. */
+  isReachable(member: MemberIndex, graceMs?: number): boolean;
 }
 
 /**

@@ -1,6 +1,10 @@
-import { sequence, view } from '@concordat/protocol';
+import { millis, sequence, view } from '@concordat/protocol';
+import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
 import { Driver } from '../testing/driver';
+import { contextOfEndingEpoch } from '../testing/ending-epoch';
 import { envelopeOf, testCommittee } from '../testing/fixtures';
+import { Relay } from './relay';
+import { Timeouts } from './timeouts';
 
 function member({ self = 1, protocol = 2, config = {}, isBusy = false } = {}): Driver {
   const driver = new Driver(self, { committee: testCommittee(4, { protocol }), config, isBusy }).start();
@@ -37,12 +41,25 @@ describe('a client request accepted by a member', () => {
     ['5 ms if the member is idle', false, 400, {}, 5],
     ['5 ms if a busy member decides quickly', true, 12, {}, 5],
     ['a quarter of the wait of an earlier request if the member is busy', true, 60, {}, 15],
-    ['at most 25 ms by default', true, 400, {}, 25],
+    ['at most 25 ms', true, 400, { phaseTimeoutMs: 2_000 }, 25],
     ['less with a shorter timeout', true, 400, { phaseTimeoutMs: 400 }, 20],
   ])('waits for the next relay for %s', (_, isBusy, waitMs, config, expectedMs) => {
     const m = submit(member({ isBusy, config }), 'A');
     decide(after(m, waitMs), 'A').drained().takeEffects();
     expect(relays(submit(submit(m, 'B'), 'C'))).toEqual([TO_LEADER, `start relay ${expectedMs}`]);
+  });
+
+  it('is relayed after 5 ms while the epoch ends, even if a busy member decides slowly', () => {
+    const context = contextOfEndingEpoch(new Timeouts(DEFAULT_REPLICA_CONFIG, undefined, () => true));
+    const relay = new Relay(context);
+    relay.add(envelopeOf('A'));
+    context.at = millis(400);
+    relay.onDrained();
+    relay.add(envelopeOf('B'));
+    context.at = millis(402);
+    context.pool.takeOver(envelopeOf('B'), context.self);
+    relay.onDrained();
+    expect(context.drain().at(-1)).toEqual({ kind: 'startTimer', timer: 'relay', delayMs: 3 });
   });
 
   it('is relayed after 5 ms again when a busy member decides quickly again', () => {

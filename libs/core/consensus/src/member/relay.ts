@@ -16,6 +16,7 @@ const RELAY_INTERVAL_MS = 5;
  * largest fractions of the time that its requests wait anyway, and of the progress timeout.
  */
 const BUSY_INTERVAL_SHARE = { ofWait: 1 / 4, ofTimeout: 1 / 20 };
+const BUSY_INTERVAL_MS_MAX = 25;
 /** The maximum fraction of the progress timeout during which only the leader knows of a request. */
 const DELAY_SHARE_MAX = 0.25;
 
@@ -135,10 +136,12 @@ export class Relay {
   }
 
   private get intervalMs(): number {
-    const { config, timeouts } = this.context;
+    const { boundary, config, timeouts } = this.context;
+    // An envelope that is still unrelayed when the epoch ends reaches the other members only through STATUS.
+    if (boundary > 0 || !timeouts.isBusy()) return RELAY_INTERVAL_MS;
     const { ofWait, ofTimeout } = BUSY_INTERVAL_SHARE;
-    const busyMs = Math.floor(Math.min(ofWait * this.sampledWaitMs, ofTimeout * config.phaseTimeoutMs));
-    return busyMs > RELAY_INTERVAL_MS && timeouts.isBusy() ? busyMs : RELAY_INTERVAL_MS;
+    const busyMs = Math.min(ofWait * this.sampledWaitMs, ofTimeout * config.phaseTimeoutMs, BUSY_INTERVAL_MS_MAX);
+    return Math.max(RELAY_INTERVAL_MS, Math.floor(busyMs));
   }
 
   private dropProposed(): void {

@@ -11,6 +11,8 @@ const ROUND_TRIPS_PER_VIEW = 3;
 const VIEWS_PER_PHASE_TIMEOUT = 4;
 /** Under load, each of a PBFT request's three phases can meet a member that pauses for a garbage collection. */
 const TIMEOUTS_WHILE_BUSY = 3;
+/** Under load, a heartbeat can wait for the verification of a block both at its sender and at its receiver. */
+const GRACE_INTERVALS_WHILE_BUSY = 2;
 
 /** The timeouts after which a member gives up on a leader, before any doubling (Spec §3.5, §4.6; ADR 50). */
 export class Timeouts {
@@ -52,9 +54,9 @@ export class Timeouts {
     return this.config.isPhaseTimeoutFixed !== true && isExtended ? this.config.phaseTimeoutMs : 0;
   }
 
-  /** HotStuff: the least silence after which a leader counts as unreachable. Load delays heartbeats as well as votes. */
-  get leastSilenceMs(): number {
-    return this.config.isPhaseTimeoutFixed !== true && this.isBusy() ? this.config.phaseTimeoutMs : 0;
+  /** HotStuff: the additional time that a leader's heartbeat may take. */
+  get heartbeatGraceMs(): number {
+    return this.isBusy() ? GRACE_INTERVALS_WHILE_BUSY * this.config.statusIntervalMs : 0;
   }
 
   private adapted(configuredMs: number, roundTrips: number, isFixed = false): number {

@@ -188,12 +188,12 @@ export class CatchUp implements Connectivity {
       this.lastVotes.set(sender, { sequence, at: this.context.at });
   }
 
-  /** Returns false if no message has arrived from the member for several heartbeat intervals, and for `leastMs`. */
-  isReachable(member: MemberIndex, leastMs = 0): boolean {
+  /** Returns false if no message has arrived from the member for several heartbeat intervals plus `graceMs`. */
+  isReachable(member: MemberIndex, graceMs = 0): boolean {
     const { self, at, config } = this.context;
     const statusAt = this.silentFrom(member);
     const unheardMs = at - Math.max(statusAt, this.lastVotes.get(member)?.at ?? statusAt);
-    return member === self || unheardMs <= Math.max(leastMs, UNHEARD_INTERVALS * heartbeatMaxMs(config));
+    return member === self || unheardMs <= UNHEARD_INTERVALS * heartbeatMaxMs(config) + graceMs;
   }
 
   /**
