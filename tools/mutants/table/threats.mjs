@@ -190,7 +190,7 @@ export const THREATS = [
     name: 'deployment-ends-the-view',
     section: '4.6',
     rule: 'A member extends a view while the members load an application.',
-    patches: [patch('member/timeouts', 'this.expectsPause() || ', '')],
+    patches: [patch('member/timeouts', 'this.expectsPause() ? phaseTimeoutMs : 0', '0')],
     killers: [
       test(
         'hotstuff/views',

@@ -48,10 +48,12 @@ export class Timeouts {
     return this.adapted(phaseTimeoutMs / VIEWS_PER_PHASE_TIMEOUT, ROUND_TRIPS_PER_VIEW, isPhaseTimeoutFixed);
   }
 
-  /** HotStuff: the least time for a view. Under load, a pause can exceed `viewMs`. */
+  /** HotStuff: the least time for a view. Under load, both the proposal and the votes can meet a member that pauses. */
   leastViewMs(areLeadersReachable: boolean): number {
-    const isExtended = this.expectsPause() || (areLeadersReachable && this.isBusy());
-    return this.config.isPhaseTimeoutFixed !== true && isExtended ? this.config.phaseTimeoutMs : 0;
+    const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
+    if (isPhaseTimeoutFixed === true) return 0;
+    if (areLeadersReachable && this.isBusy()) return doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs);
+    return this.expectsPause() ? phaseTimeoutMs : 0;
   }
 
   /** HotStuff: the additional time that a leader's heartbeat may take. */
