@@ -43,6 +43,8 @@ describe("a member's control endpoint", () => {
     orchestrator = new NoteWriter(member.swarmId, signer, Date.now, appointment);
   });
   afterEach(() => {
+    // A pending request would otherwise be executed after Jest has ended this file.
+    member.decide();
     jest.restoreAllMocks();
     return app.close();
   });
