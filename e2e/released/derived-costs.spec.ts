@@ -22,7 +22,7 @@ beforeAll(async () => {
 });
 afterAll(() => up.stop());
 
-// With a genesis, clients before 0.4.0 refuse protocol 4 (docs/operating/upgrading.md). Protocol 1 has no tickets.
+// With a genesis, clients refuse a newer protocol (docs/operating/upgrading.md). Protocol 1 has no tickets.
 describe.each(RELEASES.filter(({ protocol }) => protocol >= 2))(
   'the clients of release $version without a genesis',
   (release) => {

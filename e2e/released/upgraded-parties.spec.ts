@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ConnectOptions, type SwarmClient } from '@concordat/client';
+import { PROTOCOL_VERSION } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { EmptyFolder, ROOT } from '../installed/empty-folder';
 import { Party } from '../installed/party';
@@ -139,20 +140,20 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
     it("serves the release's client packages until the last member's upgrade is recorded", async () => {
       await underLoad(oldPackages, alpha, async () => {
         for (const party of others(alpha)) await change(party, 'concordat upgrade');
-        await recordedProtocols([3, 4, 4, 4]);
+        await recordedProtocols([3, PROTOCOL_VERSION, PROTOCOL_VERSION, PROTOCOL_VERSION]);
       });
     });
 
-    it('gives unchanged programs with the new packages the same results and errors across the switch to protocol 4', async () => {
+    it('gives unchanged programs with the new packages the same results and errors across the switch to the newest protocol', async () => {
       await underLoad(newPackages, alpha, async () => {
         await change(alpha, 'concordat upgrade');
-        await recordedProtocols([4, 4, 4, 4]);
+        await recordedProtocols(Array<number>(4).fill(PROTOCOL_VERSION));
       });
     });
 
     it("fails programs with the release's packages after the switch, with an error that names the protocol", async () => {
       const agents = LANGUAGES.map((language) => new TokenAgent(language, oldPackages, alpha.file('agent')));
-      await Promise.all(agents.map((agent) => expect(agent.stop()).rejects.toThrow('protocol 4')));
+      await Promise.all(agents.map((agent) => expect(agent.stop()).rejects.toThrow(`protocol ${PROTOCOL_VERSION}`)));
     });
 
     it('admits a client that can write through each member, while the old tokens work', async () => {

@@ -11,7 +11,7 @@ from .ed25519 import signed_by
 from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
 from .errors import must, well_formed
 
-PROTOCOL = 4
+PROTOCOL = 5
 KINDS = {"prePrepare": 1, "prepare": 2, "commit": 3, "checkpoint": 4, "vote": 16}
 CHOICES = {
     "engine": ["pbft", "hotstuff"],

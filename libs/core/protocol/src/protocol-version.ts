@@ -5,7 +5,7 @@ import type { EpochTable } from './epochs/epoch-table';
  * release that changes how anything is validated, executed or signed must increase this number. It must apply the
  * change only in epochs that use the new version.
  */
-export const PROTOCOL_VERSION = 4;
+export const PROTOCOL_VERSION = 5;
 
 /** Returns the protocol of an epoch: the newest that all its members support. */
 export const protocolOf = ({ members }: Pick<EpochTable, 'members'>): number =>
