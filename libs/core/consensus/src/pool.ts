@@ -6,6 +6,7 @@ import {
   type Digest,
   type Envelope,
   type MemberIndex,
+  type Millis,
   type Rejection,
   type Sequence,
 } from '@concordat/protocol';
@@ -17,6 +18,8 @@ interface Entry {
   readonly origin: MemberIndex | undefined;
   /** The sequence at which the envelope was last proposed in the current view. Undefined if it is not proposed. */
   proposedAt: Sequence | undefined;
+  /** Undefined if the envelope was added before the replica started. */
+  readonly addedAt: Millis | undefined;
 }
 
 /** The capacity of a pool. */
@@ -61,6 +64,8 @@ export class Pool {
   private heldBytes = 0;
   private unproposedRequests = 0;
   private unproposedBytes = 0;
+  private startedAt: Millis | undefined;
+  private now: Millis | undefined;
 
   constructor(private readonly limits: PoolLimits) {}
 
@@ -70,6 +75,18 @@ export class Pool {
 
   get bytes(): number {
     return this.heldBytes;
+  }
+
+  /** The time since which the oldest envelope has waited in this epoch. Undefined if the pool is empty. */
+  get oldestSince(): Millis | undefined {
+    const oldest = this.entries.values().next().value;
+    return oldest && (oldest.addedAt ?? this.startedAt);
+  }
+
+  /** Sets the time of the current event, on the monotonic clock. */
+  setTime(at: Millis): void {
+    this.startedAt ??= at;
+    this.now = at;
   }
 
   /** True if at least one envelope is not yet proposed. */
@@ -255,7 +272,8 @@ export class Pool {
   }
 
   private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {
-    const entry: Entry = { envelope, priority: envelope.summary.priority, origin, proposedAt: undefined };
+    const { priority } = envelope.summary;
+    const entry: Entry = { envelope, priority, origin, proposedAt: undefined, addedAt: this.now };
     this.entries.set(envelope.id, entry);
     this.common.add(envelope.id);
     this.queue(entry);

@@ -56,6 +56,7 @@ export class MemberReplica implements Replica {
     if (this.halted || reconfiguration.isOver) return [];
     context.at = event.at;
     context.clock = event.clock;
+    context.pool.setTime(event.at);
     switch (event.kind) {
       case 'start':
         this.start();
