@@ -139,7 +139,7 @@ function boundaryRule({ specs }) {
 const MEMBER_LAYERS = [
   ['config', 'clocks', 'load', 'worker', 'demo'],
   ['identity', 'disk'],
-  ['events'],
+  ['events', 'peers'],
   ['telemetry'],
   ['requests', 'control'],
   ['swarm-key'],

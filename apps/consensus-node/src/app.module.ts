@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { NatsBus } from '@concordat/nats';
 import {
   apiController,
   ApiModule,
@@ -67,9 +66,14 @@ import { WebSockets } from './start/web-sockets';
     },
     {
       provide: PAGE_SOURCE,
-      inject: [ConsensusMember, CONFIG, NatsBus],
-      useFactory: (member: ConsensusMember, { identity, settings }: NodeConfig, bus: NatsBus) =>
-        pageSource({ ...identity, settings: settings.local, ask: askFor(member, bus), bundleFolder: __dirname }),
+      inject: [ConsensusMember, CONFIG],
+      useFactory: (member: ConsensusMember, { identity, settings }: NodeConfig) =>
+        pageSource({
+          ...identity,
+          settings: settings.local,
+          ask: askFor(member, member.peerBus),
+          bundleFolder: __dirname,
+        }),
     },
     {
       provide: APPROVER_PAGE,

@@ -22,6 +22,7 @@ import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { KEY_ACCESS } from './key-access.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
 import { READ_PERMISSIONS } from './read-permissions.mjs';
+import { MEMBER_CALLS } from './member-calls.mjs';
 import { APPLICATION_LOAD } from './application-load.mjs';
 import { OVERLOAD } from './overload.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
@@ -151,6 +152,7 @@ export const MUTANTS = [
   ...KEEP_ALIVES,
   ...READ_PERMISSIONS,
   ...OVERLOAD,
+  ...MEMBER_CALLS,
   ...APPLICATION_LOAD,
   ...STATE_FRAMES,
   ...STATE_WAITING,

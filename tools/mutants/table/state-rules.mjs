@@ -185,8 +185,8 @@ export const STATE_RULES = [
     patches: [
       patch(
         'consensus/ledger',
-        'if (outcome === OUTCOMES.decided) outcome = this.apply(',
-        "if (outcome === OUTCOMES.decided || request.category === 'state') outcome = this.apply(",
+        'if (outcome === OUTCOMES.decided) outcome = this.applyMetered(',
+        "if (outcome === OUTCOMES.decided || request.category === 'state') outcome = this.applyMetered(",
       ),
     ],
     killers: [test('modules/shared-state/module', 'skips a request that has a used nonce or has expired')],

@@ -20,6 +20,7 @@ import {
   type WatchQuestion,
   withUnsignedMessage,
 } from '@concordat/shared-state';
+import { isOfMember } from '../load/call-queue';
 import { FULL_RESULT_COST, resultCost, SIGNATURES_COST } from '../load/costs';
 import { QUEUE_WAIT_MS } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
@@ -147,22 +148,23 @@ export class AttestedApi {
   }
 
   private async answerTo(question: Question): Promise<unknown> {
-    const { shared } = this.member;
+    const { shared, load } = this.member;
+    const until = (condition: () => boolean): Promise<boolean> =>
+      load.after(shared.until(condition, ATTEST_WAIT_MS, isOfMember(load.job)));
     if ('envelope' in question) {
-      await shared.until(() => shared.resultsOf(question.envelope) !== undefined, ATTEST_WAIT_MS);
+      await until(() => shared.resultsOf(question.envelope) !== undefined);
       const results = shared.resultsOf(question.envelope);
       if (results === undefined) throw behind('this member has no results for the envelope');
       return results;
     }
     if ('ticket' in question) {
-      await shared.until(() => shared.view.revision >= question.revision, ATTEST_WAIT_MS);
+      await until(() => shared.view.revision >= question.revision);
       const ticket = shared.view.tickets.registry.get(question.ticket);
       if (ticket?.revision === question.revision) return ticket;
       throw behind(`this member does not have the ticket at revision ${question.revision}`);
     }
     checkedRequest({ op: 'list', prefix: question.prefix });
-    if (await this.member.load.after(shared.until(() => shared.view.revision >= question.through, ATTEST_WAIT_MS)))
-      return this.scan(question).found;
+    if (await until(() => shared.view.revision >= question.through)) return this.scan(question).found;
     throw behind(`this member has not reached revision ${question.through}`);
   }
 

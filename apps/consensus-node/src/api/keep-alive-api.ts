@@ -39,7 +39,7 @@ export class KeepAliveApi {
         { field: 'keep_alives', message: `must contain at most ${ROUND_BOUNDS.leases} leases in total` },
       ]);
     const keepAlives = round.keep_alives.map((each) => this.verified(each));
-    const own = await this.member.keepAlives.acknowledge(digest(round.table_hash), keepAlives);
+    const own = await this.member.keepAlives.acknowledge(digest(round.table_hash), keepAlives, this.member.load.job);
     if (own === undefined) throw behind('this member cannot acknowledge keep-alives in that epoch at the moment');
     return own;
   }

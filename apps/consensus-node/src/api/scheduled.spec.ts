@@ -93,6 +93,49 @@ describe("calls on a member's main thread", () => {
   });
 });
 
+describe('internal calls', () => {
+  const fromMember = (name: string): Call => ({ ...from(''), source: { member: name, client: '', instance: '' } });
+  /** Returns a call whose handler takes `ms`, and then returns the time. */
+  const attesting = () =>
+    scheduled(member, {
+      attest_reads: ({ ms }: { ms: number }, _: Call) => Promise.resolve((nowMs += ms)),
+    }).attest_reads;
+
+  it.each([
+    ['attest_reads', 'peer', 400],
+    ['attest_state', 'peer', 400],
+    ['attest_renewals', 'urgent', 2_000],
+  ])('have priority only if a member makes them (%s)', async (name, priority, waitMs) => {
+    const handlers = scheduled(member, { [name]: (_: object, __: Call) => Promise.resolve(member.load.job) });
+    for (const [call, expected] of [
+      [fromMember('n2'), priority],
+      [from('a'), 'normal'],
+      [admitted('n2', 0), 'normal'],
+    ] as const) {
+      const job = await handlers[name]?.({}, call);
+      expect([job?.flow[0], job?.refuseAtMs]).toEqual([expected, waitMs]);
+    }
+  });
+
+  it("do not wait behind another member's backlog, even if its large rounds are rare", async () => {
+    const attest = attesting();
+    await attest({ ms: 0 }, fromMember('n2'));
+    const backlog = Promise.all(Array.from({ length: 5 }, () => attest({ ms: 30 }, fromMember('n2'))));
+    const honest = await Promise.all(Array.from({ length: 10 }, () => attest({ ms: 1 }, fromMember('n3'))));
+    expect(honest.at(-1)).toBe(40);
+    await backlog;
+  });
+
+  it('gain nothing from a new reply subject for each call', async () => {
+    const attest = attesting();
+    await attest({ ms: 0 }, from('older member'));
+    const backlog = Promise.all(Array.from({ length: 50 }, (_, index) => attest({ ms: 1 }, from(String(index)))));
+    const honest = await Promise.all(Array.from({ length: 10 }, () => attest({ ms: 1 }, from('older member'))));
+    expect(honest.at(-1)).toBe(20);
+    await backlog;
+  });
+});
+
 describe('a member whose peers are overloaded', () => {
   it('responds to a keyless read with 429 and Retry-After, orders nothing, and serves the read later', async () => {
     const app = await httpAppOf(member);

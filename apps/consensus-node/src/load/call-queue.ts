@@ -14,6 +14,12 @@ export interface Job {
   readonly refuseAtMs: number;
 }
 
+/**
+ * Returns true if the job of an internal operation is that of a member. Each member's calls have their own limit, so
+ * they may wait for execution even if other callers have taken all places.
+ */
+export const isOfMember = ({ flow: [priority] }: Job): boolean => priority !== 'normal';
+
 /** A job that waits for a resource. */
 export interface WaitingJob extends Job {
   readonly refuse: (error: ApiError) => void;

@@ -16,7 +16,7 @@ describe('the estimated cost of ordering', () => {
     ['a list', many(1, 'state', '{"op":"list"}'), 1 + FULL_RESULT_COST / 2, 9 + FULL_RESULT_COST / 2],
     ['a small proposal', many(1, 'general'), 0.25, 5.25],
     ['100 proposals of 256 bytes', many(100, 'general', 'x'.repeat(256)), 37.5, 42.5],
-    ['a system request', many(1, 'system'), 1, 9],
+    ['a system request', many(1, 'system'), 9, 17],
     ['writes in an envelope that starts with a proposal', [requestOf('general'), ...many(99, 'state')], 100, 108],
   ])('of %s', (_, requests, unsigned, signed) => {
     expect([orderingCost(requests), envelopeCost(requests)]).toEqual([unsigned, signed]);

@@ -31,12 +31,13 @@ type Content = Pick<Request, 'category' | 'value' | 'metadata'>;
 
 const isOrdinary = ({ category }: Content): boolean => ORDINARY.has(category);
 
-/** Returns the cost of ordering and executing requests, without that of any signatures. */
+/** Returns the cost of ordering and executing requests, without that of signatures on envelopes and results. */
 export function orderingCost(requests: readonly Content[]): number {
   const bytes = requests.reduce((sum, { value, metadata }) => sum + value.length + metadata.length, 0);
   const cost = requests.length + Math.floor(bytes / BYTES_PER_UNIT);
   if (requests.every(isOrdinary)) return ORDINARY_SHARE * cost;
-  return cost + (requests.some(isBulk) ? FULL_RESULT_COST / 2 : 0);
+  const changes = requests.filter(({ category }) => category === 'system').length;
+  return cost + changes * SIGNATURES_COST + (requests.some(isBulk) ? FULL_RESULT_COST / 2 : 0);
 }
 
 /** Returns the cost of an envelope that a client has signed. */

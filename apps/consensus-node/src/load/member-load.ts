@@ -22,11 +22,14 @@ const COST_IN_FLIGHT = { least: 256, first: 1_024, most: 8_192 };
 export const DECISION_POLLS_MAX = 2_048;
 const SELF: CallSource = { client: '', instance: '' };
 
-/** Returns the job of a call that arrives now. It waits for at most half of the call's own timeout. */
+/**
+ * Returns the job of a call that arrives now. It waits for at most half of the call's own timeout. A member counts as a
+ * party of its own, apart from the clients that it has admitted.
+ */
 export function createJob(
   operation: string,
   priority: CallPriority | 'normal' = 'normal',
-  { party = '', client, instance }: CallSource = SELF,
+  { member, party = member === undefined ? '' : `member ${member}`, client, instance }: CallSource = SELF,
   timeoutMs = Infinity,
 ): Job {
   const refuseAtMs = performance.now() + Math.min(QUEUE_WAIT_MS[priority], timeoutMs / 2);

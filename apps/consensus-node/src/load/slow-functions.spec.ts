@@ -18,6 +18,11 @@ function run(request: CodeRequest, { steps = 200_000, ms = RUN_MS, sha256 = 'fir
 const enter = (request: CodeRequest, client = ''): Promise<unknown> | undefined =>
   code.enter(createJob('call_app', 'normal', { client, instance: '' }), [request]);
 
+function roundOf(member: string): void {
+  code.checkRound([LOOP], createJob('attest_reads', 'peer', { member, client: '', instance: '' }));
+  run(LOOP);
+}
+
 beforeEach(() => {
   jest.useFakeTimers({ now: 0 });
   runningMs = 0;
@@ -79,9 +84,25 @@ it('a call that has ended passes on its turn, unless it has run', () => {
   expect(code.waiting).toBe(1);
 });
 
+it("one member's rounds keep neither another member nor a waiting call from a slow function", async () => {
+  const flood = (): void =>
+    expect(() => {
+      for (let count = 0; count < 10; count++) roundOf('n2');
+    }).toThrow('overloaded');
+  flood();
+  expect(() => roundOf('n3')).not.toThrow();
+  expect(() => roundOf('n3')).toThrow('overloaded');
+  const waiting = enter(LOOP)?.catch(() => 'refused');
+  while (code.waiting > 0) {
+    flood();
+    await jest.advanceTimersByTimeAsync(50);
+  }
+  expect(await waiting).not.toBe('refused');
+});
+
 it('a member that has caught up on many slow calls refuses the function for at most 4 s', async () => {
   for (let count = 0; count < 1000; count++) run(LOOP);
-  expect(() => code.checkRound([LOOP])).toThrow('overloaded');
+  expect(() => roundOf('n2')).toThrow('overloaded');
   const refused = expect(enter(LOOP)).rejects.toMatchObject({ code: 'OVERLOADED' });
   await jest.advanceTimersByTimeAsync(4_000);
   await refused;

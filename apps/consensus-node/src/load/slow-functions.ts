@@ -1,5 +1,5 @@
 import { type CodeRequest, runsCode, type StateOperation } from '@concordat/shared-state';
-import { CallQueue, type Job, overloaded, type WaitingJob } from './call-queue';
+import { CallQueue, isOfMember, type Job, overloaded, type WaitingJob } from './call-queue';
 import { FunctionCosts, nameOf } from './function-costs';
 
 /** A function is slow above this average. Steps decide, because a pause of the process can make any run long. */
@@ -10,6 +10,8 @@ const SHARE = 1 / 4;
 const CREDIT_MS = 200;
 /** The pause that a function may owe before it gets no part in read rounds. Several members can admit at one moment. */
 const ROUND_DEBT_MS = 500;
+/** The rounds of one sender that may overtake a waiting call. A read can need three attempts. */
+const OVERTAKES_MAX = 3;
 /** The longest pause. A member that catches up runs the calls of a long period in a short time. */
 const DEBT_MS_MAX = 4_000;
 const FORGET_MS = 60_000;
@@ -28,6 +30,10 @@ class Pace {
   private reservedUntilMs = -Infinity;
   /** The call that was admitted last, and the start of the pause that it has reserved. */
   private latest: { readonly job: Job; readonly dueMs: number } | undefined;
+  /** By sender, the rounds that have run while the next call was waiting. */
+  private readonly overtakes = new Map<string, number>();
+  /** The sender of the last round within ROUND_DEBT_MS, and those of the rounds after it. */
+  private readonly debtors = new Set<string>();
   private pauseMs = 0;
   private timer: NodeJS.Timeout | undefined;
 
@@ -53,6 +59,17 @@ class Pace {
     this.serve();
   }
 
+  /** One sender's rounds could keep the debt at its limit, so each other sender may then still run one round. */
+  admitsRound(sender: string): boolean {
+    const overtakes = this.queue.size === 0 ? 0 : (this.overtakes.get(sender) ?? 0) + 1;
+    if (overtakes > OVERTAKES_MAX) return false;
+    if (this.pausedUntilMs <= performance.now() + ROUND_DEBT_MS) this.debtors.clear();
+    else if (this.debtors.size === 0 || this.debtors.has(sender)) return false;
+    this.overtakes.set(sender, overtakes);
+    this.debtors.add(sender);
+    return true;
+  }
+
   pause(startMs: number, pauseMs: number): void {
     this.pauseMs = Math.min(pauseMs, DEBT_MS_MAX);
     this.pausedUntilMs = Math.min(startMs + DEBT_MS_MAX, Math.max(this.pausedUntilMs, startMs - CREDIT_MS) + pauseMs);
@@ -72,6 +89,7 @@ class Pace {
       this.reservedUntilMs = dueMs + this.pauseMs;
       this.latest = { job: next.job, dueMs };
       this.queue.charge(next.flow, 1);
+      this.overtakes.clear();
       next.start();
     }
     if (this.queue.size > 0) this.timer = setTimeout(() => this.serve(), Math.max(0, dueMs - nowMs)).unref();
@@ -111,8 +129,10 @@ export class SlowFunctions {
   }
 
   /** Throws OVERLOADED if a read round, which has no time to wait, would run a function that is far above its share. */
-  checkRound(reads: readonly StateOperation[]): void {
-    if (this.pacesOf(reads).every(({ pausedUntilMs }) => pausedUntilMs <= performance.now() + ROUND_DEBT_MS)) return;
+  checkRound(reads: readonly StateOperation[], job: Job): void {
+    const [, party] = job.flow;
+    const sender = isOfMember(job) ? party : 'not a member';
+    if (this.pacesOf(reads).every((pace) => pace.admitsRound(sender))) return;
     this.onRefused();
     throw overloaded();
   }

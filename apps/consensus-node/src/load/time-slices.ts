@@ -1,3 +1,4 @@
+import { ALL_OPERATIONS } from '@concordat/api';
 import { CallQueue, type Job, type WaitingJob } from './call-queue';
 
 interface Step extends WaitingJob {
@@ -14,6 +15,9 @@ const CREDIT_MS = 20;
  * garbage collection, would otherwise cost one arbitrary caller hundreds of its turns.
  */
 const OUTLIER_FACTOR = 4;
+/** Most steps of an internal operation are tiny, so its average would hide the large rounds of one caller. */
+const INTERNAL: ReadonlySet<string> = new Set(ALL_OPERATIONS.flatMap(({ name, internal }) => (internal ? name : [])));
+const INTERNAL_CHARGE_MS_MAX = 100;
 const SMOOTHING = 1 / 16;
 
 /** Node.js runs a tick that a promise callback has scheduled only when no promise callbacks are left. */
@@ -89,7 +93,8 @@ export class TimeSlices {
     const [, , , operation] = flow;
     const averageMs = this.averageMs.get(operation) ?? Math.min(elapsedMs, SLICE_MS);
     this.averageMs.set(operation, averageMs + SMOOTHING * (elapsedMs - averageMs));
-    this.queue.charge(flow, Math.min(elapsedMs, OUTLIER_FACTOR * averageMs));
+    const chargeMsMax = INTERNAL.has(operation) ? INTERNAL_CHARGE_MS_MAX : OUTLIER_FACTOR * averageMs;
+    this.queue.charge(flow, Math.min(elapsedMs, chargeMsMax));
     this.leftMs -= elapsedMs;
   }
 

@@ -36,6 +36,7 @@ import { type MemberDisk } from '../disk/member-disk';
 import { MemberEvents } from '../events/member-events';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { MemberLoad } from '../load/member-load';
+import { PeerBus } from '../peers/peer-bus';
 import { type AskValidator, askValidator } from '../requests/ask-validator';
 import { createOrder } from '../requests/order-request';
 import { askAttester } from '../state/attesters';
@@ -88,6 +89,8 @@ export class ConsensusMember implements MemberPort {
   readonly ballots: MemberBallots;
   readonly shared: MemberState;
   readonly load: MemberLoad;
+  /** Use this for every request to another member. */
+  readonly peerBus: PeerBus;
   readonly reads: UnorderedReads;
   readonly keepAlives: KeepAlives;
   readonly confirmations: EpochConfirmations;
@@ -146,6 +149,7 @@ export class ConsensusMember implements MemberPort {
     this.network = new BusNetwork(bus, genesis.swarm, nodeId, () => traffic.unsendable++, pack);
     this.epochStopwatch = new EpochStopwatch(metrics.epochChangeSeconds, () => systemClock.monotonicMs());
     this.load = new MemberLoad(metrics.callsRefused);
+    this.peerBus = new PeerBus(bus, { identity, committee: () => this.committee });
     this.traces = options.traces;
     this.subscriptions = options.subscriptions;
     this.problems = options.problems;
@@ -157,13 +161,13 @@ export class ConsensusMember implements MemberPort {
       self: () => this.self,
       logTime: () => this.state().logTime,
       hasWork: () => this.state().poolEnvelopes > 0,
-      ask: askClock(bus, genesis.swarm),
+      ask: askClock(this.peerBus, genesis.swarm),
       clock: systemClock,
     });
     const monotonicMs = (): number => this.monotonicMs();
     const order = createOrder({ gateway: () => this.gateway, proposals: this.proposals, monotonicMs, logger });
     const parts = { identity, metrics, logger, order, monotonicMs };
-    this.swarmKeys = new SwarmKeys({ ...parts, ask: askForPart(bus, genesis.swarm) });
+    this.swarmKeys = new SwarmKeys({ ...parts, ask: askForPart(this.peerBus, genesis.swarm) });
     this.ballots = new MemberBallots({
       ...parts,
       epochs,
@@ -181,7 +185,7 @@ export class ConsensusMember implements MemberPort {
       ...parts,
       committee: () => this.committee,
       replica: () => this.host.runtime.replica,
-      ask: askAttester(bus, genesis.swarm),
+      ask: askAttester(this.peerBus, genesis.swarm),
       clock: () => systemClock.now(),
       savedTimes,
     });
@@ -193,7 +197,7 @@ export class ConsensusMember implements MemberPort {
       isRunning: () => this.host.state === 'running',
       view: () => this.shared.view,
       sign: (bytes) => this.shared.attesters.sign(bytes),
-      ask: askReader(bus, genesis.swarm),
+      ask: askReader(this.peerBus, genesis.swarm),
       counts: metrics.state.unorderedReads,
       load: this.load,
       fillSequence: async () => this.state().poolEnvelopes === 0 && order('state', encodeStateRequest({ op: 'tick' })),
@@ -205,10 +209,10 @@ export class ConsensusMember implements MemberPort {
       barrier: this.reads.signer,
       accept: (keepAlive) => this.shared.acceptKeepAlive(keepAlive, now()),
       sign: (bytes) => this.shared.attesters.sign(bytes),
-      ask: askToAcknowledge(bus, genesis.swarm),
+      ask: askToAcknowledge(this.peerBus, genesis.swarm),
       counts: metrics.state.keepAlives,
     });
-    this.confirmations = new EpochConfirmations(this, askToConfirm(bus, genesis.swarm));
+    this.confirmations = new EpochConfirmations(this, askToConfirm(this.peerBus, genesis.swarm));
     this.clientSweeper = buildSweeper(this, order, (time) => this.host.runtime.replica.expiredClients(time));
     this.askValidator = askValidator(bus, genesis.swarm);
     this.control = new Control({ identity, settings, logger, member: this, host: () => this.host });

@@ -1,6 +1,9 @@
-import { Cleanup } from '@concordat/service';
-import { Injectable, type OnModuleInit } from '@nestjs/common';
+import { NatsServiceStrategy } from '@concordat/nats';
+import { Cleanup, CONFIG } from '@concordat/service';
+import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { ConsensusMember } from '../member/consensus-member';
+import { PeerVerifier } from '../peers/peer-verifier';
+import { type NodeConfig } from './configure';
 
 /**
  * Starts the member before its API is served. The member stops after the servers close, and before the bus and the
@@ -11,7 +14,12 @@ export class MemberRunner implements OnModuleInit {
   constructor(
     private readonly member: ConsensusMember,
     private readonly cleanup: Cleanup,
-  ) {}
+    @Inject(CONFIG) { identity }: NodeConfig,
+    strategy: NatsServiceStrategy,
+  ) {
+    const verifier = new PeerVerifier({ identity, committee: () => member.committee });
+    strategy.authenticate = (request) => verifier.authenticate(request);
+  }
 
   onModuleInit(): void {
     this.member.start();

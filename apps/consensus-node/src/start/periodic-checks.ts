@@ -37,7 +37,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     problems: Problems,
     @Inject(METRICS) metrics: NodeMetrics,
   ) {
-    this.genesisWatch = new GenesisWatch(member, bus);
+    this.genesisWatch = new GenesisWatch(member, member.peerBus);
     problems.add(() => this.genesisWatch.problems());
     problems.add(() => member.disk.problems());
     problems.add(() => shareProblems(member));

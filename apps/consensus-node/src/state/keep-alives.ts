@@ -14,6 +14,7 @@ import {
   verifyKeepAlive,
 } from '@concordat/shared-state';
 import { type NodeMetrics } from '@concordat/telemetry';
+import { type Job } from '../load/call-queue';
 import { createJob } from '../load/member-load';
 import { type ReadSigner, type ReadSignerPorts } from './read-signer';
 
@@ -84,18 +85,19 @@ export class KeepAlives {
   }
 
   /** Signs the keep-alives that this member accepts. Resolves with undefined if it cannot answer in that epoch. */
-  async acknowledge(tableHash: Digest, keepAlives: readonly VerifiedKeepAlive[]): Promise<Acknowledgement | undefined> {
+  async acknowledge(
+    tableHash: Digest,
+    keepAlives: readonly VerifiedKeepAlive[],
+    job: Job,
+  ): Promise<Acknowledgement | undefined> {
     const { swarmId, barrier, accept, sign } = this.ports;
     const committee = this.ports.committee();
     if (committee.hash !== tableHash) return undefined;
-    return barrier.afterBarrier(
-      () => {
-        const digests = keepAlives.filter((each) => accept(each)).map(({ digest }) => digest);
-        const attestation = sign(acknowledgementBytes({ swarmId, committee }, digests));
-        return attestation && { ...attestation, digests };
-      },
-      createJob('attest_renewals', 'urgent'),
-    );
+    return barrier.afterBarrier(() => {
+      const digests = keepAlives.filter((each) => accept(each)).map(({ digest }) => digest);
+      const attestation = sign(acknowledgementBytes({ swarmId, committee }, digests));
+      return attestation && { ...attestation, digests };
+    }, job);
   }
 
   private startRound(): void {
@@ -127,7 +129,7 @@ export class KeepAlives {
     await Promise.all(
       committee.voters.map(async (voter) => {
         if (voter === this.ports.self()) {
-          take(voter, await this.acknowledge(committee.hash, callers));
+          take(voter, await this.acknowledge(committee.hash, callers, createJob('attest_renewals', 'urgent')));
           return;
         }
         const node = committee.member(voter)?.nodeId as NodeId;

@@ -98,12 +98,12 @@ export class MemberState {
 
   /**
    * Resolves with true once the condition is true, or with false after `waitMs`. Rejects with an ApiError if too many
-   * callers are waiting.
+   * callers are waiting, unless this caller has a limit of its own.
    */
-  async until(condition: () => boolean, waitMs: number): Promise<boolean> {
+  async until(condition: () => boolean, waitMs: number, hasOwnLimit = false): Promise<boolean> {
     if (condition()) return true;
     if (waitMs <= 0 || this.hasStopped) return false;
-    if (this.waiting >= WAITERS_MAX)
+    if (this.waiting >= WAITERS_MAX && !hasOwnLimit)
       throw new ApiError(
         429,
         'POOL_FULL',

@@ -10,7 +10,7 @@ import {
   statementContent,
   type StateView,
 } from '@concordat/shared-state';
-import { type Job } from '../load/call-queue';
+import { isOfMember, type Job } from '../load/call-queue';
 import { type MemberLoad } from '../load/member-load';
 
 /** The dependencies of a ReadSigner. */
@@ -29,7 +29,7 @@ export interface ReadSignerPorts {
 
 /** How long a member waits to execute the batches for which it has voted. */
 export const BARRIER_WAIT_MS = 500;
-/** The maximum number of rounds that wait for execution. The member refuses further rounds that would have to wait. */
+/** The maximum number of rounds that wait for execution. Beyond it, only the rounds of members may wait. */
 export const BARRIER_WAITERS_MAX = 4_096;
 
 /** Signs this member's answers to unordered reads (Spec §14.10). It writes nothing to disk. */
@@ -40,12 +40,19 @@ export class ReadSigner {
   constructor(private readonly ports: ReadSignerPorts) {}
 
   /** Waits for the read barrier, and answers the questions. Resolves with undefined if this member cannot answer. */
-  async answer(epoch: number, questions: readonly ReadQuestion[], job?: Job): Promise<OwnStatement | undefined> {
+  async answer(
+    epoch: number,
+    questions: readonly ReadQuestion[],
+    job: Job = this.ports.load.job,
+  ): Promise<OwnStatement | undefined> {
     const { swarmId, sign } = this.ports;
     const committee = this.ports.committee();
     if (committee.epoch !== epoch) return undefined;
     return this.afterBarrier(() => {
-      this.ports.load.code.checkRound(questions.flatMap(({ reads }) => reads));
+      this.ports.load.code.checkRound(
+        questions.flatMap(({ reads }) => reads),
+        job,
+      );
       const view = this.ports.view();
       const evaluations = view.evaluate(questions);
       const content = statementContent(nativeHash, questions, view.revision, evaluations);
@@ -58,7 +65,8 @@ export class ReadSigner {
   async afterBarrier<T>(respond: () => T, job = this.ports.load.job): Promise<T | undefined> {
     const { replica, isRunning } = this.ports;
     const gate = createReadGate(replica);
-    if (gate() === 'wait' && this.waiters.size < BARRIER_WAITERS_MAX) await this.until(() => gate() !== 'wait');
+    const mayWait = isOfMember(job) || this.waiters.size < BARRIER_WAITERS_MAX;
+    if (gate() === 'wait' && mayWait) await this.until(() => gate() !== 'wait');
     await this.ports.load.thread.resume(job);
     // No `await` may separate this check from the signature.
     if (gate() !== 'answer' || !isRunning()) return undefined;

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { createReadQuestion, READ_BOUNDS } from '@concordat/shared-state';
+import { createReadQuestion, encodeStateRequest, READ_BOUNDS } from '@concordat/shared-state';
+import { createJob } from '../load/member-load';
 import { FakeMember } from '../testing/fake-member';
 import { BARRIER_WAIT_MS, BARRIER_WAITERS_MAX } from './read-signer';
 
@@ -68,6 +69,8 @@ describe('a member that is asked to sign the result of a quorum read', () => {
     const waiting = Array.from({ length: BARRIER_WAITERS_MAX }, answer);
     expect(await after(0, Promise.race(waiting))).toBe(PENDING);
     expect(await after(0, answer())).toBeUndefined();
+    const ofMember = member.reads.signer.answer(0, [question()], createJob('attest_reads', 'peer'));
+    expect(await after(0, ofMember)).toBe(PENDING);
     progress(0, undefined);
     await Promise.all(waiting);
     progress(0, 1);
@@ -138,6 +141,17 @@ describe('a member that coordinates quorum reads', () => {
     await lists();
     await lists();
     expect(rounds()).toEqual([1, 1, 1, 1, 3, 1]);
+  });
+
+  it('repeats the questions that exceed the work limit of a round, and orders none', async () => {
+    const put = encodeStateRequest({ op: 'put', key: 'a', value: 'x'.repeat(60_000) });
+    member.sharing.state.executorOf(
+      { signer: { kind: 'client', publicKey: randomBytes(32) }, signerKey: 'c:a' },
+      0,
+    )(put);
+    await after(10, Promise.all(Array.from({ length: 5 }, () => read())));
+    expect(rounds()).toEqual([5, 1, 1]);
+    expect(member.readers.counted).toEqual({ ok: 5, no_quorum: 0 });
   });
 
   it('batches concurrent reads into shared requests to its peers, within the size limits', async () => {

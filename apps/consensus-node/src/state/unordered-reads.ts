@@ -32,6 +32,9 @@ export interface UnorderedReadPorts extends ReadSignerPorts {
 /** A response, and the epoch of its signers. */
 export type ProvenRead = ReadResponse & { readonly epoch: number };
 
+/** Other callers' questions used up the work limit of the round before this one was evaluated. */
+const DISPLACED = new Error('the question did not fit into its round');
+
 interface Caller {
   readonly question: ReadQuestion;
   readonly resolve: (response: ProvenRead | undefined) => void;
@@ -49,10 +52,6 @@ interface OpenRound {
 const ROUND_MS = BARRIER_WAIT_MS + 500;
 /** How long a round waits for the remaining members after a quorum's last statements have proved nothing. */
 const SLOW_MEMBER_MS = 50;
-
-/** Returns whether other callers' questions used up the work limit of the round before this one was evaluated. */
-const isDisplaced = ({ results: [first] }: ReadResponse): boolean =>
-  first !== undefined && isFailure(first) && first.error === 'ENVELOPE_FULL';
 
 /** Returns a function that requests statements over the bus. */
 export const askReader =
@@ -83,11 +82,10 @@ export class UnorderedReads {
     if (!load.code.isEmpty) await load.code.enter(job, reads);
     const response = await load.rounds.run(job, cost, async () => {
       try {
-        const shared = await this.joinRound(question, cost);
-        if (shared === undefined || !isDisplaced(shared)) return shared;
+        return await this.joinRound(question, cost);
       } catch (error) {
         // The query that failed may be that of another caller.
-        if (!isSandboxFailure(error)) throw error;
+        if (error !== DISPLACED && !isSandboxFailure(error)) throw error;
       }
       // With the highest cost, the question is alone in its round, and so cannot be displaced again.
       return this.joinRound(question, FULL_RESULT_COST);
@@ -146,12 +144,12 @@ export class UnorderedReads {
     const round = new ReadRound({ hash: nativeHash, swarmId, committee, verify }, self, questions.length);
     const timers: NodeJS.Timeout[] = [];
     let isOver = false;
-    let unanswered = callers.length;
+    const unanswered = new Set(callers.keys());
     const responses = new RoundResponses(committee, self);
     await new Promise<void>((resolve, reject) => {
       const perform = ({ answered, next }: RoundStep): void => {
-        for (const [index, response] of answered) callers[index]?.resolve({ epoch, ...response });
-        unanswered -= answered.length;
+        for (const [index, response] of answered)
+          if (unanswered.delete(index)) callers[index]?.resolve({ epoch, ...response });
         if (next === 'ask') askAll(round.attempt);
         if (next === 'wait-briefly') timers.push(setTimeout(resolve, SLOW_MEMBER_MS));
         isOver = next === 'end';
@@ -168,7 +166,11 @@ export class UnorderedReads {
           take(asking, (response) => round.onResponse(attempt, voter, response));
         }
         const answering = this.signer.answer(epoch, questions, createJob('attest_reads', 'peer'));
-        take(responses.observeOwn(answering), (own) => round.onOwn(attempt, own));
+        take(responses.observeOwn(answering), (own) => {
+          for (let index = own?.evaluations.length ?? Infinity; index < callers.length; index++)
+            if (unanswered.delete(index)) callers[index]?.reject(DISPLACED);
+          return round.onOwn(attempt, own);
+        });
       };
       timers.push(setTimeout(resolve, ROUND_MS));
       askAll(round.attempt);
@@ -176,7 +178,7 @@ export class UnorderedReads {
       isOver = true;
       for (const timer of timers) clearTimeout(timer);
     });
-    if (unanswered > 0 && responses.lacksQuorumFromSandbox) throw sandboxFailed();
-    if (unanswered > 0 && responses.lacksQuorumFromLoad(load.isOverloaded)) throw overloaded('the swarm');
+    if (unanswered.size > 0 && responses.lacksQuorumFromSandbox) throw sandboxFailed();
+    if (unanswered.size > 0 && responses.lacksQuorumFromLoad(load.isOverloaded)) throw overloaded('the swarm');
   }
 }

@@ -4,6 +4,7 @@ import {
   digestBytes,
   digestOfBytes,
   epochTableHash,
+  hasSignatureLimits,
   invariant,
   isRefusal,
   LayoutError,
@@ -19,7 +20,6 @@ import {
   Writer,
   ZERO_DIGEST,
   type Batch,
-  type BlsKey,
   type Category,
   type CheckpointContent,
   type Committee,
@@ -37,8 +37,8 @@ import {
   type TableAccess,
 } from '@concordat/protocol';
 import { Deduplication, NO_GROUPS, type NonceVerdict } from './deduplication';
-import type { KeyVerifier } from './membership/authorities';
 import { Membership, type ChangeResult } from './membership/membership';
+import { MeteredVerifier } from './metered-verifier';
 import type { Module, ModuleContext } from './modules/module';
 import { ModuleStates } from './modules/module-states';
 import { ResultCollector, type BatchResults } from './modules/results';
@@ -97,6 +97,7 @@ export class Ledger {
   private encodedBytes = 0;
   private readonly hash: Hash;
   private readonly table: EpochTable;
+  private readonly verifier: MeteredVerifier;
   /** The changes of the member table that a module has applied during the current request. */
   private readonly moduleChanges: ChangeResult[] = [];
   private readonly tableAccess: TableAccess = {
@@ -114,6 +115,7 @@ export class Ledger {
     const { hash, committee } = options;
     this.hash = hash;
     this.table = committee.table;
+    this.verifier = new MeteredVerifier(options.executionVerifier);
     this.deduplication = this.emptyDeduplication();
     this.membership = this.membershipOf(committee);
     this.modules = new ModuleStates(options.modules, this.contextOf(committee));
@@ -210,6 +212,7 @@ export class Ledger {
     const gathered: Gathered = { outcomes: [], changes: [], results: new ResultCollector() };
     for (const envelope of batch?.envelopes ?? []) this.executeEnvelope(envelope, gathered);
     this.modules.endBatch();
+    this.verifier.endBatch();
     const { outcomes, changes, results } = gathered;
     const result = new Uint8Array(outcomes);
     const outcomesHash = purposeHash(this.hash, 'outcomes', new Writer(8).u64(this.time).bytes(), result);
@@ -313,16 +316,15 @@ export class Ledger {
   }
 
   private contextOf(committee: Committee): ModuleContext {
-    const { hash, swarmId, epochs, executionVerifier } = this.options;
-    return { hash, swarmId, committee, epochs, verify: executionVerifier.verify, tableAccess: this.tableAccess };
+    const { hash, swarmId, epochs } = this.options;
+    return { hash, swarmId, committee, epochs, verify: this.verifier.verify, tableAccess: this.tableAccess };
   }
 
   private membershipOf(committee: Committee): Membership {
-    const { hash, swarmId, epochs, executionVerifier } = this.options;
-    const verify: KeyVerifier = (key, bytes, signature) => executionVerifier.verify(key, bytes, signature);
+    const { hash, swarmId, epochs } = this.options;
+    const { verify, possesses } = this.verifier;
     const proves = (proof: Uint8Array, accused: Accused): boolean =>
-      executionVerifier.proves(epochs, this.table.epoch, proof, accused);
-    const possesses = (key: BlsKey): boolean => executionVerifier.possesses(key);
+      this.verifier.proves(epochs, this.table.epoch, proof, accused);
     return new Membership({ hash, swarmId, table: committee.table, verify, possesses, proves });
   }
 
@@ -348,7 +350,7 @@ export class Ledger {
     }
     envelope.requests.forEach((request, index) => {
       let outcome = this.spendNonce(envelope.signerKey, envelope.firstNonce + BigInt(index), request, groups);
-      if (outcome === OUTCOMES.decided) outcome = this.apply(request, envelope, index, gathered);
+      if (outcome === OUTCOMES.decided) outcome = this.applyMetered(request, envelope, index, gathered);
       if (outcome === OUTCOMES.decided) this.decidedCount++;
       gathered.outcomes.push(outcome);
     });
@@ -371,6 +373,17 @@ export class Ledger {
   /** Returns false if the signer's proposals would have the outcome `invalid` now (Spec §17.2). */
   permits(envelope: Envelope): boolean {
     return this.modules.accessControl?.permits?.(envelope, this.time) ?? true;
+  }
+
+  /** Like `apply`, within the limits on signatures. The shared state meters itself, and reports a limit in its result. */
+  private applyMetered(request: Request, envelope: Envelope, index: number, gathered: Gathered): number {
+    const { category } = request;
+    if (category === 'state' || !hasSignatureLimits(this.table)) return this.apply(request, envelope, index, gathered);
+    const isAccepted = (): boolean => this.apply(request, envelope, index, gathered) === OUTCOMES.decided;
+    const verdict = this.verifier.run(envelope, category, isAccepted);
+    if (verdict === 'limit-reached' && category === 'system')
+      gathered.changes.push({ ...this.membership.unverified(), request: gathered.outcomes.length });
+    return verdict === true ? OUTCOMES.decided : OUTCOMES.invalid;
   }
 
   /** Applies a request that passed deduplication, and returns the outcome code `decided` or `invalid`. */

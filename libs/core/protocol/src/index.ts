@@ -121,6 +121,7 @@ export {
   hasOperatorThreshold,
   hasQuietMode,
   hasSharedState,
+  hasSignatureLimits,
   PROTOCOL_VERSION,
   protocolOf,
   unknownRules,
@@ -142,6 +143,7 @@ export {
 export { PREDECESSOR_SNAPSHOT, type Predecessor } from './epochs/predecessor';
 export { Epochs } from './epochs/epochs';
 export { checkEpochChange, type EpochChange } from './epochs/epoch-change';
+export { SIGNATURE_BOUNDS, SignatureMeter } from './log/signature-meter';
 export { countOutcomes, noOutcomes, OUTCOME_NAMES, OUTCOMES, type Outcome, type OutcomeName } from './log/outcomes';
 export { BROKER_PAYLOAD_BYTES } from './transport/broker';
 export { wireLimits } from './limits';

@@ -49,5 +49,8 @@ export const hasFailureReasons = (table: Pick<EpochTable, 'members'>): boolean =
 /** Returns true if leases can be renewed without ordering (Spec §14.12). */
 export const hasKeepAlive = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
 
+/** Returns true if execution limits the signatures that it verifies (Spec §9.13). */
+export const hasSignatureLimits = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
+
 /** Returns true if an epoch has admitted clients, quotas and read permissions (Spec §17). */
 export const hasAdmittedClients = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;

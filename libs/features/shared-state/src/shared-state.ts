@@ -2,15 +2,17 @@ import type { Version } from '@concordat/page-tree';
 import {
   hasAdmittedClients,
   hasFailureReasons,
+  hasSignatureLimits,
   invariant,
   protocolOf,
+  SignatureMeter,
   utf8Text,
   type Envelope,
   type Reader,
   type Refusal,
   type Writer,
 } from '@concordat/protocol';
-import { answerBytes, BatchLimits, WorkLimit, type Limiter } from './work-limit';
+import { answerBytes, BatchLimits, RoundWork, WorkLimit, type Limiter } from './work-limit';
 import { AppHandler } from './applications/app-handler';
 import { AppRegistry } from './applications/app-registry';
 import type { RunObserver } from './applications/run-observer';
@@ -23,6 +25,7 @@ import type { OperatorRequest } from './changes/subject';
 import { ClientHandler } from './clients/client-handler';
 import type { HoldingParts } from './clients/free-client';
 import type { ClientsView } from './clients/types';
+import { EnvelopeSignatures } from './envelope-signatures';
 import { withSentence } from './failures/fixed-sentences';
 import { mapFailure } from './failures/messages';
 import { History, type Changes, type Scan, type WatchQuestion } from './history';
@@ -102,7 +105,7 @@ export interface StateView {
   scan(question: WatchQuestion): Scan | undefined;
   /**
    * Evaluates the questions of one round of unordered reads, and changes nothing. Each question has the work limit of
-   * an envelope, and the round has that of a batch.
+   * an envelope. The questions after the one that exceeds the round's limit are omitted.
    */
   evaluate(questions: readonly ReadQuestion[]): Evaluation[];
 }
@@ -133,6 +136,7 @@ export class SharedState implements StateView {
   private readonly scopes: Scopes;
   private callers: Callers;
   private batchLimits = new BatchLimits();
+  private signatureMeter = new SignatureMeter();
   private batchHasWrite = false;
   /** Only keys have changed after this revision. It is not part of the agreed state. */
   private lastOtherChange = 0;
@@ -260,7 +264,9 @@ export class SharedState implements StateView {
 
   evaluate(questions: readonly ReadQuestion[]): Evaluation[] {
     const roundLimits = new BatchLimits();
-    return questions.map(({ reads, reader }) => {
+    const round = new RoundWork();
+    return questions.flatMap(({ reads, reader }) => {
+      if (round.isFull) return [];
       const caller = this.scopes.callerOf(reader);
       const scope = this.scopes.of(caller);
       const nextKey = (prefix: string, after: string): number =>
@@ -270,7 +276,7 @@ export class SharedState implements StateView {
       const workLimit = new WorkLimit('envelope');
       let since = this.scopes.unchangedSince(reader);
       const results = reads.map((read) => {
-        const result = this.signedForm(this.readWithin(workLimit, roundLimits, caller, read));
+        const result = this.signedForm(this.readWithin([workLimit, round], roundLimits, caller, read));
         since = Math.max(since, unchangedSince(read, result, last));
         return result;
       });
@@ -282,11 +288,14 @@ export class SharedState implements StateView {
   executorOf(envelope: Signed, time: number): (value: Uint8Array) => Result {
     const workLimit = new WorkLimit('envelope');
     const protocol = protocolOf(this.basis.committee.table);
+    const signatures = hasSignatureLimits(this.basis.committee.table)
+      ? new EnvelopeSignatures(this.signatureMeter, (as) => this.callers.of(envelope, as))
+      : undefined;
     return (value) => {
       const request = readStateRequest(value, protocol);
       if (isFailure(request)) return { revision: this.revision, ...this.signedForm(request) };
       if (!this.batchHasWrite && !isRead(request)) this.beforeFirstWrite(time);
-      const caller = this.callerOf(envelope, request, time);
+      const caller = signatures?.refusal(request) ?? this.callerOf(envelope, request, time);
       const payer = isFailure(caller) ? undefined : this.clients.access.workAccount(caller);
       const ofBatch = this.batchLimits.of(request, payer, isFailure(caller) ? undefined : caller.id);
       const outcome = this.within([workLimit, ...ofBatch], request, () =>
@@ -320,6 +329,7 @@ export class SharedState implements StateView {
     this.operatorChanges.endBatch();
     this.clients.endBatch();
     this.batchLimits = new BatchLimits();
+    this.signatureMeter = new SignatureMeter();
     this.batchHasWrite = false;
   }
 
@@ -358,12 +368,17 @@ export class SharedState implements StateView {
     );
   }
 
-  private readWithin(workLimit: WorkLimit, roundLimits: BatchLimits, caller: Caller, read: UnorderedRead): object {
+  private readWithin(
+    limits: readonly Limiter[],
+    roundLimits: BatchLimits,
+    caller: Caller,
+    read: UnorderedRead,
+  ): object {
     const failure = validateRequest(read, protocolOf(this.basis.committee.table));
     if (failure !== undefined) return failure;
     // The read comes from the network. Executing a write here would change only this member's state.
     if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'not_unordered_read', { field: 'op' });
-    return this.within([workLimit, ...roundLimits.of(read)], read, () => this.run(caller, read, 0));
+    return this.within([...limits, ...roundLimits.of(read)], read, () => this.run(caller, read, 0));
   }
 
   private within(workLimits: readonly Limiter[], request: StateRequest, execute: () => object): object {

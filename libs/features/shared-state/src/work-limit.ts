@@ -87,6 +87,29 @@ export class WorkLimit {
 
 export type Limiter = Pick<WorkLimit, 'refusal' | 'spend'>;
 
+/**
+ * Counts the work of a round of unordered reads, which a member evaluates in one step (Spec §14.10). It refuses no
+ * single read, because the result would then differ from that of an older release.
+ */
+export class RoundWork implements Limiter {
+  private bytes = 0;
+  private steps = 0;
+
+  /** True if no further question may begin. Until then, no limit of a batch is exceeded either. */
+  get isFull(): boolean {
+    return this.bytes > COST_MAX.envelope.bytes || this.steps > CALLER_COST_MAX.steps;
+  }
+
+  refusal(): undefined {
+    return undefined;
+  }
+
+  spend(_request: StateOperation, cost: Cost): void {
+    this.bytes += cost.bytes;
+    this.steps += cost.steps;
+  }
+}
+
 /** The caller against which work counts. `holder` is its party, or else its account. `parties` counts all parties. */
 export interface WorkAccount {
   readonly account: string;

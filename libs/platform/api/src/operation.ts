@@ -84,6 +84,8 @@ export interface Operation {
   readonly inFlightMax?: number;
   /** Lets the operation overtake ordinary calls at a busy member. Its cost is limited like theirs. */
   readonly priority?: CallPriority;
+  /** Marks an operation for members. Any reader may call it, but only an authenticated member gets its priority. */
+  readonly internal?: true;
 
   /** The schema that validates a request before the handler runs. Without a schema, the operation accepts no fields. */
   readonly request?: z.ZodType;

@@ -27,3 +27,4 @@ export { configFolder, ensureKeyFile, userKeyFile } from './user-key';
 export { RecentCache } from './recent-cache';
 export { createInvitation, type Invitation, type InvitationScope, verifyInvitation } from './invitation';
 export { TaggedTokens } from './tagged-token';
+export { type CallSession, ExchangeKey } from './call-session';

@@ -366,3 +366,9 @@ describe('the limits for a group of requests that share one signature', () => {
     expect(packLimits(table, 1_000, 50)).toEqual({ requestsMax: 50, sharedBytesMax: 600, requestBytesMax: 600 });
   });
 });
+
+it('a gateway never packs two system requests into one envelope', async () => {
+  const bench = new Bench({}, { endOfTurn: queueMicrotask });
+  await Promise.all((['general', 'system', 'system'] as const).map((category) => bench.propose(0, { category })));
+  expect(bench.signed.map(({ requests }) => requests.length)).toEqual([2, 1]);
+});

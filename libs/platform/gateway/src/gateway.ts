@@ -229,7 +229,10 @@ export class Gateway {
         this.pending.map(({ request }) => request),
         this.limits,
       );
-      const group = this.pending.splice(0, count);
+      // A system request ends its envelope. Its approvals are not verified yet, and could otherwise use up the limit on
+      // signatures before another caller's change (Spec §9.13).
+      const system = this.pending.slice(0, count).findIndex(({ request }) => request.category === 'system');
+      const group = this.pending.splice(0, system < 0 ? count : system + 1);
       await this.signFor(group);
     }
     this.packing = false;

@@ -1,4 +1,4 @@
-export { announce, type Bus, type BusHandler, type BusReply, type BusStatus } from './bus/bus';
+export { announce, type Bus, type BusHandler, type BusReply, type BusStatus, type RequestOptions } from './bus/bus';
 export {
   BusClosedError,
   BusConnectError,
@@ -15,6 +15,7 @@ export { connectBus } from './bus/connect-bus';
 export { DurableStream, LOST, type KeptMessage } from './bus/durable-stream';
 export { NatsBus } from './bus/nats-bus';
 export { NATS_SERVICE, NatsServiceStrategy, READY_QUEUE, type EndpointExtras } from './service/nats-service-strategy';
+export { type Authentication, type ReceivedRequest } from './service/service-endpoint';
 export { ServiceContext } from './service/service-context';
 export { connectNatsService, ServiceErrorFilter } from './service/service-error-filter';
 export { findNatsServer } from './server/find-nats-server';

@@ -120,6 +120,14 @@ export class Membership {
     return this.apply(sequence, operation);
   }
 
+  /** Returns the result of a system request that is beyond the limits on signatures. */
+  unverified(): ChangeResult {
+    const reason = refuse(
+      'earlier requests used up the limit on signatures: send the change in an envelope of its own',
+    );
+    return this.refused(undefined, 'unauthorised', reason);
+  }
+
   /** Returns the reason why `apply` would reject a change now, without the slow checks. */
   check(sequence: Sequence, change: TableChange): Violation | undefined {
     const changed = this.validate(sequence, change, SKIP_SLOW_CHECKS);

@@ -48,10 +48,9 @@ describe('the work of applications', () => {
 
   it('has the same limits in a read round', () => {
     const { state } = deployed(() => ({ instructions: 50_000_000, outcome: { output: '0' } }));
-    const questions = ['a', ...APPS].map((app) => ({
-      nonce: ZERO_DIGEST,
-      reads: [{ ...call(app, 'run'), op: 'query_app' } as const],
-    }));
+    const reads = ['a', ...APPS].map((app) => ({ ...call(app, 'run'), op: 'query_app' }) as const);
+    // The first question uses up the round, so the second is omitted.
+    const questions = [reads, reads].map((each) => ({ nonce: ZERO_DIGEST, reads: each }));
     expect(errorsOf(state.evaluate(questions).flatMap(({ results }) => results))).toEqual([
       'ok',
       FULL,

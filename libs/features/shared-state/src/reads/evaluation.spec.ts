@@ -96,7 +96,7 @@ describe('a member that answers reads locally, without consensus', () => {
       Array.from({ length: 32 }, () => ({ nonce: ZERO_DIGEST, reads: [read, read, read, read] })),
     );
     const errors = round.map(({ results }) => results.filter((result) => 'error' in result).length);
-    expect([errors[0], errors.at(-1)]).toEqual([1, 4]);
+    expect(errors).toEqual([1]);
     expect(bench.ask('ann', read)).toHaveProperty('entry');
   });
 });

@@ -50,9 +50,10 @@ export class ReadRound {
     for (let index = 0; index < questions; index++) this.open.set(index, new Map());
   }
 
-  /** Adds this member's statement. `own` is undefined if this member cannot answer. */
+  /** Adds this member's statement. `own` is undefined if this member cannot answer. Questions that it omits leave the round. */
   onOwn(attempt: number, own: OwnStatement | undefined): RoundStep {
     if (own === undefined) return { answered: [], next: 'end' };
+    for (const index of this.open.keys()) if (index >= own.evaluations.length) this.open.delete(index);
     for (const [index, { digest }] of own.statement.answers.entries())
       this.open.get(index)?.set(digest, (own.evaluations[index] as Evaluation).results);
     return this.add(attempt, this.self, { signer: this.self, statement: own.statement });

@@ -42,7 +42,7 @@ const DIGEST = /^[0-9a-f]{64}$/;
 export const answerDigest = (hash: Hash, { nonce, reads, reader }: ReadQuestion, results: unknown): Digest =>
   purposeDigest(hash, 'read-answer', utf8Bytes(canonicalJson({ nonce, reads, results, ...readerField(reader) })));
 
-/** Returns the content of a member's statement. `evaluations` has one item for each question. */
+/** Returns the content of a member's statement. `evaluations` has one item for each answered question. */
 export function statementContent(
   hash: Hash,
   questions: readonly ReadQuestion[],

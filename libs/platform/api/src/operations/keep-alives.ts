@@ -51,6 +51,7 @@ export const KEEP_ALIVES = topic('Shared state', ['member'], {
     role: 'reader',
     http: 'POST /api/v1/state/attest/renewals/{table_hash}',
     verb: 'state.attest',
+    internal: true,
     priority: 'urgent',
     request: fields({ table_hash: hexDigest, keep_alives: listOf(keepAlive, ROUND_BOUNDS.keepAlives) }),
     example: { table_hash: '5f'.repeat(32), keep_alives: [example] },

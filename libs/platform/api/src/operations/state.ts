@@ -419,6 +419,7 @@ export const STATE = topic('Shared state', ['member'], {
       "Returns this member's signature on the results of an envelope, the changes of a watch, or a ticket. Members call this on each other.",
     http: 'POST /api/v1/state/attest',
     verb: 'state.attest',
+    internal: true,
     priority: 'peer',
     inFlightMax: WAITING_MAX,
     request: fields({

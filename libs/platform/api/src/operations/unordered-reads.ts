@@ -52,6 +52,7 @@ export const UNORDERED_READS = topic('Shared state', ['member'], {
     role: 'reader',
     http: 'POST /api/v1/state/attest/{epoch}',
     verb: 'state.attest',
+    internal: true,
     priority: 'peer',
     request: fields({ epoch: integer(0), questions: listOf(question, READ_BOUNDS.questions) }),
     example: { epoch: 0, questions: [example] },

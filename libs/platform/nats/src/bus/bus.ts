@@ -72,6 +72,8 @@ export interface RequestOptions {
 /** The response to a request. */
 export interface BusReply {
   readonly bytes: Uint8Array;
+  /** Returns the value of a header. Absent if the response has no headers. */
+  readonly header?: (name: string) => string | undefined;
   /** Set if the responding service reports an error in its headers (NATS services API). */
   readonly error?: { readonly status: number; readonly message: string };
 }

@@ -297,7 +297,8 @@ export class NatsBus implements Bus {
   }
 }
 
-function headersOf(values: Readonly<Record<string, string>>): MsgHdrs {
+/** Converts headers to the form of the NATS client. */
+export function headersOf(values: Readonly<Record<string, string>>): MsgHdrs {
   const headers = createHeaders();
   for (const [name, value] of Object.entries(values)) headers.set(name, value);
   return headers;

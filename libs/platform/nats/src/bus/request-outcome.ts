@@ -3,12 +3,14 @@ import { type BusReply } from './bus';
 import { BusRequestError, type RequestFailure } from './bus-errors';
 
 /** Converts a message of the NATS client to a BusReply. */
-export function replyOf(message: Msg): BusReply {
-  const status = message.headers?.get(ServiceErrorCodeHeader) ?? '';
-  if (status === '') return { bytes: message.data };
-  const text = message.headers?.get(ServiceErrorHeader) ?? '';
+export function replyOf({ data: bytes, headers }: Msg): BusReply {
+  if (headers === undefined) return { bytes };
+  const header = (name: string): string | undefined => headers.get(name) || undefined;
+  const status = header(ServiceErrorCodeHeader);
+  if (status === undefined) return { bytes, header };
+  const text = headers.get(ServiceErrorHeader);
   // A non-numeric status is still an error, and is treated as a server error.
-  return { bytes: message.data, error: { status: Number.parseInt(status, 10) || 500, message: text } };
+  return { bytes, header, error: { status: Number.parseInt(status, 10) || 500, message: text } };
 }
 
 const FAILURES: Readonly<Record<string, RequestFailure>> = {

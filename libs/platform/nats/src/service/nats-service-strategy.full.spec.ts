@@ -207,6 +207,23 @@ describe('error handling in a NATS service', () => {
     expect((await next).body).toEqual({ ok: true });
   });
 
+  it('gives each member its own in-flight limit, and adds the headers of authentication to every response', async () => {
+    const { strategy, bus } = await swarm.member(Api, { inFlightMax: 1 });
+    strategy.authenticate = ({ header }) => {
+      const member = header('From');
+      return member === undefined ? { replyHeaders: { Challenge: 'c' } } : { member };
+    };
+    const ask = async (from: string) => {
+      const options = { timeoutMs: 5_000, headers: { From: from } };
+      const { error, header } = await bus.request('bft.s1.api.cluster.status.n1', new Uint8Array(0), options);
+      return [error?.status, header?.('Challenge')];
+    };
+    const replies = Promise.all(['', '', 'n2', 'n2', 'n3'].map(ask));
+    await until('three requests', () => held.length === 3);
+    release();
+    expect((await replies).map(String)).toEqual([',c', '503,c', ',', '503,', ',']);
+  });
+
   it('ignores a message without a reply subject', async () => {
     const { bus } = await swarm.member(Api);
     swarm.client.publish('bft.s1.api.cluster.status', '{}');

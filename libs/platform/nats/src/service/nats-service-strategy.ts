@@ -3,7 +3,7 @@ import { type CustomTransportStrategy, type MessageHandler, Server } from '@nest
 import { settledWithin, toError } from '../deadline';
 import { throwOutside } from './handler-runner';
 import { type NatsBus } from '../bus/nats-bus';
-import { ServiceEndpoint, type ServiceLogger } from './service-endpoint';
+import { type Authenticate, ServiceEndpoint, type ServiceLogger } from './service-endpoint';
 import { ServiceLifecycle } from './service-lifecycle';
 import { assertPublishable } from '../bus/subject';
 
@@ -77,6 +77,8 @@ export interface NatsServiceOptions {
  */
 export class NatsServiceStrategy extends Server implements CustomTransportStrategy {
   override readonly transportId = NATS_SERVICE;
+  /** Identifies the requests of other members. By default, all requests are anonymous. */
+  authenticate: Authenticate = () => ({});
   private endpoints: readonly ServiceEndpoint[] = [];
   private member: ServiceLifecycle | undefined;
   private shared: ServiceLifecycle | undefined;
@@ -191,6 +193,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
       optional: extras.optional ?? false,
       inFlightMax: extras.inFlightMax ?? this.options.inFlightMax ?? 256,
       payloadBytesMax: extras.payloadBytesMax ?? this.options.payloadBytesMax ?? bus.maxPayloadBytes,
+      authenticate: (request) => this.authenticate(request),
       replyBytesMax: () => bus.maxPayloadBytes,
       logger,
       onFatal,

@@ -2,7 +2,13 @@ import { BaseRpcContext } from '@nestjs/microservices';
 
 /** The context of a request, available to handlers as `@Ctx() context: ServiceContext`. */
 export class ServiceContext extends BaseRpcContext<
-  [subject: string, header: (name: string) => string | undefined, payload: Uint8Array, reply?: string]
+  [
+    subject: string,
+    header: (name: string) => string | undefined,
+    payload: Uint8Array,
+    reply?: string,
+    member?: string | undefined,
+  ]
 > {
   /** The subject on which the request arrived. */
   get subject(): string {
@@ -18,6 +24,11 @@ export class ServiceContext extends BaseRpcContext<
   get inbox(): string {
     const reply = this.args[3] ?? '';
     return reply.slice(0, reply.lastIndexOf('.'));
+  }
+
+  /** The member that has proved that it sent the request, if any. */
+  get member(): string | undefined {
+    return this.args[4];
   }
 
   /** The raw bytes of the request. */

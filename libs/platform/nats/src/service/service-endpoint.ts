@@ -3,6 +3,7 @@ import { InvariantError, writeJson } from '@concordat/protocol';
 import { type MessageHandler } from '@nestjs/microservices';
 import { type ServiceMsg } from 'nats';
 import { firstValueFrom, isObservable } from 'rxjs';
+import { headersOf } from '../bus/nats-bus';
 import { toError } from '../deadline';
 import { ServiceContext } from './service-context';
 
@@ -10,6 +11,18 @@ import { ServiceContext } from './service-context';
 export interface ServiceLogger {
   error(fields: Readonly<Record<string, unknown>>, message: string): void;
 }
+
+/** A request before it is parsed. */
+export type ReceivedRequest = Pick<ServiceContext, 'subject' | 'payload' | 'header'>;
+
+/** The member that has proved that it sent a request, and headers for the response or the refusal. */
+export interface Authentication {
+  readonly member?: string;
+  readonly replyHeaders?: Readonly<Record<string, string>>;
+}
+
+/** Called for each request, in the order of arrival. It must not throw. */
+export type Authenticate = (request: ReceivedRequest) => Authentication;
 
 /** The options of one NATS endpoint. */
 export interface EndpointOptions {
@@ -19,7 +32,8 @@ export interface EndpointOptions {
   readonly raw: boolean;
   /** If true, the process stays ready even if the broker rejects this endpoint's subscriptions. */
   readonly optional: boolean;
-  /** The maximum number of concurrent requests. */
+  readonly authenticate: Authenticate;
+  /** The maximum number of concurrent requests. The requests of each member are counted separately. */
   readonly inFlightMax: number;
   readonly payloadBytesMax: number;
   /** Returns the broker's current limit on the size of a reply. */
@@ -44,11 +58,31 @@ const UTF8 = new TextDecoder('utf-8', { fatal: true });
 const HEADER_BYTES_MAX = 1_024;
 const HEADER_LENGTH_MAX = 200;
 const MESSAGE_LENGTH_MAX = 1_024;
+/** The maximum number of concurrent requests of one member to one endpoint. */
+const MEMBER_IN_FLIGHT_MAX = 2_048;
+
+/** The NATS client decodes headers on their first use, and throws if they are malformed. They then count as absent. */
+function headerOf(message: ServiceMsg, name: string): string | undefined {
+  try {
+    return message.headers?.get(name) || undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+type Responder = Pick<ServiceMsg, 'respond' | 'respondError'>;
+
+const withHeaders = (message: Responder, headers: Readonly<Record<string, string>>): Responder => ({
+  respond: (bytes) => message.respond(bytes, { headers: headersOf(headers) }),
+  respondError: (status, line, bytes) => message.respondError(status, line, bytes, { headers: headersOf(headers) }),
+});
 
 /** Handles the requests of one endpoint, on all of its subjects. */
 export class ServiceEndpoint {
   readonly counts: EndpointCounts = { requests: 0, errors: 0, overloaded: 0, in_flight: 0, processing_ms: 0 };
   private readonly working = new Set<Promise<void>>();
+  /** By member. All other callers share the key undefined. */
+  private readonly inFlight = new Map<string | undefined, number>();
 
   constructor(readonly options: EndpointOptions) {}
 
@@ -57,16 +91,23 @@ export class ServiceEndpoint {
     // Ignore a request without a reply subject, because the caller could never learn its outcome.
     if (error !== null || message.reply === undefined || message.reply === '') return;
     this.counts.requests += 1;
-    if (this.working.size >= this.options.inFlightMax) {
+    const { subject, data: payload, reply } = message;
+    const header = (name: string): string | undefined => headerOf(message, name);
+    const { member, replyHeaders } = this.options.authenticate({ subject, payload, header });
+    const responder = replyHeaders === undefined ? message : withHeaders(message, replyHeaders);
+    const inFlight = this.inFlight.get(member) ?? 0;
+    if (inFlight >= Math.min(this.options.inFlightMax, member === undefined ? Infinity : MEMBER_IN_FLIGHT_MAX)) {
       this.counts.overloaded += 1;
-      this.refuse(message, new ApiError(503, 'OVERLOADED', `${this.working.size} requests are already in progress`));
+      this.refuse(responder, new ApiError(503, 'OVERLOADED', `${inFlight} requests are already in progress`));
       return;
     }
-    const work = this.answer(message);
+    this.inFlight.set(member, inFlight + 1);
+    const work = this.answer(responder, new ServiceContext([subject, header, payload, reply, member]));
     this.working.add(work);
     this.counts.in_flight = this.working.size;
     void work.finally(() => {
       this.working.delete(work);
+      this.inFlight.set(member, (this.inFlight.get(member) ?? 1) - 1);
       this.counts.in_flight = this.working.size;
     });
   };
@@ -76,15 +117,10 @@ export class ServiceEndpoint {
     await Promise.all(this.working);
   }
 
-  private async answer(message: ServiceMsg): Promise<void> {
+  private async answer(message: Responder, context: ServiceContext): Promise<void> {
     const startMs = performance.now();
     try {
-      const header = (name: string): string | undefined => message.headers?.get(name) || undefined;
-      const value = await this.call(
-        this.decode(message.data),
-        new ServiceContext([message.subject, header, message.data, message.reply ?? '']),
-      );
-      this.respond(message, value);
+      this.respond(message, await this.call(this.decode(context.payload), context));
     } catch (thrown) {
       this.refuse(message, thrown);
     }
@@ -112,7 +148,7 @@ export class ServiceEndpoint {
     }
   }
 
-  private respond(message: ServiceMsg, value: unknown): void {
+  private respond(message: Responder, value: unknown): void {
     const bytes = Buffer.from(writeJson(value));
     const bytesMax = this.options.replyBytesMax();
     if (bytes.length > bytesMax) {
@@ -125,7 +161,7 @@ export class ServiceEndpoint {
     this.send(() => message.respond(bytes));
   }
 
-  private refuse(message: ServiceMsg, thrown: unknown): void {
+  private refuse(message: Responder, thrown: unknown): void {
     const { status, body, intended } = errorReply(thrown);
     this.counts.errors += 1;
     if (!intended) this.log(thrown, 'handler failed');

@@ -4,9 +4,11 @@ import { callerOf } from './caller-check';
 
 /** Identifies a caller, so that callers can get equal shares of a busy process. */
 export interface CallSource {
+  /** The member that has proved that it makes the call (Spec §13.8). It has a share of its own. */
+  readonly member?: string | undefined;
   /** The party of an admitted client. All other callers together count as one more party. */
   readonly party?: string | undefined;
-  /** The caller's name or, without one, its address. All callers over NATS are one client. */
+  /** The caller's name or, without one, its address. All other callers over NATS are one client. */
   readonly client: string;
   /** Distinguishes the programs of one client. The caller can choose it, so it only divides that client's share. */
   readonly instance: string;
@@ -39,7 +41,8 @@ export const httpSource = (request: SourcedRequest): CallSource => ({
   instance: request.headers[HEADER]?.slice(0, INSTANCE_LENGTH_MAX) ?? String(request.socket?.remotePort),
 });
 
-export const natsSource = (inbox: string): CallSource => ({
+export const natsSource = (inbox: string, member: string | undefined): CallSource => ({
+  member,
   client: 'over NATS',
-  instance: inbox.slice(0, INSTANCE_LENGTH_MAX),
+  instance: member ?? inbox.slice(0, INSTANCE_LENGTH_MAX),
 });

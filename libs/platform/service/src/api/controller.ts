@@ -82,9 +82,8 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
       const header: Call['header'] = (name) => context.header(name);
       const { request, document } = read(payload, header, context.payload);
       const operation = sharing.length === 1 ? first : selectOperation(sharing, request);
-      return (
-        operation && this.handlers[operation.name]?.(request, { document, header, source: natsSource(context.inbox) })
-      );
+      const source = natsSource(context.inbox, context.member);
+      return operation && this.handlers[operation.name]?.(request, { document, header, source });
     },
   };
 }

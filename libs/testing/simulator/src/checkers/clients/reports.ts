@@ -15,7 +15,7 @@ export function reportsOf(view: StateView): object {
     rules: view.clients.rules,
     clients,
     quotas: [undefined, ...clients].map((client) => view.clients.quotas(client)),
-    lists: view.evaluate(questions).map(({ results }) => results),
+    lists: questions.flatMap((question) => view.evaluate([question])).map(({ results }) => results),
   };
 }
 
