@@ -31,6 +31,12 @@ describe('clock skew', () => {
   };
   let swarm: Swarm;
   let agent: SwarmClient;
+  /** Log time stays ahead in this suite, so no member becomes `healthy`. */
+  const untilAllVote = (index: number): Promise<unknown> =>
+    until(
+      'all members vote',
+      async () => (await swarm.member(index).get('/api/v1/cluster/status')).body['healthy_nodes'] === 4,
+    );
   beforeAll(async () => {
     set(HOUR_MS, 0, 1, 2, 3);
     const preload = join(ROOT, 'e2e/src/testing/set-clock.cjs');
@@ -54,7 +60,7 @@ describe('clock skew', () => {
     expect((await agent.decide('signed by the right clock')).value).toBe('signed by the right clock');
     await swarm.member(2).end('SIGTERM');
     swarm.member(2).start();
-    await swarm.member(2).healthy();
+    await untilAllVote(2);
     await swarm.member(2).decide('after a restart');
   });
 
@@ -98,6 +104,6 @@ describe('clock skew', () => {
     set(0, 3);
     await swarm.member(0).decide('with its vote');
     swarm.member(1).thaw();
-    await swarm.healthy();
+    await Promise.all([0, 1, 2, 3].map(untilAllVote));
   });
 });

@@ -64,6 +64,7 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
   expire_tickets: plain(({ ticket }) => [{ tickets: [[ticket.id, 0]] }]),
   set_policy: plain(() => [{ name: 'p', kinds: ['sell'], requesters: [], rule: 0, executors: [] }]),
   set_budget: plain(() => [{ name: 'b', limit: 0 }]),
+  restart_budget: plain(() => [{ name: 'b' }]),
   halt: plain(() => [{ scope: 'kind', name: 'wire' }]),
   resume: plain(() => [{ scope: 'kind', name: 'wire' }]),
   get_ticket: revealing(({ ticket }) => [{ ticket: ticket.id }]),

@@ -347,3 +347,38 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 6m
         exp_samples: []
+
+  - name: requests wait too long for two minutes, and one member always reports the opposite
+    interval: 15s
+    input_series:
+      - {
+          series: 'consensus_oldest_wait_seconds{swarm="s", service="consensus-node", node="n0"}',
+          values: '0x8 40x8 0x8',
+        }
+      - {
+          series: 'consensus_oldest_wait_seconds{swarm="s", service="consensus-node", node="n1"}',
+          values: '0x8 40x8 0x8',
+        }
+      - {
+          series: 'consensus_oldest_wait_seconds{swarm="s", service="consensus-node", node="n2"}',
+          values: '0x8 40x8 0x8',
+        }
+      - {
+          series: 'consensus_oldest_wait_seconds{swarm="s", service="consensus-node", node="n3"}',
+          values: '900x8 0x8 900x8',
+        }
+      - { series: 'consensus_wait_limit_seconds{swarm="s", service="consensus-node", node="n0"}', values: '5x26' }
+      - { series: 'consensus_wait_limit_seconds{swarm="s", service="consensus-node", node="n1"}', values: '5x26' }
+      - { series: 'consensus_wait_limit_seconds{swarm="s", service="consensus-node", node="n2"}', values: '5x26' }
+      - { series: 'consensus_wait_limit_seconds{swarm="s", service="consensus-node", node="n3"}', values: '5x26' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="RequestsWaitTooLong"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []

@@ -203,3 +203,31 @@ tests:
         exp_samples:
           - { labels: '{alertname="DiskNearlyFull", node="n0"}', value: 1 }
           - { labels: '{alertname="DiskNearlyFull", node="n1"}', value: 1 }
+
+  - name: log time is ahead of one clock, and for two minutes of all clocks
+    interval: 15s
+    input_series:
+      - {
+          series: 'consensus_log_time_ahead_seconds{swarm="s", service="consensus-node", node="n0"}',
+          values: '0x8 150-15x8 0x8',
+        }
+      - {
+          series: 'consensus_log_time_ahead_seconds{swarm="s", service="consensus-node", node="n1"}',
+          values: '0x8 150-15x8 0x8',
+        }
+      - {
+          series: 'consensus_log_time_ahead_seconds{swarm="s", service="consensus-node", node="n2"}',
+          values: '0x8 150-15x8 0x8',
+        }
+      - { series: 'consensus_log_time_ahead_seconds{swarm="s", service="consensus-node", node="n3"}', values: '900x26' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="LogTimeAhead"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []

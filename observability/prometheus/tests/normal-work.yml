@@ -22,6 +22,12 @@ tests:
       - { series: 'consensus_pool_used_ratio{swarm="s", service="consensus-node", node="n1"}', values: '0.01x240' }
       - { series: 'consensus_pool_used_ratio{swarm="s", service="consensus-node", node="n2"}', values: '0.01x240' }
       - { series: 'consensus_pool_used_ratio{swarm="s", service="consensus-node", node="n3"}', values: '0.01x240' }
+      - {
+          series: 'consensus_oldest_wait_seconds{swarm="s", service="consensus-node", node="n0"}',
+          values: '0.1x100 7x1 2x138',
+        }
+      - { series: 'consensus_wait_limit_seconds{swarm="s", service="consensus-node", node="n0"}', values: '5x240' }
+      - { series: 'consensus_log_time_ahead_seconds{swarm="s", service="consensus-node", node="n0"}', values: '0x240' }
       - { series: 'consensus_clients_used_ratio{swarm="s", service="consensus-node", node="n0"}', values: '0.3x240' }
       - { series: 'byzantine_consensus_rounds{swarm="s", service="consensus-node", node="n0"}', values: '0+150x240' }
       - { series: 'byzantine_consensus_rounds{swarm="s", service="consensus-node", node="n1"}', values: '0+150x240' }

@@ -162,6 +162,16 @@ const decisions = [
     unit: Count,
     queries: [{ expr: `consensus_pool_requests{${MEMBERS}}`, legend: '{{node}}' }],
   }),
+  lines({
+    title: 'Oldest waiting request',
+    description:
+      'How long the oldest request has waited at each member. Above the limit, see the alert RequestsWaitTooLong.',
+    unit: Seconds,
+    queries: [
+      { expr: `consensus_oldest_wait_seconds{${MEMBERS}}`, legend: '{{node}}' },
+      { expr: `quantile(0.5, consensus_wait_limit_seconds{${MEMBERS}})`, legend: 'limit' },
+    ],
+  }),
 ];
 
 /** The overview dashboard: whether the swarm is healthy, and how many more members may fail. */

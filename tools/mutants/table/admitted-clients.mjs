@@ -124,11 +124,7 @@ export const ADMITTED_CLIENTS = [
     'frees-protected-key': [FREE, "return 'kept_keys';", ';'],
   }),
   ...killedBy(FREE, 'keeps exactly the tickets that may have run', {
-    'frees-done-ticket': [
-      `${STATE}/tickets/ticket-handler`,
-      '!WITHOUT_EFFECT.includes(ticket.state)',
-      'registry.open.has(id)',
-    ],
+    'frees-done-ticket': [`${STATE}/tickets/ticket-handler`, '!isReplaceable(ticket, time)', 'registry.open.has(id)'],
   }),
   ...killedBy(LEDGER, "counts session keys against their owner's quota and its party's share", {
     'sessions-in-pool': [`${STATE}/callers`, '(as && this.delegator(own, as)) ?? own', 'own'],

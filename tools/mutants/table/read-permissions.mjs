@@ -120,7 +120,7 @@ export const READ_PERMISSIONS = [
   ]),
   ...killedBy(TICKETS, 'keeps its key while it is hidden, and does not confirm guessed arguments', [
     ['asks-for-hidden', '`ask` returns no hidden ticket.', HANDLER, 'scope.hasTicket(known)', 'true'],
-    ['replaces-hidden', 'A hidden ticket keeps its key.', HANDLER, '!WITHOUT_EFFECT.includes(known.state)', 'false'],
+    ['replaces-hidden', 'A hidden ticket keeps its key.', HANDLER, '!isReplaceable(known, time)', 'false'],
   ]),
   ...killedBy(TICKETS, 'a restricted client sees only the policies, budgets and halts that concern it', [
     ['gets-any-policy', 'A hidden policy is unknown.', HANDLER, ' || !scope.hasPolicy(policy)', ''],

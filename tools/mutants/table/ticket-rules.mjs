@@ -123,7 +123,7 @@ export const TICKET_RULES = [
     name: 'ticket-key-used-twice',
     section: '15',
     rule: 'A ticket key gets a new ticket only if the previous ticket ended without an effect.',
-    patches: [patch('shared-state/tickets/lifecycle', ' && WITHOUT_EFFECT.includes(known.state)', '')],
+    patches: [patch('shared-state/tickets/lifecycle', ' && isReplaceable(known, time)', '')],
     killers: [
       test(
         'shared-state/tickets/lifecycle',
@@ -285,10 +285,43 @@ export const TICKET_RULES = [
     ],
   },
   {
+    name: 'early-settlement-frees-key',
+    section: '15',
+    rule: 'A ticket that was settled early is not replaced while its receipt is valid.',
+    patches: [patch('shared-state/tickets/lifecycle', ' && time >= keyHeldUntil(ticket)', '')],
+    killers: [test('shared-state/tickets/wrong-date', 'keeps the ticket key until the receipt expires')],
+  },
+  {
+    name: 'early-settlement-is-dropped',
+    section: '15',
+    rule: 'A ticket that was settled early is stored while its receipt is valid.',
+    patches: [
+      patch(
+        'shared-state/tickets/lifecycle',
+        'Math.max(time + policy.keep_ms, keyHeldUntil(from))',
+        'time + policy.keep_ms',
+      ),
+    ],
+    killers: [test('shared-state/tickets/wrong-date', 'keeps the ticket key until the receipt expires')],
+  },
+  {
+    name: 'budget-restart-drops-reservations',
+    section: '15',
+    rule: 'The restart of a budget keeps its reservations.',
+    patches: [
+      patch(
+        'shared-state/tickets/budgets',
+        'window_start: time, spent: 0 }',
+        'window_start: time, spent: 0, reserved: 0 }',
+      ),
+    ],
+    killers: [test('shared-state/tickets/wrong-date', 'resets the spent amount and keeps reservations')],
+  },
+  {
     name: 'ticket-settled-under-receipt',
     section: '15',
     rule: 'An operator cannot settle a ticket while its receipt is still valid.',
-    patches: [patch('shared-state/tickets/lifecycle', 'if (early)', 'if (false)')],
+    patches: [patch('shared-state/tickets/lifecycle', 'if (early && request.early !== true)', 'if (false)')],
     killers: [
       test(
         'shared-state/tickets/lifecycle',

@@ -96,7 +96,7 @@ export const TICKET_SCHEDULES = [
   mutant(
     'key-gets-a-second-ticket',
     'A ticket key gets a new ticket only if the previous ticket ended without an effect.',
-    inLifecycle(' && WITHOUT_EFFECT.includes(known.state)', ''),
+    inLifecycle(' && isReplaceable(known, time)', ''),
     ticketSeeds(20, 'ticket-key'),
   ),
   mutant(

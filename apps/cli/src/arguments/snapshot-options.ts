@@ -1,14 +1,8 @@
 import { usageError } from '@concordat/tooling';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command } from 'commander';
 import { type Session } from '../session';
 import type { SnapshotStartOptions } from '../snapshot/found-successor';
-
-function time(text: string): number {
-  const parsed = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : NaN;
-  if (Number.isNaN(parsed))
-    throw new InvalidArgumentError('It must be a time with a zone, such as 2026-03-01T14:30:00Z.');
-  return parsed;
-}
+import { time } from './time';
 
 /**
  * Adds `--from-snapshot` and `--stopped-at` to a command that creates a genesis. The snapshot is verified before the

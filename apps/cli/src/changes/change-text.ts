@@ -25,6 +25,8 @@ function requestSummary(request: StateChange['request'], names: ClientNames): st
   if (op === 'remove_app') return `remove the application ${cellText(app)}, and permanently delete its data`;
   if (op === 'revoke_client') return `revoke the client ${clientText(String(id), names)} permanently`;
   if (op === 'free_client') return `remove the keys, leases and unstarted tickets of ${clientText(String(id), names)}`;
+  if (op === 'finish' && request['early'] === true)
+    return `settle ticket ${cellText(ticket)} before its receipt expires`;
   if (op === 'set_share') return shareText(request as SetShare);
   if (op === 'set_access')
     return [

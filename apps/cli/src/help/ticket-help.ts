@@ -40,6 +40,10 @@ const BUDGET_HELP: CommandHelp = {
           'Allow 1,000.00 per day, counted in cents.': 'concordat ticket budget set invoices 100000 --window 24h',
         },
       },
+      restart: {
+        summary: 'Start a new window of a budget now',
+        examples: { 'End a window that a wrong date has frozen.': 'concordat ticket budget restart invoices' },
+      },
       list: {
         summary: 'Show how much of each budget is left',
         examples: { 'List all budgets.': 'concordat ticket budget list' },

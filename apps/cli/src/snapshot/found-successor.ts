@@ -14,7 +14,9 @@ export interface SnapshotStartOptions extends SnapshotStart {
 
 /** Throws a CliError for a time in the future. A later successor would then start below this swarm's revisions. */
 export function checkNotInFuture(stoppedAt: number, { logTime, genesis }: Snapshot): void {
-  if (stoppedAt <= Math.max(Date.now(), logTime) + genesis.table.logTimeBoundMs) return;
+  // After a wrong date, the old swarm's own revisions can already start in the future.
+  const earliest = Math.max(logTime, genesis.predecessor?.stoppedAt ?? 0);
+  if (stoppedAt <= Math.max(Date.now(), earliest) + genesis.table.logTimeBoundMs) return;
   const time = new Date(stoppedAt).toISOString();
   throw usageError(
     `the old swarm cannot have stopped at ${time}, which is in the future: check --stopped-at and the clock.`,

@@ -42,7 +42,8 @@ export function withEndAdvice(thrown: unknown, words: readonly string[], command
   const when = from === null ? '' : ` after ${isoTime(from)}`;
   if (code === 'NOT_PERMITTED')
     return new StateError(code, `${message}. An operator can run \`${command(words, 'operator') ?? ''}\`${when}`);
+  const early = thrown.reason === 'receipt_still_valid' ? '. If that date is wrong, see the option --early' : '';
   return code === 'WRONG_STATE' && from !== null
-    ? new StateError(code, `${message}. Repeat this command${when}`)
+    ? new StateError(code, `${message}. Repeat this command${when}${early}`)
     : thrown;
 }

@@ -286,6 +286,7 @@ describe('the REST interface', () => {
       time_decided_in: null,
       clients: 0,
       clients_max: 20_000,
+      oldest_waiting_ms: 0,
       consensus_history_size: 0,
     });
     member.reachable = [0, 2];

@@ -15,6 +15,7 @@ import { type Connectivity, type Link, type MemberView } from '@concordat/gatewa
 import { type DecisionStatistics } from '@concordat/storage';
 import { type DiskReport } from '../disk/member-disk';
 import { type MemberPort } from '../member/member-port';
+import { timeProblems } from '../member/time-problems';
 import { brokerProblemOf, ownView, whyIdle } from '../member/unready';
 
 type ClusterStatus = AnswerOf<'get_cluster_status'>;
@@ -34,6 +35,11 @@ const nextEpoch = ({ next }: ReplicaState): ClusterStatus['next_epoch'] =>
         table: toBase64Url(encodeEpochTable(next)),
       };
 
+function statusOf(member: MemberPort): ClusterStatus['status'] {
+  const { health } = member.swarm();
+  return health === 'healthy' && timeProblems(member).length > 0 ? 'degraded' : health;
+}
+
 /** Builds the response of `get_health`. */
 export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
   const { committee, nodeId } = member;
@@ -43,7 +49,7 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
   const own = committee.table.members.find((each) => each.nodeId === nodeId);
   const brokerProblem = brokerProblemOf(member);
   return {
-    status: brokerProblem !== undefined && swarm.health === 'healthy' ? 'degraded' : swarm.health,
+    status: brokerProblem !== undefined && swarm.health === 'healthy' ? 'degraded' : statusOf(member),
     broker_problem: brokerProblem ?? null,
     problems: member.problems(),
     swarm_id: member.swarmId,
@@ -70,6 +76,7 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
     time_decided_in: member.timeOrigin.proposal ?? null,
     clients: state.clients,
     clients_max: committee.table.clientsMax,
+    oldest_waiting_ms: member.oldestWait().ageMs,
   };
 }
 
@@ -100,7 +107,7 @@ export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
     quorum: committee.quorumWeight,
     can_tolerate_more_failures: swarm.canLoseOneMore,
     consensus_possible: swarm.consensusPossible,
-    status: swarm.health,
+    status: statusOf(member),
     problems: member.problems(),
     connectivity: connectivityAnswer(committee, swarm.connectivity),
     node_statuses: swarm.members.map(nodeStatus),

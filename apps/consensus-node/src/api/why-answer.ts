@@ -33,7 +33,19 @@ function whyOf(found: Exclude<Found, PrunedRequest>, member: MemberPort): Why {
     millis(Math.floor(member.monotonicMs())),
   ];
   const failedViews = member.views().failedSinceDecision;
-  return whyWaiting({ envelope: envelopeId, progress, expiresAt, state, swarm, committee, self, now, at, failedViews });
+  return whyWaiting({
+    envelope: envelopeId,
+    progress,
+    expiresAt,
+    state,
+    swarm,
+    committee,
+    self,
+    now,
+    at,
+    failedViews,
+    oldestWait: member.oldestWait(),
+  });
 }
 
 /** Builds the response of `explain_proposal` from this member's state. */

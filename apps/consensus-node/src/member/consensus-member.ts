@@ -18,6 +18,8 @@ import {
   type ClientSweeper,
   DecidedTotals,
   type Gateway,
+  oldestWait,
+  type OldestWait,
   ProposalLookup,
   Proposals,
   type SwarmView,
@@ -383,6 +385,12 @@ export class ConsensusMember implements MemberPort {
 
   fastPathShare(): number | undefined {
     return this.fastPath.value;
+  }
+
+  oldestWait(): OldestWait {
+    const { phaseTimeoutMs } = this.options.settings.replica;
+    const roundTripMs = this.clocks.roundTrips.toQuorumMs(this.committee);
+    return oldestWait(this.state(), this.monotonicMs(), { phaseTimeoutMs, roundTripMs });
   }
 
   views(): ViewCounts {

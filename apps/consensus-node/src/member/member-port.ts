@@ -19,6 +19,7 @@ import {
 import {
   type DecisionsView,
   type Gateway,
+  type OldestWait,
   type ProposalLookup,
   type Proposals,
   type SwarmView,
@@ -134,6 +135,7 @@ export interface MemberPort {
    * decided a sequence.
    */
   fastPathShare(): number | undefined;
+  oldestWait(): OldestWait;
   /** Resolves with true once the member is in this epoch or a later one, or with false if `untilMs` passes first. */
   epochBegun(epoch: Epoch, untilMs: number): Promise<boolean>;
   /** Returns the number of requests decided up to a sequence, or undefined if the sequence is too old. */

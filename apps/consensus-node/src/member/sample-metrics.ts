@@ -6,12 +6,24 @@ import { sharesOfMembers } from '@concordat/shared-state';
 import { type TrafficCounts } from '../telemetry/counts';
 import { type PhaseClock } from '../telemetry/phase-clock';
 import { type MemberPort } from './member-port';
+import { logTimeAheadMs } from './time-problems';
 import { unreadyBecause } from './unready';
 
 /** The parts of a member from which the gauges are sampled. */
 export interface SampledMember extends Pick<
   MemberPort,
-  'nodeId' | 'subscriptions' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'self' | 'now' | 'load'
+  | 'nodeId'
+  | 'subscriptions'
+  | 'willStop'
+  | 'isLeaving'
+  | 'state'
+  | 'swarm'
+  | 'committee'
+  | 'self'
+  | 'now'
+  | 'load'
+  | 'clock'
+  | 'oldestWait'
 > {
   /** The number of messages and envelopes that wait to be processed. */
   readonly waiting: number;
@@ -43,6 +55,10 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     metrics.poolRequests.set(state.poolEnvelopes);
     const { poolEnvelopesMax, poolBytesMax } = counts.pool;
     metrics.poolUsed.set(Math.max(state.poolEnvelopes / poolEnvelopesMax, state.poolBytes / poolBytesMax));
+    const { ageMs, limitMs } = member.oldestWait();
+    metrics.oldestWait.set(ageMs / 1_000);
+    metrics.oldestWaitLimit.set(limitMs / 1_000);
+    metrics.logTimeAhead.set(logTimeAheadMs(member) / 1_000);
     metrics.clientsUsed.set(state.clients / member.committee.table.clientsMax);
     metrics.pipeline.set(counts.phases.underWay);
     const stages = member.ballots.log?.all.map((ballot) => ballot.stageAt(state.logTime)) ?? [];

@@ -9,6 +9,7 @@ import { ConsensusMember } from '../member/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
 import { QuotaWatch } from '../member/quota-watch';
 import { shareProblems } from '../member/share-problems';
+import { timeProblems } from '../member/time-problems';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
 
@@ -41,6 +42,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     problems.add(() => this.genesisWatch.problems());
     problems.add(() => member.disk.problems());
     problems.add(() => shareProblems(member));
+    problems.add(() => timeProblems(member));
     this.quotaWatch = new QuotaWatch(member, logger);
     problems.add(() => this.quotaWatch.problems());
     metrics.sampleBeforeScrape(() => metrics.shares.clientsNearQuota.set(this.quotaWatch.count));

@@ -139,6 +139,7 @@ export class FakeMember implements MemberPort {
       daysLeft: 3.5,
     }),
   };
+  oldestWait: MemberPort['oldestWait'] = () => ({ ageMs: 0, limitMs: 5_000 });
   problems: MemberPort['problems'] = () => [];
   subscriptions: MemberPort['subscriptions'] = { problem: () => undefined, isServing: () => true };
   drainBacklog: MemberPort['drainBacklog'] = () => Promise.resolve();
@@ -320,6 +321,7 @@ export class FakeMember implements MemberPort {
       clients: 0,
       poolEnvelopes: this.pool.length,
       poolBytes: 0,
+      waitingSince: undefined,
       proven: this.proven.map(memberIndex),
       slots: 0,
       oldest: sequence(1),

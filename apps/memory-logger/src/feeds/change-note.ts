@@ -4,7 +4,7 @@ import { type Change, operationNames, type OperatorChange } from '@concordat/sha
 
 /** The requests that can contain stored values, results or reasons, which not every reader of the log may see. */
 const WITH_USER_DATA = new Set(operationNames(({ hasUserData }) => hasUserData === true));
-const NAMING_FIELDS = new Set(['op', 'key', 'ticket']);
+const NAMING_FIELDS = new Set(['op', 'key', 'ticket', 'early']);
 
 function withoutUserData(change: OperatorChange): Record<string, unknown> {
   if (change.kind !== 'state' || !WITH_USER_DATA.has(change.request.op)) return { ...change };

@@ -39,6 +39,7 @@ class AsyncTickets:
     receipt = awaitable(Tickets.receipt)
     set_policy = awaitable(Tickets.set_policy)
     set_budget = awaitable(Tickets.set_budget)
+    restart_budget = awaitable(Tickets.restart_budget)
     halt = awaitable(Tickets.halt)
     resume = awaitable(Tickets.resume)
     policy = awaitable(Tickets.policy)

@@ -21,8 +21,8 @@ LIFE_SECONDS = 7 * DAY_SECONDS
 LIFE_SECONDS_MAX = 30 * DAY_SECONDS
 
 
-def draft_of(change: Json, revision: int, life: float = LIFE_SECONDS) -> ChangeDraft:
-    return {"change": dict(change), "revision": revision, "expires_at": int((time.time() + life) * 1000)}
+def draft_of(change: Json, revision: int, now: float, life: float = LIFE_SECONDS) -> ChangeDraft:
+    return {"change": dict(change), "revision": revision, "expires_at": int((now + life) * 1000)}
 
 
 def sign_approval(genesis: Json, draft: ChangeDraft, key: Key) -> ChangeApproval:
@@ -52,12 +52,14 @@ def checked_outcome(outcome: Any) -> PendingOutcome | AppliedOutcome:
     return cast("PendingOutcome | AppliedOutcome", outcome)
 
 
-def approve_request(run: Callable[[Json], Any], genesis: Json, key: Key, request: Json, refused: Json) -> Any:
+def approve_request(
+    run: Callable[[Json], Any], genesis: Json, key: Key, request: Json, refused: Json, now: float
+) -> Any:
     """Approves a request that the swarm has refused with THRESHOLD_REQUIRED.
 
     Returns the request's result if this was the last missing approval, and raises APPROVALS_PENDING otherwise.
     """
-    draft = draft_of({"kind": "state", "request": request}, refused["revision"])
+    draft = draft_of({"kind": "state", "request": request}, refused["revision"], now)
     outcome = checked_outcome(run({**sign_approval(genesis, draft, key), "op": "approve_change"}))
     if outcome["status"] == "applied":
         return {"revision": outcome["revision"], **outcome["result"]}

@@ -70,7 +70,8 @@ class Changes:
         plain = request_of("approve_change", change=change).get("change")
         if not isinstance(plain, dict):
             raise refusal("INVALID_FIELD", 'change: must be a mapping, such as {"kind": "leave", "node_id": "node-4"}')
-        return draft_of(plain, self.get(NO_CHANGE, timeout=timeout)["revision"], life)
+        revision = self.get(NO_CHANGE, timeout=timeout)["revision"]
+        return draft_of(plain, revision, self._session().swarm_time(), life)
 
     def submit(self, approval: ChangeApproval, *, timeout: float = TIMEOUT_SECONDS) -> PendingOutcome | AppliedOutcome:
         """Submits an approval that any operator or member has signed. Repeating the call is safe."""

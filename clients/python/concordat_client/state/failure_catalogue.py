@@ -318,6 +318,11 @@ FAILURE_MESSAGES = {
             "a restricted client may read only its own quota: ask for the client {client}, as "
             "`concordat client show` does"
         ),
+        "ticket_key_held": (
+            "operators settled ticket {ticket} before its receipt expired, so its ticket key cannot be "
+            "used again yet: make sure that no resource accepts that receipt, and use another ticket "
+            "key"
+        ),
         "ticket_key_hidden": (
             "the ticket key '{key}' belongs to a ticket in which this restricted client takes no part: "
             "if this is a different action, choose another ticket key"

@@ -45,6 +45,7 @@ STATE_OPERATIONS = {
     "finish": Operation("anybody", repeat="idempotent"),
     "set_policy": Operation("operator", repeat="never"),
     "set_budget": Operation("operator", repeat="never"),
+    "restart_budget": Operation("operator", repeat="never"),
     "halt": Operation("operator", repeat="idempotent", reserved=True),
     "resume": Operation("operator", repeat="never"),
     "get_ticket": Operation("anybody", read="unordered", view="get_ticket"),

@@ -123,6 +123,10 @@ class Session:
         self._reached = result.get("revision", self._reached)
         return result
 
+    def swarm_time(self) -> float:
+        """Returns the time from which the life of an approval counts, in seconds since 1970."""
+        return self._requests.swarm_time() if isinstance(self._requests, SignedRequests) else time.time()
+
     def require_protocol(self, needed: int, feature: str, timeout: float) -> None:
         """Raises CHANGE_REFUSED if the swarm's protocol is older. Without a genesis, members check that."""
         if self.protocol is None or self.protocol >= needed:

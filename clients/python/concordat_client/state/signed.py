@@ -51,6 +51,7 @@ class _Call:
         self.is_read, self.priority = op in READS, "high" if op == "renew" else "normal"
         self.data, self.lifetime = data, lifetime
         self.may_be_accepted = False
+        self.is_renewed = False
         self.created_at = now()
         self.nonce, self.signed_at, self.expires_at_ms, self.envelope = 0, self.created_at, 0, b""
 
@@ -81,6 +82,11 @@ class SignedRequests:
         self.id = client_name((key or self._session_key).public)
         self._quorum_reads = QuorumReads(members, proofs, confirmer, turns, self.id)
         self._lock, self._last_nonce = threading.Lock(), 0
+        self._renewed_deadline_ms = 0
+
+    def swarm_time(self) -> float:
+        """Returns the clock, or about the log time if an executed request has shown that log time is ahead."""
+        return max(time.time(), self._renewed_deadline_ms / 1000)
 
     def run(self, request: Json, timeout: float, member_timeout: float = MEMBER_TIMEOUT_SECONDS) -> Any:
         """Returns the request's result. Raises StateError if the request fails, or if a write's outcome is unknown."""
@@ -94,7 +100,9 @@ class SignedRequests:
         # The client approves only after f + 1 members have signed the refusal, and only the caller's own request.
         if result.get("error") == "THRESHOLD_REQUIRED" and self._key:
             left = deadline - time.monotonic()
-            return approve_request(lambda approval: self.run(approval, left), self._genesis, self._key, request, result)
+            return approve_request(
+                lambda approval: self.run(approval, left), self._genesis, self._key, request, result, self.swarm_time()
+            )
         if "error" in result:
             raise state_error_of(result)
         return result
@@ -179,6 +187,7 @@ class SignedRequests:
             refused = failed
         times = call.expires_at_ms, call.signed_at, call.lifetime
         self._sign(call, renewed_deadline(self._members, self._proofs, self._genesis, refused, *times))
+        call.is_renewed = True
         return self._submit(call, server, seconds)
 
     def _use_reserved_key(self, call: _Call) -> None:
@@ -205,4 +214,6 @@ class SignedRequests:
         (result,) = results
         if result is None and call.is_read:
             raise SwarmError(503, "NOT_EXECUTED", "the read was not executed")
+        if result is not None and call.is_renewed:
+            self._renewed_deadline_ms = call.expires_at_ms
         return result

@@ -29,6 +29,7 @@ class Vote(_SigningKey):
 
 class _OptionalTicketFields(TypedDict, total=False):
     arguments_bytes: int
+    settled_early: bool
     cost_from: str
 
 

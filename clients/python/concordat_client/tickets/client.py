@@ -47,6 +47,8 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 LISTED_MAX = 200
+# The first protocol with `restart_budget` and `early`.
+WRONG_DATE_PROTOCOL = 5
 
 
 def _feature_of_protocol_4(terms: Mapping[str, Any]) -> str | None:
@@ -305,16 +307,22 @@ class Tickets:
         cost: int | None = None,
         result: str | None = None,
         reason: str | None = None,
+        early: bool = False,
         timeout: float = TIMEOUT_SECONDS,
     ) -> Ticket:
         """Records a ticket's outcome and returns the ticket.
 
         The executor calls this after the action. An operator calls it to settle an `unsure` ticket. `cost` defaults
         to `cost_max`, or to 0 for `no_effect`. The ticket stores only the digest of the string `result`.
+
+        With `early`, operators can settle before `use_by`, which a wrong date can put far into the future. First make
+        sure that no resource accepts the receipt. The ticket key stays used until `use_by`. Requires protocol 5.
         """
+        if early:
+            self._session().require_protocol(WRONG_DATE_PROTOCOL, "early settlements", timeout)
         check_cents("cost", cost)
         end = {"outcome": outcome, "cost": cost, "result": None if result is None else result_digest(result)}
-        return self._ticket("finish", timeout, ticket=id_of(ticket), reason=reason, **end)
+        return self._ticket("finish", timeout, ticket=id_of(ticket), reason=reason, early=early or None, **end)
 
     def receipt(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> TicketReceipt:
         """Returns the ticket with the signatures of f + 1 members, which are verified if the client has a genesis.
@@ -358,6 +366,14 @@ class Tickets:
         check_cents("limit", limit)
         window_ms = milliseconds("window", window)
         return cast(Budget, self._run("set_budget", timeout, name=name, limit=limit, window_ms=window_ms)["budget"])
+
+    def restart_budget(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> Budget:
+        """Starts a new window of a budget now: `spent` becomes 0, and reservations are kept.
+
+        Use it when a wrong date keeps the window from ending. Requires an operator key and protocol 5.
+        """
+        self._session().require_protocol(WRONG_DATE_PROTOCOL, "restarts of budgets", timeout)
+        return cast(Budget, self._run("restart_budget", timeout, name=name)["budget"])
 
     def halt(
         self,

@@ -41,6 +41,16 @@ groups:
           summary: 'Decisions of swarm {{ $labels.swarm }} take {{ $value | humanizeDuration }} on average'
           description: 'The mean time from the arrival of a request at a member to its decision is above one second.'
           runbook: https://concordat.example/docs/operating/alerts.md#decisionsslow
+      # A slow leader can keep deciding some requests while the others wait. The median ignores a member that lies.
+      - alert: RequestsWaitTooLong
+        expr: quantile by (swarm) (0.5, consensus_oldest_wait_seconds / consensus_wait_limit_seconds) > 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Requests wait too long in swarm {{ $labels.swarm }}'
+          description: 'Most members have a request that has waited longer than the replacement of a leader takes.'
+          runbook: https://concordat.example/docs/operating/alerts.md#requestswaittoolong
       - alert: LeaderFlapping
         expr: |
           max by (swarm) (increase(byzantine_view_changes[10m])) > 5

@@ -38,6 +38,15 @@ groups:
           summary: '{{ $value }} members of swarm {{ $labels.swarm }} are not voting because their clocks are wrong'
           description: 'These members reject the timestamps that the others propose. Each of them counts as a failed member.'
           runbook: https://concordat.example/docs/operating/alerts.md#clockwrong
+      - alert: LogTimeAhead
+        expr: quantile by (swarm) (0.5, consensus_log_time_ahead_seconds) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The log time of swarm {{ $labels.swarm }} is {{ $value | humanizeDuration }} ahead of the clocks'
+          description: 'Until the clocks reach log time, budget windows, receipts and client records do not expire.'
+          runbook: https://concordat.example/docs/operating/alerts.md#logtimeahead
       - alert: MemberNotReady
         expr: consensus_ready == 0
         for: 5m

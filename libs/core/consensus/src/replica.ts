@@ -427,6 +427,8 @@ export interface ReplicaState {
   readonly clients: number;
   readonly poolEnvelopes: number;
   readonly poolBytes: number;
+  /** The monotonic time since which the oldest envelope in the pool has waited. Undefined if the pool is empty. */
+  readonly waitingSince: Millis | undefined;
   /** The members against which this member has evidence. */
   readonly proven: readonly MemberIndex[];
   /** The number of slots, blocks and similar entries in memory. */

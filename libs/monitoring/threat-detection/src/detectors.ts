@@ -9,6 +9,7 @@ import { Participation } from './detectors/participation';
 import { Partition } from './detectors/partition';
 import { Replay } from './detectors/replay';
 import { SlowLeader } from './detectors/slow-leader';
+import { SlowProgress } from './detectors/slow-progress';
 import { Timing } from './detectors/timing';
 import { SeenStatements } from './seen-statements';
 import type { MessageObservation, Observation } from './observation';
@@ -44,6 +45,7 @@ export class Detectors {
       new Replay(swarmModel, settings),
       new Malformed(swarmModel, settings),
       new SlowLeader(swarmModel, settings),
+      new SlowProgress(swarmModel),
       new Censorship(swarmModel, settings),
     ];
   }

@@ -20,3 +20,4 @@ export {
 export { explainClockError } from './why/clock-error';
 export { whySettled, whyWaiting, type AwaitedTimer, type Why } from './why/why';
 export { Proposals, type ExecutedEnvelope, type Submission } from './proposals';
+export { isOverdue, oldestWait, type OldestWait } from './oldest-wait';

@@ -169,6 +169,18 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       'consensus_pool_used_ratio',
       'Fill level of the request pool from 0 to 1, by count or by bytes, whichever is higher.',
     ),
+    oldestWait: gauge(
+      'consensus_oldest_wait_seconds',
+      'Age of the oldest request in the pool, or 0 if the pool is empty.',
+    ),
+    oldestWaitLimit: gauge(
+      'consensus_wait_limit_seconds',
+      'Age of a request above which the member reports slow progress.',
+    ),
+    logTimeAhead: gauge(
+      'consensus_log_time_ahead_seconds',
+      'How far log time is ahead of the clock, or 0 within twice log_time_bound_ms.',
+    ),
     pipeline: gauge(
       'consensus_pipeline_sequences',
       'Sequences that this member has voted on and that are not yet decided.',

@@ -22,6 +22,7 @@ import {
   type ExitCode,
 } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
+import { time } from '../../arguments/time';
 import {
   deleteRemovedData,
   leftToFree,
@@ -43,7 +44,9 @@ import { type Session } from '../../session';
 import { operatorKeyFile, readKeyFor } from '../../state/client-key';
 import { operatorKeyOption, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 
-type SignOptions = Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 'memberKey'>;
+interface SignOptions extends Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 'memberKey'> {
+  readonly logTime?: number;
+}
 
 /** The options of `concordat change show`. */
 export interface ShowOptions extends StateOptions {
@@ -67,6 +70,7 @@ export function registerOffline(change: Command, session: Session): void {
     )
     .argument('<file>', 'the change file')
     .addOption(genesisOption('trusted genesis file'))
+    .option('--log-time <time>', "the swarm's log time, if a wrong date has left it ahead of the clock", time)
     .action(session.action((file: string, options: SignOptions) => sign(file, options, session)));
   stateOptions(change.command('submit'))
     .description(
@@ -106,18 +110,18 @@ export function showFile(file: string, { genesis, code }: ShowOptions, session: 
 }
 
 /** Members reject an approval whose expiry is too distant, but its holder could wait until they accept it. */
-function checkExpiry(file: string, expiresAt: number): void {
-  const leftMs = expiresAt - Date.now();
+function checkExpiry(file: string, expiresAt: number, logTime = 0): void {
+  const leftMs = expiresAt - Math.max(Date.now(), logTime);
   if (leftMs > 0 && leftMs <= CHANGE_BOUNDS.lifeMsMax) return;
   throw usageError(
-    `${file} expires at ${timeText(expiresAt)}, which is not within the next 31 days: check this machine's clock, or prepare the file again.`,
+    `${file} expires at ${timeText(expiresAt)}, which is not within the next 31 days: check this machine's clock, or prepare the file again. If the members report the problem log_time_ahead, pass --log-time.`,
   );
 }
 
 function sign(file: string, options: SignOptions, session: Session): ExitCode {
   const swarm = swarmOf(options.genesis);
   const { request, signatures } = readChangeFile(file, swarm);
-  if (request.op === 'approve_change') checkExpiry(file, request.expires_at);
+  if (request.op === 'approve_change') checkExpiry(file, request.expires_at, options.logTime);
   const scheme = readGenesisFile(options.genesis).table.signatureScheme;
   const { publicKey, privateKey } = readKeyFor(options.memberKey ?? operatorKeyFile(options), scheme);
   const signer: SigningKey = { publicKey, sign: (bytes) => signatureSuite(scheme).sign(privateKey, bytes) };

@@ -58,6 +58,10 @@ export function registerTicketLimits(ticket: Command, session: Session): void {
   operatorOptions(setting).action(
     session.action((name: string, limit: number, options: BudgetOptions) => setBudget(name, limit, options, session)),
   );
+  operatorOptions(budget.command('restart'))
+    .description("Start a new window now, and reset the spent amount. Requires an operator's key and protocol 5.")
+    .argument('<name>', 'name of the budget')
+    .action(session.action((name: string, options: StateOptions) => restartBudget(name, options, session)));
   stateOptions(budget.command('list'))
     .description('Show the spent, reserved and remaining amount of each budget.')
     .action(session.action((options: StateOptions) => listBudgets(options, session)));
@@ -92,6 +96,19 @@ async function setBudget(name: string, limit: number, options: BudgetOptions, se
     options,
     session,
     ({ tickets }) => tickets.setBudget(name, limit, { windowMs, timeoutMs }),
+    'operator',
+  );
+  session.output.result(budget, () => budgetsText([budget]));
+  return EXIT.done;
+}
+
+async function restartBudget(name: string, options: StateOptions, session: Session): Promise<ExitCode> {
+  const { timeoutMs } = options;
+  checkInput({ op: 'restart_budget', name });
+  const budget = await withWrite(
+    options,
+    session,
+    ({ tickets }) => tickets.restartBudget(name, { timeoutMs }),
     'operator',
   );
   session.output.result(budget, () => budgetsText([budget]));

@@ -43,6 +43,7 @@ interface EndOptions extends ReasonOptions {
 interface SettleOptions extends EndOptions {
   readonly cost?: number;
   readonly force?: boolean;
+  readonly early?: boolean;
 }
 
 function digestText(text: string): string {
@@ -91,6 +92,10 @@ export function registerTicketVerdicts(ticket: Command, session: Session): void 
     .option(
       '--force',
       'as the executor, settle a started ticket before it is unsure; use only if no process is still running it',
+    )
+    .option(
+      '--early',
+      'as an operator, settle before the receipt expires, after a wrong date; use only if no resource accepts the receipt',
     );
   endOptions(settling).action(
     session.action((id: number, outcome: End, options: SettleOptions) => settle(id, outcome, options, session)),
@@ -144,7 +149,7 @@ async function revoke(id: number, options: EndOptions, session: Session): Promis
 
 async function settle(id: number, outcome: End, options: SettleOptions, session: Session): Promise<ExitCode> {
   const { reason, force = false, timeoutMs } = options;
-  const end = { outcome, cost: options.cost, reason };
+  const end = { outcome, cost: options.cost, reason, early: options.early };
   checkInput({ op: 'finish', ticket: id, ...end });
   const words = [
     'ticket',
@@ -152,6 +157,7 @@ async function settle(id: number, outcome: End, options: SettleOptions, session:
     String(id),
     outcome,
     ...flag('--cost', end.cost?.toString()),
+    ...(end.early === true ? ['--early'] : []),
     ...flag('--reason', reason),
   ];
   const command = sameSwarmCommand(options, session);

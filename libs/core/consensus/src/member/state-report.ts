@@ -28,6 +28,7 @@ export function stateOf(
     clients: ledger.clients,
     poolEnvelopes: pool.size,
     poolBytes: pool.bytes,
+    waitingSince: pool.oldestSince,
     proven: context.provenMembers,
     slots: size,
     oldest: context.oldest,

@@ -33,6 +33,7 @@ function subjectOfRequest(id: string, request: OperatorRequest): string | string
     case 'set_policy':
       return `policy/${request.name}`;
     case 'set_budget':
+    case 'restart_budget':
       return `budget/${request.name}`;
     case 'halt':
     case 'resume':

@@ -33,6 +33,7 @@ export type OperationInChange =
   | 'set_namespace'
   | 'set_policy'
   | 'set_budget'
+  | 'restart_budget'
   | 'halt'
   | 'resume'
   | 'revoke_ticket'

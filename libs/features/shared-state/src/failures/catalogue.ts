@@ -208,6 +208,8 @@ export const FAILURE_MESSAGES = {
       'a restricted client may not use the operation {operation}: use the key of a client with another role',
     other_quota:
       'a restricted client may read only its own quota: ask for the client {client}, as `concordat client show` does',
+    ticket_key_held:
+      'operators settled ticket {ticket} before its receipt expired, so its ticket key cannot be used again yet: make sure that no resource accepts that receipt, and use another ticket key',
     ticket_key_hidden:
       "the ticket key '{key}' belongs to a ticket in which this restricted client takes no part: if this is a different action, choose another ticket key",
     not_gateway: 'only members may report that a lease or a ticket has expired',

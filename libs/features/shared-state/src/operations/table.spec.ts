@@ -19,6 +19,7 @@ const PRIVILEGED: Record<NameWith<{ permission: 'operator' | 'member' }>, object
   set_namespace: { prefix: 'a/', writers: [] },
   set_policy: { name: 'pay', kinds: ['pay'], requesters: 'anybody', rule: 0, executors: [] },
   set_budget: { name: 'daily', limit: 5 },
+  restart_budget: { name: 'daily' },
   halt: { scope: 'all' },
   resume: { scope: 'all' },
   set_share: { party: 'n0', keys: 5 },

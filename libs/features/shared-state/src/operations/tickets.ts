@@ -130,6 +130,7 @@ export const TICKET_OPERATIONS = {
       { ticket, outcome: oneOf([...ENDS, 'unsure']) },
       { cost, result: digest, reason },
     ],
+    added: { 5: { early: flag } },
     permission: 'anybody',
     restricted: 'filtered',
     affects: 'other',
@@ -184,6 +185,15 @@ export const TICKET_OPERATIONS = {
     repeat: 'never',
     onFullDisk: 'refuse',
     inChangeSince: 3,
+  },
+  restart_budget: {
+    since: 5,
+    shape: [{ name }],
+    permission: 'operator',
+    affects: 'other',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    inChangeSince: 5,
   },
   halt: {
     since: 2,

@@ -52,6 +52,14 @@ export class Budgets {
     return { budget };
   }
 
+  /** Starts a new window now. As at the end of any window, reservations are kept. */
+  restart(name: string, time: number): TicketOutcomes['restart_budget'] | Failure {
+    if (!this.has(name)) return fail('INVALID_FIELD', 'no_such_budget', { field: 'name', budget: name });
+    const budget = { ...this.get(name, time), window_start: time, spent: 0 };
+    this.items.publish(name, budget);
+    return { budget };
+  }
+
   /** Returns a failure if the budget has too little left to reserve the ticket's `cost_max`. */
   lackOf({ budget: name, cost_max: cost }: Reservation, time: number): Failure | undefined {
     if (name === null) return undefined;

@@ -37,10 +37,20 @@ type Step = { readonly ticket: Ticket } | Failure;
  * The final states in which a ticket's action had no effect. After a ticket ends in one of these states, its ticket key
  * may be used for a new ticket.
  */
-export const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
+const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
 const RESERVING: readonly TicketState[] = ['granted', 'started', 'unsure'];
 const NOT_STARTED = { executor: null, store: null, fence: null, started_at: null, use_by: null, settle_by: null };
 const NOT_ENDED = { cost: null, result: null, ended_by: null, reason: '' };
+
+/**
+ * Returns the log time until which a ticket that was settled early keeps its ticket key. Members cannot recall a
+ * receipt, so a resource could accept both the old receipt and that of a new ticket.
+ */
+const keyHeldUntil = (ticket: Ticket): number => (ticket.settled_early === true ? (ticket.use_by ?? 0) : 0);
+
+/** Returns true if a ticket's action has not run and can no longer run, so that its ticket key may be used again. */
+export const isReplaceable = (ticket: Ticket, time: number): boolean =>
+  WITHOUT_EFFECT.includes(ticket.state) && time >= keyHeldUntil(ticket);
 
 const refuse = (ticket: Ticket, failure: Failure): Failure => ({ ...failure, ticket });
 const wrongState = (ticket: Ticket): Failure =>
@@ -72,8 +82,10 @@ export class Lifecycle {
     const policy = this.policyFor(caller, kind);
     if (isFailure(policy)) return policy;
     const known = registry.find(kind, key);
-    if (known === undefined || (known.id === request.again && WITHOUT_EFFECT.includes(known.state)))
+    if (known === undefined || (known.id === request.again && isReplaceable(known, time)))
       return this.open(caller, request, { policy, digest }, time);
+    if (known.state === 'no_effect' && known.id === request.again)
+      return refuse(known, fail('NOT_PERMITTED', 'ticket_key_held', { ticket: known.id }));
     if (known.id === request.again) return wrongState(known);
     const ignoresClaim = known.cost_from !== undefined || policy.cost_from !== undefined;
     const isSameCost = ignoresClaim || known.cost_max === costMax;
@@ -89,7 +101,7 @@ export class Lifecycle {
     if (isFailure(permitted)) return permitted;
     // A concurrent request has created the ticket, so nothing would use this part.
     const existing = registry.find(kind, key);
-    if (existing !== undefined && !WITHOUT_EFFECT.includes(existing.state)) return undefined;
+    if (existing !== undefined && !isReplaceable(existing, time)) return undefined;
     const name = { requester: caller.id, kind, key };
     const halted = halts.refusal(kind, [name.requester]);
     if (halted !== undefined) return halted;
@@ -178,12 +190,13 @@ export class Lifecycle {
     if (state === 'unsure') return this.move(ticket, { state, reason }, time);
     if (cost > costMax) return refuse(ticket, fail('INVALID_FIELD', 'cost_too_high', { field: 'cost', max: costMax }));
     const early = !isExecutor && time < (ticket.use_by ?? 0);
-    if (early)
+    if (early && request.early !== true)
       return refuse(
         ticket,
         fail('WRONG_STATE', 'receipt_still_valid', { ticket: ticket.id, left_ms: (ticket.use_by ?? 0) - time }),
       );
-    return this.move(ticket, { state, cost, result, reason, ended_by: caller.id }, time);
+    const settled: Ticket = early ? { ...ticket, settled_early: true } : ticket;
+    return this.move(settled, { state, cost, result, reason, ended_by: caller.id }, time);
   }
 
   /**
@@ -301,7 +314,7 @@ export class Lifecycle {
     if (isFinal(change.state) && RESERVING.includes(from.state)) budgets.release(from, change.cost ?? 0, time);
     const ticket = registry.write(
       { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change },
-      time + policy.keep_ms,
+      Math.max(time + policy.keep_ms, keyHeldUntil(from)),
     );
     if (isFinal(ticket.state)) this.parts.large.onEnded(ticket, registry.accountOf(ticket.id));
     if (from.state === 'started') halts.count(ticket.kind, ticket.state, policy.halt_after);

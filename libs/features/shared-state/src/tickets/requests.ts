@@ -72,6 +72,8 @@ export interface Finish {
   readonly cost?: number;
   readonly result?: string;
   readonly reason?: string;
+  /** Lets operators settle an `unsure` ticket before its `use_by`. Requires protocol 5. */
+  readonly early?: boolean;
 }
 
 /** Selects the tickets to list. Tickets are listed newest first. */
@@ -109,6 +111,7 @@ export type TicketOperation =
   | { readonly op: 'expire_tickets'; readonly tickets: readonly Renewal[] }
   | ({ readonly op: 'set_policy'; readonly if_version?: number } & PolicyTerms)
   | { readonly op: 'set_budget'; readonly name: string; readonly limit: number; readonly window_ms?: number }
+  | { readonly op: 'restart_budget'; readonly name: string }
   | ({ readonly op: 'halt'; readonly reason?: string } & HaltName)
   | ({ readonly op: 'resume' } & HaltName)
   | { readonly op: 'get_ticket'; readonly ticket: number }
@@ -137,6 +140,7 @@ export interface TicketOutcomes {
   finish: OneTicket;
   set_policy: { readonly policy: Policy };
   set_budget: { readonly budget: TicketBudget };
+  restart_budget: { readonly budget: TicketBudget };
   halt: { readonly halt: Halt };
   resume: { readonly resumed: boolean };
   get_ticket: OneTicket;

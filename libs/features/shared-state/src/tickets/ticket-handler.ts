@@ -8,7 +8,7 @@ import { answerBytes } from '../work-limit';
 import { Budgets } from './budgets';
 import { Halts } from './halts';
 import { LargeArguments } from './large-arguments';
-import { Lifecycle, WITHOUT_EFFECT } from './lifecycle';
+import { isReplaceable, Lifecycle } from './lifecycle';
 import { Policies } from './policies';
 import type { Ask, TicketOperation } from './requests';
 import type { TicketParts } from './named-store';
@@ -92,7 +92,7 @@ export class TicketHandler implements TicketView {
       this.lifecycle.revoke({ ...client, isOperator: true }, ticket, 'its requester was revoked', time);
       return undefined;
     }
-    if (!WITHOUT_EFFECT.includes(ticket.state)) return 'kept_tickets';
+    if (!isReplaceable(ticket, time)) return 'kept_tickets';
     parts.store.revision++;
     registry.delete(ticket, storageKey);
     this.large.stored.drop(ticket);
@@ -110,6 +110,8 @@ export class TicketHandler implements TicketView {
         return policies.set(request);
       case 'set_budget':
         return budgets.set(request.name, request.limit, request.window_ms, time);
+      case 'restart_budget':
+        return budgets.restart(request.name, time);
       case 'halt':
         return halts.set(request, request.reason ?? '', caller.id);
       case 'resume':
@@ -150,7 +152,7 @@ export class TicketHandler implements TicketView {
     const { kind, key } = request;
     const known = scope.client === undefined ? undefined : this.registry.find(kind, key);
     if (known === undefined || scope.hasTicket(known)) return this.lifecycle.ask(caller, request, time);
-    if (!WITHOUT_EFFECT.includes(known.state)) return fail('NOT_PERMITTED', 'ticket_key_hidden', { key });
+    if (!isReplaceable(known, time)) return fail('NOT_PERMITTED', 'ticket_key_hidden', { key });
     // The client cannot learn the id with which any other requester would replace this ticket.
     return this.lifecycle.ask(caller, { ...request, again: known.id }, time);
   }

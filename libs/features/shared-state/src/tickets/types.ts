@@ -257,6 +257,8 @@ export interface Ticket {
    * ticket starts.
    */
   readonly use_by: number | null;
+  /** Present if operators settled the ticket before `use_by`. Its ticket key cannot be used again until that time. */
+  readonly settled_early?: true;
   /**
    * The log time after which the ticket becomes `unsure` if no outcome is reported, in milliseconds since 1970; null
    * until the ticket starts.

@@ -21,12 +21,13 @@ export interface Laggard {
 export type MemberCheck = (health: Health, url: string) => string | undefined | Promise<string | undefined>;
 
 /**
- * Returns true if a member is healthy, or is degraded only because it tracks the maximum number of clients. The member
- * frees client entries automatically, so this condition must not make the startup fail.
+ * Returns true if a member is healthy, or is degraded only because it tracks the maximum number of clients or
+ * log time is ahead. Only a running swarm can recover from these conditions, so they must not make the startup fail.
  */
 export function isWell(health: Health): boolean {
   const { status, clients = 0, clients_max: clientsMax = Infinity } = health;
-  if (status !== 'degraded' || clients < clientsMax) return status === 'healthy';
+  const isExplained = clients >= clientsMax || health.problems?.some(({ code }) => code === 'log_time_ahead') === true;
+  if (status !== 'degraded' || !isExplained) return status === 'healthy';
   return health.not_voting_because === null && health.out_of_reach.length + health.byzantine_nodes.length === 0;
 }
 

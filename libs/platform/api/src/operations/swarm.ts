@@ -28,6 +28,8 @@ const PROBLEM_CODES = [
   'disk_limit_exceeded',
   'tokens_file_invalid',
   'client_change_failed',
+  'slow_progress',
+  'log_time_ahead',
   'share_nearly_full',
   'quota_nearly_full',
 ] as const;
@@ -51,7 +53,7 @@ const common = {
   problems: added(
     '0.3.0',
     z.array(z.object({ code: openEnum(PROBLEM_CODES), message: text })),
-    'The conditions that stop the responding member or its peers from working, or soon will. They do not affect `status`.',
+    'The conditions that stop the responding member or its peers from working, or soon will.',
   ),
 };
 const member = {
@@ -90,6 +92,7 @@ const health = z.object({
     text.nullable(),
     'The id of a decided proposal whose certificate proves the log time.',
   ),
+  oldest_waiting_ms: added('0.5.0', whole, 'How long the oldest request has waited at this member. 0 if none waits.'),
   clients: added('0.3.0', whole, 'The number of records in the client table.'),
   clients_max: added(
     '0.3.0',

@@ -67,6 +67,7 @@ export const stateWith = (peers: readonly PeerState[], change: Partial<ReplicaSt
   clients: 0,
   poolEnvelopes: 0,
   poolBytes: 0,
+  waitingSince: undefined,
   proven: [],
   slots: 0,
   peers,

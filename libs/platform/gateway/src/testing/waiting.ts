@@ -21,6 +21,7 @@ export interface Waiting {
   readonly self?: number;
   readonly expiresAt?: number;
   readonly failedViews?: number;
+  readonly waitedMs?: number;
 }
 
 /** Full connectivity: every member reaches all others. */
@@ -36,6 +37,7 @@ export function whyOf({
   self = 1,
   expiresAt,
   failedViews = 0,
+  waitedMs = 0,
 }: Waiting): Why {
   const committee = committeeOf(weights, table);
   const others = Object.entries(heard).filter(([member]) => Number(member) !== self);
@@ -67,5 +69,6 @@ export function whyOf({
     now: millis(1_100),
     at: millis(1_100),
     failedViews,
+    oldestWait: { ageMs: waitedMs, limitMs: 5_000 },
   });
 }

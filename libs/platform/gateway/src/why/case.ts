@@ -1,6 +1,7 @@
 import type { EnvelopeProgress, ReplicaState } from '@concordat/consensus';
 import type { Committee, Digest, MemberIndex, Millis, NodeId, View } from '@concordat/protocol';
 import type { MemberView, SwarmView } from '../liveness';
+import type { OldestWait } from '../oldest-wait';
 
 /** A waiting proposal, with the member state needed to explain why it is not decided. */
 export interface WhyInput {
@@ -18,6 +19,7 @@ export interface WhyInput {
   readonly at: Millis;
   /** With HotStuff, the number of views that timed out since this member's last decision. Always 0 with PBFT. */
   readonly failedViews: number;
+  readonly oldestWait: OldestWait;
 }
 
 /** The step that a proposal is waiting for. */

@@ -1,4 +1,5 @@
 import { describeClockOffset } from '../clocks';
+import { isOverdue } from '../oldest-wait';
 import type { WhyCase } from './case';
 import { LINEAR_RULES } from './linear-causes';
 import { soon, type Cause, type Rule } from './rule';
@@ -128,6 +129,15 @@ const epochEnding: Rule = (found) => {
   };
 };
 
+/** Applies if requests wait too long although a quorum can vote. */
+const slowProgress: Rule = ({ input: { oldestWait, swarm } }) => {
+  if (!isOverdue(oldestWait) || !swarm.reachesQuorum || !swarm.consensusPossible) return undefined;
+  return {
+    reason: `Progress is slow: the oldest request at this member has waited ${String(oldestWait.ageMs)} ms, but at most ${String(oldestWait.limitMs)} ms are normal.`,
+    help: ['If the members are busy, reduce the load. Otherwise check the leader, and restart it if it is slow.'],
+  };
+};
+
 /** Applies if the leader cannot propose another batch yet. */
 const pipelineFull: Rule = (found) => {
   const { progress, state } = found.input;
@@ -200,6 +210,7 @@ const RULES: readonly Rule[] = [
   leaderSilent,
   viewChange,
   epochEnding,
+  slowProgress,
   votesMissing,
   ...LINEAR_RULES,
   pipelineFull,

@@ -21,6 +21,13 @@ import type { Trust } from '../swarm/trust';
 export const APPROVAL_LIFE_MS = 7 * DAY_MS;
 
 /**
+ * Returns when a new approval expires. Members compare that with log time, which a wrong date can leave far ahead of
+ * the clock. Call this after an ordered request, from which the channel learns of that.
+ */
+export const approvalExpiry = ({ renewedDeadline = 0 }: Channel, lifeMs: number): number =>
+  Math.max(Date.now(), renewedDeadline) + lifeMs;
+
+/**
  * The result of an approval. `last_applied` is set if a pending change repeats one that was applied before. `result` is the
  * result of a state request, or `effective_epoch` and `first_sequence` for a change of the member table.
  */
@@ -82,7 +89,7 @@ export async function approveRequest(
   limits: CallLimits,
 ): Promise<AtRevision> {
   const change: StateChange = { kind: 'state', request: operation as StateChange['request'] };
-  const draft = { change, revision: refusal.revision, expires_at: Date.now() + APPROVAL_LIFE_MS };
+  const draft = { change, revision: refusal.revision, expires_at: approvalExpiry(channel, APPROVAL_LIFE_MS) };
   const outcome = await submitApproval(channel, signApproval(identityOf(trust), draft, trust.signer), limits);
   if (outcome.status === 'applied') return { revision: outcome.revision, ...outcome.result };
   // An operator expects a halt to take effect at once, so explain why this one did not.

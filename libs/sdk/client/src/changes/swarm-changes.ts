@@ -17,7 +17,7 @@ import type { CallOptions, WatchOptions } from '../state/types';
 import { changesAfter } from '../state/watch';
 import type { Trust } from '../swarm/trust';
 import type { TicketParts } from '../tickets/swarm-tickets';
-import { APPROVAL_LIFE_MS, type ApprovalOutcome, identityOf, submitApproval } from './approvals';
+import { APPROVAL_LIFE_MS, approvalExpiry, type ApprovalOutcome, identityOf, submitApproval } from './approvals';
 import { captureWrite, type StateCall } from './capture';
 
 /** The options of an approval. */
@@ -108,7 +108,7 @@ export class SwarmChanges {
     const unsigned = { op: 'approve_change', change, revision: 0, expires_at: 0, key: '-', signature: '-' };
     const checked = checkedRequest(unsigned) as ChangeApproval;
     const { revision } = await this.get(NO_CHANGE, options);
-    return { change: checked.change, revision, expires_at: Date.now() + lifeMs };
+    return { change: checked.change, revision, expires_at: approvalExpiry(this.parts.channel, lifeMs) };
   }
 
   /** Submits an approval that any operator or member has signed. Repeating the call is safe. */

@@ -27,6 +27,11 @@ export interface Channel {
    * may drop this client from their table of active clients. Absent if the client has no signing key.
    */
   readonly renewalMaxMs?: number;
+  /**
+   * The deadline of the last request that was executed only after it was signed again, because log time was ahead of
+   * this machine's clock. It exceeds log time by at most one request lifetime. Absent without a genesis.
+   */
+  readonly renewedDeadline?: number;
   /** Executes a validated request. Rejects with a StateError if the request fails. */
   execute(request: StateOperation, limits: CallLimits): Promise<AtRevision>;
   /**

@@ -136,6 +136,7 @@ export class SignedChannel implements Channel {
   readonly members: Members;
   readonly confirmer: EpochConfirmer;
   readonly renewalMaxMs: number;
+  renewedDeadline = 0;
   private readonly swarmId: Digest;
   private readonly readQueue: ReadQueue;
   private readonly keepAlives: KeepAliveSender;
@@ -372,6 +373,8 @@ export class SignedChannel implements Channel {
           signedAt,
         });
         await unlessAborted(checked, options.signal);
+        if (envelope !== first && results.some((result) => result !== null))
+          this.renewedDeadline = envelope.summary.earliestDeadline;
         return { results };
       });
     try {

@@ -334,12 +334,15 @@ export class SwarmTickets {
    * Records a ticket's outcome, and resolves with the ticket. The executor calls this, or an operator to settle an
    * `unsure` ticket.
    */
-  async finish(id: TicketId, { outcome, cost, result, reason }: TicketEnd, options: CallOptions = {}): Promise<Ticket> {
+  async finish(id: TicketId, end: TicketEnd, options: CallOptions = {}): Promise<Ticket> {
+    const { outcome, cost, result, reason } = end;
+    const early = end.early === true ? true : undefined;
+    if (early) await this.requireProtocol(5, 'settling a ticket early', options);
     const digest = result === undefined ? undefined : resultDigest(portableHash, result);
     return (
       await order(
         this.channel,
-        { op: 'finish', ticket: ticketIdOf(id), outcome, cost, result: digest, reason },
+        { op: 'finish', ticket: ticketIdOf(id), outcome, cost, result: digest, reason, early },
         options,
       )
     ).ticket;
@@ -402,10 +405,7 @@ export class SwarmTickets {
   async setPolicy(terms: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
     const feature = featureOfProtocol4(terms, condition !== undefined);
-    if (feature !== undefined) {
-      const requirement = `${feature} requires protocol 4`;
-      await checkProtocol(this.parts, { isIn: (table) => protocolOf(table) >= 4, requirement }, options);
-    }
+    if (feature !== undefined) await this.requireProtocol(4, feature, options);
     return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))
       .policy;
   }
@@ -425,6 +425,15 @@ export class SwarmTickets {
     options: CallOptions & { readonly windowMs?: number | undefined } = {},
   ): Promise<TicketBudget> {
     return (await order(this.channel, { op: 'set_budget', name, limit, window_ms: options.windowMs }, options)).budget;
+  }
+
+  /**
+   * Starts a new window of a budget now: `spent` becomes 0, and reservations are kept. Use it when a wrong date keeps
+   * the window from ending. Requires an operator key and protocol 5.
+   */
+  async restartBudget(name: string, options: CallOptions = {}): Promise<TicketBudget> {
+    await this.requireProtocol(5, 'restarting a budget', options);
+    return (await order(this.channel, { op: 'restart_budget', name }, options)).budget;
   }
 
   /**
@@ -482,6 +491,11 @@ export class SwarmTickets {
     if (!verdict.holds) throw new UnprovenError(`the receipt of ticket ${id} is invalid: ${verdict.reason}`);
     if (verdict.epoch !== proofs.epochs.newest.epoch || verdict.ticket.id !== id || verdict.ticket.revision < revision)
       throw new UnprovenError(`the receipt is outdated, or is not for ticket ${id}`);
+  }
+
+  private requireProtocol(protocol: number, feature: string, options: CallOptions): Promise<void> {
+    const requirement = `${feature} requires protocol ${protocol}`;
+    return checkProtocol(this.parts, { isIn: (table) => protocolOf(table) >= protocol, requirement }, options);
   }
 }
 

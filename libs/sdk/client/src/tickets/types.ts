@@ -57,6 +57,11 @@ export interface TicketEnd {
   readonly result?: string | undefined;
   /** An explanation, which every reader of the swarm can see. */
   readonly reason?: string | undefined;
+  /**
+   * Lets operators settle an `unsure` ticket before its `use_by`, which a wrong date can put far into the future. First
+   * make sure that no resource accepts the receipt. The ticket key stays used until `use_by`. Requires protocol 5.
+   */
+  readonly early?: boolean | undefined;
 }
 
 /** The options of `tickets.wait`. */
