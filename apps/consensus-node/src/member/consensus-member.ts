@@ -390,7 +390,11 @@ export class ConsensusMember implements MemberPort {
   oldestWait(): OldestWait {
     const { phaseTimeoutMs } = this.options.settings.replica;
     const roundTripMs = this.clocks.roundTrips.toQuorumMs(this.committee);
-    return oldestWait(this.state(), this.monotonicMs(), { phaseTimeoutMs, roundTripMs });
+    return oldestWait(this.state(), this.monotonicMs(), {
+      phaseTimeoutMs,
+      roundTripMs,
+      isBusy: this.load.utilization.isBusy,
+    });
   }
 
   views(): ViewCounts {

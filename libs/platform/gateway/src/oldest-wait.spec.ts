@@ -2,7 +2,7 @@ import { millis } from '@concordat/protocol';
 import { isOverdue, oldestWait } from './oldest-wait';
 import { whyOf } from './testing/waiting';
 
-const NEAR = { phaseTimeoutMs: 500, roundTripMs: 1 };
+const NEAR = { phaseTimeoutMs: 500, roundTripMs: 1, isBusy: false };
 
 it('an idle member reports the age 0', () => {
   expect(oldestWait({ waitingSince: undefined }, 1e9, NEAR).ageMs).toBe(0);
@@ -10,6 +10,7 @@ it('an idle member reports the age 0', () => {
 
 it.each([
   [NEAR, 5_000],
+  [{ ...NEAR, isBusy: true }, 15_000],
   [{ ...NEAR, phaseTimeoutMs: 50 }, 5_000],
   [{ ...NEAR, phaseTimeoutMs: 2_000 }, 20_000],
   [{ ...NEAR, roundTripMs: 300 }, 18_000],
