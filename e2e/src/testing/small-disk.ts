@@ -50,6 +50,11 @@ export class SmallDisk {
     }
   }
 
+  /** Frees the space that `fill` has used. */
+  release(): void {
+    for (const name of ['quota', 'filler']) rmSync(join(this.path, name), { force: true });
+  }
+
   remove(): void {
     this.holder?.kill();
     rmSync(this.folder, { recursive: true, force: true });

@@ -244,21 +244,65 @@ export const STATE_RULES = [
     name: 'pages-not-synced',
     section: '14',
     rule: 'Pages are durable when their flush completes.',
-    patches: [patch('storage/pages/page-files', '    await this.sync();\n    return true;', '    return true;')],
+    patches: [patch('storage/pages/page-files', 'filled));\n    await this.sync();', 'filled));')],
     killers: [test('storage/pages/page-store', 'flushes when it is closed')],
   },
   {
     name: 'pages-removed-before-their-copy',
     section: '14',
-    rule: 'Old page files are removed only after their pages have been copied completely.',
-    patches: [
-      patch(
-        'storage/pages/page-store',
-        '.finally(() => writer.close()))) return;',
-        '.finally(() => writer.close()))) await nextTurn();',
+    rule: 'A page is cut from its file only after it has been copied.',
+    patches: [patch('storage/pages/page-compaction', 'kept[pages.length - 1]?.end ?? 0', '0')],
+    killers: [
+      test(
+        'storage/pages/page-compaction',
+        'loses no page if the power fails at any step, and finishes after the restart',
       ),
     ],
-    killers: [test('storage/pages/page-store', 'keeps the old files if it is closed during compaction')],
+  },
+  {
+    name: 'compaction-ignores-free-space',
+    section: '14',
+    rule: 'A compaction copies no more at a time than the disk has room for.',
+    patches: [patch('storage/pages/page-compaction', 'fileSystem.freeBytes(folder) / 2', 'Infinity')],
+    killers: [
+      test(
+        'storage/pages/page-compaction',
+        'keeps up with overwrites on a disk that has no room for a second copy of the state',
+      ),
+    ],
+  },
+  {
+    name: 'only-durable-page-deleted',
+    section: '14',
+    rule: 'The remaining copy of a page is durable before another copy is deleted.',
+    patches: [patch('storage/pages/page-survey', 'duplicated.length > 0', 'false')],
+    killers: [
+      test('storage/pages/page-compaction', 'makes the oldest copy of a page durable before it deletes a newer copy'),
+    ],
+  },
+  {
+    name: 'prune-trusts-unsynced-checkpoint',
+    section: '14',
+    rule: 'Pruning keeps the pages of the last checkpoint that is known to be durable.',
+    patches: [patch('storage/pages/prune-pages', '(votes.durable)', '(votes.all)')],
+    killers: [
+      test(
+        'storage/pages/page-compaction',
+        'frees old versions and aborted copies on a full disk, and keeps every version that a restart may need',
+      ),
+    ],
+  },
+  {
+    name: 'prune-ignores-unsynced-state',
+    section: '14',
+    rule: 'Pruning keeps the pages of a state that may be durable.',
+    patches: [patch('storage/pages/prune-pages', '(votes.all,', '(votes.durable,')],
+    killers: [
+      test(
+        'storage/pages/page-compaction',
+        'frees old versions and aborted copies on a full disk, and keeps every version that a restart may need',
+      ),
+    ],
   },
   {
     name: 'reader-writes',

@@ -3,7 +3,7 @@ import { type DiskSpace } from '@concordat/telemetry';
 import { MEBIBYTE } from './retention-limits';
 
 /** Enough for the next files of the vote log and of the decisions. The alert DiskNearlyFull has the same limit. */
-const FREE_MEBIBYTES_MIN = 256;
+export const FREE_MEBIBYTES_MIN = 256;
 /** Writes resume at this multiple of the reserve, so that the member does not alternate with each deleted file. */
 const RESUME_FACTOR = 1.125;
 /** LevelDB reports only the text of the system's error, not its code. */
@@ -19,7 +19,7 @@ export class DiskReserve {
 
   constructor(private readonly mebibytes: number | 'auto') {}
 
-  /** `pageBytes` is the size of the shared state's files, which a compaction copies. */
+  /** `pageBytes` is the size of the shared state's files, which deletes can rewrite before they free any. */
   update(space: DiskSpace | undefined, pageBytes: number): void {
     const automatic = Math.min(FREE_MEBIBYTES_MIN * MEBIBYTE + pageBytes, Math.floor((space?.sizeBytes ?? 0) / 4));
     this.bytes = this.mebibytes === 'auto' ? automatic : this.mebibytes * MEBIBYTE;

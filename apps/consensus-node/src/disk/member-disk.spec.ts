@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { memberIndex, millis, NULL_DIGEST, sequence, view } from '@concordat/protocol';
-import { DecisionStore } from '@concordat/storage';
+import { DecisionStore, PageStore } from '@concordat/storage';
 import { until } from '@concordat/until';
 import { MemberDisk } from './member-disk';
 import { fileOptions, MEBIBYTE, type RetentionLimits } from './retention-limits';
@@ -11,6 +11,8 @@ import { fileOptions, MEBIBYTE, type RetentionLimits } from './retention-limits'
 describe("a member's disk", () => {
   let folder: string;
   let decisions: DecisionStore;
+  let pages: PageStore;
+  let stateMebibytes: number;
   let disk: MemberDisk;
   let nowMs: number;
   let freeMebibytes: number;
@@ -41,10 +43,13 @@ describe("a member's disk", () => {
       ...fileOptions(limits, undefined).decisions,
       ...(some.sequences && { segmentBytesMax: 200 }),
     });
+    pages = new PageStore({ folder, hash: nativeHash });
+    stateMebibytes = 40;
     nowMs = 0;
     freeMebibytes = 5_000;
     disk = new MemberDisk({
-      folder: { folder, decisions },
+      folder: { folder, decisions, pages },
+      stateBytes: () => stateMebibytes * MEBIBYTE,
       limits,
       reserveMebibytes: 'auto',
       checkpointInterval: 4,
@@ -122,6 +127,30 @@ describe("a member's disk", () => {
     expect([decisions.firstSequence, decisions.lastSequence]).toEqual([22, 24]);
     await advance(200);
     expect(decisions.lastSequence).toBe(24);
+  });
+
+  it('brings an idle swarm to the next checkpoint, and no further, once much of the state is deleted', async () => {
+    await start({});
+    const reached = [];
+    for (stateMebibytes of [40, 37, 34, 34]) {
+      append(1);
+      await advance(30);
+      reached.push(decisions.lastSequence);
+    }
+    expect(reached).toEqual([1, 2, 4, 5]);
+  });
+
+  it.each([
+    ['idle', 1, 0, 5_000],
+    ['busy and nearly full', 1, 1, 100],
+    ['busy', 0, 1, 5_000],
+  ])('when %s, asks for %i compactions of pages per measurement', async (_, calls, decided, free) => {
+    await start({});
+    const reclaim = jest.spyOn(pages, 'reclaim');
+    freeMebibytes = free;
+    append(decided);
+    await advance(5);
+    expect(reclaim).toHaveBeenCalledTimes(calls);
   });
 
   it('is full below the reserve, until clearly more space is free', async () => {

@@ -2,6 +2,7 @@ import { type Problem } from '@concordat/service';
 import { type DataFolder, type FolderUsage, measureFolder, trimDiagnosticLogs } from '@concordat/storage';
 import { type DiskSpace } from '@concordat/telemetry';
 import { DiskReserve } from './disk-space';
+import { EarlyCheckpoint } from './early-checkpoint';
 import { DailyRate, type Forecast, forecast } from './forecast';
 import { Retention, type RetentionPorts } from './retention';
 import { fileBytesFor, type RetentionLimits } from './retention-limits';
@@ -27,7 +28,9 @@ export interface DiskReport extends Forecast {
 }
 
 export interface MemberDiskOptions extends RetentionPorts {
-  readonly folder: Pick<DataFolder, 'folder' | 'decisions'>;
+  readonly folder: Pick<DataFolder, 'folder' | 'decisions' | 'pages'>;
+  /** Returns the current size of the shared state and its history. */
+  readonly stateBytes: () => number;
   readonly limits: RetentionLimits;
   readonly reserveMebibytes: number | 'auto';
   readonly readSpace: () => DiskSpace | undefined;
@@ -40,6 +43,7 @@ export interface MemberDiskOptions extends RetentionPorts {
 export class MemberDisk {
   private readonly retention: Retention;
   private readonly reserve: DiskReserve;
+  private readonly earlyCheckpoint: EarlyCheckpoint;
   private readonly rate = new DailyRate();
   private usage = NO_USAGE;
   private spaceReadAtMs = -Infinity;
@@ -52,6 +56,7 @@ export class MemberDisk {
 
   constructor(private readonly options: MemberDiskOptions) {
     this.retention = new Retention(options.folder.decisions, options.limits, options);
+    this.earlyCheckpoint = new EarlyCheckpoint(options.folder.pages.liveBytes, options);
     this.reserve = new DiskReserve(options.reserveMebibytes);
     this.reserve.update(options.readSpace(), 0);
     this.withinLimitAtMs = options.monotonicMs();
@@ -69,8 +74,9 @@ export class MemberDisk {
 
   /** Does the work that is due. Call this several times per second. Never rejects. */
   async check(): Promise<void> {
-    const { readSpace, monotonicMs, onError } = this.options;
+    const { folder, readSpace, stateBytes, monotonicMs, onError } = this.options;
     const nowMs = monotonicMs();
+    if (!this.isStopped) this.earlyCheckpoint.check(folder.decisions.lastSequence, stateBytes(), nowMs);
     if (nowMs - this.spaceReadAtMs >= SPACE_INTERVAL_MS) {
       this.spaceReadAtMs = nowMs;
       this.reserve.update(readSpace(), this.usage.pageBytes);
@@ -126,6 +132,8 @@ export class MemberDisk {
 
   private async measureAndPrune(nowMs: number): Promise<void> {
     const { folder, limits, onError } = this.options;
+    const isIdle = folder.decisions.appendedBytes === this.measuredAtBytes;
+    if (isIdle || this.isFull || this.usage.totalBytes > limits.bytes) folder.pages.reclaim();
     this.measuredAtMs = nowMs;
     this.measuredAtBytes = folder.decisions.appendedBytes;
     if (this.usage.totalBytes <= limits.bytes) this.withinLimitAtMs = nowMs;

@@ -27,6 +27,10 @@ export function buildDisk(
     reserveMebibytes: settings.local.DISK_RESERVE_MEBIBYTES,
     checkpointInterval: member.committee.table.checkpointInterval,
     readSpace: () => readDiskSpace(folder.folder),
+    stateBytes() {
+      const { usage } = member.shared.view;
+      return usage.bytes + usage.history_bytes;
+    },
     now: () => clock.now(),
     monotonicMs,
     tick() {

@@ -1,9 +1,16 @@
 import { nativeHash } from '@concordat/crypto';
 import { systemClock } from '../clocks/system-clock';
-import { DataFolder, measureFolder, pruneDecisions, StorageCorruption } from '@concordat/storage';
+import { DataFolder, measureFolder, pruneDecisions, prunePages, StorageCorruption } from '@concordat/storage';
 import { type createLogger, readDiskSpace } from '@concordat/telemetry';
+import { FREE_MEBIBYTES_MIN } from '../disk/disk-space';
 import { firstWithin } from '../disk/retention';
-import { fileOptions, type RetentionLimits, retentionLimits, type RetentionSettings } from '../disk/retention-limits';
+import {
+  fileOptions,
+  MEBIBYTE,
+  type RetentionLimits,
+  retentionLimits,
+  type RetentionSettings,
+} from '../disk/retention-limits';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { VotingState } from '../identity/voting-state';
 import { firstGatewayNumber, firstMessageNumber, gatewayNumberAfterLoss } from './gateway-numbers';
@@ -15,15 +22,15 @@ export interface OpenedFolder {
   readonly retention: RetentionLimits;
 }
 
-/** Applies the limits on number and size before the directory is opened, because opening it needs free space. */
-async function prune(dataDir: string, { sequences, bytes }: RetentionLimits): Promise<void> {
+/** Deletes excess decisions and unused pages before the directory is opened, because opening it needs free space. */
+async function prune(dataDir: string, { sequences, bytes }: RetentionLimits, freeBytes = Infinity): Promise<void> {
   try {
     if (sequences < Infinity) await pruneDecisions(dataDir, { keep: sequences });
-    if (bytes === Infinity) return;
-    const usage = await measureFolder(dataDir);
+    const usage = bytes < Infinity ? await measureFolder(dataDir) : undefined;
     // The index shrinks only after it is opened. Counting it here would delete decisions that fit the limit.
-    if (usage.totalBytes > bytes)
+    if (usage !== undefined && usage.totalBytes > bytes)
       await pruneDecisions(dataDir, { keep: 1, keepFrom: firstWithin(usage, bytes, () => 0) });
+    if (freeBytes < FREE_MEBIBYTES_MIN * MEBIBYTE) await prunePages(dataDir, nativeHash);
   } catch (error) {
     // The directory is new or damaged. Opening it tells which, and reports the damage with its remedy.
     if (!(error instanceof StorageCorruption)) throw error;
@@ -45,7 +52,7 @@ export async function openFolder(
   const voting = VotingState.check({ swarmId, nodeId, key, dataDir });
   const space = readDiskSpace(dataDir);
   const retention = retentionLimits(settings, space);
-  await prune(dataDir, retention);
+  await prune(dataDir, retention, space?.freeBytes);
   const files = fileOptions(retention, space);
   const folder = await DataFolder.open(dataDir, {
     ...files,

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Digest } from '@concordat/protocol';
@@ -23,5 +23,17 @@ describe('the directory that stores proofs of Byzantine behaviour', () => {
     rmSync(join(root, 'proofs'), { recursive: true });
     again.save(proof('4'));
     expect(failures).toHaveLength(1);
+  });
+
+  it('does not keep the temporary file of a failed write', () => {
+    const path = join(root, 'failing');
+    const failures: unknown[] = [];
+    const folder = new ProofFolder(path, (error) => failures.push(error));
+    folder.save(proof('1'));
+    const blocked = join(path, readdirSync(path)[0]!);
+    rmSync(blocked);
+    mkdirSync(blocked);
+    for (const digit of ['1', '2']) folder.save(proof(digit));
+    expect([failures.length, readdirSync(path).length]).toEqual([1, 2]);
   });
 });

@@ -29,10 +29,11 @@ export class ProofFolder implements ProofStore {
   }
 
   save({ id, bytes }: KeptProof): void {
-    const file = this.fileOf(id);
+    // One name for all proofs, so that failed or interrupted writes leave at most one file behind.
+    const temporary = join(this.folder, 'proof.tmp');
     this.attempt(() => {
-      writeFileSync(`${file}.tmp`, bytes, { mode: 0o600 });
-      renameSync(`${file}.tmp`, file);
+      writeFileSync(temporary, bytes, { mode: 0o600 });
+      renameSync(temporary, this.fileOf(id));
     });
   }
 

@@ -1,4 +1,4 @@
-import type { Recovered, RecoveredState } from '@concordat/consensus';
+import { sharedRootOf, type Recovered, type RecoveredState } from '@concordat/consensus';
 import { decodeEvidence, type LimitsOfEpoch } from '@concordat/evidence';
 import {
   contradict,
@@ -141,6 +141,17 @@ export function recoverPrunableSequence(records: readonly LogRecord[]): number {
     .reduce((highest: number, sequence) => Math.max(highest, sequence), 0);
   return Math.min(stable, recoverState(records)?.sequence ?? 0);
 }
+
+/**
+ * Returns the root pages of the states from a sequence on, in ascending order of sequence. Throws a RecoveryError or a
+ * LayoutError for an invalid record.
+ */
+export const recoverPageRoots = (records: readonly LogRecord[], from: number): Digest[] =>
+  records
+    .flatMap((record) => recoverState([record]) ?? [])
+    .filter(({ sequence }) => sequence >= from)
+    .sort((a, b) => a.sequence - b.sequence)
+    .flatMap(({ bytes }) => sharedRootOf(bytes)?.pages ?? []);
 
 function newerState(known: RecoveredVotes['state'], reader: Reader): RecoveredVotes['state'] {
   const sequence = reader.u64() as Sequence;

@@ -13,5 +13,5 @@ export {
 export { salvageSegment, scanSegment, type SegmentScan } from './scan';
 export { decodeDecision, DURATION_UNKNOWN, encodeDecision, type DecisionRecord } from './decision-record';
 export { encodeDurableRecord, encodeVoteLogEntry, type VoteLogEntry } from './durable';
-export { recoverPrunableSequence, RecoveryError } from './durable-recovery';
+export { recoverPageRoots, recoverPrunableSequence, RecoveryError } from './durable-recovery';
 export { recoverLog, type RecoveredLog, type RecoverLogOptions } from './recover-log';

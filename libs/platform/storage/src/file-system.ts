@@ -42,7 +42,19 @@ export interface FileSystem {
   createFolder(folder: string): void;
   /** Makes the creation and removal of files in a directory durable. Blocks until it finishes. */
   syncFolder(folder: string): void;
+  /** Returns the free space of a directory's disk, or Infinity if that is unknown. */
+  freeBytes(folder: string): number;
   remove(path: string): void;
   /** Renames a file, replacing any existing file with the new name. */
   rename(from: string, to: string): void;
+}
+
+/** Opens a file for the duration of a blocking operation. */
+export function withFile<T>(fileSystem: FileSystem, path: string, use: (file: StorageFile) => T): T {
+  const file = fileSystem.open(path);
+  try {
+    return use(file);
+  } finally {
+    file.close();
+  }
 }

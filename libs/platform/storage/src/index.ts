@@ -15,4 +15,5 @@ export { nodeFileSystem } from './node-file-system';
 export type { DecisionStatistics } from './statistics';
 export { VoteLog } from './vote-log/vote-log';
 export { PageStore } from './pages/page-store';
+export { prunePages } from './pages/prune-pages';
 export { pruneDecisions, type Pruned } from './prune';

@@ -10,6 +10,7 @@ import {
   read,
   readdirSync,
   renameSync,
+  statfsSync,
   unlinkSync,
   write,
   writeSync,
@@ -81,6 +82,15 @@ function syncFolder(folder: string): void {
   }
 }
 
+function freeBytes(folder: string): number {
+  try {
+    const { blocks, bavail, bsize } = statfsSync(folder);
+    return blocks > 0 ? bavail * bsize : Infinity;
+  } catch {
+    return Infinity;
+  }
+}
+
 /** The operating system's file system. */
 export const nodeFileSystem: FileSystem = {
   create: (path) => new NodeFile(openSync(path, 'wx+', 0o600)),
@@ -88,6 +98,7 @@ export const nodeFileSystem: FileSystem = {
   list: (folder) => readdirSync(folder),
   createFolder: (folder) => void mkdirSync(folder, { recursive: true, mode: 0o700 }),
   syncFolder,
+  freeBytes,
   remove: (path) => unlinkSync(path),
   rename: (from, to) => renameSync(from, to),
 };

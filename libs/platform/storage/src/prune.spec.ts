@@ -78,6 +78,13 @@ describe('pruning the decisions of a stopped member', () => {
     expect(await restart(folder, fileSystem)).toMatchObject({ oldestSequence, repairs: [] });
   });
 
+  it('deletes the temporary file of a repair that found the disk full', async () => {
+    const { folder, fileSystem } = await stopped();
+    fileSystem.put(join(folder, 'decisions-2.log.mended'), new Uint8Array(100));
+    await pruneDecisions(folder, { keep: 100, fileSystem });
+    expect(fileSystem.list(folder)).not.toContain('decisions-2.log.mended');
+  });
+
   it('refuses while the member runs', async () => {
     const { folder, fileSystem } = await stopped();
     const running = await open(folder, fileSystem);

@@ -1,13 +1,14 @@
 import { join } from 'node:path';
 import { GROUP_HEADER_BYTES, recoverPrunableSequence } from '@concordat/records';
 import { BLOCK_PREFIX } from './decisions/block-location';
+import { removeUnfinishedRepairs } from './decisions/block-repair';
 import { firstUnpruned, listPruneMarks, pruneMarkName } from './decisions/prune-marks';
 import { FailureLatch } from './failure-latch';
-import type { FileSystem, StorageFile } from './file-system';
+import { withFile, type FileSystem } from './file-system';
 import { assertNotInUse } from './level';
 import { nodeFileSystem } from './node-file-system';
 import { listSegments, type SegmentName } from './segment-names';
-import { readDurableVotes } from './vote-log/vote-log-replay';
+import { readVotes } from './vote-log/vote-log-replay';
 
 /** The options of `pruneDecisions`. */
 export interface PruneOptions {
@@ -29,15 +30,6 @@ export interface Pruned {
   readonly oldestSequence: number;
   /** The checkpoint from which `keep` was counted; 0 if there is none. */
   readonly checkpoint: number;
-}
-
-function withFile<T>(fileSystem: FileSystem, path: string, use: (file: StorageFile) => T): T {
-  const file = fileSystem.open(path);
-  try {
-    return use(file);
-  } finally {
-    file.close();
-  }
 }
 
 /** Deletes `files`, which are all decision files below `oldest`. Also completes a run that was interrupted. */
@@ -75,7 +67,7 @@ export async function pruneDecisions(folder: string, options: PruneOptions): Pro
   const sizeOf = ({ path }: SegmentName): number =>
     latch.run(path, 'read', () => withFile(fileSystem, path, (file) => file.size()));
   for (const database of ['state', 'index']) await assertNotInUse(join(folder, database), folder);
-  const checkpoint = recoverPrunableSequence(await readDurableVotes(fileSystem, latch, folder));
+  const checkpoint = recoverPrunableSequence((await readVotes(fileSystem, latch, folder)).durable);
   const firstKept = Math.max(Math.min(checkpoint - keep + 1, keepFrom), firstUnpruned(fileSystem, latch, folder));
   const names = latch.run(folder, 'list', () => listSegments(fileSystem, folder, BLOCK_PREFIX));
   // The disk may have filled while the newest file was created. The next start then continues with the file before it.
@@ -84,5 +76,6 @@ export async function pruneDecisions(folder: string, options: PruneOptions): Pro
   const files = names.filter(({ number }) => number < oldestSequence);
   const bytes = files.reduce((sum, name) => sum + sizeOf(name), 0);
   if (!dryRun && oldest !== undefined) deleteFiles(fileSystem, latch, files, oldest);
+  if (!dryRun) latch.run(folder, 'remove', () => removeUnfinishedRepairs(fileSystem, folder));
   return { files: files.length, bytes, oldestSequence, checkpoint };
 }

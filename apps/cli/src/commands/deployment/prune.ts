@@ -1,4 +1,12 @@
-import { FolderInUse, pruneDecisions, type Pruned, StorageCorruption, StorageFailure } from '@concordat/storage';
+import { nativeHash } from '@concordat/crypto';
+import {
+  FolderInUse,
+  pruneDecisions,
+  type Pruned,
+  prunePages,
+  StorageCorruption,
+  StorageFailure,
+} from '@concordat/storage';
 import { EXIT, type ExitCode, renderFields, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
@@ -15,7 +23,7 @@ export function registerPrune(program: Command, session: Session): void {
   program
     .command('prune')
     .description(
-      "Delete a stopped member's old decisions to free disk space. Works on a full disk, and keeps the member's votes and the shared state.",
+      "Delete a stopped member's old decisions and unused pages to free disk space. Works on a full disk, and keeps the member's votes and the shared state.",
     )
     .requiredOption('--data-dir <dir>', "the member's data directory")
     .requiredOption(
@@ -28,17 +36,27 @@ export function registerPrune(program: Command, session: Session): void {
 }
 
 async function run({ dataDir, keep, dryRun = false }: PruneOptions, session: Session): Promise<ExitCode> {
-  const pruned = await pruneDecisions(dataDir, { keep, dryRun }).catch((error: unknown) => {
+  const explain = (error: unknown): never => {
     if (error instanceof FolderInUse) throw usageError(`${error.message}: stop the member first.`);
     if (!(error instanceof StorageCorruption || error instanceof StorageFailure)) throw error;
     const cause = error instanceof StorageCorruption ? `${error.path}: ${error.reason}` : error.message;
     throw usageError(`cannot prune ${dataDir}: ${cause}. Check that --data-dir is the member's DATA_DIR.`);
-  });
+  };
+  const pruned = await pruneDecisions(dataDir, { keep, dryRun }).catch(explain);
+  const pageBytes = await prunePages(dataDir, nativeHash, { dryRun }).catch(explain);
   const { files, bytes, oldestSequence, checkpoint } = pruned;
-  const value = { dry_run: dryRun, files, bytes, oldest_sequence: oldestSequence, stable_sequence: checkpoint };
+  const value = {
+    dry_run: dryRun,
+    files,
+    bytes,
+    page_bytes: pageBytes,
+    oldest_sequence: oldestSequence,
+    stable_sequence: checkpoint,
+  };
   session.output.result(value, () =>
     renderFields([
       [dryRun ? 'would delete' : 'deleted', describeFiles(pruned)],
+      ['unused pages', `${Math.round(pageBytes / 2 ** 20)} MiB ${dryRun ? 'would be freed' : 'freed'}`],
       ['oldest sequence', oldestSequence],
       ['stable checkpoint', checkpoint],
     ]),
@@ -47,6 +65,6 @@ async function run({ dataDir, keep, dryRun = false }: PruneOptions, session: Ses
 }
 
 function describeFiles({ files, bytes }: Pruned): string {
-  if (files === 0) return 'nothing: every file contains a decision to keep. Lower --keep, or enlarge the disk';
+  if (files === 0) return 'no decisions: every file contains one to keep. Lower --keep, or enlarge the disk';
   return `${files} ${files === 1 ? 'file' : 'files'}, ${Math.round(bytes / 2 ** 20)} MiB`;
 }

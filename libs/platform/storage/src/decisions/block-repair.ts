@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import {
   decodeGroupHeader,
   encodeGroup,
@@ -53,6 +53,14 @@ function insertGaps(records: readonly LogRecord[], first: number, end: number | 
   return { records: repaired, lost };
 }
 
+const TEMPORARY_SUFFIX = '.mended';
+
+/** Deletes the temporary files of repairs that failed or were interrupted. Throws the platform's error. */
+export function removeUnfinishedRepairs(fileSystem: FileSystem, folder: string): void {
+  for (const name of fileSystem.list(folder))
+    if (name.endsWith(TEMPORARY_SUFFIX)) fileSystem.remove(join(folder, name));
+}
+
 /** Atomically replaces `target`: writes and syncs a temporary file, then renames it. Returns the file's length. */
 function put(
   fileSystem: FileSystem,
@@ -61,10 +69,8 @@ function put(
   target: string,
   parts: Iterable<Uint8Array>,
 ): number {
-  const temporary = `${path}.mended`;
-  latch.run(folder, 'remove', () => {
-    if (fileSystem.list(folder).includes(basename(temporary))) fileSystem.remove(temporary);
-  });
+  const temporary = `${path}${TEMPORARY_SUFFIX}`;
+  latch.run(folder, 'remove', () => removeUnfinishedRepairs(fileSystem, folder));
   const file = latch.run(temporary, 'create', () => fileSystem.create(temporary));
   let offset = 0;
   try {

@@ -129,25 +129,26 @@ describe("the on-disk store of the state's Merkle tree nodes (pages)", () => {
   });
 
   it('keeps the old files if it is closed during compaction', async () => {
-    const [disk, tree] = [new MemoryFileSystem(), new PageTree(hash)];
-    for (let key = 0; key < 20; key++) change(tree, key, key, 60_000);
-    const [store, version] = [open(disk), tree.commit()];
-    store.keep(1, version);
+    const disk = new MemoryFileSystem();
+    const store = open(disk);
+    for (const [sequence, version] of VERSIONS.entries()) store.keep(sequence, version);
     await store.flush();
+    const before = bytesOn(disk);
+    store.dropBelow(29);
     await store.close();
-    expect([disk.count('create'), disk.count('remove')]).toEqual([3, 0]);
-    expect(digestsOf(await open(disk).load([{ sequence: 1, pages: version.digest }]))).toEqual([version.digest]);
+    expect(bytesOn(disk)).toBe(before);
+    await expect(open(disk).load(rootsOf([29]))).resolves.toHaveLength(1);
   });
 
   it('keeps the newest tree version even when told to delete all versions before a later checkpoint', async () => {
     const disk = new MemoryFileSystem();
-    const store = open(disk, 1000);
-    store.keep(0, VERSIONS[0]!);
-    store.dropBelow(16);
+    const store = open(disk);
+    for (const [sequence, version] of VERSIONS.entries()) store.keep(sequence, version);
     await store.flush();
+    store.dropBelow(100);
     await store.settle();
     expect(disk.count('remove')).toBe(1);
-    await expect(open(disk).load(rootsOf([0]))).resolves.toHaveLength(1);
+    await expect(open(disk).load(rootsOf([29]))).resolves.toHaveLength(1);
   });
 
   it('merges the small files left by many restarts', async () => {

@@ -1,13 +1,22 @@
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { childrenOf, isLeaf, pageDigest, versionLoader, type Page, type Version } from '@concordat/page-tree';
-import { LayoutError, type Digest, type Hash } from '@concordat/protocol';
+import { pageDigest, versionLoader, type Page, type Version } from '@concordat/page-tree';
+import { LayoutError, sumOf, type Digest, type Hash } from '@concordat/protocol';
 import { StorageCorruption } from '../errors';
 import { FailureLatch } from '../failure-latch';
 import type { FileSystem } from '../file-system';
 import { nodeFileSystem } from '../node-file-system';
-import { PageWriter, readPages, storedBytes, type PageFilesOptions } from './page-files';
-import { listSegments, segmentName, type SegmentName } from '../segment-names';
+import { segmentName, type SegmentName } from '../segment-names';
+import { compactPages, SMALL_FILE_SHARE } from './page-compaction';
+import {
+  fileSize,
+  listPageFiles,
+  PAGES_PREFIX,
+  PageWriter,
+  readPages,
+  storedBytes,
+  type PageFilesOptions,
+} from './page-files';
+import { reachableDigests } from './page-survey';
 
 /** The location of the page files, and the limit on the space that unused pages may occupy. */
 export interface PageStoreOptions {
@@ -15,53 +24,66 @@ export interface PageStoreOptions {
   readonly folder: string;
   readonly hash: Hash;
   /**
-   * The maximum size of one file. Compaction starts when the total size of all files exceeds twice the size of the live
-   * pages plus this value. Default: 32 MiB.
+   * The maximum size of one file. Unused pages may occupy at most the size of the live pages plus this value.
+   * Default: 32 MiB.
    */
   readonly fileBytesMax?: number;
   /** Default: the operating system's file system. */
   readonly fileSystem?: FileSystem;
 }
 
-const PREFIX = 'pages';
 /**
  * A compaction starts when the store has more than this many files beyond the number that its total size requires.
  * Small files accumulate because each start creates a new file.
  */
 const SMALL_FILES_MAX = 64;
+/** Unused pages may occupy at most this share of the free space. */
+const FREE_SHARE_MAX = 1 / 4;
+/** A compaction reads all files, so it must free at least this share of the live pages, and these bytes or one file. */
+const GAIN_MIN = { share: 1 / 8, bytes: 1 << 20 };
+/** The share of the allowed unused bytes that a compaction leaves, because the last ones cost the most copying. */
+const REMAINING_SHARE = 1 / 4;
+
+interface KeptVersion {
+  readonly sequence: number;
+  readonly version: Version;
+  /** The size of all its pages. */
+  readonly bytes: number;
+  /** The size of the pages that the previous version lacks. */
+  readonly addedBytes: number;
+}
 
 /**
  * Stores the pages of the shared state in files named `pages-<number>.log` (Spec §14.6). Storing a version writes only
- * the pages that the previous version lacks. When most stored pages no longer belong to any version, a background
- * compaction copies the live pages to new files and deletes the old files.
+ * the pages that the previous version lacks. A background compaction frees the pages that belong to no version.
  */
 export class PageStore {
   private readonly latch = new FailureLatch();
   private readonly options: PageFilesOptions;
   private readonly writer: PageWriter;
-  private names: SegmentName[];
   /** The versions that a restart may need, in ascending order of sequence. */
-  private versions: { readonly sequence: number; readonly version: Version }[] = [];
+  private versions: KeptVersion[] = [];
   private pending: Page[] = [];
   private fileBytes = 0;
-  /** The size of the live pages at the last load or compaction. */
-  private liveBytes = 0;
+  private fileCount = 0;
   private flushing: Promise<unknown> = Promise.resolve();
-  private copying: Promise<unknown> | undefined;
+  private compacting: Promise<unknown> | undefined;
   private isClosed = false;
 
   /** Lists the page files without reading them. Throws a StorageFailure. */
   constructor(private readonly config: PageStoreOptions) {
     const { folder, fileSystem = nodeFileSystem, fileBytesMax = 32 << 20 } = config;
-    this.names = this.latch.run(folder, 'list', () => listSegments(fileSystem, folder, PREFIX));
-    let number = this.names.at(-1)?.number ?? 0;
-    const nextName = (): SegmentName => {
-      const name = segmentName(folder, PREFIX, ++number);
-      this.names.push(name);
-      return name;
-    };
-    this.options = { fileSystem, latch: this.latch, fileBytesMax, nextName };
+    const disk = { folder, fileSystem, latch: this.latch };
+    let number = listPageFiles(disk).at(-1)?.number ?? 0;
+    const nextName = (): SegmentName => segmentName(folder, PAGES_PREFIX, ++number);
+    this.options = { ...disk, fileBytesMax, nextName };
     this.writer = new PageWriter(this.options);
+    this.measureFiles();
+  }
+
+  /** The size of the pages that a restart may need. */
+  get liveBytes(): number {
+    return sumOf(this.versions.map(({ bytes, addedBytes }, index) => (index === 0 ? bytes : addedBytes)));
   }
 
   /**
@@ -73,32 +95,33 @@ export class PageStore {
     const { hash, folder } = this.config;
     const isValid = ({ digest, bytes }: Page): boolean => pageDigest(hash, bytes) === digest;
     const found = new Map<Digest, Uint8Array>();
-    for (const name of this.names) {
-      const pages = await readPages(this.options, name);
-      this.fileBytes += storedBytes(pages);
-      for (const page of pages)
-        if (!isLeaf(page.bytes) && isValid(page)) found.set(page.digest, new Uint8Array(page.bytes));
-    }
-    const wanted = new Set(roots.map(({ pages }) => pages));
-    for (const digest of wanted) {
-      const branch = found.get(digest);
-      if (branch !== undefined) for (const child of childrenOf(branch)) wanted.add(child);
-    }
-    for (const name of this.names)
+    const names = listPageFiles(this.options);
+    const wanted = await reachableDigests(
+      this.options,
+      names,
+      hash,
+      roots.map(({ pages }) => pages),
+    );
+    for (const name of names)
       for (const page of await readPages(this.options, name))
         // If a page is stored twice, a crash may have torn one copy, so replace a page only with a valid copy.
         if (wanted.has(page.digest) && (!found.has(page.digest) || isValid(page)))
           found.set(page.digest, new Uint8Array(page.bytes));
     try {
       const load = versionLoader(hash, (digest) => found.get(digest));
-      this.versions = roots.map(({ sequence, pages }) => ({ sequence, version: load(pages) }));
+      for (const { sequence, pages } of roots) this.retain(sequence, load(pages));
     } catch (error) {
       if (!(error instanceof LayoutError)) throw error;
       const advice =
         'The other members have copies of the state. Give this member a new key and an empty data directory; in a local swarm, run `concordat replace-node`';
-      throw new StorageCorruption(join(folder, `${PREFIX}-*.log`), 0, `${error.message}. ${advice}`);
+      throw new StorageCorruption(join(folder, `${PAGES_PREFIX}-*.log`), 0, `${error.message}. ${advice}`);
     }
-    this.liveBytes = storedBytes(this.livePages());
+    // On a nearly full disk, the member needs the space before it fetches the decisions that it has missed.
+    if (this.fileBytes - this.liveBytes > this.options.fileSystem.freeBytes(folder)) {
+      this.reclaim();
+      await this.settle();
+      this.latch.check();
+    }
     return this.versions.map(({ version }) => version);
   }
 
@@ -107,8 +130,7 @@ export class PageStore {
     this.latch.check();
     if (this.versions.some((kept) => kept.sequence === sequence && kept.version.digest === version.digest))
       return false;
-    const pages = version.pagesBeyond(this.versions.at(-1)?.version);
-    this.versions.push({ sequence, version });
+    const pages = this.retain(sequence, version);
     this.pending = this.pending.concat(pages);
     return pages.length > 0;
   }
@@ -118,9 +140,7 @@ export class PageStore {
    * has failed.
    */
   flush(): Promise<void> {
-    const flushed = this.flushing.then(() => this.writePending());
-    this.flushing = flushed.catch(() => undefined);
-    return flushed;
+    return this.betweenFlushes(() => this.writePending());
   }
 
   /** Releases the versions below a sequence, which no restart needs any more. The newest version is always retained. */
@@ -128,11 +148,17 @@ export class PageStore {
     this.versions = this.versions.filter(
       (kept, index, { length }) => kept.sequence >= sequence || index === length - 1,
     );
+    this.compactIfWasteful();
+  }
+
+  /** Starts a compaction unless it would free very little. For a member that is idle or short of space. */
+  reclaim(): void {
+    if (this.fileBytes - this.liveBytes > this.gainBytesMin) this.startCompaction(this.gainBytesMin);
   }
 
   /** Resolves when no compaction is in progress. */
   async settle(): Promise<void> {
-    await this.copying;
+    await this.compacting;
   }
 
   /** Aborts any compaction, flushes, and closes the files. Rejects with a StorageFailure. */
@@ -149,35 +175,65 @@ export class PageStore {
     this.pending = [];
     await this.writer.write(pages);
     this.fileBytes += storedBytes(pages);
-    const { fileBytesMax } = this.options;
-    const isWasteful =
-      this.fileBytes > 2 * this.liveBytes + fileBytesMax ||
-      this.names.length > SMALL_FILES_MAX + this.fileBytes / fileBytesMax;
-    if (!isWasteful || this.copying !== undefined || this.isClosed) return;
+  }
+
+  private betweenFlushes<T>(work: () => T | Promise<T>): Promise<T> {
+    const result = this.flushing.then(work);
+    this.flushing = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Returns the pages that the previous version lacks. */
+  private retain(sequence: number, version: Version): Page[] {
+    const previous = this.versions.at(-1);
+    const added = version.pagesBeyond(previous?.version);
+    const addedBytes = storedBytes(added);
+    const sharedBytes =
+      previous === undefined ? 0 : previous.bytes - storedBytes(previous.version.pagesBeyond(version));
+    this.versions.push({ sequence, version, bytes: sharedBytes + addedBytes, addedBytes });
+    return added;
+  }
+
+  private measureFiles(): void {
+    const names = listPageFiles(this.options);
+    this.fileCount = names.length;
+    this.fileBytes = sumOf(names.map((name) => fileSize(this.options, name)));
+  }
+
+  private get gainBytesMin(): number {
+    return Math.max(GAIN_MIN.share * this.liveBytes, Math.min(GAIN_MIN.bytes, this.options.fileBytesMax));
+  }
+
+  private compactIfWasteful(): void {
+    const { fileSystem, folder, fileBytesMax } = this.options;
+    const { liveBytes, fileBytes, gainBytesMin } = this;
+    const isFragmented = this.fileCount > SMALL_FILES_MAX + fileBytes / (SMALL_FILE_SHARE * fileBytesMax);
+    if (!isFragmented && fileBytes - liveBytes <= gainBytesMin) return;
+    const allowedBytes = Math.min(liveBytes + fileBytesMax, FREE_SHARE_MAX * fileSystem.freeBytes(folder));
+    if (isFragmented || fileBytes - liveBytes > allowedBytes)
+      this.startCompaction(Math.max(gainBytesMin, allowedBytes));
+  }
+
+  private startCompaction(allowedBytes: number): void {
+    // Before `load`, every page would seem unused.
+    if (this.versions.length === 0 || this.isClosed) return;
     // The error can be ignored here: the failure latch stores it, and the next call throws it.
-    this.copying = this.copy()
+    this.compacting ??= this.compact(REMAINING_SHARE * allowedBytes)
       .catch(() => undefined)
-      .finally(() => (this.copying = undefined));
+      .finally(() => (this.compacting = undefined));
   }
 
   /**
-   * Compacts the store: copies the live pages to new files and deletes the old files. Tree versions that are queued
-   * during the copy are safe. Each of their pages is either among the copied pages, or is written to a file that is not
-   * deleted.
+   * Versions that are queued during a compaction are safe. Each of their pages is either live at its start, or is
+   * written to a newer file, which this compaction does not change.
    */
-  private async copy(): Promise<void> {
-    const { fileSystem, latch } = this.options;
-    this.writer.close();
-    const [old, oldBytes, pages] = [[...this.names], this.fileBytes, this.livePages()];
-    const writer = new PageWriter(this.options);
-    if (!(await writer.write(pages, () => !this.isClosed).finally(() => writer.close()))) return;
-    this.liveBytes = storedBytes(pages);
-    this.fileBytes += this.liveBytes - oldBytes;
-    this.names = this.names.slice(old.length);
-    for (const { path } of old) {
-      latch.run(path, 'remove', () => fileSystem.remove(path));
-      await nextTurn();
-    }
+  private async compact(unusedBytesMax: number): Promise<void> {
+    const start = await this.betweenFlushes(() => {
+      this.writer.close();
+      return { names: listPageFiles(this.options), live: this.livePages(), pending: this.pending };
+    });
+    await compactPages(this.options, { ...start, unusedBytesMax, isAborted: () => this.isClosed });
+    await this.betweenFlushes(() => this.measureFiles());
   }
 
   private livePages(): Page[] {

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { concatBytes } from '@concordat/protocol';
 import type { FileSystem, StorageFile } from '../file-system';
 
 /** A file operation into which a test can inject a fault. */
@@ -39,6 +40,8 @@ export class MemoryFileSystem implements FileSystem {
   fault: (operation: Operation, path: string) => Fault | undefined = () => undefined;
   /** While true, `dataSync` waits for `releaseSyncs`. */
   holdsSyncs = false;
+  /** A write that would exceed this total size fails with ENOSPC. */
+  sizeBytes = Infinity;
   /** All operations that have been performed. */
   readonly operations: Operation[] = [];
   private held: (() => void)[] = [];
@@ -81,7 +84,7 @@ export class MemoryFileSystem implements FileSystem {
     for (const [path, inode] of this.durableEntries) {
       const length = inode.durable.length;
       const extra = keep(Math.max(0, inode.cached.length - length));
-      disk.put(path, Uint8Array.of(...inode.durable, ...inode.cached.subarray(length, length + extra)));
+      disk.put(path, concatBytes(inode.durable, inode.cached.subarray(length, length + extra)));
     }
     return disk;
   }
@@ -118,6 +121,14 @@ export class MemoryFileSystem implements FileSystem {
   syncFolder(folder: string): void {
     this.perform('syncFolder', folder);
     this.durableEntries = new Map(this.cachedEntries);
+  }
+
+  get usedBytes(): number {
+    return [...this.cachedEntries.values()].reduce((sum, { cached }) => sum + cached.length, 0);
+  }
+
+  freeBytes(): number {
+    return this.sizeBytes - this.usedBytes;
   }
 
   remove(path: string): void {
@@ -181,6 +192,7 @@ export class MemoryFileSystem implements FileSystem {
       write: (bytes, offset) => {
         const taken = bytes.subarray(0, use('write'));
         const end = offset + taken.length;
+        if (end - inode.cached.length > this.freeBytes()) throw platformError('ENOSPC');
         if (end > inode.cached.length) inode.resize(end);
         inode.cached.set(taken, offset);
         inode.dirty.fill(1, offset, end);

@@ -98,21 +98,25 @@ export async function replayVoteLog(
 }
 
 /**
- * Returns the records that the log itself shows to be durable, without changing any file. Later records can be read, but
- * a power loss may still remove them. Rejects with a StorageCorruption or a StorageFailure.
+ * Returns all records, and those that the log itself shows to be durable, without changing any file. A power loss may
+ * still remove the others. Rejects with a StorageCorruption or a StorageFailure.
  */
-export async function readDurableVotes(
+export async function readVotes(
   fileSystem: FileSystem,
   latch: FailureLatch,
   folder: string,
-): Promise<LogRecord[]> {
+): Promise<{ all: LogRecord[]; durable: LogRecord[] }> {
   const names = latch.run(folder, 'list', () => listSegments(fileSystem, folder, PREFIX));
   if (names.length === 0) throw new StorageCorruption(voteSegmentName(folder, 1).path, 0, 'the file is missing');
   const files = await Promise.all(names.map((name) => load(fileSystem, name, 0)));
-  return files.flatMap((file) => {
+  const newest = files.at(-1);
+  if (newest !== undefined && lastHeader(newest)?.role === 'closing')
+    throw new StorageCorruption(voteSegmentName(folder, newest.name.number + 1).path, 0, 'the file is missing');
+  const durable = files.flatMap((file) => {
     const durableBytes = lastHeader(file)?.durableOffset ?? 0;
     const groups = file.scan.groups.filter(({ offset, length }) => offset + length <= durableBytes);
     const count = groups.reduce((sum, { header }) => sum + header.recordCount, 0);
     return file.scan.records.slice(0, count);
   });
+  return { all: files.flatMap(({ scan }) => scan.records), durable };
 }
