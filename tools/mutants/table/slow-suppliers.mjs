@@ -55,8 +55,43 @@ export const SLOW_SUPPLIERS = [
     name: 'slow-supplier-gets-every-turn',
     section: '10',
     rule: 'Each supplier of decisions gets an equal share of the time, not an equal number of requests.',
-    patches: [patch('member/transfer/decided-fetch', 'Math.max(1, this.context.at - askedAt)', '1')],
+    patches: [patch('member/transfer/decided-fetch', 'Math.max(1, this.context.at - since)', '1')],
     killers: [test(SPEC, 'is not delayed by one peer that responds slowly')],
+  },
+  {
+    name: 'late-decisions-cause-no-back-off',
+    section: '10',
+    rule: 'The timeout grows when a range arrives after its probe was sent.',
+    patches: [patch('member/transfer/decided-fetch', 'this.backoff.grow();', '')],
+    killers: [test('member/transfer/catch-up', 'requests few decisions twice if each takes 400 ms to arrive')],
+  },
+  {
+    name: 'silent-supplier-keeps-its-range',
+    section: '10',
+    rule: 'A range is given up when a probe overtakes it.',
+    patches: [patch('member/transfer/decided-fetch', 'if (isProbed) this.through = sequence;', '')],
+    killers: [test('member/transfer/catch-up', 'leaves a silent peer after one tick')],
+  },
+  {
+    name: 'liar-causes-back-off',
+    section: '10',
+    rule: 'The silence of f suppliers does not delay the request to another.',
+    patches: [patch('member/transfer/decided-fetch', 'hasNew && ', 'false && ')],
+    killers: [
+      test(
+        'member/transfer/catch-up',
+        'asks an honest peer at once, although a silent peer has long claimed to be ahead',
+      ),
+    ],
+  },
+  {
+    name: 'range-has-no-deadline',
+    section: '10',
+    rule: 'A supplier cannot hold a range by staying just within a long timeout.',
+    patches: [patch('member/transfer/decided-fetch', '> REQUEST_TICKS_MAX', '> Infinity')],
+    killers: [
+      test('member/transfer/catch-up', 'leaves a peer that stays just within the timeout that an outage has caused'),
+    ],
   },
   {
     name: 'dropped-decisions-awaited-from-a-liar',

@@ -57,6 +57,7 @@ export function routeMessage(components: Components, message: Verified): void {
         context.reject(message.sender, reject('unsolicited', 'the batch was not requested'));
       break;
     case 'decided':
+      catchUp.onDecided(message);
       engine.onDecided(message);
       break;
     case 'requests':
@@ -80,7 +81,10 @@ export function routeMessage(components: Components, message: Verified): void {
 }
 
 /** Handles a message from an observer or from a member in another epoch (Spec §7.8). */
-function routeForeign({ context, engine, reconfiguration, snapshotFetch }: Components, message: Verified): void {
+function routeForeign(
+  { context, engine, reconfiguration, snapshotFetch, catchUp }: Components,
+  message: Verified,
+): void {
   switch (message.kind) {
     case 'status':
       reconfiguration.onForeignStatus(message);
@@ -89,6 +93,7 @@ function routeForeign({ context, engine, reconfiguration, snapshotFetch }: Compo
       reconfiguration.onForeignFetch(message);
       break;
     case 'decided':
+      catchUp.onDecided(message);
       engine.onDecided(message);
       break;
     case 'epochChange':

@@ -1,4 +1,5 @@
 import {
+  NULL_DIGEST,
   SLOT_FLAGS,
   ZERO_DIGEST,
   type Digest,
@@ -210,5 +211,88 @@ describe('a lagging member', () => {
     });
     expect(member.takeEffects()).toEqual(['reject unsolicited']);
     expect(member.replica.state().slots).toBe(0);
+  });
+});
+
+describe('the back-off of requests for decisions', () => {
+  const DECISIONS = 96;
+  /** Returns the time at which a decision arrives that is requested from a peer at `nowMs`. */
+  type Link = (peer: number, nowMs: number) => number;
+
+  /** `aheadAt` returns the peers that report being ahead. */
+  function catchUp(link: Link, aheadAt = (_nowMs: number): number[] => [0, 2, 3]) {
+    const member = new Driver(1);
+    const result = { elapsedMs: 0, requested: 0, offers: 0 };
+    let inFlight: { peer: number; sequence: Sequence; atMs: number }[] = [];
+    const step = member.replica.step.bind(member.replica);
+    jest.spyOn(member.replica, 'step').mockImplementation((event) => {
+      const effects = step(event);
+      for (const effect of effects) {
+        if (effect.kind !== 'send' || effect.draft.kind !== 'fetch') continue;
+        const { from = 1, to = 0 } = effect.draft.decided ?? {};
+        const peer = Number(effect.to);
+        if (effect.draft.snapshot !== undefined) result.offers++;
+        for (let at: number = from; at <= to; at++, result.requested++)
+          inFlight.push({ peer, sequence: at as Sequence, atMs: link(peer, result.elapsedMs) });
+      }
+      return effects;
+    });
+    for (; member.replica.state().executed < DECISIONS && result.elapsedMs < 200_000; result.elapsedMs += 50) {
+      member.now += 50;
+      const arrived = inFlight.filter(({ atMs }) => atMs <= result.elapsedMs);
+      inFlight = inFlight.filter(({ atMs }) => atMs > result.elapsedMs);
+      for (const { peer, sequence } of arrived) {
+        const slot = { view: 0 as View, sequence };
+        const certificate = { ...slot, digest: NULL_DIGEST, signatures: [] };
+        member.from(peer, { kind: 'decided', ...slot, batch: undefined, certificate });
+      }
+      if (result.elapsedMs % 300 === 0)
+        for (const peer of aheadAt(result.elapsedMs)) member.from(peer, status({ executed: DECISIONS }));
+      if (result.elapsedMs % 100 === 0) member.timer('status');
+    }
+    return result;
+  }
+
+  /** A link that carries one decision at a time. */
+  function queue(decisionMs: number): Link {
+    let freeAtMs = 0;
+    return (_peer, nowMs) => (freeAtMs = Math.max(freeAtMs, nowMs) + decisionMs);
+  }
+
+  it.each([150, 400, 1000])('requests few decisions twice if each takes %i ms to arrive', (decisionMs) => {
+    const { requested, elapsedMs } = catchUp(queue(decisionMs));
+    expect(requested).toBeLessThan(1.5 * DECISIONS);
+    expect(elapsedMs).toBeLessThan(1.5 * DECISIONS * decisionMs);
+  });
+
+  it('does not start a state transfer while decisions arrive slowly', () => {
+    expect(catchUp(queue(400)).offers).toBe(0);
+  });
+
+  it('leaves a silent peer after one tick', () => {
+    expect(catchUp((peer) => (peer === 0 ? Infinity : 0)).elapsedMs).toBeLessThan(800);
+  });
+
+  it('asks an honest peer at once, although a silent peer has long claimed to be ahead', () => {
+    const aheadAt = (nowMs: number): number[] => (nowMs < 6600 ? [0] : [0, 2]);
+    expect(catchUp((peer) => (peer === 0 ? Infinity : 0), aheadAt).elapsedMs).toBeLessThan(6600 + 800);
+  });
+
+  it('leaves a peer that stays just within the timeout that an outage has caused', () => {
+    const slow = queue(3000);
+    const link: Link = (peer, nowMs) => {
+      if (peer === 0) return slow(peer, Math.max(nowMs, 4000));
+      return nowMs < 7000 ? Infinity : 0;
+    };
+    expect(catchUp(link).elapsedMs).toBeLessThan(20_000);
+  });
+
+  it('recovers from a lost response of the only peer that is ahead', () => {
+    expect(
+      catchUp(
+        (_peer, nowMs) => (nowMs < 150 ? Infinity : 0),
+        () => [0],
+      ).elapsedMs,
+    ).toBeLessThan(2000);
   });
 });

@@ -22,6 +22,7 @@ import { DecidedFetch } from './decided-fetch';
 import type { EngineCatchUp, Connectivity } from '../engine';
 import { fetchDraft, type Wanted } from './fetch-draft';
 import { Heartbeat } from '../heartbeat';
+import { ItemRequests } from './item-requests';
 import { QuietMode } from '../quiet-mode';
 import type { SnapshotFetch } from './snapshot-fetch';
 import type { Snapshots } from './snapshots';
@@ -30,11 +31,13 @@ import type { Reconfiguration, Supplier } from '../reconfiguration';
 /** A member counts as unreachable after this many heartbeat intervals without a message from it. */
 const UNHEARD_INTERVALS = 3;
 /**
- * How many unanswered requests for the next decision this member makes, per supplier, before it falls back to state
+ * How many ticks this member waits for the next decision, per supplier, before it falls back to state
  * transfer. The fallback is deliberately late, because state transfer leaves a gap in the stored history, and a busy
  * supplier may just be slow.
  */
 const STARVED_TURNS = 5;
+/** A member whose last decisions arrived slowly waits up to this many times as long. */
+const STARVED_FACTOR_MAX = 8;
 /**
  * The minimum number of decisions that must arrive per tick once more than f suppliers have pruned the next decision.
  * If the remaining suppliers deliver more slowly, this member falls back to state transfer.
@@ -75,15 +78,13 @@ export class CatchUp implements Connectivity {
    * indicate a network problem rather than a supplier that fails to deliver.
    */
   private unansweredTicks = 0;
+  private starvedFactor = 1;
   /** The number of ticks with little progress since more than f suppliers pruned the next decision. */
   private slowTicks = 0;
   /** The round-robin offset that selects the member to ask for missing batches and VIEW-CHANGEs. */
   private rotation = 0;
-  /**
-   * The items requested since the last tick, so that each is requested at most once per tick. If an item must come from
-   * a specific member, its entry also names that member.
-   */
-  private readonly asked = new Set<string>();
+  /** If an item must come from a specific member, its key also names that member. */
+  private readonly asked = new ItemRequests();
   /** The envelopes that were requested from each member in response to its last STATUS. */
   private readonly askedEnvelopes = new Map<MemberIndex, ReadonlySet<Digest>>();
   private listeningSince: Millis | undefined;
@@ -213,6 +214,7 @@ export class CatchUp implements Connectivity {
   /** Sends STATUS and requests all missing data immediately, without waiting for the next tick. */
   reconcile(): void {
     this.announce();
+    this.decidedFetch.resetTimeout();
     this.onTick();
   }
 
@@ -225,8 +227,10 @@ export class CatchUp implements Connectivity {
     this.quiet.onTick(() => this.context.committee.indexesInOrder.every((member) => this.isReachable(member)));
     if (this.heartbeat.isDue(isBusy, hasMoved)) this.announce();
     const suppliers = this.suppliers();
+    this.decidedFetch.onClaims([...this.membersAhead(), ...this.reconfiguration.suppliers()].map(({ node }) => node));
     const isStuck = suppliers.length > 0 && this.executedAtLastTick === executed;
     this.stuckTicks = isStuck ? this.stuckTicks + 1 : 0;
+    if (!isStuck) this.starvedFactor = Math.min(STARVED_FACTOR_MAX, this.decidedFetch.timeoutTicks);
     if (!isStuck) this.unansweredTicks = 0;
     else if (this.isInTouch(suppliers)) this.unansweredTicks++;
     const progress = executed - this.executedAtLastTick;
@@ -235,7 +239,7 @@ export class CatchUp implements Connectivity {
     this.executedAtLastTick = executed;
     this.snapshotFetch.onTick(suppliers, this.isStarved(suppliers));
     this.fetchDecided(this.decidedFetch.onTick(suppliers, progress > 0));
-    this.asked.clear();
+    this.asked.onTick();
     this.fetchMissing();
     if (this.quiet.isAnnounced) this.heartbeat.startQuietTimer(this.quietDeadline());
     else this.heartbeat.startTimer(isBusy);
@@ -321,6 +325,10 @@ export class CatchUp implements Connectivity {
     this.decidedFetch.onInstalled(sequence);
   }
 
+  onDecided(message: Statement): void {
+    this.decidedFetch.onDecided(message);
+  }
+
   onFetch(message: Verified<Fetch>): void {
     const { context } = this;
     const { sender } = message;
@@ -359,9 +367,8 @@ export class CatchUp implements Connectivity {
     // If only one member may be asked, track the request per member. Otherwise a Byzantine member that announces a
     // batch and withholds it could be the only member that is ever asked for the batch.
     const keyOf = (digest: Digest): string => (fromOthersToo ? digest : `${preferred} ${digest}`);
-    const fresh = digests.filter((digest) => !this.asked.has(keyOf(digest)));
+    const fresh = digests.filter((digest) => this.asked.take(keyOf(digest), this.context.committee.n));
     if (fresh.length === 0) return;
-    for (const digest of fresh) this.asked.add(keyOf(digest));
     this.ask(fromOthersToo ? this.rotate(preferred) : preferred, { [what]: fresh });
   }
 
@@ -389,12 +396,7 @@ export class CatchUp implements Connectivity {
    */
   private suppliers(): Supplier[] {
     const { self, nodeId, ledger, epochs } = this.context;
-    const members = this.peerStates()
-      .filter((peer) => peer.executed > ledger.executed)
-      .flatMap(({ member, executed, oldest }) => {
-        const node = this.context.committee.member(member)?.nodeId;
-        return node === undefined ? [] : [{ node, executed, oldest, isHeard: this.isReachable(member) }];
-      });
+    const members = this.membersAhead();
     const ahead = this.reconfiguration.suppliers();
     if (self !== OBSERVER || this.stuckTicks < members.length + ahead.length) return [...members, ...ahead];
     // This observer is stuck, or receives nothing in its epoch, so the swarm may be several epochs ahead. Members will
@@ -407,6 +409,16 @@ export class CatchUp implements Connectivity {
       .filter((member) => !asked.has(member.nodeId))
       .map((member) => ({ node: member.nodeId, executed, oldest: 1 as Sequence }));
     return [...known, ...others];
+  }
+
+  private membersAhead(): (Supplier & { readonly isHeard: boolean })[] {
+    const { ledger, committee } = this.context;
+    return this.peerStates()
+      .filter((peer) => peer.executed > ledger.executed)
+      .flatMap(({ member, executed, oldest }) => {
+        const node = committee.member(member)?.nodeId;
+        return node === undefined ? [] : [{ node, executed, oldest, isHeard: this.isReachable(member) }];
+      });
   }
 
   /**
@@ -427,7 +439,7 @@ export class CatchUp implements Connectivity {
     if (this.slowTicks > ticksMax) return true;
     if (this.stuckTicks === 0) return false;
     const next = this.context.ledger.executed + 1;
-    return suppliers.every(({ oldest }) => oldest > next) || this.unansweredTicks > ticksMax;
+    return suppliers.every(({ oldest }) => oldest > next) || this.unansweredTicks > ticksMax * this.starvedFactor;
   }
 
   private fetchDecided(suppliers: readonly Supplier[]): void {

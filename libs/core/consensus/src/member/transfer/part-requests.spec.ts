@@ -36,6 +36,25 @@ describe('state transfer requests', () => {
     expect(askedAt).toEqual([0, 2, 6, 14, 30, 62, 94]);
   });
 
+  it('repeat only the last overdue chunk at first, and more once that has arrived', () => {
+    const shape = { bytes: 15 * STATE_CHUNK_BYTES, root: ZERO_DIGEST };
+    const parts = new StateParts(portableHash, shape, undefined, undefined);
+    const requests = new PartRequests(parts, 1, 'n0' as NodeId);
+    const delivered: number[][] = [];
+    const next = parts.next.bind(parts);
+    parts.next = (skipped, share) => next(new Set([...skipped, ...delivered.flat()]), share);
+    // The request of tick 3, for the chunks 7 to 14, is lost.
+    for (let tick = 0; tick <= 6; tick++) {
+      requests.expire(tick);
+      for (const [node, range] of requests.assign(nodes(1), tick)) {
+        if (tick === 3) continue;
+        delivered.push(range);
+        requests.onDelivered(node, range, tick);
+      }
+    }
+    expect(delivered.slice(3)).toEqual([[14], [10, 11, 12, 13]]);
+  });
+
   it('ask for more chunks after fast responses, and for fewer after slow ones', () => {
     const requests = requestsFor(100, 1);
     const sizes: number[] = [];

@@ -11,12 +11,16 @@ const REQUESTS_MAX = 4;
 const RESERVED_TICKS = 2;
 /** The number of ticks to wait before asking a supplier again after it offered a different state. */
 const DECLINED_TICKS = 3;
+/** The factor by which a supplier's requests for overdue parts grow while they are completed. */
+const REPEAT_GROWTH = 4;
 
 interface Request {
   readonly missing: Set<number>;
   /** The size of the request, as a fraction of a full FETCH. */
   readonly share: number;
   readonly askedAt: number;
+  /** The number of parts if they were requested before, and otherwise 0. */
+  readonly repeated: number;
   /** The tick at which the supplier's last chunk arrived. Undefined before the first chunk. */
   receivedAt: number | undefined;
 }
@@ -26,6 +30,8 @@ interface Source {
   readonly owed: Set<number>;
   request: Request | undefined;
   readonly pace: RequestPace;
+  /** The maximum number of overdue parts in the next request. */
+  repeatsMax: number;
   /** The first tick at which the supplier may be asked. */
   availableAt: number;
   /** True if the supplier has delivered a part and has not offered a different state since. */
@@ -82,13 +88,14 @@ export class PartRequests {
     const assigned = new Map<NodeId, number[]>();
     for (const [node, source] of this.sources) {
       if (source.request !== undefined || source.availableAt > now || !able.includes(node)) continue;
-      const range = this.nextRange(source.pace.share, now);
+      const { range, repeated } = this.nextRange(source, now);
       if (range.length === 0) break;
       for (const part of range) source.owed.add(part);
       source.request = {
         missing: new Set(range),
         share: this.parts.shareOf(range),
         askedAt: now,
+        repeated,
         receivedAt: undefined,
       };
       assigned.set(node, range);
@@ -117,6 +124,7 @@ export class PartRequests {
       if (request?.missing.size !== 0) continue;
       if (each === node) source.pace.onAnswered(request.share, now - request.askedAt);
       this.release(each, source);
+      source.repeatsMax = Math.max(1, REPEAT_GROWTH * request.repeated);
     }
   }
 
@@ -146,18 +154,28 @@ export class PartRequests {
     }
   }
 
-  /** Returns parts that are not in any open request or, if there are none, parts that are overdue. */
-  private nextRange(share: number, now: number): number[] {
-    const requests = [...this.sources.values()].flatMap(({ request }) => request ?? []);
-    if (requests.length >= Math.max(REQUESTS_MAX, this.faultsMax + 1)) return [];
-    const unasked = this.parts.next(partsOf(requests), share);
-    if (unasked.length > 0) return unasked;
-    return this.parts.next(partsOf(requests.filter(({ askedAt }) => now - askedAt < RESERVED_TICKS)), share);
+  /**
+   * Returns parts that were never requested or, if there are none, parts that are overdue. Those may only be queued at
+   * this member, so the repetition starts with a single part: the one that would arrive last.
+   */
+  private nextRange({ pace, repeatsMax }: Source, now: number): { range: number[]; repeated: number } {
+    const sources = [...this.sources.values()];
+    const requests = sources.flatMap(({ request }) => request ?? []);
+    if (requests.length >= Math.max(REQUESTS_MAX, this.faultsMax + 1)) return { range: [], repeated: 0 };
+    const skipped = new Set(sources.flatMap(({ owed }) => [...owed]));
+    const unasked = this.parts.next(skipped, pace.share);
+    if (unasked.length > 0) return { range: unasked, repeated: 0 };
+    const reserved = partsOf(requests.filter(({ askedAt }) => now - askedAt < RESERVED_TICKS));
+    const overdue = [...skipped].filter((part) => !reserved.has(part)).sort((a, b) => a - b);
+    for (const part of overdue.slice(-repeatsMax)) skipped.delete(part);
+    const range = this.parts.next(skipped, pace.share);
+    return { range, repeated: range.length };
   }
 
   /** Moves the supplier to the end of the queue. */
   private release(node: NodeId, source: Source): void {
     source.request = undefined;
+    source.repeatsMax = 1;
     this.sources.delete(node);
     this.sources.set(node, source);
   }
@@ -167,6 +185,7 @@ export class PartRequests {
       owed: new Set(),
       request: undefined,
       pace: this.paces.get(node) ?? new RequestPace(),
+      repeatsMax: 1,
       availableAt: 0,
       serves: false,
     };
