@@ -212,7 +212,7 @@ const TIME_STAMPS = [
   'apps/cli/src/commands/party/{client-options,party-invite}.ts',
   'libs/testing/lab/src/{attack/attack-observer,bench/load-clients}.ts',
   'releases/record/party.mjs',
-  'tools/bench/{swarm/reaction.ts,validator/swarm.mjs}',
+  'tools/bench/{swarm/attacked/faulty-batches.ts,swarm/reaction.ts,validator/swarm.mjs}',
   'e2e/src/testing/set-clock.cjs',
 ];
 const CLOCK_THAT_IS_SET =

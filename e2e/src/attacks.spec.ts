@@ -39,6 +39,17 @@ describe('a swarm under attack', () => {
 
   const signed = (): string[] => ['--genesis', join(up.folder, 'genesis.json')];
 
+  it('shows that a slow leader is replaced', async () => {
+    const options = ['--data', up.folder, '--member', 'node-1', '--duration', DURATION_MAX, '--until-answered'];
+    expect(await concordat('attack', 'slow-leader', ...options)).toMatchObject({
+      exitCode: 0,
+      body: {
+        replaced: { text: expect.stringContaining('replaced the leader node-1') as unknown },
+        decisions: { failed: 0 },
+      },
+    });
+  });
+
   it.each(ATTACKS)('detects the %s attack, takes a countermeasure, and keeps deciding', async (kind) => {
     const until = ['--duration', DURATION_MAX, '--until-answered'];
     const { exitCode, body } = await concordat('attack', kind, '--data', up.folder, ...until);

@@ -53,6 +53,12 @@ export const BENCHMARKS = {
     args: '[all | KIND,...] [pbft | hotstuff | both]',
     processes: true,
   },
+  attacked: {
+    file: 'swarm/attacked/main.ts',
+    about: 'the throughput and longest call beside one member that slows the swarm, compared with that member down',
+    args: '[all | STRATEGY,...] [pbft | hotstuff | both]',
+    processes: true,
+  },
   delay: {
     file: 'swarm/delay.ts',
     about: 'the latency of each call with 20 ms of delay between members',

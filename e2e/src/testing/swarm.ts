@@ -61,8 +61,12 @@ export interface SwarmOptions {
   readonly protocol?: number;
   /** The program that the members run. Default: the build under test. */
   readonly program?: string;
-  /** The Node.js binary and additional environment of each member. Default: those of the test. */
-  readonly hosts?: readonly { readonly node: string; readonly environment: Readonly<Record<string, string>> }[];
+  /** The Node.js binary, program and additional environment of each member. Default: those of the test. */
+  readonly hosts?: readonly {
+    readonly node: string;
+    readonly program?: string;
+    readonly environment: Readonly<Record<string, string>>;
+  }[];
 }
 
 /** The start timeout for every four members. It grows with the swarm, because the members share the machine. */
@@ -320,7 +324,7 @@ export class Swarm {
     for (const [index, member] of swarm.members.entries()) {
       const host = options.hosts?.[index];
       if (host !== undefined) member.node = host.node;
-      member.install(options.program);
+      member.install(host?.program ?? options.program);
       member.start(host?.environment);
     }
     try {

@@ -1,9 +1,13 @@
 // Experiments with a swarm: benchmarks, simulated attacks, the payment demo and simulator sweeps.
 export type { Observation } from './attack/attack-observer';
+export { AttackedSwarm } from './attack/attacked-swarm';
 export { ATTACKS, type AttackName } from './attack/attacks';
+export { FilteringLink, type MessageFilter } from './attack/filtering-link';
 export { attackLocalSwarm } from './attack/local-attack';
+export { delayProposals } from './attack/network-faults';
 export type { AttackOptions } from './attack/plan-attack';
 export type { AttackOutcome, AttackPlan } from './attack/run-attack';
+export { StolenKey } from './attack/stolen-key';
 export { serveBareMember } from './bench/baseline/bare-process';
 export type { BenchOptions } from './bench/bench-options';
 export { CALLERS } from './bench/client-bench';

@@ -8,6 +8,7 @@ import type { Swarm } from '../../../../e2e/src/testing/swarm';
 import { type ConnectClient, enginesOf, totalOf, VALUE, withSwarm } from '../measured-swarm';
 import { quantile } from '../quantile';
 import { rounded } from '../timing';
+import { verdict } from '../verdict';
 import { type Call, JOBS, type Kind, KINDS } from './kinds';
 import type { ModestReport } from './modest-client';
 
@@ -123,11 +124,6 @@ async function criteriaOf(swarm: Swarm, kind: Kind, calls: readonly Call[], mode
     'of best': verdict(median('share').toFixed(2), keepsThroughput()),
     'modest slowdown': verdict(median('slowdown').toFixed(1), isFair()),
   };
-}
-
-function verdict(figure: string | number, isMet: boolean): string {
-  if (!isMet) process.exitCode = 1;
-  return `${figure} ${isMet ? 'ok' : 'MISSED'}`;
 }
 
 async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): Promise<object> {

@@ -36,7 +36,7 @@ export function registerAttack(program: Command, session: Session): void {
     .option('--duration <seconds>', 'duration of the attack, in seconds', orDuration(1_000, positive(3_600)), 20)
     .option(
       '--until-answered',
-      'stop as soon as the orchestrator responds; equivocate and collude continue until their members are isolated',
+      'stop as soon as the orchestrator responds; equivocate and collude continue until their members are isolated, and slow-leader until PBFT has another leader',
       false,
     )
     .option('--nats <url>', 'URL of the NATS server, for a local swarm that was not started by `concordat up`', natsUrl)
@@ -46,7 +46,7 @@ export function registerAttack(program: Command, session: Session): void {
 
 const helpText = (): string =>
   Object.entries(ATTACKS)
-    .map(([name, { description }]) => `  ${name.padEnd(12)}${description}`)
+    .map(([name, { description }]) => `  ${name.padEnd(13)}${description}`)
     .join('\n');
 
 async function attack(kind: AttackName, options: AttackOptions, session: Session): Promise<ExitCode> {
@@ -83,9 +83,10 @@ function printOutcome(
   { first, decisions, isolated }: AttackOutcome,
   { output }: Session,
 ): ExitCode {
-  const remarks = ['proof', 'report'] as const;
+  const remarks = ['proof', 'report', 'replacement'] as const;
   const [detected] = remarks.flatMap((one) => first.get(one) ?? []).sort((a, b) => a.after_ms - b.after_ms);
-  const answered = first.get('response');
+  const replaced = first.get('replacement');
+  const answered = first.get('response') ?? replaced;
   const { decided, failed, slowest_ms: slowestMs, reason } = decisions;
   const failures = failed === 0 ? 'none failed' : `${failed} failed: ${reason ?? ''}`;
   output.result(
@@ -95,6 +96,7 @@ function printOutcome(
       watchers,
       detected: detected ?? null,
       answered: answered ?? null,
+      ...(replaced && { replaced }),
       decisions,
       isolated,
     },

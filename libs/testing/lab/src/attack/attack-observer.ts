@@ -7,9 +7,9 @@ import { isNoteRefusal, NoteReader, type NoteContent, type NoteKind, type Threat
 import { BusRequestError } from '@concordat/nats';
 import { type AttackedSwarm } from './attacked-swarm';
 
-/** A reaction to the attack (evidence, a threat report or a response), with the time since the attack started. */
+/** A reaction to the attack (evidence, a threat report, a response or a new leader), with the time since the attack started. */
 export interface Observation {
-  readonly kind: 'proof' | 'report' | 'response';
+  readonly kind: 'proof' | 'report' | 'response' | 'replacement';
   readonly by: string;
   readonly after_ms: number;
   /** A human-readable description. */
@@ -96,6 +96,11 @@ export class AttackObserver {
 
   stop(): void {
     this.stopListening();
+  }
+
+  /** Records that the members have replaced the attacking leader. */
+  onNewLeader(leader: string): void {
+    this.remark('replacement', 'members', `replaced the leader ${this.attack.members.join()} with ${leader}`);
   }
 
   private onMessage(bytes: Uint8Array, subject: string): void {

@@ -1,6 +1,6 @@
 import { type ThreatKind } from '@concordat/guards';
 import { collude, equivocate, flood, malformed, replay, type ForgeryAttack } from './forgeries';
-import { delay, partition, withhold, type NetworkFault } from './network-faults';
+import { delay, partition, slowLeader, withhold, type NetworkFault } from './network-faults';
 
 /**
  * A simulated attack. It either sends extra messages signed with a member's key, or drops or delays the member's real
@@ -15,6 +15,8 @@ export type Attack = {
   readonly together?: true;
   /** True if the attack leaves evidence, for which the swarm isolates the members. */
   readonly provable?: true;
+  /** True if the member must be the leader. */
+  readonly leads?: true;
 } & ({ readonly lying: ForgeryAttack } | { readonly networkFault: NetworkFault });
 
 /** All attacks, by name. */
@@ -39,6 +41,12 @@ export const ATTACKS = {
     description: 'delay all messages by slightly less than the timeout after which a leader is replaced',
     threats: ['timing-manipulation', 'slow-leader'],
     networkFault: delay,
+  },
+  'slow-leader': {
+    description: 'become the leader, and delay each proposal by slightly less than the timeout',
+    threats: ['slow-leader', 'timing-manipulation'],
+    leads: true,
+    networkFault: slowLeader,
   },
   collude: {
     description: 'make f members vote together for a value that was not proposed',

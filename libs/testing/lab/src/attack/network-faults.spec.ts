@@ -1,4 +1,4 @@
-import { delay, partition, withhold, type NetworkFault } from './network-faults';
+import { delay, partition, slowLeader, withhold, type NetworkFault } from './network-faults';
 
 const PREPARE = 'bft.s.consensus.n3.prepare';
 const STATUS = 'bft.s.consensus.n3.status';
@@ -26,6 +26,13 @@ describe('injected network faults', () => {
     const judge = judged(delay, 1);
     expect([judge('out', PREPARE), judge('out', API), judge('in', PREPARE)]).toEqual([450, 0, 0]);
     expect(judged(delay, 0.1)('out', STATUS)).toBe(45);
+  });
+
+  it("`slowLeader` delays only outgoing proposals, by less than each engine's timeout", () => {
+    const judge = judged(slowLeader, 1);
+    const subjects = ['bft.s.consensus.n3.pre-prepare', 'bft.s.direct.n1.n3.proposal', PREPARE, STATUS];
+    expect(subjects.map((subject) => judge('out', subject))).toEqual([450, 113, 0, 0]);
+    expect(subjects.map((subject) => judge('in', subject))).toEqual([0, 0, 0, 0]);
   });
 
   it('`partition` periodically drops all consensus messages to and from a member', () => {

@@ -18,6 +18,8 @@ const VOTE = /\.(prepare|commit|vote)$/;
  * delayed leader stays in place.
  */
 const DELAY_MAX_MS = 0.9 * DEFAULT_REPLICA_CONFIG.phaseTimeoutMs;
+/** A HotStuff view gets this fraction of that timeout. */
+const VIEW_SHARE = 1 / 4;
 /** The length of one partition cycle. At strength 0.5, the member is cut off for half of each cycle. */
 const PARTITION_PERIOD_MS = 8_000;
 
@@ -33,6 +35,19 @@ export const withhold: NetworkFault =
  */
 export const delay: NetworkFault = (strength) => (direction, subject) =>
   direction === 'out' && BETWEEN_MEMBERS.test(subject) ? Math.round(strength * DELAY_MAX_MS) : 0;
+
+/** Delays the member's proposals, and no other messages. */
+export const delayProposals =
+  (pbftMs: number, hotStuffMs = pbftMs): MessageFilter =>
+  (direction, subject) => {
+    if (direction === 'in' || !BETWEEN_MEMBERS.test(subject)) return 0;
+    if (subject.endsWith('.pre-prepare')) return pbftMs;
+    return subject.endsWith('.proposal') ? hotStuffMs : 0;
+  };
+
+/** Delays each proposal. At full strength, the delay is just below the engine's timeout. */
+export const slowLeader: NetworkFault = (strength) =>
+  delayProposals(Math.round(strength * DELAY_MAX_MS), Math.round(strength * DELAY_MAX_MS * VIEW_SHARE));
 
 /** Drops all messages between the member and the other members, for the fraction `strength` of the time. */
 export const partition: NetworkFault = (strength, { nowMs }) => {

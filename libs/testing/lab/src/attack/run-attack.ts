@@ -8,6 +8,7 @@ import { type AttackedSwarm } from './attacked-swarm';
 import { type Attack } from './attacks';
 import { FilteringLink, type MessageFilter } from './filtering-link';
 import { type ForgeryAttack } from './forgeries';
+import { makeLeader, nextLeader } from './leadership';
 import { LivenessProbe, type ProbeReport } from './liveness-probe';
 import { type NetworkFault } from './network-faults';
 import { StolenKey } from './stolen-key';
@@ -60,17 +61,19 @@ export async function runAttack(
   context: AttackContext,
 ): Promise<AttackOutcome> {
   const nodeIds = members.map(({ nodeId }) => nodeId);
+  // With HotStuff, every member leads in turn.
+  const leader = attack.leads === true && swarm.committee.table.engine === 'pbft' ? nodeIds[0] : undefined;
   const prepared =
     'lying' in attack
       ? prepareForgery(swarm, members, attack.lying, strength)
-      : await prepareNetworkFault(swarm, nodeIds, attack.networkFault, strength, context);
+      : await prepareNetworkFault(swarm, { nodeIds, leader }, attack.networkFault, strength, context);
   await waitForNoThreats(swarm, attack.threats, context.signal);
   const answered = new AbortController();
   const observer = new AttackObserver(swarm, { members: nodeIds, threats: attack.threats }, context.onRemark);
   // The first response to a provable attack is usually `watch-closely`. Isolation takes longer, because the members
   // must decide it and begin a new epoch.
   const isAnswered = (): boolean =>
-    observer.first.has('response') &&
+    observer.first.has(leader === undefined ? 'response' : 'replacement') &&
     (attack.provable !== true || isolatedAmong(swarm, nodeIds).length === nodeIds.length);
   const probe = new LivenessProbe(swarm, nodeIds);
   context.onBegin();
@@ -79,7 +82,10 @@ export async function runAttack(
     if (untilAnswered && isAnswered()) answered.abort();
   }, STEP_MS);
   const signal = AbortSignal.any([context.signal, answered.signal]);
+  const replacement = leader && nextLeader(swarm, leader, signal).then((next) => next && observer.onNewLeader(next));
   await pause(durationMs, undefined, { signal }).catch(() => undefined);
+  answered.abort();
+  await replacement;
   clearInterval(poll);
   prepared.end();
   const decisions = await probe.stop();
@@ -123,7 +129,7 @@ function prepareForgery(
  */
 async function prepareNetworkFault(
   swarm: AttackedSwarm,
-  nodeIds: readonly NodeId[],
+  { nodeIds, leader }: { readonly nodeIds: readonly NodeId[]; readonly leader: NodeId | undefined },
   networkFault: NetworkFault,
   strength: number,
   { natsUrl, detour, signal }: AttackContext,
@@ -131,12 +137,13 @@ async function prepareNetworkFault(
   const passAll: MessageFilter = () => 0;
   let filter = passAll;
   const link = await FilteringLink.open(natsUrl, (direction, subject) => filter(direction, subject));
-  const reroute = async (url: string | null): Promise<void> => {
-    await detour(Object.fromEntries(nodeIds.map((nodeId) => [nodeId, url])));
-    await Promise.all(nodeIds.map((nodeId) => untilHealthy(swarm, nodeId, signal)));
+  const reroute = async (url: string | null, rerouted = nodeIds): Promise<void> => {
+    await detour(Object.fromEntries(rerouted.map((nodeId) => [nodeId, url])));
+    await Promise.all(rerouted.map((nodeId) => untilHealthy(swarm, nodeId, signal)));
   };
   try {
     await reroute(link.url);
+    if (leader !== undefined) await makeLeader(swarm, leader, (earlier) => reroute(null, [earlier]), signal);
   } catch (thrown) {
     link.close();
     throw thrown;
