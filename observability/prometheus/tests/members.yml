@@ -231,3 +231,19 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 6m
         exp_samples: []
+
+  - name: a member fails to execute a batch, and resumes with a corrected build
+    interval: 15s
+    input_series:
+      - {
+          series: 'consensus_failed_sequence{swarm="s", service="consensus-node", node="n0"}',
+          values: '0x8 17x16 0x16',
+        }
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="ExecutionFailed", node="n0"}', value: 1 }
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []

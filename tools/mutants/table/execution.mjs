@@ -269,4 +269,52 @@ export const EXECUTION = [
       ),
     ],
   },
+  {
+    name: 'failed-batch-stays-applied',
+    section: '9',
+    rule: 'A halted member has no effect of the failing batch in its state.',
+    patches: [patch('member/member-replica', 'context.ledger = context.ledger.before(failure);', '')],
+    killers: [
+      test('consensus/execution-failure', 'halts the replica with only the earlier batches applied and stored'),
+    ],
+  },
+  {
+    name: 'failed-batch-is-stored',
+    section: '9',
+    rule: 'A batch whose checkpoint fails is not stored.',
+    patches: [patch('member/member-replica', 'effect.block.sequence < failure.sequence', 'true')],
+    killers: [
+      test('consensus/execution-failure', 'halts the replica with only the earlier batches applied and stored'),
+    ],
+  },
+  {
+    name: 'replica-continues-after-failed-batch',
+    section: '9',
+    rule: 'A member handles no event after a failed execution.',
+    patches: [patch('member/member-replica', 'this.halted = true;', '')],
+    killers: [
+      test('consensus/execution-failure', 'halts the replica with only the earlier batches applied and stored'),
+    ],
+  },
+  {
+    name: 'halted-member-serves-calls',
+    section: '9',
+    rule: 'A halted member signs nothing for its callers.',
+    patches: [patch('node/api/scheduled', 'checkNotHalted(member, name);', '')],
+    killers: [test('node/access/member-access', 'signs no confirmation, and opens no WebSocket')],
+  },
+  {
+    name: 'halted-member-serves-later-history',
+    section: '9',
+    rule: 'A halted member serves no decision after its state.',
+    patches: [patch('node/api/while-halted', ' && !halt.wasExecuted', '')],
+    killers: [test('node/access/member-access', 'serves its history only if no stored decision follows its state')],
+  },
+  {
+    name: 'snapshot-passes-failed-batch',
+    section: '9',
+    rule: 'A snapshot ends before a batch whose replay has failed.',
+    patches: [patch('node/api/snapshot-api', 'sequence > this.member.state().executed', 'false')],
+    killers: [test('node/api/snapshot-api', 'serves no decision that the member has not executed')],
+  },
 ];

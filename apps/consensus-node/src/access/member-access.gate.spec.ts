@@ -132,6 +132,35 @@ describe('a member that lags', () => {
   });
 });
 
+describe('a halted member', () => {
+  const REFUSED = 'NO_QUORUM: it has halted';
+  function halt(wasExecuted: boolean): void {
+    jest.spyOn(scene.member.shared, 'until').mockResolvedValue(false);
+    scene.member.reachable = [];
+    scene.member.halt = { sequence: 9, wasExecuted, message: 'it has halted' };
+  }
+
+  it('accepts known keys although it never catches up', async () => {
+    halt(false);
+    for (const signer of [AGENT, OPERATOR]) expect(await scene.call(scene.proof(signer))).toBe('OK');
+    expect(await callAs('n2/unknown')).toMatch(/^ACCESS_PENDING/);
+  });
+
+  it('signs no confirmation, and opens no WebSocket', async () => {
+    halt(false);
+    expect(await scene.call('secret', `cluster/epochs/confirm/${ZERO_DIGEST}?epoch=0`)).toBe(REFUSED);
+    await expect(scene.socket('secret')).rejects.toThrow('503');
+  });
+
+  it('serves its history only if no stored decision follows its state', async () => {
+    const path = OPERATIONS.get_history.http.replace('GET /api/v1/', '');
+    halt(false);
+    expect(await scene.call('secret', path)).toBe('OK');
+    halt(true);
+    expect(await scene.call('secret', path)).toBe(REFUSED);
+  });
+});
+
 describe("a change of a client's access", () => {
   async function startPoll(): Promise<{ readonly result: Promise<string> }> {
     const waits = jest.spyOn(scene.member.shared, 'until');

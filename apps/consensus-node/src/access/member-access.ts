@@ -116,6 +116,8 @@ export class MemberAccess implements Access {
   /** Returns undefined if the key is unknown, or if the log that this member lacks may change its status. */
   private reliable(id: string): KnownKey | undefined {
     const known = this.keys.get(id);
+    // A halted member never catches up, and serves no data that is newer than a revocation that it has missed.
+    if (this.member.halt !== undefined) return known;
     return known?.isLocal === true || known?.status === 'revoked' || this.catchUp.isComplete() ? known : undefined;
   }
 

@@ -42,7 +42,7 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
 
     get_health: (_, { http }) => {
       const answer = healthAnswer(member);
-      if (answer.status === 'partitioned') http?.reply.status(503);
+      if (answer.status === 'partitioned' || answer.status === 'halted') http?.reply.status(503);
       return answer;
     },
     get_cluster_status: () => clusterStatusAnswer(member),

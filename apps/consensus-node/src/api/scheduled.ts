@@ -8,6 +8,7 @@ import { createJob, QUEUE_WAIT_MS } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { isSandboxFailure, sandboxFailed } from '../state/sandbox-failure';
 import { requestsIn } from './proposed';
+import { checkNotHalted } from './while-halted';
 
 type Handler = (request: { readonly timeout_ms?: number }, call: Call) => unknown;
 
@@ -60,6 +61,7 @@ function schedule(member: MemberPort, name: OperationName, handler: Handler): Ha
     const free = call.source && job.flow[0] !== 'urgent' ? slots.take(call.source) : undefined;
     try {
       await thread.enter(job);
+      checkNotHalted(member, name);
       const response = await handler(request, call);
       if (hasLargeResponse) await thread.resume(job);
       return response;

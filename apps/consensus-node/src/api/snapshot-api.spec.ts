@@ -40,6 +40,10 @@ describe('the snapshot download API', () => {
     await expect(lastChunk(64)).rejects.toMatchObject({ code: 'SNAPSHOT_GONE' });
   });
 
+  it('serves no decision that the member has not executed', async () => {
+    await expect(api.records({ base: 80, sequence: 82, from: 2 })).rejects.toThrow('decision 82');
+  });
+
   it('fails when a requested decision is not stored, and names its sequence number in the error', async () => {
     await expect(api.records({ base: 80, sequence: 81, from: 2 })).rejects.toThrow('decision 81');
   });

@@ -52,6 +52,8 @@ export class SnapshotApi {
     // The decisions precede the pages, because the member may delete decisions during a long download.
     const next = base + 1 + from - chunks;
     if (next > sequence) return pagesFrom(state, next - sequence - 1);
+    // After a failed replay, the store contains decisions that this member has not executed.
+    if (sequence > this.member.state().executed) throw gone(`decision ${sequence}`);
     const decisions = await this.member.decisions.read(next, sequence, RESPONSE_BYTES);
     if (decisions.length === 0) throw gone(`decision ${next}`);
     return decisions.map((record) => encodeDecision(record));

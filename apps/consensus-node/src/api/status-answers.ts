@@ -70,7 +70,7 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
     total_decisions: state.totalDecided,
     consensus_history_size: member.decisions.statistics.requests.decided,
     protocol: PROTOCOL_VERSION,
-    not_voting_because: whyIdle(committee, ownView(swarm, nodeId)) ?? null,
+    not_voting_because: member.halt?.message ?? whyIdle(committee, ownView(swarm, nodeId)) ?? null,
     clock: member.clock(),
     time: member.now(),
     time_decided_in: member.timeOrigin.proposal ?? null,
@@ -96,7 +96,8 @@ export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
       weight: committee.weightOf([index]),
       total_decisions: (executed === undefined ? undefined : member.decidedUpTo(executed)) ?? null,
       protocol: committee.member(index)?.protocol ?? 1,
-      not_voting_because: whyIdle(committee, view) ?? null,
+      not_voting_because:
+        (nodeId === member.nodeId ? member.halt?.message : undefined) ?? whyIdle(committee, view) ?? null,
     };
   };
   return {

@@ -1,4 +1,4 @@
-import { pacedFor, silenceMaxMs, type ReplicaState } from '@concordat/consensus';
+import { ExecutionFailure, pacedFor, silenceMaxMs, type ReplicaState } from '@concordat/consensus';
 import { type Evidence } from '@concordat/evidence';
 import { logHeadsModule, type LogHeadsView } from '@concordat/modules';
 import {
@@ -24,7 +24,7 @@ import {
   Proposals,
   type SwarmView,
 } from '@concordat/gateway';
-import { type EpochStart, type HostObserver, ReplicaHost } from '@concordat/replica-host';
+import { type EpochStart, type HaltReason, type HostObserver, ReplicaHost } from '@concordat/replica-host';
 import { systemClock } from '../clocks/system-clock';
 import { type DecisionRecord } from '@concordat/records';
 import { encodeStateRequest } from '@concordat/shared-state';
@@ -57,6 +57,7 @@ import { buildDisk, checkDiskOf } from './build-disk';
 import { buildGateway } from './build-gateway';
 import { buildSweeper } from './build-sweeper';
 import { createRuntime, type MemberRuntime, memberIndexOf } from './epoch-runtime';
+import { executionHalt, type ExecutionHalt } from './execution-halt';
 import { canHandOn, Regroup } from './hand-on';
 import { type SnapshotBase, withInitialState } from './initial-state';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
@@ -108,6 +109,11 @@ export class ConsensusMember implements MemberPort {
   workReportedMs = -Infinity;
   willStop = false;
   isLeaving = false;
+  halt: ExecutionHalt | undefined;
+  /** Called once `halt` is set. */
+  onHalt: (() => void) | undefined;
+  private readonly storedDecisions: StoredDecisions;
+  private stopping: Promise<void> | undefined;
   private readonly events: MemberEvents;
   private readonly clocks: ClockWatch;
   private readonly network: BusNetwork;
@@ -221,11 +227,12 @@ export class ConsensusMember implements MemberPort {
     this.events = new MemberEvents({ identity, committee: () => this.committee, clock: systemClock, bus });
     this.live = this.events.live;
     this.replays = new StoredReplayFilter(folder.messageNumbers, options.onHalted);
+    this.storedDecisions = new StoredDecisions(folder.decisions);
     this.host = new ReplicaHost({
       start,
       runtimeOf: (next) => this.runtimeOf(next, next === start),
       log: storedVotes(folder.voteLog, settings.local.GROUP_COMMIT === 'auto'),
-      decisions: new StoredDecisions(folder.decisions),
+      decisions: this.storedDecisions,
       pages: storedPages(folder.pages),
       network: this.network,
       clock: systemClock,
@@ -310,7 +317,7 @@ export class ConsensusMember implements MemberPort {
    * possible.
    */
   handOn(): boolean {
-    if (!canHandOn(this)) return false;
+    if (this.halt !== undefined || !canHandOn(this)) return false;
     this.host.giveUp(this.state().view);
     return true;
   }
@@ -318,7 +325,11 @@ export class ConsensusMember implements MemberPort {
   /**
    * Stops the member gracefully; see ReplicaHost.stop. Waiting callers are resolved without a result. Never rejects.
    */
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
+    return (this.stopping ??= this.stopParts());
+  }
+
+  private async stopParts(): Promise<void> {
     this.swarmKeys.stop();
     this.ballots.stop();
     this.shared.stop();
@@ -412,6 +423,7 @@ export class ConsensusMember implements MemberPort {
    * checks.
    */
   sweep(): void {
+    if (this.halt !== undefined) return;
     this.swarmKeys.look();
     this.control.look();
     if (this.regroup.isDue()) this.host.giveUp(this.state().view);
@@ -470,8 +482,26 @@ export class ConsensusMember implements MemberPort {
     this.options.logger.info({ ...fields, took_ms: this.epochStopwatch.stop() }, 'a new epoch began');
   }
 
+  /** Ends all work, but not the process: a restart would fail in the same way, and operators need a snapshot. */
+  private onExecutionFailed(failure: ExecutionFailure): void {
+    const { logger, onHalted } = this.options;
+    const { sequence, proposalId, cause } = failure;
+    this.halt = executionHalt(failure, this.storedDecisions.lastSequence);
+    logger.error({ sequence, proposal_id: proposalId, err: cause }, this.halt.message);
+    this.watch.halt();
+    this.beginDrain();
+    this.onHalt?.();
+    void this.stop().then(() =>
+      this.storedDecisions.flush((error) => {
+        if (error !== undefined) onHalted({ code: 'storage', message: error.message, cause: error });
+      }),
+    );
+  }
+
   private observer(): HostObserver {
-    const { bus, metrics, logger, onHalted } = this.options;
+    const { bus, metrics, logger } = this.options;
+    const onHalted = (reason: HaltReason): void =>
+      reason.cause instanceof ExecutionFailure ? this.onExecutionFailed(reason.cause) : this.options.onHalted(reason);
     const { nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals } = this;
     return observeHost({
       ...{ nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals, bus, metrics, logger, onHalted },

@@ -46,6 +46,7 @@ import { type UnorderedReads } from '../state/unordered-reads';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
 import { type MemberLogger } from '../telemetry/member-log';
 import { type ProposalTraces } from '../telemetry/proposal-traces';
+import { type ExecutionHalt } from './execution-halt';
 import { type SnapshotBase } from './initial-state';
 
 /** The number of failed views in the current epoch. */
@@ -179,6 +180,8 @@ export interface MemberPort {
   readonly willStop: boolean;
   /** True while the member is draining: it accepts no new proposals, but answers those in progress. */
   readonly isLeaving: boolean;
+  /** Set once the execution of a batch has failed. `isLeaving` is then true as well. */
+  readonly halt?: ExecutionHalt | undefined;
   /** The estimated time to decide a proposal. It is used only until this process has measured a real decision. */
   readonly expectedMs: number;
 }

@@ -16,6 +16,7 @@ export interface SampledMember extends Pick<
   | 'subscriptions'
   | 'willStop'
   | 'isLeaving'
+  | 'halt'
   | 'state'
   | 'swarm'
   | 'committee'
@@ -75,6 +76,7 @@ function sampleSwarm(metrics: NodeMetrics, member: SampledMember): void {
   const { members, faultMargin, behind } = member.swarm();
   metrics.engine.set(member.committee.table.engine, 1);
   metrics.ready.set(unreadyBecause(member).length === 0 ? 1 : 0);
+  metrics.failedSequence.set(member.halt?.sequence ?? 0);
   metrics.faultMargin.set(faultMargin);
   metrics.behind.set(behind);
   for (const state of MEMBER_STATES) metrics.members.set(state, members.filter((each) => each.state === state).length);

@@ -18,6 +18,7 @@ export interface Earlier {
 /** Computes and briefly caches the status of the swarm as this member sees it. */
 export class SwarmWatch {
   private seen: { readonly at: Millis; readonly view: SwarmView } | undefined;
+  private halted: SwarmView | undefined;
   private readonly earlier: readonly PeerState[];
 
   constructor(
@@ -32,6 +33,7 @@ export class SwarmWatch {
 
   /** The status of the swarm, at most FRESH_MS old. */
   get view(): SwarmView {
+    if (this.halted !== undefined) return this.halted;
     const at = this.now();
     if (this.seen === undefined || at - this.seen.at >= FRESH_MS)
       this.seen = { at, view: viewSwarm(this.look(), at, this.options) };
@@ -42,6 +44,14 @@ export class SwarmWatch {
   get reachesQuorum(): boolean {
     const { seen } = this;
     return (seen?.view.reachesQuorum === true && this.now() - seen.at < QUORUM_FRESH_MS) || this.view.reachesQuorum;
+  }
+
+  /** Freezes the status of a member that exchanges no more messages. */
+  halt(): void {
+    const alone = viewSwarm({ ...this.state(), peers: [] }, this.now(), this.options);
+    // A swarm's only member would still be a quorum.
+    this.halted = { ...alone, health: 'halted', healthy: 0, reachesQuorum: false, consensusPossible: false };
+    this.seen = undefined;
   }
 
   /** The current state of the peers, to be passed to the SwarmWatch of the next epoch. */

@@ -2,7 +2,10 @@ import { type Committee } from '@concordat/protocol';
 import { describeClockOffset, type MemberState, type MemberView, type SwarmView } from '@concordat/gateway';
 import { type MemberPort } from './member-port';
 
-type Member = Pick<MemberPort, 'nodeId' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'subscriptions'>;
+type Member = Pick<
+  MemberPort,
+  'nodeId' | 'willStop' | 'isLeaving' | 'halt' | 'state' | 'swarm' | 'committee' | 'subscriptions'
+>;
 
 /** For each member state, the reason why it prevents the member from participating. */
 const WHY: Readonly<Record<MemberState, (view: MemberView) => string | undefined>> = {
@@ -36,6 +39,7 @@ export const ownView = ({ members }: SwarmView, nodeId: string): MemberView | un
  * requests.
  */
 export function absentBecause(member: Omit<Member, 'subscriptions'>): readonly string[] {
+  if (member.halt !== undefined) return [member.halt.message];
   const swarm = member.swarm();
   const own = ownView(swarm, member.nodeId);
   const inTime = swarm.members.filter(({ state }) => state !== 'wrong-clock').map((view) => view.member);

@@ -39,7 +39,12 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     @Inject(METRICS) metrics: NodeMetrics,
   ) {
     this.genesisWatch = new GenesisWatch(member, member.peerBus);
-    problems.add(() => this.genesisWatch.problems());
+    // A halted member ignores its peers, so their silence is no problem of its own.
+    problems.add(() =>
+      member.halt === undefined
+        ? this.genesisWatch.problems()
+        : [{ code: 'execution_failed', message: member.halt.message }],
+    );
     problems.add(() => member.disk.problems());
     problems.add(() => shareProblems(member));
     problems.add(() => timeProblems(member));
@@ -80,7 +85,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
    */
   private check(): void {
     this.member.sweep();
-    this.genesisWatch.check();
+    if (this.member.halt === undefined) this.genesisWatch.check();
     this.quotaWatch.check(performance.now());
     if ((absentBecause(this.member).length === 0) === this.takesPart) return;
     this.takesPart = !this.takesPart;

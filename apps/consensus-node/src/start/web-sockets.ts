@@ -20,6 +20,7 @@ export class WebSockets implements OnApplicationBootstrap, BeforeApplicationShut
   ) {}
 
   onApplicationBootstrap(): void {
+    this.member.onHalt = () => this.close();
     this.stopServing = serveLive(this.http.httpAdapter.getHttpServer(), {
       member: this.member,
       accessPolicy: this.config.accessPolicy,

@@ -145,6 +145,7 @@ export class FakeMember implements MemberPort {
   drainBacklog: MemberPort['drainBacklog'] = () => Promise.resolve();
   willStop = false;
   isLeaving = false;
+  halt: MemberPort['halt'];
   readonly membership = new Membership({
     hash: nativeHash,
     swarmId: this.swarmId,

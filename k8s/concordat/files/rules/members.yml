@@ -10,6 +10,14 @@ groups:
           summary: 'Swarm {{ $labels.swarm }} cannot tolerate another member failure'
           description: 'The swarm still decides requests, but will stop if one more member fails.'
           runbook: https://concordat.example/docs/operating/alerts.md#nofaultmargin
+      - alert: ExecutionFailed
+        expr: consensus_failed_sequence > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Member {{ $labels.node }} has halted, because it could not execute a decided batch'
+          description: 'The member serves health and snapshots, but does not vote. Its log names the sequence and the request.'
+          runbook: https://concordat.example/docs/operating/alerts.md#executionfailed
       - alert: MemberDown
         expr: up{service="consensus-node"} == 0
         for: 1m

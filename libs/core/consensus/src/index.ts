@@ -1,3 +1,4 @@
+export { ExecutionFailure } from './execution-failure';
 export { Ledger, type Execution } from './ledger';
 export type {
   Module,

@@ -12,6 +12,7 @@ import {
   NULL_DIGEST,
   ORDINARY_CATEGORIES,
   OUTCOMES,
+  proposalId,
   purposeDigest,
   purposeHash,
   Reader,
@@ -37,6 +38,7 @@ import {
   type TableAccess,
 } from '@concordat/protocol';
 import { Deduplication, NO_GROUPS, type NonceVerdict } from './deduplication';
+import { ExecutionFailure } from './execution-failure';
 import { Membership, type ChangeResult } from './membership/membership';
 import { MeteredVerifier } from './metered-verifier';
 import type { Module, ModuleContext } from './modules/module';
@@ -95,6 +97,10 @@ export class Ledger {
   private recordQuotas: RecordQuotas;
   /** The size in bytes of the state's last encoding. */
   private encodedBytes = 0;
+  /** The last checkpoint or restored state, or undefined for the genesis state. `before` starts from it. */
+  private base: { readonly bytes: Uint8Array; readonly pages: Version | undefined } | undefined;
+  /** The batches that were executed after `base`: at most one checkpoint interval. */
+  private sinceBase: (Batch | undefined)[] = [];
   private readonly hash: Hash;
   private readonly table: EpochTable;
   private readonly verifier: MeteredVerifier;
@@ -200,7 +206,10 @@ export class Ledger {
     return this.deduplication.countExpired(logTime, this.modules.retainedClients());
   }
 
-  /** Executes the next sequence; `batch` is undefined for the null batch. */
+  /**
+   * Executes the next sequence; `batch` is undefined for the null batch. After an ExecutionFailure, the state is partly
+   * changed, and only `before` may be called.
+   */
   execute(sequence: Sequence, batch: Batch | undefined): Execution {
     invariant(
       sequence === this.sequence + 1,
@@ -210,9 +219,14 @@ export class Ledger {
     // logTime(n) = max(logTime(n - 1), time of the batch). Execution never reads a clock (Spec §6.3).
     if (batch !== undefined && batch.time > this.time) this.time = batch.time;
     const gathered: Gathered = { outcomes: [], changes: [], results: new ResultCollector() };
-    for (const envelope of batch?.envelopes ?? []) this.executeEnvelope(envelope, gathered);
-    this.modules.endBatch();
-    this.verifier.endBatch();
+    try {
+      for (const envelope of batch?.envelopes ?? []) this.executeEnvelope(envelope, gathered);
+      this.modules.endBatch();
+      this.verifier.endBatch();
+    } catch (error) {
+      throw new ExecutionFailure(sequence, proposalIdAt(batch, gathered.outcomes.length), error);
+    }
+    this.sinceBase.push(batch);
     const { outcomes, changes, results } = gathered;
     const result = new Uint8Array(outcomes);
     const outcomesHash = purposeHash(this.hash, 'outcomes', new Writer(8).u64(this.time).bytes(), result);
@@ -230,11 +244,18 @@ export class Ledger {
 
   /**
    * Returns the content of a CHECKPOINT for the current sequence, and the state split into chunks. First removes
-   * expired clients from the state. Every member does that at the same sequence, so the states stay equal.
+   * expired clients from the state. Every member does that at the same sequence, so the states stay equal. Fails
+   * like `execute`.
    */
   checkpoint(): { readonly content: CheckpointContent; readonly tree: StateTree } {
-    this.recordQuotas.forget(this.time);
-    const tree = stateTreeOf(this.hash, this.encode());
+    let tree: StateTree;
+    try {
+      this.recordQuotas.forget(this.time);
+      tree = stateTreeOf(this.hash, this.encode());
+      this.setBase(tree.state, this.pages());
+    } catch (error) {
+      throw new ExecutionFailure(this.sequence, undefined, error);
+    }
     const { boundary, nextTable } = this;
     const nextTableHash = nextTable === undefined ? ZERO_DIGEST : epochTableHash(this.hash, nextTable);
     return { content: { stateDigest: tree.digest, boundary, nextTableHash }, tree };
@@ -297,11 +318,28 @@ export class Ledger {
     this.membership = membership;
     this.modules = modules;
     this.recordQuotas = new RecordQuotas(deduplication, modules);
+    this.setBase(bytes, pages);
+  }
+
+  /** Returns a new ledger without the effects of the failed sequence, by executing the earlier batches again. */
+  before({ sequence }: ExecutionFailure): Ledger {
+    const ledger = this.blank(this.committee);
+    if (this.base !== undefined) ledger.restore(this.base.bytes, this.base.pages);
+    for (const batch of this.sinceBase) {
+      const next = (ledger.executed + 1) as Sequence;
+      if (next < sequence) ledger.execute(next, batch);
+    }
+    return ledger;
   }
 
   /** Returns a new ledger for the given epoch, with the same dependencies and the genesis state. */
   blank(committee: Committee): Ledger {
     return new Ledger({ ...this.options, committee });
+  }
+
+  private setBase(bytes: Uint8Array, pages: Version | undefined): void {
+    this.base = { bytes, pages };
+    this.sinceBase = [];
   }
 
   /** Throws a LayoutError unless the state after `sequence`, with the pending table `next`, starts this epoch. */
@@ -428,6 +466,16 @@ export class Ledger {
     const { requestLifetimeMaxMs, logTimeBoundMs } = this.table;
     return (this.time + requestLifetimeMaxMs + logTimeBoundMs) as Millis;
   }
+}
+
+/** Returns the id of the request at this position in the batch, or undefined after the last request. */
+function proposalIdAt(batch: Batch | undefined, position: number): string | undefined {
+  let index = position;
+  for (const envelope of batch?.envelopes ?? []) {
+    if (index < envelope.summary.count) return proposalId(envelope, index);
+    index -= envelope.summary.count;
+  }
+  return undefined;
 }
 
 /**

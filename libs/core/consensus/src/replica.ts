@@ -26,6 +26,7 @@ import type {
   Verified,
   View,
 } from '@concordat/protocol';
+import type { ExecutionFailure } from './execution-failure';
 import type { ChangeResult } from './membership/membership';
 import type { Module } from './modules/module';
 import type { BatchResults } from './modules/results';
@@ -241,9 +242,9 @@ export type Effect =
     }
   /**
    * This member must fail-stop, for example because its state differs from the state that a quorum certified. The host
-   * stops the process.
+   * stops the process, unless `failure` is set: the replica then has the state before the failed sequence.
    */
-  | { readonly kind: 'halt'; readonly reason: string };
+  | { readonly kind: 'halt'; readonly reason: string; readonly failure?: ExecutionFailure };
 
 /** A complete state, as stored in the vote log. */
 export interface RecoveredState {

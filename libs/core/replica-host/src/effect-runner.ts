@@ -147,7 +147,8 @@ export class EffectRunner {
           this.options.onEpochEnded(effect.change);
           break;
         case 'halt':
-          this.options.onHalt({ code: 'replica', message: effect.reason });
+          if (effect.failure === undefined) this.options.onHalt({ code: 'replica', message: effect.reason });
+          else this.options.onHalt({ code: 'execution', message: effect.reason, cause: effect.failure });
           return;
       }
     }

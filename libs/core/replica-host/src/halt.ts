@@ -7,10 +7,11 @@ import { errorMessage, InvariantError } from '@concordat/protocol';
  * - `invariant`: an assertion caught a bug.
  * - `defect`: any other unexpected error.
  * - `replica`: the replica found that it cannot continue safely.
+ * - `execution`: a decided batch could not be executed. The cause is an ExecutionFailure.
  * - `unknown-vote`: a peer showed a vote by this member that is missing from its vote log. The member must not restart
  *   on this data.
  */
-export type HaltCode = 'storage' | 'invariant' | 'defect' | 'replica' | 'unknown-vote';
+export type HaltCode = 'storage' | 'invariant' | 'defect' | 'replica' | 'execution' | 'unknown-vote';
 
 /** The cause of a fail-stop, for the exit message. */
 export interface HaltReason {

@@ -229,7 +229,7 @@ export interface HostObserver {
   rotated?(durationMs: number): void;
   /**
    * Called when the host has fail-stopped. The process must then exit with an error, because the member must restart
-   * and replay its vote log before it votes again.
+   * and replay its vote log before it votes again. After the code `execution` it may stay up, to serve snapshots.
    */
   halted?(reason: HaltReason): void;
 }

@@ -13,7 +13,7 @@ import {
   provenCheckpoint,
   provenEpochs,
 } from '@concordat/client/internal';
-import { type Ledger, sharedRootOf, stateTreeOf } from '@concordat/consensus';
+import { ExecutionFailure, type Ledger, sharedRootOf, stateTreeOf } from '@concordat/consensus';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { sharedStateModule } from '@concordat/modules';
 import { Assembly, type Version } from '@concordat/page-tree';
@@ -207,6 +207,8 @@ function decoding<T>(decode: () => T): T {
   try {
     return decode();
   } catch (thrown) {
+    if (thrown instanceof ExecutionFailure)
+      throw new CertificateError(`${thrown.message}: verify it with the build that the members run`);
     throw thrown instanceof LayoutError ? new CertificateError(thrown.message) : thrown;
   }
 }

@@ -211,6 +211,10 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       ENGINE_NAMES,
     ),
     ready: gauge('consensus_ready', 'Whether this member is voting, can reach a quorum and is up to date: 1 or 0.'),
+    failedSequence: gauge(
+      'consensus_failed_sequence',
+      'The sequence whose execution failed and halted this member, or 0.',
+    ),
     leads: gauge('consensus_leads', 'Whether this member is the leader of its current view: 1 or 0.'),
     members: closedGauge<MemberStateName>(
       'consensus_members',

@@ -10,6 +10,7 @@ import type {
   Statement,
   Verified,
 } from '@concordat/protocol';
+import { ExecutionFailure } from '../execution-failure';
 import {
   NOTHING_RECOVERED,
   type DurableRecord,
@@ -39,6 +40,8 @@ export class MemberReplica implements Replica {
   /** The stable checkpoint at the end of the previous event. */
   private adopted: Sequence;
   private halted = false;
+  /** The `halt` effect of a failed replay, until the first step returns it. */
+  private readonly replayHalt: Effect[] = [];
 
   constructor(options: ReplicaOptions, engineOf: EngineFactory) {
     const { committee, self, recovered = NOTHING_RECOVERED, waiting = [] } = options;
@@ -46,14 +49,20 @@ export class MemberReplica implements Replica {
     this.dropped = committee.table.baseSequence;
     this.adopted = committee.table.baseSequence;
     const { reconfiguration, admission } = this.components;
-    restore(this.components, recovered);
+    try {
+      restore(this.components, recovered);
+    } catch (error) {
+      this.replayHalt.push(...this.haltExecution(error).filter(({ kind }) => kind === 'halt'));
+      return;
+    }
     reconfiguration.adoptEnd();
     for (const { envelope, origin } of waiting) admission.takeOver(envelope, committee.indexOf(origin) ?? self);
   }
 
   step(event: ReplicaEvent): readonly Effect[] {
     const { context, engine, reconfiguration, catchUp, admission, relay } = this.components;
-    if (this.halted || reconfiguration.isOver) return [];
+    if (this.halted) return this.replayHalt.splice(0);
+    if (reconfiguration.isOver) return [];
     context.at = event.at;
     context.clock = event.clock;
     context.pool.setTime(event.at);
@@ -86,7 +95,11 @@ export class MemberReplica implements Replica {
         relay.onDrained();
         break;
     }
-    this.settle();
+    try {
+      this.settle();
+    } catch (error) {
+      return this.haltExecution(error);
+    }
     const effects = context.drain();
     this.halted = effects.some((effect) => effect.kind === 'halt');
     return effects;
@@ -160,6 +173,25 @@ export class MemberReplica implements Replica {
 
   base(): { records: DurableRecord[]; votes: Signed[] } {
     return logBase(this.components);
+  }
+
+  /**
+   * Halts after an ExecutionFailure, and rethrows any other error (Spec §9.4). Of the effects of this step, only those
+   * that store the earlier decisions remain. The others are lost, as in a crash.
+   */
+  private haltExecution(failure: unknown): Effect[] {
+    if (!(failure instanceof ExecutionFailure)) throw failure;
+    const { context } = this.components;
+    this.halted = true;
+    try {
+      context.ledger = context.ledger.before(failure);
+    } catch (error) {
+      // These batches have succeeded once, so the process itself is damaged, and must exit.
+      throw new Error(`${failure.message}, and the state before that sequence cannot be rebuilt`, { cause: error });
+    }
+    const isKept = (effect: Effect): boolean =>
+      effect.kind === 'installed' || (effect.kind === 'commit' && effect.block.sequence < failure.sequence);
+    return [...context.drain().filter(isKept), { kind: 'halt', reason: failure.message, failure }];
   }
 
   private start(): void {

@@ -12,8 +12,12 @@ export function restore(components: Components, recovered: Recovered): void {
   for (const evidence of recovered.evidence) context.record(evidence);
   checkpoints.restore(recovered.stable);
   for (const message of recovered.votes) if (message.kind === 'checkpoint') checkpoints.keepOwn(message);
-  checkpoints.resume();
-  restoreSnapshots(components, recovered);
+  try {
+    checkpoints.resume();
+  } finally {
+    // A member whose checkpoint fails still serves its stored states as snapshots.
+    restoreSnapshots(components, recovered);
+  }
   engine.restore(recovered);
   for (const message of recovered.votes)
     if (message.kind === 'checkpoint') checkpoints.onCheckpoint(message as Verified<Checkpoint>);

@@ -20,6 +20,7 @@ import {
   type View,
 } from '@concordat/protocol';
 import { ReplayFilter } from '../member/replay-filter';
+import type { Module } from '../modules/module';
 import { createReplica } from '../create-replica';
 import { type DurableRecord, type Effect, type Moment, type Recovered, type Replica, type TimerId } from '../replica';
 import { DEFAULT_REPLICA_CONFIG, type ReplicaConfig } from '../replica-config';
@@ -57,7 +58,13 @@ export class Driver {
 
   constructor(
     readonly self: number,
-    options: { committee?: Committee; config?: Partial<ReplicaConfig>; recovered?: Recovered; isBusy?: boolean } = {},
+    options: {
+      committee?: Committee;
+      config?: Partial<ReplicaConfig>;
+      recovered?: Recovered;
+      isBusy?: boolean;
+      modules?: readonly Module[];
+    } = {},
   ) {
     this.committee = options.committee ?? testCommittee();
     this.replica = createReplica({
@@ -68,7 +75,7 @@ export class Driver {
       nodeId: `node-${String(self)}` as NodeId,
       hash: portableHash,
       executionVerifier: testExecutionVerifier,
-      modules: [],
+      modules: options.modules ?? [],
       replayFilter: new ReplayFilter(1n),
       addShares: addStubShares,
       isBusy: () => options.isBusy === true,

@@ -3,6 +3,7 @@ import type { BindingKind, Effect } from '../replica';
 
 /** Formats an effect as the short string that test tables use. `name` returns a digest's short name. */
 export function formatEffect(effect: Effect, name: (digest: Digest) => string): string {
+  if (effect.kind === 'halt' && effect.failure !== undefined) return `halt: ${effect.reason}`;
   switch (effect.kind) {
     case 'vote':
       return `${formatVote(effect.draft, name)}${effect.to === undefined ? '' : ` to ${effect.to}`}`;

@@ -43,7 +43,7 @@ async function statusOf(member: LocalMember, swarm: LocalSwarm, wait?: StartWait
     if (ready) swarm.onReady(member.nodeId);
     return {
       member,
-      state: ready ? 'ready' : health.votes ? 'coming' : 'out',
+      state: ready ? 'ready' : health.votes && !isHalted({ health }) ? 'coming' : 'out',
       isWell: isWell(health),
       isIsolated,
       answers: true,
@@ -63,6 +63,9 @@ async function statusOf(member: LocalMember, swarm: LocalSwarm, wait?: StartWait
 /** Returns true if a member's process has exited repeatedly, or will not be restarted. */
 export const isGone = ({ state, answers }: Pick<LocalMemberStatus, 'state' | 'answers'>): boolean =>
   state === 'out' && !answers;
+
+/** Returns true if a member is running, but has stopped executing. */
+export const isHalted = ({ health }: Pick<LocalMemberStatus, 'health'>): boolean => health?.status === 'halted';
 
 /** Converts a status for a StartWait. The work of a process that exits again and again is not progress. */
 export const observationOf = (status: LocalMemberStatus): Observation => ({

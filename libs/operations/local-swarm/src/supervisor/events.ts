@@ -1,7 +1,9 @@
-import { type Reporter } from '@concordat/tooling';
+import { resolve } from 'node:path';
+import { commandLine, type Reporter } from '@concordat/tooling';
 import { type BrokerEnd } from '../broker/broker';
 import { type LivePageRequest } from '../control/live-page-handler';
 import { describeEnd } from '../local-swarm';
+import { type Missing, missingText, missingValue } from '../members/missing';
 import { type MemberEnd } from '../processes/member-process';
 
 const restartText = (restartInMs: number | undefined): string =>
@@ -15,6 +17,16 @@ export function reportProcessEnd(output: Reporter, event: 'member_ended' | 'guar
   output.event(
     { ...value, reason: message ?? null },
     `${nodeId} (pid ${String(pid)}) exited: ${describeEnd(end)}${reasonSuffix}; ${restartText(restartInMs)}`,
+  );
+}
+
+/** Reports that the swarm cannot start because members have halted, and that its processes keep running. */
+export function reportHalted(output: Reporter, missing: readonly Missing[], folder: string): void {
+  const save = commandLine('snapshot', 'save', 'last.snapshot', '--swarm', resolve(folder));
+  const advice = `The swarm cannot decide. Its members run until you stop this command, so that you can save a snapshot: ${save}`;
+  output.event(
+    { event: 'swarm_halted', missing: missing.map(missingValue) },
+    [...missing.map(missingText), advice].join('\n'),
   );
 }
 

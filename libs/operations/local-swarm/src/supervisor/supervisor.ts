@@ -25,7 +25,7 @@ import { addMember } from '../members/add-member';
 import { decideFirst, type FirstDecision } from '../members/first-decision';
 import { GuardListing } from '../members/guard-listing';
 import { memberPorts } from '../members/left-over';
-import { statusesOf, type LocalMemberStatus } from '../members/member-status';
+import { isHalted, statusesOf, type LocalMemberStatus } from '../members/member-status';
 import { MemberWatch } from '../members/member-watch';
 import { missingOf, missingText, missingValue, noQuorum, type Missing } from '../members/missing';
 import { untilQuorum } from '../members/quorum-wait';
@@ -34,7 +34,7 @@ import { type MemberEnd, type SpawnMember } from '../processes/member-process';
 import { portsOrOthers } from '../processes/ports';
 import { type Reaper } from '../processes/reaper';
 import { StartWait } from '../start/start-wait';
-import { reportBrokerEnd, reportDetour, reportPageRequest, reportProcessEnd } from './events';
+import { reportBrokerEnd, reportDetour, reportHalted, reportPageRequest, reportProcessEnd } from './events';
 import { type SupervisorHost, type SupervisorOptions } from './options';
 import { realSystem, type SupervisorSystem } from './system';
 
@@ -165,7 +165,7 @@ export class Supervisor {
       started = await this.start(this.swarm, state, progress, signal);
     } catch (thrown) {
       progress.stop();
-      if (signal.aborted) return EXIT.no;
+      if (signal.aborted || (await this.keepHalted(signal))) return EXIT.no;
       throw thrown;
     }
     if (this.options.guards) {
@@ -197,12 +197,29 @@ export class Supervisor {
     return EXIT.done;
   }
 
+  /** If a member has halted, keeps the swarm running for `snapshot save` until `signal` aborts, and returns true. */
+  private async keepHalted(signal: AbortSignal): Promise<boolean> {
+    const statuses = this.swarm === undefined ? [] : await statusesOf(this.swarm);
+    if (!statuses.some(isHalted)) return false;
+    reportHalted(this.host.output, missingOf(statuses, this.options.folder), this.options.folder);
+    await aborted(signal);
+    return true;
+  }
+
   private async start(swarm: LocalSwarm, state: SwarmState, progress: Progress, signal: AbortSignal): Promise<Started> {
     const total = state.members.length;
     const onReady = (count: number): void => progress.update(`${count} of ${total} members are ready`);
     const { folder } = this.options;
     const wait = new StartWait({ signal, output: this.host.output });
-    const poll = (): Promise<LocalMemberStatus[]> => statusesOf(swarm, wait);
+    const poll = async (): Promise<LocalMemberStatus[]> => {
+      const polled = await statusesOf(swarm, wait);
+      const halted = polled.filter(isHalted);
+      const isHopeless =
+        halted.length > (halted[0]?.health?.byzantine_threshold ?? 0) &&
+        polled.every((status) => status.answers && status.state !== 'ready');
+      if (isHopeless) throw noQuorum(missingOf(polled, folder), swarm, folder, wait);
+      return polled;
+    };
     swarm.begin();
     const statuses = await untilQuorum({ wait, poll, onReady });
     const missing = missingOf(statuses, folder);

@@ -19,6 +19,7 @@ import { anyText, bytes, fields, hexDigest, id, integer, limit } from '../reques
 import { attestation, WAITING_MAX } from './state-fields';
 
 const PROBLEM_CODES = [
+  'execution_failed',
   'genesis_mismatch',
   'no_peer_responds',
   'reconnect_failed',
@@ -37,7 +38,7 @@ const PROBLEM_CODES = [
 export type ProblemCode = (typeof PROBLEM_CODES)[number];
 
 const common = {
-  status: openEnum(['healthy', 'degraded', 'partitioned']).describe('The status of the responding member.'),
+  status: openEnum(['healthy', 'degraded', 'partitioned', 'halted']).describe('The status of the responding member.'),
   current_view: whole,
   total_nodes: whole,
   byzantine_threshold: whole.describe('f, the number of Byzantine members that the swarm tolerates.'),
@@ -193,7 +194,7 @@ const vote = z.object({
 export const SWARM = topic('The swarm', ['member'], {
   get_health: {
     summary:
-      'Returns the health of this member. While the member is partitioned, the HTTP status is 503, with the same fields.',
+      'Returns the health of this member. While the member is partitioned or halted, the HTTP status is 503, with the same fields.',
     since: '0.1.0',
     role: 'anybody',
     http: 'GET /api/v1/health',
