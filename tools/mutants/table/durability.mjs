@@ -424,4 +424,32 @@ export const DURABILITY = [
       ),
     ],
   },
+  {
+    name: 'short-vote-log-opens',
+    section: '6',
+    rule: 'A vote log that ends before its mark does not open.',
+    patches: [patch('storage/vote-log/vote-log-replay', 'checkEnd(newest, durableEnd);', '')],
+    killers: [test('storage/end-marks', 'rejects a vote log that is an older copy, until the complete log is back')],
+  },
+  {
+    name: 'sync-leaves-no-end-mark',
+    section: '6',
+    rule: 'The end of the vote log is marked before a vote is sent.',
+    patches: [patch('storage/vote-log/vote-log', 'error ?? this.tryMarkEnd()', 'error')],
+    killers: [test('storage/end-marks', 'rejects a vote log that is an older copy, until the complete log is back')],
+  },
+  {
+    name: 'older-counters-reuse-nonces',
+    section: '6',
+    rule: 'The gateway continues above its marked nonces.',
+    patches: [patch('storage/counters/gateway-counter', 'this.mark?.set(end);', '')],
+    killers: [test('storage/end-marks', 'reuses no nonce if both databases are older copies')],
+  },
+  {
+    name: 'decisions-ahead-of-votes',
+    section: '6',
+    rule: 'A member does not start if a stored decision has a vote that its log lacks.',
+    patches: [patch('host/lost-votes', 'sequence > lastSequence', 'false')],
+    killers: [test('host/lost-votes', 'rejects a log that ends with an earlier sequence')],
+  },
 ];

@@ -1,6 +1,7 @@
 import { sharedRootOf } from '@concordat/consensus';
 import type { Sequence } from '@concordat/protocol';
 import { recoverLog, type LogRecord, type RecoveredLog, type RecoverLogOptions } from '@concordat/records';
+import { lostVotesError } from './lost-votes';
 import type { DecisionsPort, EpochStart, PagesPort, StoredDecision } from './ports';
 
 /** The maximum bytes of decisions in one read from the store. */
@@ -20,7 +21,8 @@ export interface RecoveryOptions extends RecoverLogOptions {
  * Recovers a member after a restart (Spec §6.4). Reads the vote log, then the pages of the states in that log, and then
  * the decisions after the newest state. Leaves the decision store ready for the next decision.
  *
- * Throws a RecoveryError if the vote log does not belong to this member. Errors from the stores are passed to `done`.
+ * Throws a RecoveryError if the vote log does not belong to this member. Errors from the stores are passed to `done`,
+ * and so is the error for a vote log that ends before the decisions.
  */
 export function recoverMember(options: RecoveryOptions, done: (start: EpochStart | Error) => void): void {
   const past = recoverLog(options.records, options);
@@ -49,7 +51,7 @@ export function recoverMember(options: RecoveryOptions, done: (start: EpochStart
 }
 
 function recoverDecisions(
-  { tornTail, decisions }: RecoveryOptions,
+  { tornTail, decisions, memberIndexOf }: RecoveryOptions,
   { epochs, committee, votes }: RecoveredLog,
   done: (start: EpochStart | Error) => void,
 ): void {
@@ -59,7 +61,15 @@ function recoverDecisions(
   if (state > decisions.lastSequence) decisions.appendGap((decisions.lastSequence + 1) as Sequence, state);
   const decided: StoredDecision[] = [];
   const finish = (error?: Error): void =>
-    done(error ?? { epochs, committee, recovered: { ...votes, decided, tornTail }, waiting: [] });
+    done(
+      error ??
+        lostVotesError({ epochs, committee, votes }, memberIndexOf(committee), decided) ?? {
+          epochs,
+          committee,
+          recovered: { ...votes, decided, tornTail },
+          waiting: [],
+        },
+    );
   const readOn = (): void => {
     const next = (state + decided.length + 1) as Sequence;
     if (next > decisions.lastSequence) {

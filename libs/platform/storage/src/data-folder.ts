@@ -1,6 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { asciiBytes, type Hash } from '@concordat/protocol';
 import { DecisionStore, type DecisionStoreOptions } from './decisions/decision-store';
+import { EndMarks } from './end-marks';
 import { StorageCorruption, StorageFailure } from './errors';
 import { FailureLatch } from './failure-latch';
 import type { FileSystem } from './file-system';
@@ -59,6 +60,7 @@ export class DataFolder {
     readonly gatewayCounter: GatewayCounter,
     readonly messageNumbers: MessageNumbers,
     private readonly state: Level,
+    private readonly ends: EndMarks,
     /** One human-readable message for each repair that was made while opening. */
     readonly repairs: readonly string[],
   ) {}
@@ -95,8 +97,10 @@ export class DataFolder {
         ...options.decisions,
       });
       opened.push(decisions);
+      const ends = await EndMarks.open(fileSystem, folder);
+      opened.push(ends);
       const voteLog = await openVotes(
-        { folder, fileSystem, ...options.voteLog },
+        { folder, fileSystem, mark: ends.votes, ...options.voteLog },
         mustExist || decisions.lastSequence > 0 || options.voteLog?.mustExist === true,
       );
       opened.push(voteLog);
@@ -106,6 +110,7 @@ export class DataFolder {
       const gatewayCounter = await GatewayCounter.open(state, {
         first: wasUsed ? afterLoss : begin,
         second: copy,
+        mark: ends.nonces,
         doubt: files.isTorn ? afterLoss : undefined,
       });
       const messageNumbers = await MessageNumbers.open(state, options.firstMessageNumber, copy);
@@ -119,7 +124,7 @@ export class DataFolder {
           `${location} was ${files.damage === undefined ? 'lost' : `damaged (${files.damage})`} and has been recreated: its counters continue above all numbers used before`,
         );
       const pages = new PageStore({ folder, fileSystem, hash: options.hash, ...options.pages });
-      return new DataFolder(folder, voteLog, decisions, pages, gatewayCounter, messageNumbers, state, repairs);
+      return new DataFolder(folder, voteLog, decisions, pages, gatewayCounter, messageNumbers, state, ends, repairs);
     } catch (error) {
       for (const part of opened.reverse()) await part.close();
       throw error;
@@ -150,7 +155,7 @@ export class DataFolder {
     };
     // Wait for the counters' writes first, because the counters store backup copies in the decision index, which is
     // closed below.
-    for (const part of [settled, pages, voteLog, decisions, state]) {
+    for (const part of [settled, pages, voteLog, this.ends, decisions, state]) {
       try {
         await part.close();
       } catch (error) {

@@ -111,6 +111,7 @@ describe('pruning the decisions of a stopped member', () => {
           'decisions-10.log',
           'decisions-8.log',
           'decisions-9.log',
+          'ends',
           'pruned-below-8.log',
           'votes-1.log',
         ]);

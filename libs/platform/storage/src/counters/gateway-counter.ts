@@ -1,4 +1,5 @@
 import { Coalesced } from '../coalesced';
+import type { EndMark } from '../end-marks';
 import { FailureLatch } from '../failure-latch';
 import { KeptNumber } from './kept-number';
 import type { Level } from '../level';
@@ -23,6 +24,8 @@ export interface GatewayCounterOptions {
    * have lost its last write.
    */
   readonly doubt?: bigint | undefined;
+  /** The end of the reservations outside the databases, in case both are older copies. */
+  readonly mark?: EndMark;
 }
 
 /**
@@ -38,15 +41,17 @@ export class GatewayCounter {
     private readonly blockSize: number,
     private following: bigint,
     private reservedEnd: bigint,
+    private readonly mark: EndMark | undefined,
   ) {}
 
   /** Loads the counter from a database, or creates it. Rejects with a StorageFailure. */
   static async open(level: Level, options: GatewayCounterOptions = {}): Promise<GatewayCounter> {
-    const { blockSize = BLOCK_SIZE, first = 1n, second, doubt } = options;
+    const { blockSize = BLOCK_SIZE, first = 1n, second, doubt, mark } = options;
     const end = new KeptNumber(new FailureLatch(), NAME, level, second);
     // Any number below the stored end of the reservation may already have been issued.
-    const start = (await end.read(doubt)) ?? first;
-    const counter = new GatewayCounter(end, blockSize, start, start);
+    const stored = (await end.read(doubt)) ?? first;
+    const start = mark !== undefined && mark.found > stored ? mark.found : stored;
+    const counter = new GatewayCounter(end, blockSize, start, start, mark);
     await counter.reservations.run();
     return counter;
   }
@@ -82,6 +87,7 @@ export class GatewayCounter {
   private async reserve(): Promise<void> {
     const end = this.following + 2n * BigInt(this.blockSize);
     await this.end.write(end);
+    this.mark?.set(end);
     this.reservedEnd = end;
   }
 }

@@ -38,24 +38,29 @@ export class KeptNumber {
   }
 
   private async readAt([level, key]: Location): Promise<bigint | undefined> {
-    return decode(await this.latch.runLater(level.location, 'index', () => level.get(key)));
+    return decodeNumber(await this.latch.runLater(level.location, 'index', () => level.get(key)));
   }
 
   /** Writes the number, and resolves when both copies are durable. Rejects with a StorageFailure. */
   async write(number: bigint): Promise<void> {
-    const bytes = new Writer(12).bigU64(number).bytes();
-    const value = new Writer(12).raw(bytes).u32(crc32c(bytes)).bytes();
+    const value = encodeNumber(number);
     const put = ([level, key]: Location): Promise<void> =>
       this.latch.runLater(level.location, 'index', () => writeDurably(level, (sync) => level.put(key, value, sync)));
     await Promise.all(this.locations.map(put));
   }
 }
 
+/** Encodes a number with its checksum. */
+export function encodeNumber(number: bigint): Uint8Array {
+  const bytes = new Writer(12).bigU64(number).bytes();
+  return new Writer(12).raw(bytes).u32(crc32c(bytes)).bytes();
+}
+
 /**
  * Decodes a stored number, or returns undefined if it is invalid. The first release stored numbers without a checksum,
  * and those are accepted too.
  */
-function decode(value: Uint8Array | undefined): bigint | undefined {
+export function decodeNumber(value: Uint8Array | undefined): bigint | undefined {
   if (value === undefined || (value.length !== 8 && value.length !== 12)) return undefined;
   const reader = new Reader(value);
   const number = reader.bigU64();

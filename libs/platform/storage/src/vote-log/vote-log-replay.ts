@@ -35,6 +35,24 @@ export const greatestSequence = (records: readonly LogRecord[], floor = 0): numb
 
 export const voteSegmentName = (folder: string, number: number): SegmentName => segmentName(folder, PREFIX, number);
 
+const OFFSET_BITS = 32;
+
+/** Combines a file's number and an offset in it into one number that grows with the log. */
+export const logPosition = ({ number }: SegmentName, offset: number): bigint =>
+  (BigInt(number) << BigInt(OFFSET_BITS)) + BigInt(Math.min(offset, 2 ** OFFSET_BITS - 1));
+
+/** Throws a StorageCorruption if the log ends before a position that was durable. */
+function checkEnd({ name, scan }: Loaded, durableEnd: bigint): void {
+  if (logPosition(name, scan.validBytes) >= durableEnd) return;
+  const { path } = voteSegmentName(name.folder, Number(durableEnd >> BigInt(OFFSET_BITS)));
+  const bytes = BigInt.asUintN(OFFSET_BITS, durableEnd);
+  throw new StorageCorruption(
+    name.path,
+    scan.validBytes,
+    `the vote log has lost its end: ${String(bytes)} bytes of ${path} had been synced to disk. The log was truncated, damaged or replaced with an older copy. If the complete log still exists, put it back`,
+  );
+}
+
 /** Loads the files before the newest one, and returns them oldest first. */
 async function loadOlder(
   fileSystem: FileSystem,
@@ -67,12 +85,13 @@ export async function replayVoteLog(
   latch: FailureLatch,
   folder: string,
   mustExist: boolean,
+  durableEnd: bigint,
 ): Promise<Replay> {
   const names = latch.run(folder, 'list', () => listSegments(fileSystem, folder, PREFIX));
   const newest = await loadNewest(fileSystem, latch, names);
   if (newest === undefined) {
     const place = { name: voteSegmentName(folder, 1), previousBytes: 0, oldest: 1 };
-    if (mustExist) throw new StorageCorruption(place.name.path, 0, 'the file is missing');
+    if (mustExist || durableEnd > 0n) throw new StorageCorruption(place.name.path, 0, 'the file is missing');
     const first = Segment.create(fileSystem, latch, place, []);
     return { records: [], tornTail: false, isNew: true, newest: first, older: [], newestSequence: 0 };
   }
@@ -81,6 +100,7 @@ export async function replayVoteLog(
   if (header?.role === 'closing') {
     throw new StorageCorruption(voteSegmentName(folder, number + 1).path, 0, 'the file is missing');
   }
+  checkEnd(newest, durableEnd);
   const oldest = header?.oldestSegment ?? number;
   const older = await loadOlder(fileSystem, names, newest, oldest);
   // Delete the files that `dropBelow` had not yet removed when the process crashed.

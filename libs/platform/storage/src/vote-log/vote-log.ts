@@ -1,10 +1,18 @@
 import { RECORD_OVERHEAD_BYTES, type LogRecord } from '@concordat/records';
+import type { EndMark } from '../end-marks';
 import { BufferFull } from '../errors';
 import { FailureLatch } from '../failure-latch';
 import type { FileSystem, Synced } from '../file-system';
 import { nodeFileSystem } from '../node-file-system';
 import { Segment } from '../segment';
-import { greatestSequence, replayVoteLog, voteSegmentName, type OlderSegment, type Replay } from './vote-log-replay';
+import {
+  greatestSequence,
+  logPosition,
+  replayVoteLog,
+  voteSegmentName,
+  type OlderSegment,
+  type Replay,
+} from './vote-log-replay';
 
 /** The location and limits of a vote log. */
 export interface VoteLogOptions {
@@ -15,6 +23,8 @@ export interface VoteLogOptions {
    * log.
    */
   readonly mustExist?: boolean;
+  /** Records the end of the log after each sync. A log that ends before the mark counts as corrupt. */
+  readonly mark?: EndMark;
   /** The file size at which `isSegmentFull` becomes true. Default: 64 MiB. */
   readonly segmentBytesMax?: number;
   /** The maximum bytes that may wait for a sync. Default: 64 MiB. */
@@ -57,6 +67,7 @@ export class VoteLog {
     private readonly folder: string,
     private readonly segmentBytesMax: number,
     private readonly pendingBytesMax: number,
+    private readonly mark: EndMark | undefined,
     replay: Replay,
   ) {
     this.tornTail = replay.tornTail;
@@ -66,6 +77,7 @@ export class VoteLog {
     this.newest = replay.newest;
     this.newestSequence = replay.newestSequence;
     this.older = [...replay.older];
+    this.markEnd();
   }
 
   /**
@@ -73,11 +85,11 @@ export class VoteLog {
    * StorageFailure if the disk fails.
    */
   static async open(options: VoteLogOptions): Promise<VoteLog> {
-    const { folder, fileSystem = nodeFileSystem } = options;
+    const { folder, mark, fileSystem = nodeFileSystem } = options;
     const { segmentBytesMax = DEFAULT_BYTES_MAX, pendingBytesMax = DEFAULT_BYTES_MAX } = options;
     const latch = new FailureLatch();
-    const replay = await replayVoteLog(fileSystem, latch, folder, options.mustExist ?? false);
-    return new VoteLog(fileSystem, latch, folder, segmentBytesMax, pendingBytesMax, replay);
+    const replay = await replayVoteLog(fileSystem, latch, folder, options.mustExist ?? false, mark?.found ?? 0n);
+    return new VoteLog(fileSystem, latch, folder, segmentBytesMax, pendingBytesMax, mark, replay);
   }
 
   /**
@@ -130,7 +142,7 @@ export class VoteLog {
   sync(done: Synced): void {
     this.latch.check();
     this.writePending();
-    if (this.newest.durableBytes < this.newest.bytes) this.newest.dataSync(done);
+    if (this.newest.durableBytes < this.newest.bytes) this.newest.dataSync((error) => done(error ?? this.tryMarkEnd()));
     else done();
   }
 
@@ -139,6 +151,7 @@ export class VoteLog {
     this.latch.check();
     this.writePending();
     if (this.newest.durableBytes < this.newest.bytes) this.newest.dataSyncNow();
+    this.markEnd();
   }
 
   /**
@@ -157,6 +170,7 @@ export class VoteLog {
     this.baseBytes = this.newest.bytes;
     this.older.push({ name: old.name, greatestSequence: this.newestSequence });
     this.newestSequence = greatestSequence(base);
+    this.markEnd();
   }
 
   /**
@@ -171,6 +185,7 @@ export class VoteLog {
     // start reports corruption.
     this.writePending(true);
     this.newest.dataSyncNow();
+    this.markEnd();
     for (const { name } of dropped) this.latch.run(name.path, 'remove', () => this.fileSystem.remove(name.path));
     return dropped.length;
   }
@@ -185,6 +200,21 @@ export class VoteLog {
   close(): void {
     if (this.latch.failure === undefined) this.syncNow();
     this.newest.close();
+  }
+
+  private markEnd(): void {
+    const { name, durableBytes } = this.newest;
+    this.latch.run(name.path, 'write', () => this.mark?.set(logPosition(name, durableBytes)));
+  }
+
+  /** Returns the failure instead of throwing it, for use in a callback. */
+  private tryMarkEnd(): Error | undefined {
+    try {
+      this.markEnd();
+      return undefined;
+    } catch (error) {
+      return error as Error;
+    }
   }
 
   private get oldest(): number {
