@@ -401,11 +401,13 @@ export class ConsensusMember implements MemberPort {
   oldestWait(): OldestWait {
     const { phaseTimeoutMs } = this.options.settings.replica;
     const roundTripMs = this.clocks.roundTrips.toQuorumMs(this.committee);
-    return oldestWait(this.state(), this.monotonicMs(), {
+    const wait = oldestWait(this.state(), this.monotonicMs(), {
       phaseTimeoutMs,
       roundTripMs,
       isBusy: this.load.utilization.isBusy,
     });
+    // A halted member never learns what became of the requests in its pool.
+    return this.halt === undefined ? wait : { ...wait, ageMs: 0 };
   }
 
   views(): ViewCounts {
