@@ -37,6 +37,7 @@ import { HOSTILE_OPERATORS } from './hostile-operators.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
 import { QUIET } from './quiet.mjs';
+import { SLOW_LEADERS } from './slow-leaders.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MCP_PROXY } from './mcp-proxy.mjs';
 import { MIXED_SCHEDULES } from './mixed-schedules.mjs';
@@ -131,6 +132,7 @@ export const MUTANTS = [
   ...PARTIES,
   ...MAINTENANCE,
   ...QUIET,
+  ...SLOW_LEADERS,
   ...MCP_AND_HOOK,
   ...MCP_PROXY,
   ...AGENT_HOSTS,

@@ -10,16 +10,27 @@ const SPREAD_MAX = 1.25;
 /** The measured round trips to the other members, from which the timeouts follow (Spec §3.5, ADR 50). */
 export class RoundTrips {
   private readonly samples = new Map<NodeId, readonly number[]>();
+  private readonly shortest = new Map<NodeId, number>();
   /** The engine requests the result for every timer that it starts. */
   private cached: { readonly committee: Committee; readonly ms: number } | undefined;
 
   add(node: NodeId, ms: number): void {
     this.samples.set(node, [...(this.samples.get(node) ?? []), ms].slice(-SAMPLES));
+    this.shortest.set(node, Math.min(ms, this.shortest.get(node) ?? Infinity));
     this.cached = undefined;
   }
 
+  /**
+   * Returns the shortest round trip to a member since this process started, or 0 without a measurement. A member that
+   * becomes faulty cannot raise it.
+   */
+  shortestMs(node: NodeId | undefined): number {
+    return (node === undefined ? undefined : this.shortest.get(node)) ?? 0;
+  }
+
   keepOnly(nodes: readonly NodeId[]): void {
-    for (const node of this.samples.keys()) if (!nodes.includes(node)) this.samples.delete(node);
+    for (const measured of [this.samples, this.shortest])
+      for (const node of measured.keys()) if (!nodes.includes(node)) measured.delete(node);
   }
 
   /** Returns true if there are enough measurements. The first responses of a process that has just started are slow. */

@@ -17,11 +17,29 @@ it.each([
 ])('after %s, a member expects loading for one second: %s', (_, isExpected, owner, category, request) => {
   const envelope = { bytes: Buffer.from(JSON.stringify(request)), summary: { categories: [category] } };
   const loading = new CodeLoading();
-  loading.onEnvelopes([envelope as unknown as Envelope], () => owner === 'operator');
+  loading.onEnvelopes([envelope as unknown as Envelope], 0, () => owner === 'operator');
   setTime(999);
   expect(loading.isExpected).toBe(isExpected);
   setTime(1_000);
   expect(loading.isExpected).toBe(false);
+});
+
+it.each([
+  ['four times if it has not expired', 10_000, [true, true, true, true, false]],
+  ['never once it has expired', 1_500, [true, true, false, false, false]],
+])('a repeated deployment renews the expectation %s', (_, latestDeadline, expected) => {
+  const envelope = {
+    id: 'a',
+    bytes: Buffer.from(JSON.stringify(DEPLOY)),
+    summary: { categories: ['state'], latestDeadline },
+  };
+  const loading = new CodeLoading();
+  const seen = expected.map((_isExpected, second) => {
+    setTime(second * 1_000);
+    loading.onEnvelopes([envelope as unknown as Envelope], second * 1_000, () => true);
+    return loading.isExpected;
+  });
+  expect(seen).toEqual(expected);
 });
 
 it('a member expects loading after its first run of an application, but not after later runs', () => {

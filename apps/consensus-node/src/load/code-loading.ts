@@ -1,6 +1,9 @@
-import { type Envelope, isAboutState } from '@concordat/protocol';
+import { type Digest, dropOldest, type Envelope, isAboutState } from '@concordat/protocol';
 
 const EXPECTED_MS = 1_000;
+/** A member sees an honest deployment when it is relayed and when it is proposed, and both may be repeated once. */
+const RENEWALS_MAX = 4;
+const DEPLOYMENTS_MAX = 1_024;
 /** Both a deployment and its approvals contain this text. A search for it avoids parsing every request. */
 const DEPLOY_OPERATION = Buffer.from('"deploy_app"');
 
@@ -9,20 +12,28 @@ const mentionsDeployment = ({ bytes }: Envelope): boolean =>
 
 /**
  * Predicts when members load QuickJS or a new module, and send no heartbeats meanwhile (Spec §4.6). The prediction only
- * extends timeouts. Ordinary clients must not be able to renew it, because a member that is down then delays the swarm
- * for longer.
+ * extends timeouts. Neither ordinary clients nor a member that repeats an old deployment must be able to renew it,
+ * because a member that is down then delays the swarm for longer.
  */
 export class CodeLoading {
   private expectedUntilMs = -Infinity;
   private hasRun = false;
+  private readonly renewals = new Map<Digest, number>();
 
   get isExpected(): boolean {
     return performance.now() < this.expectedUntilMs;
   }
 
   /** Call this before the envelopes are executed, because a HotStuff leader executes them before the others do. */
-  onEnvelopes(envelopes: readonly Envelope[], isFromOperator: (envelope: Envelope) => boolean): void {
-    if (envelopes.some((each) => isAboutState(each) && mentionsDeployment(each) && isFromOperator(each))) this.renew();
+  onEnvelopes(envelopes: readonly Envelope[], clockMs: number, isFromOperator: (envelope: Envelope) => boolean): void {
+    for (const envelope of envelopes) {
+      if (!isAboutState(envelope) || !mentionsDeployment(envelope)) continue;
+      const renewals = this.renewals.get(envelope.id) ?? 0;
+      if (renewals >= RENEWALS_MAX || envelope.summary.latestDeadline < clockMs || !isFromOperator(envelope)) continue;
+      this.renewals.set(envelope.id, renewals + 1);
+      dropOldest(this.renewals, DEPLOYMENTS_MAX);
+      this.renew();
+    }
   }
 
   /** After a restart, the first run loads QuickJS. */

@@ -454,17 +454,18 @@ export class ConsensusMember implements MemberPort {
       settings,
       replayFilter: this.replays.filter,
       roundTripMs: () => this.clocks.roundTrips.toQuorumMs(start.committee),
+      shortestRoundTripMs: (member) => this.clocks.roundTrips.shortestMs(start.committee.member(member)?.nodeId),
       isBusy: () => this.load.utilization.isBusy,
       expectsPause: () => this.load.codeLoading.isExpected,
       onReceived: (message) => {
         for (const envelope of envelopesIn(message)) this.proposals.track(envelope);
         if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();
-        this.load.codeLoading.onEnvelopes(envelopesIn(message), isFromOperator);
+        this.load.codeLoading.onEnvelopes(envelopesIn(message), systemClock.now(), isFromOperator);
         this.events.onReceived(message);
       },
       onSent: (message) => {
         this.isQuiet = message.kind === 'status' && message.quietIntervalMs !== undefined;
-        this.load.codeLoading.onEnvelopes(envelopesIn(message), isFromOperator);
+        this.load.codeLoading.onEnvelopes(envelopesIn(message), systemClock.now(), isFromOperator);
         this.events.onSent(message);
       },
     });

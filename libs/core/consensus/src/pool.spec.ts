@@ -144,3 +144,36 @@ describe('the mempool of signed request bundles', () => {
     expect(pool.take(4 as Sequence, 10, 1 << 20).map(name)).toEqual(['A', 'B']);
   });
 });
+
+describe("a batch while one member's backlog exceeds it", () => {
+  function floodedPool(count: number): Pool {
+    const pool = new Pool({ envelopesMax: 1000, bytesMax: 1 << 24, members: 2 });
+    for (let at = 0; at < 50; at++)
+      pool.admit(envelopeOf(`flood${String(at)}`, { count, priority: 'critical' }), other);
+    return pool;
+  }
+  const batchesUntilServed = (pool: Pool): number =>
+    Array.from({ length: 60 }, (_, at) => pool.take(at as Sequence, 8, 1 << 20).map(name)).findIndex((batch) =>
+      batch.includes('honest'),
+    );
+
+  it.each([
+    ['small', 'small', 1, 1, 0],
+    ['small', 'large', 1, 8, 1],
+    ['large', 'large', 8, 8, 3],
+    ['large', 'small', 8, 1, 3],
+  ])(
+    "soon has another member's %s envelope, if those of the backlog are %s",
+    (_own, _flood, count, floodCount, batches) => {
+      const pool = floodedPool(floodCount);
+      pool.admit(envelopeOf('honest', { count, priority: 'low' }), self);
+      expect(batchesUntilServed(pool)).toBe(batches);
+    },
+  );
+
+  it("has another member's envelope even if the member with the backlog relayed it first", () => {
+    const pool = floodedPool(1);
+    for (const origin of [other, self]) pool.admit(envelopeOf('honest'), origin);
+    expect(batchesUntilServed(pool)).toBe(0);
+  });
+});

@@ -10,12 +10,16 @@ import {
   type Rejection,
   type Sequence,
 } from '@concordat/protocol';
+import { shareOf } from './batch-share';
+import { FairOrder } from './fair-order';
 
 interface Entry {
   readonly envelope: Envelope;
   readonly priority: number;
   /** The member from which the envelope came. Undefined if the envelope arrived inside a proposal. */
   readonly origin: MemberIndex | undefined;
+  /** The other members that have relayed the envelope. It belongs to their backlogs too. */
+  alsoFrom?: Set<MemberIndex>;
   /** The sequence at which the envelope was last proposed in the current view. Undefined if it is not proposed. */
   proposedAt: Sequence | undefined;
   /** Undefined if the envelope was added before the replica started. */
@@ -44,6 +48,19 @@ interface Share {
  * starve the others.
  */
 const OLDEST_SHARE = 4;
+/** The fraction of a batch in which the members' backlogs are served in turn, if they do not all fit. */
+const FAIR_SHARE = 1 / 2;
+/** The same fraction on average, if the oldest envelopes are so large that they fill every second batch. */
+export const FAIR_SHARE_MIN = FAIR_SHARE / 2;
+
+/** Identifies a backlog: that of a member, the overdue envelopes, or those from proposals that failed. */
+type Backlog = MemberIndex | 'overdue' | 'proposals';
+
+/** The envelopes from one member, oldest first. */
+interface Waiting {
+  readonly since: number;
+  readonly envelopes: Envelope[];
+}
 
 /**
  * The envelopes that this member has accepted and not yet executed, in order of arrival. Both engines fill their
@@ -58,9 +75,10 @@ export class Pool {
   private readonly common = new Set<Digest>();
   /** The envelopes that are not yet proposed: one queue per priority, each in order of arrival. */
   private readonly unproposed: readonly Map<Digest, Entry>[] = PRIORITIES.map(() => new Map<Digest, Entry>());
-  /** The envelopes for which another member has waited a long time. They are selected first in every second batch. */
+  /** The envelopes for which another member has waited a long time. They form a backlog of their own. */
   private readonly overdue = new Map<Digest, Entry>();
   private readonly shares = new Map<MemberIndex, Share>();
+  private readonly fairOrder = new FairOrder<Backlog>();
   private heldBytes = 0;
   private unproposedRequests = 0;
   private unproposedBytes = 0;
@@ -104,7 +122,12 @@ export class Pool {
    * member's share is full.
    */
   admit(envelope: Authentic, origin: MemberIndex): Rejection | undefined {
-    if (this.entries.has(envelope.id)) return reject('redundant', 'the envelope is already in the pool');
+    const known = this.entries.get(envelope.id);
+    if (known !== undefined) {
+      // Otherwise a faulty member could put an honest member's envelope behind its own backlog, by relaying it first.
+      if (known.origin !== origin) (known.alsoFrom ??= new Set()).add(origin);
+      return reject('redundant', 'the envelope is already in the pool');
+    }
     const { envelopesMax, bytesMax, members } = this.limits;
     const share = this.shares.get(origin) ?? { envelopes: 0, bytes: 0 };
     const full =
@@ -159,6 +182,22 @@ export class Pool {
     return [...this.entries.values()].map(({ envelope, origin }) => ({ envelope: envelope as Authentic, origin }));
   }
 
+  /** Returns true if the pool has an envelope that came from this member. */
+  holdsFrom(member: MemberIndex): boolean {
+    return (this.shares.get(member)?.envelopes ?? 0) > 0;
+  }
+
+  /** Returns all envelopes, grouped by the member from which they came. */
+  byOrigin(): Map<MemberIndex | undefined, Waiting> {
+    const groups = new Map<MemberIndex | undefined, Waiting>();
+    for (const { envelope, origin, addedAt = this.startedAt } of this.entries.values()) {
+      const group = groups.get(origin);
+      if (group === undefined) groups.set(origin, { since: addedAt ?? Infinity, envelopes: [envelope] });
+      else group.envelopes.push(envelope);
+    }
+    return groups;
+  }
+
   /** Returns the sequence at which the envelope is proposed, or undefined if it is not proposed or not in the pool. */
   proposedAt(id: Digest): Sequence | undefined {
     return this.entries.get(id)?.proposedAt;
@@ -183,8 +222,8 @@ export class Pool {
   }
 
   /**
-   * Selects the envelopes for the next batch and marks them as proposed at `sequence`. Takes overdue envelopes and some
-   * of the oldest first, and then the rest by priority. Returns at least one envelope if any is unproposed.
+   * Selects the envelopes for the next batch and marks them as proposed at `sequence`. Takes some of the oldest and
+   * some of each backlog first, and then the rest by priority. Returns at least one envelope if any is unproposed.
    */
   take(sequence: Sequence, requestsMax: number, bytesMax: number): Envelope[] {
     const taken: Envelope[] = [];
@@ -201,8 +240,19 @@ export class Pool {
       this.propose(entry, sequence);
       return true;
     };
-    const takeOverdue = (): void => {
-      for (const entry of this.overdue.values()) if (requests >= requestsMax || !tryTake(entry, requestsMax)) return;
+    const hasBacklog = this.fills(requestsMax, bytesMax - bytes - this.entries.size * BATCH_OVERHEAD_BYTES.envelope);
+    const takeInTurn = (): void => {
+      const backlogs = hasBacklog ? this.backlogs() : undefined;
+      if (backlogs === undefined || backlogs.size < 2) return;
+      const size = { requestsMax, bytesMax };
+      const sizeOf = ({ envelope, proposedAt }: Entry): number =>
+        proposedAt === undefined ? shareOf(envelope, size) : 0;
+      let share = 0;
+      for (const entry of this.fairOrder.merge(backlogs, sizeOf)) {
+        if (share >= FAIR_SHARE) return;
+        share += sizeOf(entry);
+        if (entry.proposedAt === undefined && !tryTake(entry, requestsMax)) return;
+      }
     };
     const takeOldest = (): void => {
       const limit = requests + requestsMax / OLDEST_SHARE;
@@ -211,12 +261,11 @@ export class Pool {
         if (entry.proposedAt === undefined && !tryTake(entry, requestsMax)) return;
       }
     };
-    // Alternate between batches that start with the oldest envelopes and batches that start with the overdue ones.
-    // Neither group can then delay the other by more than one batch, even if a member keeps reporting overdue
-    // envelopes.
+    // Alternate between batches that start with the oldest envelopes and batches that start with the backlogs.
+    // Neither group can then delay the other by more than one batch, however large its envelopes are.
     const isOldestsTurn = sequence % 2 === 0;
     if (isOldestsTurn) takeOldest();
-    takeOverdue();
+    takeInTurn();
     if (!isOldestsTurn) takeOldest();
     for (let priority = PRIORITIES.length - 1; priority >= 0; priority--) {
       for (const entry of this.unproposed[priority]?.values() ?? []) {
@@ -269,6 +318,23 @@ export class Pool {
     if (share === undefined) return;
     share.envelopes--;
     share.bytes -= entry.envelope.bytes.length;
+  }
+
+  /** Returns the envelopes that are not yet proposed, by backlog and oldest first. */
+  private backlogs(): Map<Backlog, Entry[]> {
+    const backlogs = new Map<Backlog, Entry[]>();
+    if (this.overdue.size > 0) backlogs.set('overdue', [...this.overdue.values()]);
+    const add = (key: Backlog, entry: Entry): void => {
+      const backlog = backlogs.get(key);
+      if (backlog === undefined) backlogs.set(key, [entry]);
+      else backlog.push(entry);
+    };
+    for (const entry of this.entries.values()) {
+      if (entry.proposedAt !== undefined) continue;
+      add(entry.origin ?? 'proposals', entry);
+      entry.alsoFrom?.forEach((member) => add(member, entry));
+    }
+    return backlogs;
   }
 
   private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {

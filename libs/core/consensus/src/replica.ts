@@ -170,7 +170,7 @@ export type FreeKind =
  * The reason why a member leaves a view. The value `asked` means that an authorized party, or the member's own process,
  * requested a new leader (see the `giveUp` event).
  */
-export type LeavingReason = 'timeout' | 'joined' | 'contradictory-new-view' | 'torn-log' | 'asked';
+export type LeavingReason = 'timeout' | 'joined' | 'contradictory-new-view' | 'torn-log' | 'asked' | 'slow-leader';
 
 /** A destination: the index of a member in this epoch, or a node id. */
 export type Address = MemberIndex | NodeId;

@@ -51,7 +51,14 @@ export const PHASES = ['waiting', 'prepare', 'pre-commit', 'commit'] as const;
 export type PhaseName = (typeof PHASES)[number];
 
 /** The reasons why a member leaves a view. */
-export const VIEW_END_REASONS = ['timeout', 'joined', 'contradictory-new-view', 'torn-log', 'asked'] as const;
+export const VIEW_END_REASONS = [
+  'timeout',
+  'joined',
+  'contradictory-new-view',
+  'torn-log',
+  'asked',
+  'slow-leader',
+] as const;
 export type ViewEndReason = (typeof VIEW_END_REASONS)[number];
 
 /** The resources of a member for which calls can wait. */

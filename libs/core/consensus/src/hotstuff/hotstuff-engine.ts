@@ -275,7 +275,7 @@ export class HotstuffEngine implements Engine {
   }
 
   /** Does nothing: the HotStuff timer measures views, not individual envelopes. */
-  onExecuted(_id: Digest): void {
+  onExecuted(): void {
     return;
   }
 

@@ -54,6 +54,11 @@ export class Pacemaker {
     return doubled(this.config.baseMs(), this.failed, this.config.maxMs);
   }
 
+  /** The number of views that have failed since the last decision. */
+  get failedViews(): number {
+    return this.failed;
+  }
+
   /** True if this member has timed out in the current view. */
   get hasTimedOut(): boolean {
     return this.own >= this.current;

@@ -163,12 +163,11 @@ export class Proposer {
 
   private batchFor(sequence: Sequence): Batch | undefined {
     const { context } = this;
-    const { pool, ledger, config, stable, windowTop, clock } = context;
-    const { batchRequestsMax, batchBytesMax } = context.committee.table;
+    const { pool, ledger, batchSize, stable, windowTop, clock } = context;
     // Propose no batch while this leader's execution is behind the stable checkpoint. Such a leader cannot know which
     // requests are already executed.
     if (!pool.hasUnproposed || sequence > windowTop || ledger.executed < stable) return undefined;
-    const envelopes = pool.take(sequence, Math.min(config.batchSize, batchRequestsMax), batchBytesMax);
+    const envelopes = pool.take(sequence, batchSize.requestsMax, batchSize.bytesMax);
     return createBatch(context.hash, clock, envelopes);
   }
 

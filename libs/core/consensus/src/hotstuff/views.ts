@@ -18,12 +18,15 @@ import type { LeavingReason, RunningTimer } from '../replica';
 import type { Chain } from './chain';
 import { Pacemaker } from './pacemaker';
 import type { Safety } from './safety';
+import { ViewPace } from './view-pace';
 
 /**
  * The fraction of the view timeout that applies when the view's leader, or the next leader (which collects the votes),
  * is unreachable.
  */
 const ABSENT_SHARE = 1 / 8;
+/** A faulty member can make three views fail in a row: the one whose votes it collects, and the two that it leads. */
+const VIEWS_PER_MEMBER = 3;
 /**
  * The number of additional views in which a member does not vote after an incomplete write to its vote log. The lost
  * records may have contained votes up to this many views after the highest view that the member still knows.
@@ -33,6 +36,7 @@ const TORN_VIEWS = 4;
 /** Manages views (Spec §4.6): the current view, the certificates that justify it, and its timeout. */
 export class Views {
   private readonly pacemaker: Pacemaker;
+  private readonly pace: ViewPace;
   /**
    * The quorum certificate with the highest view (highQC in the HotStuff paper). Undefined while only the epoch's root
    * is certified.
@@ -47,6 +51,8 @@ export class Views {
   private readonly timeouts = new Map<MemberIndex, Verified<Timeout>>();
   private timed: RunningTimer | undefined;
   private timedView: View | undefined;
+  /** The view's whole timeout, if the timer was set to a shorter time because its leaders are slow. Otherwise 0. */
+  private shortenedFromMs = 0;
 
   constructor(
     private readonly context: Context,
@@ -58,6 +64,7 @@ export class Views {
       baseMs: () => context.timeouts.viewMs,
       maxMs: context.config.viewChangeTimeoutMaxMs,
     });
+    this.pace = new ViewPace(context);
     this.syncContext();
   }
 
@@ -114,6 +121,7 @@ export class Views {
     const mustPropose = !isHere || this.chain.hasUndecided(digest) || this.endsEpoch;
     this.apply(certificate);
     if (!this.pacemaker.onCertified(view)) return;
+    this.pace.end(true);
     this.timeoutCertificate = undefined;
     this.mustPropose = mustPropose;
     this.syncContext();
@@ -121,6 +129,7 @@ export class Views {
 
   private onTimeoutCertificate(timeouts: TimeoutCertificate): void {
     if (!this.pacemaker.onTimeoutCertificate(timeouts.view)) return;
+    this.pace.end(false);
     this.timeoutCertificate = timeouts;
     // The new leader must propose even if its pool is empty. A quorum timed out, which shows that those members were
     // waiting for a proposal.
@@ -256,8 +265,18 @@ export class Views {
       if (this.timedView !== undefined) this.context.emit({ kind: 'cancelTimer', timer: 'progress' });
       this.timed = undefined;
       this.timedView = undefined;
-    } else if (this.timedView !== view)
-      this.startTimer(this.pacemaker.lengthMs * (this.areLeadersReachable(touch) ? 1 : ABSENT_SHARE));
+      this.pace.cancel();
+    } else if (this.timedView !== view) {
+      const absentMs = this.pacemaker.lengthMs * ABSENT_SHARE;
+      const lengthMs = this.areLeadersReachable(touch) ? this.pacemaker.lengthMs : absentMs;
+      this.pace.start();
+      this.startTimer(lengthMs, Math.min(lengthMs, Math.max(absentMs, this.paceLeftMs)));
+    }
+  }
+
+  /** If more views have failed than faulty members can explain, the network is slow, and only the timeout applies. */
+  private get paceLeftMs(): number {
+    return this.pacemaker.failedViews < VIEWS_PER_MEMBER * this.context.committee.f ? this.pace.leftMs : Infinity;
   }
 
   /**
@@ -266,18 +285,21 @@ export class Views {
    */
   onTimer(touch: Connectivity): void {
     if (!this.expectsProgress) this.timedView = undefined;
-    else if (touch.isOutOfTouch) this.startTimer(this.context.config.statusIntervalMs);
-    else if (!this.extendTimer(touch)) this.giveUp(this.context.view, 'timeout');
+    else if (touch.isOutOfTouch) {
+      this.pace.cancel();
+      this.startTimer(this.context.config.statusIntervalMs);
+    } else this.extendOrGiveUp(touch);
   }
 
   /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
-  private extendTimer(touch: Connectivity): boolean {
-    const { at, timeouts } = this.context;
-    const leftMs = (this.timed?.startedAt ?? -Infinity) + timeouts.leastViewMs(this.areLeadersReachable(touch)) - at;
-    if (leftMs <= 0) return false;
-    const delayMs = Math.ceil(Math.min(leftMs, timeouts.viewMs * ABSENT_SHARE));
-    this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
-    return true;
+  private extendOrGiveUp(touch: Connectivity): void {
+    const { at, timeouts, view } = this.context;
+    const { paceLeftMs } = this;
+    const lengthMs = Math.max(this.shortenedFromMs, timeouts.leastViewMs(this.areLeadersReachable(touch)));
+    const leftMs = (this.timed?.startedAt ?? -Infinity) + lengthMs - at;
+    const delayMs = Math.ceil(Math.min(leftMs, paceLeftMs, timeouts.viewMs * ABSENT_SHARE));
+    if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
+    else this.giveUp(view, leftMs > 0 ? 'slow-leader' : 'timeout');
   }
 
   /**
@@ -291,10 +313,11 @@ export class Views {
     return touch.isReachable(leader, heartbeatGraceMs) && touch.isReachable(next, heartbeatGraceMs);
   }
 
-  private startTimer(lengthMs: number): void {
+  private startTimer(lengthMs: number, delayMs = lengthMs): void {
     const { at, pool, view } = this.context;
     this.timedView = view;
+    this.shortenedFromMs = delayMs < lengthMs ? lengthMs : 0;
     this.timed = { timer: 'progress', startedAt: at, lengthMs, envelope: pool.oldest() };
-    this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs: lengthMs });
+    this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
   }
 }

@@ -48,7 +48,7 @@ export function createComponents(options: ReplicaOptions, engineOf: EngineFactor
     if (installer.install(certificate, state)) catchUp.onInstalled(certificate.sequence);
   });
   const catchUp = new CatchUp(context, engine.help, checkpoints, reconfiguration, snapshots, snapshotFetch);
-  const relay = new Relay(context);
+  const relay = new Relay(context, engine.leaderWatch);
   const admission = new Admission(context, executor, catchUp, relay);
   return {
     context,
@@ -70,6 +70,7 @@ function createContext(options: ReplicaOptions): Context {
   const config = pacedFor(committee.table, options.config);
   const pool = new Pool({ envelopesMax: config.poolEnvelopesMax, bytesMax: config.poolBytesMax, members: committee.n });
   const ledger = new Ledger(options);
-  const timeouts = new Timeouts(config, options.roundTripMs, options.isBusy, options.expectsPause);
+  const { roundTripMs, isBusy, expectsPause, shortestRoundTripMs, idleMs } = options;
+  const timeouts = new Timeouts(config, roundTripMs, isBusy, expectsPause, shortestRoundTripMs, idleMs);
   return new Context(committee, self, hash, config, pool, ledger, epochs, nodeId, replayFilter, addShares, timeouts);
 }

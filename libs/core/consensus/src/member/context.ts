@@ -20,6 +20,7 @@ import {
   type View,
   type Digest,
 } from '@concordat/protocol';
+import type { BatchSize } from '../batch-share';
 import { type Ledger, isExecuted } from '../ledger';
 import type { Pool } from '../pool';
 import { Certifier, spoiledShare, type CertifiableVote } from './certifier';
@@ -56,6 +57,7 @@ export class Context {
    * state transfer.
    */
   oldest = 1 as Sequence;
+  readonly batchSize: BatchSize;
   readonly certifier: Certifier;
   /** Compares the signatures of other members to detect equivocation. */
   readonly signedVotes = new SignedVotes(this);
@@ -82,6 +84,13 @@ export class Context {
     this.certifier = new Certifier(committee, addShares);
     this.stable = committee.table.baseSequence;
     this.votes = committee.isVoter(self);
+    const { batchRequestsMax, batchBytesMax } = committee.table;
+    this.batchSize = { requestsMax: Math.min(config.batchSize, batchRequestsMax), bytesMax: batchBytesMax };
+  }
+
+  /** The current time on a clock that runs only while this member has nothing to do. */
+  get idleMs(): number {
+    return this.timeouts.idleMs?.() ?? this.at;
   }
 
   /** True if this member's votes count and it has no view change in progress. */

@@ -3,6 +3,7 @@ import type {
   CommitCertificate,
   DecidedSupply,
   Digest,
+  Envelope,
   Fetch,
   MemberIndex,
   Rejection,
@@ -27,8 +28,8 @@ export interface Decided {
 /** The decisions that wait for execution. */
 export interface Decisions {
   decided(sequence: Sequence): Decided | undefined;
-  /** Called when an envelope of a decided batch has been executed. */
-  onExecuted(id: Digest): void;
+  /** Called when a decided batch has been executed, or a state transfer has skipped to its sequence. */
+  onExecuted(sequence: Sequence, envelopes: readonly Envelope[]): void;
   /**
    * Drops the sequences that are executed and stable. A lagging member also drops decisions that it can fetch again
    * later.
@@ -89,12 +90,22 @@ export interface Connectivity {
   isReachable(member: MemberIndex, graceMs?: number): boolean;
 }
 
+/** The part of an engine that measures a permanent leader by the requests that members send to it (Spec §3.8). */
+export interface LeaderWatch {
+  /** True if this member finds the leader too slow. The others then need its requests, to measure the leader too. */
+  complains(): boolean;
+  /** Called when this member has sent envelopes that it admitted to the leader. */
+  onRelayed(envelopes: readonly Envelope[]): void;
+  onStatus(message: Verified<Status>): void;
+}
+
 /**
  * An algorithm that orders batches: PBFT (Spec §3) or HotStuff (Spec §4). The pool, execution, checkpoints, state
  * transfer, epochs and evidence are shared by both engines.
  */
 export interface Engine extends Decisions {
   readonly help: EngineCatchUp;
+  readonly leaderWatch?: LeaderWatch;
   /**
    * An upper bound on the sequences at which this member has voted for a batch, in any view and also before a restart
    * (Spec §14.11). It need not cover votes for the null batch, or votes up to the stable checkpoint.

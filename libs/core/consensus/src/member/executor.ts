@@ -57,11 +57,11 @@ export class Executor {
     let at = 0;
     for (const envelope of batch?.envelopes ?? []) {
       context.pool.remove(envelope.id);
-      this.decisions.onExecuted(envelope.id);
       const own = outcomes.subarray(at, (at += envelope.summary.count));
       if (own.some((outcome) => outcome === OUTCOMES.expired || outcome === OUTCOMES.refused))
         this.remember(envelope.id);
     }
+    this.decisions.onExecuted(sequence, batch?.envelopes ?? []);
     this.checkpoints.onExecuted(sequence);
     return true;
   }

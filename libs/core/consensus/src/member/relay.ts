@@ -8,6 +8,7 @@ import {
   type View,
 } from '@concordat/protocol';
 import type { Context } from './context';
+import type { LeaderWatch } from './engine';
 
 /** Envelopes that arrive within this many milliseconds after a relay are sent together in the next relay. */
 const RELAY_INTERVAL_MS = 5;
@@ -50,7 +51,10 @@ export class Relay {
   private timerEndsAt = Infinity;
   private readonly asksLeaderFirst: boolean;
 
-  constructor(private readonly context: Context) {
+  constructor(
+    private readonly context: Context,
+    private readonly leaderWatch?: LeaderWatch,
+  ) {
     const { table } = context.committee;
     this.asksLeaderFirst = table.engine === 'pbft' && protocolOf(table) >= 2;
   }
@@ -113,7 +117,7 @@ export class Relay {
 
   /**
    * Runs after every event. When the view or the epoch is ending, broadcasts all envelopes that only the leader has
-   * received, because the next leader lacks them.
+   * received, because the next leader lacks them. Does the same when this member starts to complain.
    */
   update(): void {
     const { pool, view } = this.context;
@@ -125,6 +129,7 @@ export class Relay {
   }
 
   private get relaysToLeaderOnly(): boolean {
+    if (this.leaderWatch?.complains() === true) return false;
     return this.asksLeaderFirst && this.context.active && this.context.boundary === 0;
   }
 
@@ -199,5 +204,6 @@ export class Relay {
       bytes += size;
     }
     emit();
+    this.leaderWatch?.onRelayed(all);
   }
 }

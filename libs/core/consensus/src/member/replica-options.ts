@@ -35,6 +35,10 @@ export interface ReplicaOptions {
   readonly config: ReplicaConfig;
   /** Returns the measured round trip to a quorum, which the timeouts follow. Defaults to 0. */
   readonly roundTripMs?: () => number;
+  /** Returns the shortest round trip that was ever measured to a member. Defaults to 0. */
+  readonly shortestRoundTripMs?: (member: MemberIndex) => number;
+  /** Reads a clock that runs only while this member's process has nothing to do. Defaults to the monotonic clock. */
+  readonly idleMs?: () => number;
   /** Returns true if this member's own process is under load (Spec §3.5, §4.6). */
   readonly isBusy?: () => boolean;
   /** Returns true if all members probably have slow work that delays their heartbeats (Spec §4.6). */

@@ -1,3 +1,4 @@
+import type { MemberIndex } from '@concordat/protocol';
 import type { ReplicaConfig } from '../replica-config';
 
 /**
@@ -13,6 +14,8 @@ const VIEWS_PER_PHASE_TIMEOUT = 4;
 const TIMEOUTS_WHILE_BUSY = 3;
 /** Under load, a heartbeat can wait for the verification of a block both at its sender and at its receiver. */
 const GRACE_INTERVALS_WHILE_BUSY = 2;
+/** A faulty member can imitate distance, so at most this fraction of the progress timeout counts as its round trip. */
+const DISTANCE_SHARE_MAX = 2 / 5;
 
 /** The timeouts after which a member gives up on a leader, before any doubling (Spec §3.5, §4.6; ADR 50). */
 export class Timeouts {
@@ -21,7 +24,14 @@ export class Timeouts {
     readonly roundTripMs: () => number = () => 0,
     readonly isBusy: () => boolean = () => false,
     private readonly expectsPause: () => boolean = () => false,
+    private readonly shortestRoundTripMs: (member: MemberIndex) => number = () => 0,
+    readonly idleMs?: () => number,
   ) {}
+
+  /** Returns the time that a leader may add to each proposal because of its distance from this member. */
+  distanceMs(leader: MemberIndex): number {
+    return Math.min(this.shortestRoundTripMs(leader), DISTANCE_SHARE_MAX * this.progressMs);
+  }
 
   /** PBFT: the time that a request may wait for execution. */
   get progressMs(): number {
@@ -54,6 +64,11 @@ export class Timeouts {
     if (isPhaseTimeoutFixed === true) return 0;
     if (areLeadersReachable && this.isBusy()) return doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs);
     return this.expectsPause() ? phaseTimeoutMs : 0;
+  }
+
+  /** HotStuff: the time by which the views of one pair of leaders may be late in total. */
+  get viewLatenessMaxMs(): number {
+    return Math.max(this.progressMs, this.leastViewMs(true));
   }
 
   /** HotStuff: the additional time that a leader's heartbeat may take. */

@@ -3,6 +3,8 @@ import type {
   CommitCertificate,
   DecidedSupply,
   Digest,
+  Envelope,
+  MemberIndex,
   PrePrepare,
   Rejection,
   Sequence,
@@ -13,10 +15,13 @@ import type {
 } from '@concordat/protocol';
 import type { Checkpoints } from '../member/checkpoints';
 import type { Context } from '../member/context';
-import type { Decided, Engine, Report, Connectivity } from '../member/engine';
+import type { Decided, Engine, LeaderWatch, Report, Connectivity } from '../member/engine';
 import type { DurableRecord, EnvelopeProgress, Recovered, TimerId } from '../replica';
 import { Agreement } from './agreement';
+import { Complaints } from './complaints';
 import { FastPath } from './fast-path';
+import { LeaderPace } from './leader-pace';
+import { OwedEnvelopes } from './owed-envelopes';
 import { PbftCatchUp } from './pbft-catch-up';
 import { OwnVotes } from './own-votes';
 import { Progress } from './progress';
@@ -24,6 +29,7 @@ import { Proposer } from './proposer';
 import { phaseOf, progressOf } from './reports';
 import { Slots } from './slots';
 import { ViewChanges } from './view-changes';
+import { VoteTimes } from './vote-times';
 
 /** The PBFT engine (Spec §3; Castro and Liskov, OSDI 1999). Dispatches each event to the component that handles it. */
 export class PbftEngine implements Engine {
@@ -34,7 +40,16 @@ export class PbftEngine implements Engine {
   private readonly agreement: Agreement;
   private readonly progress: Progress;
   private readonly viewChanges: ViewChanges;
+  private readonly complaints: Complaints;
+  private readonly owed: OwedEnvelopes;
+  private readonly voteTimes: VoteTimes;
+  private readonly leaderPace: LeaderPace;
   readonly help: PbftCatchUp;
+  readonly leaderWatch: LeaderWatch = {
+    complains: () => this.complaints.has(this.context.self),
+    onRelayed: (envelopes) => this.owed.onRelayed(envelopes),
+    onStatus: (message) => this.complaints.onStatus(message),
+  };
 
   constructor(
     private readonly context: Context,
@@ -47,7 +62,11 @@ export class PbftEngine implements Engine {
     this.agreement = new Agreement(context, this.slots, this.proposer, this.ownVotes, this.fastPath);
     this.progress = new Progress(context);
     this.viewChanges = new ViewChanges(context, this.slots, this.agreement, checkpoints, this.progress, this.ownVotes);
-    this.help = new PbftCatchUp(context, this.slots, this.viewChanges, this.ownVotes);
+    this.complaints = new Complaints(context);
+    this.owed = new OwedEnvelopes(context, this.complaints);
+    this.voteTimes = new VoteTimes(context);
+    this.leaderPace = new LeaderPace(context, this.complaints, this.owed, this.voteTimes);
+    this.help = new PbftCatchUp(context, this.slots, this.viewChanges, this.ownVotes, this.complaints);
   }
 
   get highestVoted(): Sequence {
@@ -67,6 +86,7 @@ export class PbftEngine implements Engine {
         return false;
       case 'prepare':
         this.agreement.onPrepare(message);
+        this.voteTimes.onPrepare(message, this.slots.get(message.sequence));
         return false;
       case 'commit':
         this.agreement.onCommit(message);
@@ -118,7 +138,17 @@ export class PbftEngine implements Engine {
 
   updateTimer(touch: Connectivity): void {
     this.fastPath.updateTimer(touch);
+    this.leaderPace.update(touch);
+    if (!this.complaints.isEmpty && this.context.active && this.complaints.suffice(this.asking)) {
+      this.leaderPace.onReplaced();
+      this.viewChanges.ask((this.context.view + 1) as View, 'slow-leader');
+    }
     this.progress.update();
+  }
+
+  /** The members that have requested a later view. */
+  private get asking(): MemberIndex[] {
+    return this.viewChanges.heldFrom((this.context.view + 1) as View).map(({ sender }) => sender);
   }
 
   decided(sequence: Sequence): Decided | undefined {
@@ -127,8 +157,12 @@ export class PbftEngine implements Engine {
     return certificate === undefined ? undefined : { certificate, batch: slot?.batchOf(certificate.digest) };
   }
 
-  onExecuted(id: Digest): void {
-    this.progress.onExecuted(id);
+  onExecuted(sequence: Sequence, envelopes: readonly Envelope[]): void {
+    for (const { id } of envelopes) {
+      this.progress.onExecuted(id);
+      this.owed.onExecuted(id);
+    }
+    this.leaderPace.onExecuted(envelopes, this.slots.get(sequence)?.votedAt);
   }
 
   dropNeedless(): void {
@@ -145,7 +179,7 @@ export class PbftEngine implements Engine {
       phase: phaseOf(this.context, this.slots),
       size: this.slots.size,
       timer: this.progress.clock,
-      asking: this.help.viewChangesHeld().map(({ sender }) => sender),
+      asking: this.asking,
     };
   }
 

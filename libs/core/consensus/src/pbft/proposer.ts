@@ -32,8 +32,7 @@ export class Proposer {
   /** Proposes batches from the pool, as far as the pipeline depth and the window allow. */
   propose(): void {
     const { context } = this;
-    const { batchSize } = context.config;
-    const { table } = context.committee;
+    const { requestsMax, bytesMax } = context.batchSize;
     // Propose nothing while this leader's execution is behind the stable checkpoint. Such a leader cannot know which
     // requests are already executed. The backups will time out and replace it (Spec §3.4).
     if (context.ledger.executed < context.stable) return;
@@ -46,7 +45,7 @@ export class Proposer {
       this.mayOpen(this.nextSequence - 1 - context.ledger.executed)
     ) {
       const sequence = this.nextSequence;
-      const envelopes = context.pool.take(sequence, Math.min(batchSize, table.batchRequestsMax), table.batchBytesMax);
+      const envelopes = context.pool.take(sequence, requestsMax, bytesMax);
       const batch = createBatch(context.hash, context.clock, envelopes);
       this.nextSequence = (sequence + 1) as typeof sequence;
       this.slots.persistBatch(this.slots.getOrCreate(sequence), batch);

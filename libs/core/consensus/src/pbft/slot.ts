@@ -44,7 +44,7 @@ export class Slot {
   decision: CommitCertificate | undefined;
   /**
    * `votedAt` is the time at which this member voted for the proposal, and `quorumAt` the time at which it had a quorum
-   * of votes. Both are used only to time the fast path.
+   * of votes. Both are used only for timing.
    */
   votedAt: Millis | undefined;
   quorumAt: Millis | undefined;

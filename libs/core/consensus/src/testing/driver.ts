@@ -21,6 +21,7 @@ import {
 } from '@concordat/protocol';
 import { ReplayFilter } from '../member/replay-filter';
 import type { Module } from '../modules/module';
+import type { ReplicaOptions } from '../member/replica-options';
 import { createReplica } from '../create-replica';
 import { type DurableRecord, type Effect, type Moment, type Recovered, type Replica, type TimerId } from '../replica';
 import { DEFAULT_REPLICA_CONFIG, type ReplicaConfig } from '../replica-config';
@@ -64,6 +65,7 @@ export class Driver {
       recovered?: Recovered;
       isBusy?: boolean;
       modules?: readonly Module[];
+      ports?: Pick<ReplicaOptions, 'idleMs' | 'shortestRoundTripMs'>;
     } = {},
   ) {
     this.committee = options.committee ?? testCommittee();
@@ -79,6 +81,7 @@ export class Driver {
       replayFilter: new ReplayFilter(1n),
       addShares: addStubShares,
       isBusy: () => options.isBusy === true,
+      ...options.ports,
       // Allow two sequences in flight, so that a test can start one while another is pending.
       config: { ...DEFAULT_REPLICA_CONFIG, eagerDepth: 2, ...options.config },
       ...(options.recovered === undefined ? {} : { recovered: options.recovered }),

@@ -1,4 +1,4 @@
-import type { ReplicaConfig } from '@concordat/consensus';
+import type { ReplicaConfig, ReplicaEvent } from '@concordat/consensus';
 import type { Committee, Hash, MemberIndex, MessageSigner, Signed, Verified } from '@concordat/protocol';
 import type { Packet } from '../world/packet';
 import type { Random } from '../random';
@@ -14,6 +14,10 @@ export interface Adversary {
   observe?(message: Verified): void;
   /** Called every `ADVERSARY_INTERVAL_MS`. */
   act?(): void;
+  /** Returns the events that the member's engine receives instead of `event`. */
+  steer?(event: ReplicaEvent, leads: () => boolean): readonly ReplicaEvent[];
+  /** The settings in which the member's engine differs from the others. */
+  readonly config?: Partial<ReplicaConfig>;
 }
 
 /** The virtual time between two `act` calls of an adversary. */

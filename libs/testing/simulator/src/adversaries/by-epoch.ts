@@ -1,5 +1,5 @@
 import type { ReplicaConfig } from '@concordat/consensus';
-import type { Epoch, Hash, MemberIndex } from '@concordat/protocol';
+import type { Authentic, Epoch, Hash, MemberIndex } from '@concordat/protocol';
 import type { Adversary } from './adversary';
 import { nodeNumber } from '../world/epoch-history';
 import type { Signatory } from '../world/epoch-runtime';
@@ -12,6 +12,7 @@ import type { Liar } from '../schedules/schedule';
 import { createAdversary } from './index';
 import { RemovedVoter } from './removed-voter';
 import { ShareSpoiler } from './shares';
+import { StallingLeader } from './stalling';
 
 /** The dependencies of a Byzantine member's adversaries. */
 export interface LiarParts {
@@ -22,13 +23,15 @@ export interface LiarParts {
   readonly messageVerifier: MessageVerifier;
   readonly network: SimulatedNetwork;
   readonly witness: FaultWitness;
+  /** Creates a request of a client that colludes with this member. */
+  readonly colludingEnvelope: (clock: number) => Authentic;
 }
 
 /**
  * Returns a factory for a Byzantine member's adversaries. It creates one adversary per epoch, and reuses it when the
- * member restarts.
+ * member restarts. A stalling leader starts again with its engine, because it holds that engine's events.
  */
-export function adversariesOf({ strategy }: Liar, parts: LiarParts): (signatory: Signatory) => Adversary {
+export function adversariesOf({ strategy, stalling }: Liar, parts: LiarParts): (signatory: Signatory) => Adversary {
   const { index, hash, random, config, messageVerifier, network, witness } = parts;
   let latest: { readonly epoch: Epoch; readonly adversary: Adversary } | undefined;
   return ({ committee, self, signer }) => {
@@ -44,6 +47,7 @@ export function adversariesOf({ strategy }: Liar, parts: LiarParts): (signatory:
       network.send(index, node, packet);
     };
     const tools = { self, committee, hash, signer, random, config, transmit };
+    if (votes && stalling !== undefined) return new StallingLeader(tools, stalling, parts.colludingEnvelope);
     const liar = votes ? createAdversary(strategy, tools) : new RemovedVoter(tools);
     const adversary = committee.table.certificateForm === 'bls-aggregate' ? new ShareSpoiler(liar, random) : liar;
     latest = { epoch: committee.epoch, adversary };

@@ -200,3 +200,14 @@ describe('liveness scenarios', () => {
     scene.settle();
   });
 });
+
+it.each([
+  ['is a violation once the network is stable', true, ['wait']],
+  ['is no violation while faults last', false, []],
+])('a wait above the bound %s', (_, isStable, rules) => {
+  const scene = new Scene({ waitMaxMs: 50, liars: [{ member: 0, strategy: 'slow-leader' }] });
+  if (isStable) scene.cluster.heal();
+  scene.submit(2);
+  scene.run(300);
+  expect(scene.cluster.violations.map(({ rule }) => rule)).toEqual(rules);
+});

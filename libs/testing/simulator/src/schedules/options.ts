@@ -6,7 +6,15 @@ import { ENTRY_BYTES } from '../world/disk';
 import { faultsOf, type FaultShape } from './fault-draws';
 import { Random } from '../random';
 import { membershipOf } from './membership-draws';
-import { STRATEGIES_OF, type Fault, type Liar, type Profile, type ScheduleOptions, type Strategy } from './schedule';
+import {
+  STALLINGS,
+  STRATEGIES_OF,
+  type Fault,
+  type Liar,
+  type Profile,
+  type ScheduleOptions,
+  type Strategy,
+} from './schedule';
 
 /**
  * The base options for hand-written schedules: a swarm of four members, without faults, that runs PBFT without the fast
@@ -120,7 +128,11 @@ const SHAPES: Readonly<Record<Exclude<Profile, 'epochs'>, Shape>> = {
 
 /** Derives all options of a run from its seed, except those in `overrides`. The engine is never chosen at random. */
 export function optionsOf(seed: number, overrides: Partial<ScheduleOptions> = {}): ScheduleOptions {
-  return workloadOptions(seed, overrides, (given) => drawnOptions(seed, given));
+  const options = workloadOptions(seed, overrides, (given) => drawnOptions(seed, given));
+  const random = new Random(seed ^ 0x57a11).fork();
+  const withStalling = (liar: Liar): Liar =>
+    liar.strategy === 'slow-leader' && random.chance(0.75) ? { ...liar, stalling: random.pick(STALLINGS) } : liar;
+  return { ...options, liars: overrides.liars ?? options.liars.map(withStalling) };
 }
 
 function drawnOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {

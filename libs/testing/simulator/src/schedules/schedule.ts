@@ -138,11 +138,23 @@ export const STRATEGIES: readonly Strategy[] = [
   ...new Set<Strategy>([...STRATEGIES_OF.pbft, ...STRATEGIES_OF.hotstuff]),
 ];
 
+/** The ways in which a `slow-leader` can stall, instead of delaying its messages. See `adversaries/stalling.ts`. */
+export const STALLINGS = [
+  'trickle',
+  'long-pauses',
+  'short-pauses',
+  'small-batches',
+  'colluding-backlog',
+  'one-victim',
+] as const;
+export type Stalling = (typeof STALLINGS)[number];
+
 /** A Byzantine member. */
 export interface Liar {
   readonly member: number;
   /** The name of a listed strategy, or a factory for a custom adversary. */
   readonly strategy: Strategy | AdversaryMaker;
+  readonly stalling?: Stalling;
 }
 
 /** The behaviour of the simulated clients. */
@@ -229,6 +241,8 @@ export interface ScheduleOptions {
   readonly durationMs: number;
   /** The virtual time allowed for finishing all work after the faults end. */
   readonly settleMs: number;
+  /** The time within which each request of a correct member must then be executed; `waitMaxMsOf` if absent. */
+  readonly waitMaxMs?: number;
   /** The largest accepted difference between a proposal's timestamp and a member's clock. */
   readonly logTimeBoundMs: number;
   /** The largest offset of a member's clock from virtual time. */
@@ -273,6 +287,10 @@ export interface ScheduleOptions {
   readonly replica: ReplicaConfig;
   /** The round trip to a quorum that the members have measured; 0 if absent. */
   readonly roundTripMs?: number;
+  /** The shortest round trip that the others have measured to each member; 0 if absent. */
+  readonly distancesMs?: readonly number[];
+  /** Whether members always extend their timeouts, as they do under load and after a deployment. */
+  readonly extendsTimeouts?: boolean;
   /**
    * The modules that every node runs; STANDARD_MODULES if absent. The options `ballots`, `sharedState`, `tickets` and
    * `operators` need the module that executes their requests.

@@ -24,6 +24,8 @@ import { proofCheckers } from '../checkers/of-proofs';
 import type { FramingChecker } from '../checkers/framing';
 import { RequestsChecker } from '../checkers/requests';
 import { StatesChecker } from '../checkers/states';
+import { waitMaxMsOf, WaitsChecker } from '../checkers/waits';
+import { Workload } from '../schedules/workload';
 import { EpochHistory } from './epoch-history';
 import { EventQueue } from './event-queue';
 import type { SimulatorEvent } from './events';
@@ -65,6 +67,7 @@ export class Cluster {
   readonly agreement: AgreementChecker;
   readonly requests: RequestsChecker;
   readonly admissions = new AdmissionsChecker();
+  readonly waits: WaitsChecker;
   readonly conduct: ConductChecker;
   readonly evidence: EvidenceChecker;
   readonly epochs: EpochsChecker;
@@ -125,6 +128,7 @@ export class Cluster {
     this.requests = new RequestsChecker(this.blame, (envelope) => this.signatures.isGenuine(envelope));
     this.conduct = new ConductChecker(this.blame, isCorrect, verifyStatement, history, options.replica);
     this.evidence = new EvidenceChecker(this.blame, history, hash);
+    this.waits = new WaitsChecker(this.blame, () => this.elapsedMs, options.waitMaxMs ?? waitMaxMsOf(options));
     const blocks = new BlockIndex();
     this.epochs = new EpochsChecker(this.blame, history, isCorrect, blocks);
     const { watchdog, framing } = proofCheckers(this, seed, isCorrect);
@@ -144,6 +148,7 @@ export class Cluster {
       watchdog,
       framing,
       this.admissions,
+      this.waits,
       ...voteCheckers({ engine: options.engine, blame: this.blame, hash, history, blocks, isCorrect }),
       this.fastPath,
       ...listeners,
@@ -232,6 +237,7 @@ export class Cluster {
    */
   heal(): void {
     this.network.heal();
+    this.waits.onStable();
     for (const { index } of this.members) this.resume(index);
     for (const member of this.members) member.heal();
   }
@@ -250,7 +256,15 @@ export class Cluster {
     const liar = options.liars.find((candidate) => candidate.member === index);
     const own = random.fork();
     const tools = { index, hash, messageVerifier, network, witness, config: options.replica };
-    const adversaryOf = liar && adversariesOf(liar, { ...tools, random: random.fork() });
+    let colluders: Workload | undefined;
+    const colludingEnvelope = (clock: number): Authentic => {
+      colluders ??= new Workload(hash, new Random(0xc011 + index), signatures, START, {
+        ...options.workload,
+        clients: 1,
+      });
+      return colluders.ofClient(clock - START, { text: 'backlog' }) as Authentic;
+    };
+    const adversaryOf = liar && adversariesOf(liar, { ...tools, random: random.fork(), colludingEnvelope });
     const nodeKeys = keys[index];
     if (nodeKeys === undefined) throw new RangeError(`no node ${String(index)}`);
     return new SimulatedMember({
@@ -260,6 +274,8 @@ export class Cluster {
       modules: options.modules ?? STANDARD_MODULES,
       keys: nodeKeys,
       roundTripMs: options.roundTripMs ?? 0,
+      distancesMs: options.distancesMs ?? [],
+      extendsTimeouts: options.extendsTimeouts ?? false,
       hostConfig: options.host,
       diskOptions: options.disk,
       retain: options.membership.retain,

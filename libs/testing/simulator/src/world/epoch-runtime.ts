@@ -1,4 +1,4 @@
-import { createReplica, type Module, type ReplayFilter, type ReplicaConfig } from '@concordat/consensus';
+import { createReplica, type Module, type ReplayFilter, type Replica, type ReplicaConfig } from '@concordat/consensus';
 import {
   isRejection,
   OBSERVER,
@@ -33,6 +33,8 @@ export interface RuntimeParts {
   readonly hash: Hash;
   readonly config: ReplicaConfig;
   readonly roundTripMs?: number;
+  readonly distancesMs?: readonly number[];
+  readonly extendsTimeouts?: boolean;
   readonly modules: readonly Module[];
   readonly keys: NodeKeys;
   readonly signatures: StubSignatures;
@@ -44,20 +46,35 @@ export interface RuntimeParts {
 /** Builds the production engine for one epoch, with the simulator's signatures. */
 export function createRuntime(start: EpochStart, parts: RuntimeParts, replayFilter: ReplayFilter): SimulatedRuntime {
   const { epochs, committee } = start;
-  const { index, hash, config, modules, keys, signatures, messageVerifier } = parts;
+  const {
+    index,
+    hash,
+    config,
+    modules,
+    keys,
+    signatures,
+    messageVerifier,
+    distancesMs = [],
+    extendsTimeouts = false,
+  } = parts;
   const self = keys.placeIn(committee);
-  const replica = createReplica({
-    ...{ ...start, self, hash, config, modules, replayFilter },
-    swarmId: signatures.swarm,
-    roundTripMs: () => parts.roundTripMs ?? 0,
-    nodeId: nodeName(index),
-    executionVerifier: signatures.executionVerifier,
-    addShares: signatures.shareAdderOf(committee),
-  });
   // An observer has no vote, so its messages need no replay counter.
   const baseSigner = signatures.messageSigner(committee, self, keys.in(committee) ?? keys.newest);
   const signer = { ...baseSigner, nextNumber: () => (self === OBSERVER ? 0n : replayFilter.next()) };
   const adversary = parts.adversaryOf?.({ committee, self, signer });
+  const replica = createReplica({
+    ...{ ...start, self, hash, modules, replayFilter },
+    config: { ...config, ...adversary?.config },
+    swarmId: signatures.swarm,
+    roundTripMs: () => parts.roundTripMs ?? 0,
+    shortestRoundTripMs: (member) => (member === self ? 0 : Math.max(distancesMs[member] ?? 0, distancesMs[self] ?? 0)),
+    isBusy: () => extendsTimeouts,
+    expectsPause: () => extendsTimeouts,
+    nodeId: nodeName(index),
+    executionVerifier: signatures.executionVerifier,
+    addShares: signatures.shareAdderOf(committee),
+  });
+  if (adversary?.steer !== undefined) steer(replica, self, adversary.steer.bind(adversary));
   const admit = replica.admit.bind(replica);
   let sight: { readonly eyes: VerifierView; readonly newest: Committee } | undefined;
   return {
@@ -75,4 +92,9 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts, replayFilt
     },
     signMessage: (draft) => signMessage(signer, draft),
   };
+}
+
+function steer(replica: Replica, self: MemberIndex, eventsOf: Required<Adversary>['steer']): void {
+  const step = replica.step.bind(replica);
+  replica.step = (event) => eventsOf(event, () => replica.state().leader === self).flatMap((each) => step(each));
 }

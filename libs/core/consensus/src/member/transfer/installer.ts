@@ -53,10 +53,9 @@ export class Installer {
     context.emit({ kind: 'persist', record: stateRecord(state) });
     context.ledger = ledger;
     this.checkpoints.install(certificate, { tree: stateTreeOf(context.hash, state.bytes), pages: state.pages });
-    for (const { envelope } of done) {
-      context.pool.remove(envelope.id);
-      this.decisions.onExecuted(envelope.id);
-    }
+    const executed = done.map(({ envelope }) => envelope);
+    for (const { id } of executed) context.pool.remove(id);
+    this.decisions.onExecuted(sequence, executed);
     // Envelopes that were proposed in the skipped range but not executed must be proposed again.
     context.pool.unproposeThrough(sequence);
     this.decisions.dropNeedless();

@@ -1,0 +1,79 @@
+import type { MemberIndex, View } from '@concordat/protocol';
+import type { Context } from '../member/context';
+import { Lateness } from '../member/lateness';
+import { RecentDurations } from '../member/recent-durations';
+
+/** A view is on time if it takes at most this multiple of the median. */
+const MEDIANS_PER_VIEW = 3;
+/** A view is always on time within this fraction of its base timeout. A member that is down costs about as much. */
+const ON_TIME_SHARE = 1 / 4;
+/** The fraction of all time that the views of one pair of leaders may lose. Each member belongs to three pairs. */
+const FORGIVEN_SHARE = 1 / 50;
+/** The median covers two rotations. Faulty members take part in fewer than half of these views. */
+const SAMPLES_PER_MEMBER = 4;
+
+interface Measured {
+  readonly lateness: Lateness;
+  readonly startedAt: number;
+  readonly startedIdleMs: number;
+  /** The idle time within which the view is on time. */
+  readonly onTimeMs: number;
+}
+
+/**
+ * Limits the time that slow leaders can add to all of their views together (Spec §4.6, ADR 55). A timeout alone lets a
+ * faulty member delay three views in every rotation.
+ *
+ * A view needs its leader and the next one, and a member cannot tell which of them is late. The lateness therefore
+ * belongs to the pair, so that a faulty member cannot shorten the other views of an honest one.
+ */
+export class ViewPace {
+  private readonly latenesses = new Map<number, Lateness>();
+  private readonly durations: RecentDurations;
+  private current: Measured | undefined;
+
+  constructor(private readonly context: Context) {
+    this.durations = new RecentDurations(SAMPLES_PER_MEMBER * context.committee.n);
+  }
+
+  /** The time that remains for the current view. The time in which this member itself works does not count. */
+  get leftMs(): number {
+    // All members follow a leader that abandons its own view, so a leader leaves this decision to the others.
+    if (this.current === undefined || this.context.leader === this.context.self) return Infinity;
+    const { at, idleMs, timeouts } = this.context;
+    const { lateness, startedIdleMs, onTimeMs } = this.current;
+    return onTimeMs + Math.max(0, timeouts.viewLatenessMaxMs - lateness.msAt(at)) - (idleMs - startedIdleMs);
+  }
+
+  /** Starts to measure the current view. */
+  start(): void {
+    const { at, idleMs, committee, leader, view, timeouts } = this.context;
+    const next = committee.leaderOf((view + 1) as View);
+    const usualMs = Math.max(MEDIANS_PER_VIEW * this.durations.quantileMs(1 / 2), ON_TIME_SHARE * timeouts.viewMs);
+    const onTimeMs = usualMs + Math.max(timeouts.distanceMs(leader), timeouts.distanceMs(next));
+    this.current = { lateness: this.latenessOf(leader, next), startedAt: at, startedIdleMs: idleMs, onTimeMs };
+  }
+
+  /** Ends the measurement. A view that has failed early does not make up for a late one. */
+  end(hasSucceeded: boolean): void {
+    if (this.current === undefined) return;
+    const { at, idleMs, timeouts } = this.context;
+    const { lateness, startedAt, startedIdleMs, onTimeMs } = this.current;
+    const delayMs = idleMs - startedIdleMs - onTimeMs;
+    if (hasSucceeded || delayMs > 0) lateness.add(delayMs, at, Math.max(lateness.msAt(at), timeouts.viewLatenessMaxMs));
+    this.durations.add(at - startedAt);
+    this.current = undefined;
+  }
+
+  /** Discards the measurement, because the delay may be this member's own. */
+  cancel(): void {
+    this.current = undefined;
+  }
+
+  private latenessOf(leader: MemberIndex, next: MemberIndex): Lateness {
+    const pair = leader * this.context.committee.n + next;
+    const lateness = this.latenesses.get(pair) ?? new Lateness(FORGIVEN_SHARE);
+    this.latenesses.set(pair, lateness);
+    return lateness;
+  }
+}

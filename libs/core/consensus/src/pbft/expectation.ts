@@ -1,0 +1,68 @@
+import type { Envelope } from '@concordat/protocol';
+import { shareOf } from '../batch-share';
+import { isExecuted } from '../ledger';
+import type { Context } from '../member/context';
+import { FAIR_SHARE_MIN } from '../pool';
+
+/** An envelope waits for the batch that is in flight when it arrives, and then for its own. */
+const BATCHES_OF_ANY_SIZE = 2;
+/** Envelopes cannot be split, so the batches of an honest leader with a backlog may be only half full on average. */
+const FULL_SHARE = 1 / 2;
+/** Beyond the batches in flight, an envelope can miss this many full batches before its member's turn begins. */
+const BATCHES_BEFORE_TURN = 3;
+
+/** Envelopes that the leader has received, and the number of batches in which an honest leader orders them. */
+export class Expectation {
+  private readonly startedAt: number;
+  private anySizeLeft = BATCHES_OF_ANY_SIZE;
+  /** The remaining volumes, in full batches: of the proposals that were in flight at the start, and of later ones. */
+  private inFlightLeft: number;
+  private laterLeft: number;
+  private surplusBatches = 0;
+
+  constructor(
+    private readonly context: Context,
+    private readonly waiting: Envelope[],
+  ) {
+    this.startedAt = context.at;
+    this.inFlightLeft = context.config.pipelineDepth;
+    this.laterLeft = BATCHES_BEFORE_TURN + (context.committee.n * this.volumeOf(waiting)) / FAIR_SHARE_MIN;
+  }
+
+  /** True if the leader has ordered far more batches than an honest leader needs. */
+  get isExceeded(): boolean {
+    return this.laterLeft <= 0 || this.surplusBatches > this.context.config.pipelineDepth;
+  }
+
+  /** Returns true once no envelope waits. Removes those whose nonces another envelope has used. */
+  isMet(): boolean {
+    const { pool, ledger } = this.context;
+    for (let last = this.waiting.at(-1); last !== undefined; last = this.waiting.at(-1)) {
+      if (pool.get(last.id) !== undefined && !isExecuted(ledger, last)) return false;
+      pool.remove(last.id);
+      this.waiting.pop();
+    }
+    return true;
+  }
+
+  /**
+   * Counts an executed batch that the leader proposed at `proposedAt` or later. Returns the fraction of a batch's time
+   * that an honest leader would have spent on it before the waiting envelopes.
+   */
+  onBatch(envelopes: readonly Envelope[], proposedAt: number): number {
+    const volume = Math.min(1, this.volumeOf(envelopes));
+    const wasInFlight = proposedAt <= this.startedAt && this.inFlightLeft > 0;
+    let needed = wasInFlight || this.laterLeft > 0 ? Math.min(1, volume / FULL_SHARE) : 0;
+    if (wasInFlight) this.inFlightLeft -= volume;
+    else this.laterLeft -= volume;
+    const granted = Math.min(1 - needed, this.anySizeLeft);
+    this.anySizeLeft -= granted;
+    needed += granted;
+    this.surplusBatches += 1 - needed;
+    return needed;
+  }
+
+  private volumeOf(envelopes: readonly Envelope[]): number {
+    return envelopes.reduce((sum, envelope) => sum + shareOf(envelope, this.context.batchSize), 0);
+  }
+}

@@ -1,0 +1,54 @@
+import type { CommittedBlock } from '@concordat/consensus';
+import type { Authentic, Digest, MemberIndex } from '@concordat/protocol';
+import type { ScheduleOptions } from '../schedules/schedule';
+import type { Blame, Checker } from '../watch';
+
+/**
+ * Returns the default bound on a wait. The faults may have raised the timeouts to their cap. The current view can then
+ * fail, and so can those of the faulty members: one each with PBFT, three each with HotStuff. One more timeout is for
+ * the backlog.
+ */
+export const waitMaxMsOf = ({ engine, f, replica }: ScheduleOptions): number =>
+  (2 + f * (engine === 'pbft' ? 1 : 3)) * replica.viewChangeTimeoutMaxMs;
+
+/**
+ * Checks that each envelope that a correct member admits is executed within a bound, once the network is stable. `settle`
+ * reports the envelopes that are never executed.
+ */
+export class WaitsChecker implements Checker {
+  /** The longest wait since the network became stable. */
+  longestMs = 0;
+  private readonly admissions = new Map<Digest, { readonly member: MemberIndex; readonly atMs: number }>();
+  private stableFromMs = Infinity;
+
+  constructor(
+    private readonly blame: Blame,
+    private readonly nowMs: () => number,
+    private readonly waitMaxMs: number,
+  ) {}
+
+  onStable(): void {
+    this.stableFromMs = Math.min(this.stableFromMs, this.nowMs());
+  }
+
+  admitted(member: MemberIndex, { id }: Authentic): void {
+    if (!this.admissions.has(id)) this.admissions.set(id, { member, atMs: this.nowMs() });
+  }
+
+  stopped(stopped: MemberIndex): void {
+    for (const [id, { member }] of this.admissions) if (member === stopped) this.admissions.delete(id);
+  }
+
+  executed(_member: MemberIndex, { batch }: CommittedBlock): void {
+    for (const { id } of batch?.envelopes ?? []) {
+      const admission = this.admissions.get(id);
+      if (admission === undefined) continue;
+      this.admissions.delete(id);
+      const waitMs = this.nowMs() - Math.max(admission.atMs, this.stableFromMs);
+      this.longestMs = Math.max(this.longestMs, waitMs);
+      if (waitMs <= this.waitMaxMs) continue;
+      const text = `envelope ${id} waited ${waitMs.toFixed(0)} ms on a stable network; the bound is ${String(this.waitMaxMs)} ms`;
+      this.blame('wait', admission.member, text);
+    }
+  }
+}
