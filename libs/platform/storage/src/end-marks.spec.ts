@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { portableHash } from '@concordat/protocol';
 import { DataFolder } from './data-folder';
 import { untilSynced } from './file-system';
+import { prunePages } from './pages/prune-pages';
 import { removeTemporaryFolders, temporaryFolder } from './testing/temporary-folder';
 
 jest.setTimeout(120_000);
@@ -55,6 +56,7 @@ describe('the comparison of the files in a data directory', () => {
     ['lacks its last byte', () => truncateSync(at(VOTES), statSync(at(VOTES)).size - 1)],
   ])('rejects a vote log that %s, until the complete log is back', async (_, damage) => {
     damage();
+    await expect(prunePages(folder, portableHash)).rejects.toThrow('lost its end');
     for (let start = 0; start < 2; start++) await expect(countVotes()).rejects.toThrow(/lost its end.* new key/);
     copy(crashed, VOTES);
     expect(await countVotes()).toBe(2);

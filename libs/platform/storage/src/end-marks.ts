@@ -16,6 +16,14 @@ export interface EndMark {
   set(end: bigint): void;
 }
 
+const decodeMark = (bytes: Uint8Array): bigint => (bytes.length === MARK_BYTES ? (decodeNumber(bytes) ?? 0n) : 0n);
+
+/** Returns the mark of the vote log without changing any file. Rejects with a StorageFailure. */
+export async function readVotesMark(fileSystem: FileSystem, latch: FailureLatch, folder: string): Promise<bigint> {
+  if (!latch.run(folder, 'list', () => fileSystem.list(folder)).includes(FILE)) return 0n;
+  return decodeMark(await readPart(fileSystem, join(folder, FILE), 0, MARK_BYTES));
+}
+
 /**
  * Records the ends of the vote log and of the gateway's nonces in a separate file, because a file that was truncated
  * or replaced with an older copy is still valid in itself (Spec §6.4).
@@ -53,9 +61,8 @@ export class EndMarks {
   }
 
   private markAt(offset: number, stored: Uint8Array): EndMark {
-    const bytes = stored.subarray(offset, offset + MARK_BYTES);
     return {
-      found: bytes.length === MARK_BYTES ? (decodeNumber(bytes) ?? 0n) : 0n,
+      found: decodeMark(stored.subarray(offset, offset + MARK_BYTES)),
       set: (end) => void this.latch.run(this.path, 'write', () => this.file.write(encodeNumber(end), offset)),
     };
   }

@@ -1,4 +1,5 @@
 import type { LogRecord } from '@concordat/records';
+import { readVotesMark } from '../end-marks';
 import { StorageCorruption } from '../errors';
 import type { FailureLatch } from '../failure-latch';
 import type { FileSystem } from '../file-system';
@@ -126,12 +127,16 @@ export async function readVotes(
   latch: FailureLatch,
   folder: string,
 ): Promise<{ all: LogRecord[]; durable: LogRecord[] }> {
+  const mark = await readVotesMark(fileSystem, latch, folder);
   const names = latch.run(folder, 'list', () => listSegments(fileSystem, folder, PREFIX));
   if (names.length === 0) throw new StorageCorruption(voteSegmentName(folder, 1).path, 0, 'the file is missing');
   const files = await Promise.all(names.map((name) => load(fileSystem, name, 0)));
   const newest = files.at(-1);
   if (newest !== undefined && lastHeader(newest)?.role === 'closing')
     throw new StorageCorruption(voteSegmentName(folder, newest.name.number + 1).path, 0, 'the file is missing');
+  // Pruning by a log that has lost its end would delete pages that the complete log needs.
+  const last = files.findLast((file) => firstHeader(file) !== undefined) ?? files[0];
+  if (last !== undefined) checkEnd(last, mark);
   const durable = files.flatMap((file) => {
     const durableBytes = lastHeader(file)?.durableOffset ?? 0;
     const groups = file.scan.groups.filter(({ offset, length }) => offset + length <= durableBytes);
