@@ -38,7 +38,9 @@ describe('the comparison of the vote log with the decisions', () => {
     ['is empty', {}],
     ['ends with an earlier sequence', { vote: { kind: 'commit', view: 0, sequence: 4 } }],
     ['ends within a HotStuff chain', { vote: { kind: 'vote', view: 8, sequence: 6 }, chain }],
-  ])('rejects a log that %s', (_, row) => expect(compare(row)).toMatch(/lost its end: the stored decision 5/));
+  ])('rejects a log that %s', (_, row) =>
+    expect(compare(row)).toEqual(expect.stringContaining('lost its end: the stored decision 5')),
+  );
 
   it.each<[string, Row]>([
     ['has the vote', { vote: { kind: 'commit', view: 0, sequence: 5 } }],
