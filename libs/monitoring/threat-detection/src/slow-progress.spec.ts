@@ -48,6 +48,16 @@ describe('the age of the oldest waiting request', () => {
     expect(script.threats()).toEqual(threats);
   });
 
+  it('keeps growing when a member pauses briefly', () => {
+    report(['stuck'], [1, 2]);
+    script.pass(3_000);
+    script.quiet.add(1);
+    script.pass(300);
+    script.quiet.clear();
+    script.pass(3_000);
+    expect(script.threats()).toEqual(['slow-leader']);
+  });
+
   it('does not count from a relay that only the monitor received', () => {
     relay(requests(100));
     script.pass(10_000);

@@ -41,7 +41,9 @@ export class SlowProgress implements Detector {
   look(atMs: number): Sign[] {
     const { swarmModel } = this;
     const online = swarmModel.recentSenders(atMs, swarmModel.unreachableAfterMs);
-    const ages = online.map((name) => this.backlogs.get(name)?.ageMs ?? 0);
+    const ages = online
+      .filter((name) => !swarmModel.isCatchingUp(name, atMs))
+      .map((name) => this.backlogs.get(name)?.ageMs ?? 0);
     const ageMs = ages.sort((a, b) => b - a)[swarmModel.committee.f] ?? 0;
     const ratio = ageMs / (LIMIT_TIMEOUTS * swarmModel.leaderTimeoutMs);
     if (ratio < 1) return [];
@@ -50,7 +52,7 @@ export class SlowProgress implements Detector {
   }
 
   private onStatus(name: string, waiting: readonly Digest[], atMs: number): void {
-    const known = this.swarmModel.wasRecovering(name, atMs) ? undefined : this.backlogs.get(name)?.since;
+    const known = this.swarmModel.isCutOff(name) ? undefined : this.backlogs.get(name)?.since;
     // A faulty member can show a relay to the monitor long before the members get it. The time of a relay therefore
     // counts only if the previous STATUS had no room for the request, and only back to the requests in that STATUS.
     const earliestMs = known?.size === WAITING_IN_STATUS_MAX ? Math.max(...known.values()) : atMs;
