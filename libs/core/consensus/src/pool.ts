@@ -78,6 +78,8 @@ export class Pool {
   /** The envelopes for which another member has waited a long time. They form a backlog of their own. */
   private readonly overdue = new Map<Digest, Entry>();
   private readonly shares = new Map<MemberIndex, Share>();
+  /** For each member, the number of entries that list it in `alsoFrom`. */
+  private readonly duplicates = new Map<MemberIndex, number>();
   private readonly fairOrder = new FairOrder<Backlog>();
   private heldBytes = 0;
   private unproposedRequests = 0;
@@ -125,7 +127,7 @@ export class Pool {
     const known = this.entries.get(envelope.id);
     if (known !== undefined) {
       // Otherwise a faulty member could put an honest member's envelope behind its own backlog, by relaying it first.
-      if (known.origin !== origin) (known.alsoFrom ??= new Set()).add(origin);
+      if (known.origin !== origin) this.addOrigin(known, origin);
       return reject('redundant', 'the envelope is already in the pool');
     }
     const { envelopesMax, bytesMax, members } = this.limits;
@@ -184,16 +186,20 @@ export class Pool {
 
   /** Returns true if the pool has an envelope that came from this member. */
   holdsFrom(member: MemberIndex): boolean {
-    return (this.shares.get(member)?.envelopes ?? 0) > 0;
+    return (this.shares.get(member)?.envelopes ?? 0) + (this.duplicates.get(member) ?? 0) > 0;
   }
 
-  /** Returns all envelopes, grouped by the member from which they came. */
+  /** Returns all envelopes, grouped by the members from which they came. */
   byOrigin(): Map<MemberIndex | undefined, Waiting> {
     const groups = new Map<MemberIndex | undefined, Waiting>();
-    for (const { envelope, origin, addedAt = this.startedAt } of this.entries.values()) {
+    const add = (origin: MemberIndex | undefined, { envelope, addedAt = this.startedAt }: Entry): void => {
       const group = groups.get(origin);
       if (group === undefined) groups.set(origin, { since: addedAt ?? Infinity, envelopes: [envelope] });
       else group.envelopes.push(envelope);
+    };
+    for (const entry of this.entries.values()) {
+      add(entry.origin, entry);
+      entry.alsoFrom?.forEach((member) => add(member, entry));
     }
     return groups;
   }
@@ -313,6 +319,7 @@ export class Pool {
     this.entries.delete(id);
     this.common.delete(id);
     this.dequeue(entry);
+    entry.alsoFrom?.forEach((member) => this.duplicates.set(member, (this.duplicates.get(member) ?? 1) - 1));
     this.heldBytes -= entry.envelope.bytes.length;
     const share = entry.origin === undefined ? undefined : this.shares.get(entry.origin);
     if (share === undefined) return;
@@ -335,6 +342,12 @@ export class Pool {
       entry.alsoFrom?.forEach((member) => add(member, entry));
     }
     return backlogs;
+  }
+
+  private addOrigin(entry: Entry, member: MemberIndex): void {
+    entry.alsoFrom ??= new Set();
+    if (!entry.alsoFrom.has(member)) this.duplicates.set(member, (this.duplicates.get(member) ?? 0) + 1);
+    entry.alsoFrom.add(member);
   }
 
   private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {

@@ -10,7 +10,8 @@ const TIMEOUTS_PER_REPEATED_COMPLAINT = 40;
  * The members that find the current leader too slow (Spec §3.8). Unlike a VIEW-CHANGE, a complaint does not bind its
  * sender, so a member that complains alone continues to vote.
  *
- * A member complains by listing itself among the VIEW-CHANGEs in its STATUS. Earlier releases ignore that entry.
+ * A member complains by listing itself among the VIEW-CHANGEs in its STATUS. Earlier releases ignore that entry. A
+ * member that has left the view has the same entry, so the others also forward its requests.
  */
 export class Complaints {
   /** The time at which each member's newest complaint in this view ends or has ended. */
@@ -47,9 +48,10 @@ export class Complaints {
     this.endsAt.set(self, this.ownEndsAt);
   }
 
-  onStatus({ sender, view, promisedView, viewChangesHeld }: Verified<Status>): void {
+  onStatus({ sender, view, viewChangesHeld }: Verified<Status>): void {
     const { context } = this;
-    if (view !== context.view || promisedView !== view) return;
+    // A leader could otherwise make its victim leave the view alone, by complaining only to that member.
+    if (view !== context.view || sender === context.leader) return;
     if (viewChangesHeld.some((held) => held.sender === sender))
       this.endsAt.set(sender, context.at + this.lengthMs(TIMEOUTS_PER_COMPLAINT));
     else if (this.has(sender)) this.endsAt.set(sender, context.at);

@@ -1,5 +1,5 @@
 import type { Envelope } from '@concordat/protocol';
-import { shareOf } from '../batch-share';
+import { volumeOf } from '../batch-share';
 import { isExecuted } from '../ledger';
 import type { Context } from '../member/context';
 import { FAIR_SHARE_MIN } from '../pool';
@@ -23,10 +23,12 @@ export class Expectation {
   constructor(
     private readonly context: Context,
     private readonly waiting: Envelope[],
+    /** The number of full batches that the leader must take from this member's backlog. */
+    volume: number,
   ) {
     this.startedAt = context.at;
     this.inFlightLeft = context.config.pipelineDepth;
-    this.laterLeft = BATCHES_BEFORE_TURN + (context.committee.n * this.volumeOf(waiting)) / FAIR_SHARE_MIN;
+    this.laterLeft = BATCHES_BEFORE_TURN + (context.committee.n * volume) / FAIR_SHARE_MIN;
   }
 
   /** True if the leader has ordered far more batches than an honest leader needs. */
@@ -46,23 +48,17 @@ export class Expectation {
   }
 
   /**
-   * Counts an executed batch that the leader proposed at `proposedAt` or later. Returns the fraction of a batch's time
-   * that an honest leader would have spent on it before the waiting envelopes.
+   * Counts an executed batch that the leader proposed at `proposedAt`. Returns the time that an honest leader would
+   * have spent on it before the waiting envelopes, given its times for a single batch and for one in a full pipeline.
    */
-  onBatch(envelopes: readonly Envelope[], proposedAt: number): number {
-    const volume = Math.min(1, this.volumeOf(envelopes));
+  onBatch(envelopes: readonly Envelope[], proposedAt: number, singleMs: number, pipelinedMs: number): number {
+    const volume = Math.min(1, volumeOf(envelopes, this.context.batchSize));
     const wasInFlight = proposedAt <= this.startedAt && this.inFlightLeft > 0;
-    let needed = wasInFlight || this.laterLeft > 0 ? Math.min(1, volume / FULL_SHARE) : 0;
+    const needed = wasInFlight || this.laterLeft > 0 ? Math.min(1, volume / FULL_SHARE) : 0;
     if (wasInFlight) this.inFlightLeft -= volume;
     else this.laterLeft -= volume;
-    const granted = Math.min(1 - needed, this.anySizeLeft);
-    this.anySizeLeft -= granted;
-    needed += granted;
+    if (this.anySizeLeft-- > 0) return singleMs;
     this.surplusBatches += 1 - needed;
-    return needed;
-  }
-
-  private volumeOf(envelopes: readonly Envelope[]): number {
-    return envelopes.reduce((sum, envelope) => sum + shareOf(envelope, this.context.batchSize), 0);
+    return needed * pipelinedMs;
   }
 }

@@ -143,6 +143,16 @@ describe('a PBFT backup', () => {
     expect(backup.hasLeft).toBe(hasLeft);
   });
 
+  it("forwards a complaining member's request even if another member has relayed it first", () => {
+    const backup = new Backup().status(2, true);
+    const envelope = backup.envelope();
+    expect([backup.forwardsOf(1, envelope), backup.forwardsOf(2, envelope)]).toEqual([[], [0]]);
+  });
+
+  it('ignores a complaint of the leader about itself', () => {
+    expect(new Backup().serve(3, 450).status(0, true).hasLeft).toBe(false);
+  });
+
   it('measures the leader by any request that has waited for two timeouts', () => {
     const backup = new Backup();
     backup.forwardsOf(0, backup.envelope());

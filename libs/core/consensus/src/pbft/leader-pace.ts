@@ -3,7 +3,7 @@ import type { Context } from '../member/context';
 import type { Connectivity } from '../member/engine';
 import { Lateness } from '../member/lateness';
 import type { Complaints } from './complaints';
-import { Expectation } from './expectation';
+import type { Expectation } from './expectation';
 import type { OwedEnvelopes } from './owed-envelopes';
 import type { VoteTimes } from './vote-times';
 
@@ -44,11 +44,13 @@ export class LeaderPace {
   onExecuted(envelopes: readonly Envelope[], receivedAt = this.context.at): void {
     if (this.expectation === undefined) return;
     const { config, leader, timeouts } = this.context;
-    const { roundMs } = this.voteTimes;
+    const { roundMs, ownVoteMs } = this.voteTimes;
     const distanceMs = timeouts.distanceMs(leader);
-    const batches = this.expectation.onBatch(envelopes, receivedAt - roundMs - distanceMs);
     const batchMs = ROUNDS_PER_BATCH * roundMs + distanceMs + MARGIN_SHARE * config.phaseTimeoutMs;
-    this.neededMs = (this.neededMs ?? 0) + batches * batchMs * this.tolerance;
+    // A pipeline overlaps the delays of the network, but not the work. It need only be half full.
+    const pipelinedMs = Math.min(batchMs, ROUNDS_PER_BATCH * ownVoteMs + (2 * batchMs) / config.pipelineDepth);
+    const neededMs = this.expectation.onBatch(envelopes, receivedAt - roundMs - distanceMs, batchMs, pipelinedMs);
+    this.neededMs = (this.neededMs ?? 0) + neededMs * this.tolerance;
   }
 
   /** Runs after every event. */
@@ -90,10 +92,8 @@ export class LeaderPace {
   private expect(): void {
     const { context } = this;
     if (context.pool.size === 0) return;
-    const envelopes = this.owed.select();
-    if (envelopes.length === 0) return;
-    this.expectation = new Expectation(context, envelopes);
-    this.measured = { at: context.at, idleMs: context.idleMs };
+    this.expectation = this.owed.select();
+    if (this.expectation !== undefined) this.measured = { at: context.at, idleMs: context.idleMs };
   }
 
   private measure({ isExceeded }: Expectation, neededMs: number, touch: Connectivity): void {

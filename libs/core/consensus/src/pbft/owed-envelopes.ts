@@ -1,7 +1,8 @@
 import type { Digest, Envelope, Sequence, View } from '@concordat/protocol';
-import { firstWithin } from '../batch-share';
+import { firstWithin, volumeOf } from '../batch-share';
 import type { Context } from '../member/context';
 import type { Complaints } from './complaints';
+import { Expectation } from './expectation';
 
 /** After this many progress timeouts, every backup takes over an envelope, because its origin may be down or faulty. */
 const TIMEOUTS_UNTIL_TAKEN_OVER = 2;
@@ -28,10 +29,16 @@ export class OwedEnvelopes {
     this.relayed.delete(id);
   }
 
-  /** Returns up to one batch of this member's envelopes, and up to half a batch that it takes over from others. */
-  select(): Envelope[] {
+  /** Selects up to one batch of this member's envelopes, and up to half a batch that it takes over from others. */
+  select(): Expectation | undefined {
     this.dropRemoved();
-    return [...firstWithin(this.relayed.values(), 1, this.context.batchSize), ...this.takeOver()];
+    const { batchSize } = this.context;
+    const own = firstWithin(this.relayed.values(), 1, batchSize);
+    const others = this.takeOver();
+    if (own.length + others.length === 0) return undefined;
+    // At the leader, a forwarded envelope waits behind this member's whole backlog.
+    const volume = volumeOf(others.length === 0 ? own : this.relayed.values(), batchSize) + volumeOf(others, batchSize);
+    return new Expectation(this.context, [...own, ...others], volume);
   }
 
   /** Drops the oldest envelopes if they have left the pool without being executed here, as in a state transfer. */

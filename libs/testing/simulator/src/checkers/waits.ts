@@ -12,7 +12,7 @@ export const waitMaxMsOf = ({ engine, f, replica }: ScheduleOptions): number =>
   (2 + f * (engine === 'pbft' ? 1 : 3)) * replica.viewChangeTimeoutMaxMs;
 
 /**
- * Checks that each envelope that a correct member admits is executed within a bound, once the network is stable. `settle`
+ * Checks that a correct member executes each envelope that it admits within a bound, once the network is stable. `settle`
  * reports the envelopes that are never executed.
  */
 export class WaitsChecker implements Checker {
@@ -39,10 +39,10 @@ export class WaitsChecker implements Checker {
     for (const [id, { member }] of this.admissions) if (member === stopped) this.admissions.delete(id);
   }
 
-  executed(_member: MemberIndex, { batch }: CommittedBlock): void {
+  executed(member: MemberIndex, { batch }: CommittedBlock): void {
     for (const { id } of batch?.envelopes ?? []) {
       const admission = this.admissions.get(id);
-      if (admission === undefined) continue;
+      if (admission?.member !== member) continue;
       this.admissions.delete(id);
       const waitMs = this.nowMs() - Math.max(admission.atMs, this.stableFromMs);
       this.longestMs = Math.max(this.longestMs, waitMs);

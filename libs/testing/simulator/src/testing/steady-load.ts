@@ -73,5 +73,7 @@ export function shareKept(
   const down = new SteadyLoad({ ...options, liars: [], extendsTimeouts: false }, clients);
   for (const { member } of options.liars ?? [{ member: 0 }]) down.cluster.crash(member, 'for-good');
   down.run(2_000);
-  return attacked.run(2_000) / down.run(2_000);
+  const share = attacked.run(2_000) / down.run(2_000);
+  expect(attacked.cluster.members.every(({ isUp }) => isUp)).toBe(true);
+  return share;
 }

@@ -96,5 +96,9 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts, replayFilt
 
 function steer(replica: Replica, self: MemberIndex, eventsOf: Required<Adversary>['steer']): void {
   const step = replica.step.bind(replica);
-  replica.step = (event) => eventsOf(event, () => replica.state().leader === self).flatMap((each) => step(each));
+  replica.step = (event) =>
+    eventsOf(event, () => replica.state().leader === self).flatMap((each) =>
+      // The host stops if it gets the answer to a submission that it did not make.
+      step(each).filter(({ kind }) => each === event || (kind !== 'admitted' && kind !== 'refused')),
+    );
 }
