@@ -74,7 +74,8 @@ function faultyTake(key: StolenKey, { envelopes, backlog, holdMs = 0 }: BatchRul
 /** Runs in the faulty member. After `BEGIN_SIGNAL`, both engines fill their batches by the rule. */
 export function corruptBatches(poolClass: typeof Pool, rule: BatchRule): void {
   const { GENESIS_FILE: genesisFile = '', NATS_URL: natsUrl = '' } = process.env;
+  const connecting = stealKey(dirname(genesisFile), natsUrl);
   process.once(BEGIN_SIGNAL, () => {
-    void stealKey(dirname(genesisFile), natsUrl).then((key) => (poolClass.prototype.take = faultyTake(key, rule)));
+    void connecting.then((key) => (poolClass.prototype.take = faultyTake(key, rule)));
   });
 }
