@@ -19,7 +19,7 @@ import weakref
 from typing import Any, cast
 
 from .errors import NotSent, SwarmError, Untrusted
-from .scope import DEADLINE, raise_if_closed
+from .scope import DEADLINE, raise_if_closed, while_waiting
 from .sockets import ANSWER_BYTES_MAX, PIECE_BYTES, TOO_LARGE, BoundedReader, connect, send_all
 from .values import parse_response
 
@@ -169,7 +169,9 @@ class Connections:
         with contextlib.ExitStack() as on_failure:
             on_failure.callback(connection.close)
             try:
-                connection.connect()
+                # No copy may start while a proxy responds, because NotSent would then be wrong.
+                with while_waiting(None):
+                    connection.connect()
             except (OSError, http.client.HTTPException, ValueError) as failed:
                 if not is_first:
                     raise

@@ -7,7 +7,7 @@ import re
 import secrets
 import threading
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, cast
 
 from .access import Access
@@ -18,7 +18,8 @@ from .connections import Connections
 from .errors import KeyUnknown, NotSent, SwarmError
 from .operations import OPERATIONS, http_call
 from .outcomes import IDEMPOTENT_WRITES, Tries, is_denial, is_in_doubt, is_refusal, unknown, was_not_accepted
-from .scope import AWAITED, Awaited
+from .races import Races, Rule
+from .scope import AWAITED, Awaited, while_waiting
 
 AVOID_SECONDS = 30.0
 PROBE_SECONDS = 1.0
@@ -26,6 +27,8 @@ PROBE_SECONDS = 1.0
 # that one member gets to respond to a read.
 CONNECT_SECONDS = 3.0
 SHARE_SECONDS_MIN = 2.0
+# A member that has not failed recently gets less time to connect, because no copy of the call can start meanwhile.
+FIRST_CONNECT_SHARE = 0.5
 
 
 class Members:
@@ -50,6 +53,9 @@ class Members:
         self._caller_id = secrets.token_hex(16)
         # Setting this event ends the watches that were started since the client was last closed.
         self.closed = threading.Event()
+        self.races = Races(
+            lambda: self.servers, self._move, lambda at, seconds: self.call_at(at, "get_health", {}, seconds)
+        )
 
     @property
     def _caller(self) -> Awaited | threading.local:
@@ -91,6 +97,12 @@ class Members:
             self._probed.discard(server)
             self.servers = sorted(self.servers, key=lambda each: each == server)
 
+    def _move(self, slow: str, fast: str) -> None:
+        self.avoid(slow)
+        with self._lock:
+            self._avoided_until.pop(fast, None)
+            self.servers = sorted(self.servers, key=lambda each: each != fast)
+
     def end_watches(self) -> None:
         closed, self.closed = self.closed, threading.Event()
         closed.set()
@@ -108,7 +120,9 @@ class Members:
         headers: Mapping[str, str] | None = None,
         spread: bool = False,
         signed: tuple[Tries, int] | None = None,
+        is_proven: Callable[[Any], bool] | None = None,
     ) -> Any:
+        """Calls an operation with failover. `is_proven` verifies the response to a copy of a signed write."""
         if name not in OPERATIONS:
             raise ValueError(f"unknown HTTP operation {name}: see OPERATIONS")
         route, fields = OPERATIONS[name], fields or {}
@@ -118,8 +132,17 @@ class Members:
             timeout = 5 + (0 if not route.waits else min(max(asked, 0), 60000) / 1000 if type(asked) is int else 30)
         once = body is not None and not route.idempotent
 
+        def copy(server: str, seconds: float) -> Any:
+            self._choose([server], False)
+            answer = self._send(server, path, body, self._headers(headers or {}), seconds, once, has_others=False)
+            return answer if is_proven is None or is_proven(answer) else None
+
+        rule = None
+        if signed or (body is None and not route.waits):
+            rule = Rule("verified" if is_proven else "unverified", copy, signed[0].note_copy if signed else None)
+
         def attempt(seconds: float) -> Any:
-            return self.ask(path, body, seconds, once, headers, spread, once or name in IDEMPOTENT_WRITES, signed)
+            return self.ask(path, body, seconds, once, headers, spread, once or name in IDEMPOTENT_WRITES, signed, rule)
 
         # The callers repeat these writes themselves, because a request contains its deadline.
         return attempt(timeout) if signed or "timeout_ms" in fields else retry_overloads(attempt, timeout)
@@ -134,6 +157,7 @@ class Members:
         spread: bool = False,
         is_write: bool = False,
         signed: tuple[Tries, int] | None = None,
+        rule: Rule | None = None,
     ) -> Any:
         """Sends a request, and fails over to the next member on failure. `timeout` covers all attempts.
 
@@ -148,6 +172,11 @@ class Members:
         sent, left = self._headers(headers or {}), self.in_turn
         failures: dict[str, SwarmError] = {}
         causes = Causes(self.access, left)
+        polled = re.search(r"[?&]wait_ms=(\d+)", path)
+
+        def send(server: str, seconds: float) -> Any:
+            return self._send(server, path, body, sent, seconds, once, has_others=bool(left))
+
         while True:
             server = self._choose(left, spread)
             is_out_of_turn = server != left[0]
@@ -160,7 +189,7 @@ class Members:
                 seconds = deadline - time.monotonic()
                 if left and body is None and not re.search("[?&]wait", path):
                     seconds = min(seconds, max(SHARE_SECONDS_MIN, seconds / 2))
-                answer = self._send(server, path, body, sent, seconds, once, has_others=bool(left))
+                responder, answer = self.races.run(server, seconds, send, rule, int(polled[1]) / 1000 if polled else 0)
             except SwarmError as failed:
                 failures[server] = failed
                 causes.note(server, failed)
@@ -184,6 +213,7 @@ class Members:
             else:
                 for refusing in failures:
                     self.avoid(refusing)
+                self.stay_with(responder)
                 return answer
             finally:
                 with self._lock:
@@ -205,7 +235,8 @@ class Members:
         once: bool,
         has_others: bool,
     ) -> Any:
-        connect_timeout = min(CONNECT_SECONDS, timeout / 2) if has_others else None
+        allowed = CONNECT_SECONDS if self._is_avoided(server) else CONNECT_SECONDS * FIRST_CONNECT_SHARE
+        connect_timeout = min(allowed, timeout / 2) if has_others else None
         deadline = time.monotonic() + timeout
         if bearer := self.access.bearer_for(server):
             headers = {**headers, "authorization": f"Bearer {bearer}"}
@@ -217,7 +248,8 @@ class Members:
         """Tests the key with a read, so that a member that does not know it never leaves a write's outcome unknown."""
         path, _ = http_call(OPERATIONS["list_epochs"], {"after": 0})
         try:
-            self._connections[server].send(path, None, headers, timeout, once=False)
+            with while_waiting(None):
+                self._connections[server].send(path, None, headers, timeout, once=False)
         except NotSent:
             raise
         except SwarmError as failed:

@@ -104,6 +104,10 @@ class Tries:
         if verdict:
             self._verdicts[server] = verdict
 
+    def note_copy(self) -> None:
+        """Records that a second member gets the write, and may accept it after the first has rejected it."""
+        self.was_received = self.may_be_accepted = True
+
     def forget_verdicts(self) -> None:
         self._verdicts.clear()
 

@@ -183,7 +183,7 @@ class Proposer:
         return self._ask(submission, envelope, timeout, spread=False)
 
     def _ask(self, submission: Submission, envelope: bytes, timeout: float, spread: bool) -> Receipt:
-        answer = self._submit(submission, timeout, spread)
+        answer = self._submit(submission, envelope, timeout, spread)
         server = self._members.last_asked
         status = answer.get("status")
         if not isinstance(status, str) or (submission.wait and status not in ("decided", "partial")):
@@ -202,12 +202,18 @@ class Proposer:
         )
         return Receipt(server, answer, certified)
 
-    def _submit(self, submission: Submission, timeout: float, spread: bool) -> Any:
+    def _submit(self, submission: Submission, envelope: bytes, timeout: float, spread: bool) -> Any:
         fields = {"envelope": submission.envelope, "wait": submission.wait}
         call = functools.partial(self._members.call, signed=(submission.tries, self._genesis["f"]))
         if submission.wait and time.monotonic() >= self._asks_certificate_from:
             try:
-                return call("submit_envelope", {**fields, "certificate": True}, timeout=timeout, spread=spread)
+                return call(
+                    "submit_envelope",
+                    {**fields, "certificate": True},
+                    timeout=timeout,
+                    spread=spread,
+                    is_proven=lambda answer: bool(self._proofs.certified(answer, envelope)),
+                )
             except SwarmError as refused:
                 if refused.code != "INVALID_FIELD" or "certificate" not in refused.message:
                     raise

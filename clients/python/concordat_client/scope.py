@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import math
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextvars import ContextVar
 from typing import TypeVar
 
@@ -17,6 +17,8 @@ DEADLINE: ContextVar[float] = ContextVar("deadline", default=math.inf)
 CLOSED: ContextVar[tuple[threading.Event, ...]] = ContextVar("closed", default=())
 # The interval at which a waiting watch checks whether the client is closed.
 CLOSED_POLL_SECONDS = 0.1
+# Runs while a request waits for its response, and returns the seconds until it must run again.
+ON_WAIT: ContextVar[Callable[[], float] | None] = ContextVar("on_wait", default=None)
 
 
 class Awaited:
@@ -48,6 +50,15 @@ def aborted_by(*events: threading.Event) -> Iterator[None]:
         yield
     finally:
         CLOSED.reset(token)
+
+
+@contextlib.contextmanager
+def while_waiting(on_wait: Callable[[], float] | None) -> Iterator[None]:
+    token = ON_WAIT.set(on_wait)
+    try:
+        yield
+    finally:
+        ON_WAIT.reset(token)
 
 
 def is_cancelled() -> bool:

@@ -15,7 +15,7 @@ from concurrent.futures import Future
 from concurrent.futures import TimeoutError as FutureTimeout
 from typing import Any
 
-from .scope import CLOSED, CLOSED_POLL_SECONDS, raise_if_closed
+from .scope import CLOSED, CLOSED_POLL_SECONDS, ON_WAIT, raise_if_closed
 
 # The largest response or WebSocket frame that the client reads.
 ANSWER_BYTES_MAX = 64 * 1024 * 1024
@@ -103,7 +103,9 @@ class BoundedReader(io.RawIOBase):
         while True:
             raise_if_closed()
             left = seconds_until(self._deadline)
-            self._socket.settimeout(min(left, CLOSED_POLL_SECONDS) if CLOSED.get() else left)
+            on_wait = ON_WAIT.get()
+            step = min(left, on_wait()) if on_wait else left
+            self._socket.settimeout(min(step, CLOSED_POLL_SECONDS) if CLOSED.get() else step)
             try:
                 count = self._socket.recv_into(buffer)
             except socket.timeout as timed_out:

@@ -16,6 +16,18 @@ const BAD_MEMBER = 'client/swarm/bad-member';
 /** Mutants of the rules for how a client reports a failed write, and how it handles responses from a faulty member. */
 export const WRITE_OUTCOMES = [
   mutant(
+    'unsigned-write-copied',
+    'A client without a genesis sends no copy of a write to a second member.',
+    ['client/state/unsigned-channel', "isRead(request) || op === 'renew' ? UNVERIFIED : undefined", 'UNVERIFIED'],
+    ['client/swarm/links/races', 'sends each unsigned write to one member, and still leaves the slow member'],
+  ),
+  mutant(
+    'refusal-hides-open-copy',
+    'A client does not report a rejection while a copy of the write may succeed.',
+    [SIGNED_WRITE, 'this.openCopies > 0 &&', 'false &&'],
+    ['client/swarm/links/races', 'reports an unknown outcome if members refuse a write whose copy is unanswered'],
+  ),
+  mutant(
     'proposal-refused-by-one',
     'A client reports a signed proposal as rejected only if f + 1 members reject it.',
     [SIGNED_WRITE, '?? 0) > this.f', '?? 0) > 0'],

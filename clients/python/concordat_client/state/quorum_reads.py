@@ -15,6 +15,7 @@ from ..errors import SwarmError, VerificationError, must, well_formed
 from ..members import Members
 from ..outcomes import is_denial
 from ..proofs import Proofs
+from ..races import Rule
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer
 from .failures import without_unsigned_message
@@ -103,7 +104,8 @@ class QuorumReads:
                 self._members.avoid(server)
             return None
 
-        return self._turns.take(ask, timeout, member_timeout)
+        rule = Rule("verified", lambda server, seconds: self._ask(server, request, time.monotonic() + seconds))
+        return self._turns.take(ask, timeout, member_timeout, rule)
 
     def _is_unsupported(self, statuses: dict[str, int]) -> bool:
         """Returns whether all addresses have failed, and older members, not load, are the cause."""

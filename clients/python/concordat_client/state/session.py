@@ -15,6 +15,7 @@ from ..errors import FalseProof, SwarmError, VerificationError, must
 from ..members import Members
 from ..pools import Pools
 from ..proofs import Proofs
+from ..races import Rule
 from ..scope import until_closed
 from ..tickets.answers import TicketReceipt
 from ..tickets.feed import TicketFeed
@@ -197,21 +198,28 @@ class Session:
         Returns no changes if no member responds.
         """
         question, wait, start = {"of": of, "prefix": prefix, "after": after}, min(wait, POLL_SECONDS), time.monotonic()
-        fields = {**question, "wait_ms": int(wait * 1000), "attest": self._has_genesis}
+        fields = {**question, "attest": self._has_genesis}
 
-        def ask(server: str, seconds: float) -> tuple[int, list[Change]]:
+        def ask(server: str, seconds: float, wait_ms: int = int(wait * 1000)) -> tuple[int, list[Change]]:
             deadline = time.monotonic() + seconds
             reader = reader_field(self._members.access, self._proofs, self._confirmer, server, seconds)
-            response = self._members.call_at(server, "watch_state", {**fields, **reader}, seconds)
+            response = self._members.call_at(server, "watch_state", {**fields, "wait_ms": wait_ms, **reader}, seconds)
             answer = {"revision": response["revision"], "changes": response["changes"]}
             if self._has_genesis:
                 signed = {**question, **reader, "through": response["revision"]}
                 self._confirmer.verify(lambda: check_attested(self._proofs.epochs, response, signed, answer), deadline)
             return response["revision"], response["changes"]
 
+        def check(server: str, seconds: float) -> tuple[int, list[Change]] | None:
+            """A waiting member is slow only if another member has changes to report."""
+            revision, changes = ask(server, seconds, 0)
+            return (revision, changes) if changes else None
+
         try:
             seconds = wait + max(timeout, ANSWER_SECONDS_MIN)
-            revision, changes = self._take_from(after, ask, seconds, wait + MEMBER_TIMEOUT_SECONDS)
+            revision, changes = self._take_from(
+                after, ask, seconds, wait, Rule("poll", check) if self._has_genesis else None
+            )
         except SwarmError as failed:
             if not failed.is_retryable:
                 raise
@@ -235,11 +243,11 @@ class Session:
         Returns None if the member (version 0.2.0) does not support the field `lease`.
         """
         wait = min(wait, POLL_SECONDS)
-        fields = {"of": "locks", "prefix": name, "after": after, "lease": lease, "wait_ms": int(wait * 1000)}
+        fields = {"of": "locks", "prefix": name, "after": after, "lease": lease}
 
-        def ask(server: str, seconds: float) -> Hint | None:
+        def ask(server: str, seconds: float, wait_ms: int = int(wait * 1000)) -> Hint | None:
             try:
-                response = self._members.call_at(server, "watch_state", fields, seconds)
+                response = self._members.call_at(server, "watch_state", {**fields, "wait_ms": wait_ms}, seconds)
             except SwarmError as refused:
                 if refused.code in ("INVALID_FIELD", "COMPACTED"):
                     return None
@@ -252,8 +260,18 @@ class Session:
             )
             return Hint(fences, response["queued"] is not False)
 
+        def check(server: str, seconds: float) -> Hint | None:
+            hint = ask(server, seconds, 0)
+            if hint is None or lease not in hint.fences:
+                return None
+            # A hint is not signed, and a false one must not make the client leave its member.
+            _, changes = self.poll("locks", name, hint.fences[lease] - 1, 0, seconds)
+            signed = [(each["kind"], each["key"], each.get("lease")) for each in changes]
+            return hint if ("acquired", name, lease) in signed else None
+
         try:
-            return self._turns.take(ask, wait + max(timeout, ANSWER_SECONDS_MIN), wait + MEMBER_TIMEOUT_SECONDS)
+            seconds = wait + max(timeout, ANSWER_SECONDS_MIN)
+            return self._turns.take(ask, seconds, wait + MEMBER_TIMEOUT_SECONDS, Rule("poll", check))
         except SwarmError as failed:
             if not failed.is_retryable:
                 raise
@@ -268,7 +286,8 @@ class Session:
         revision: int,
         ask: Callable[[str, float], T],
         timeout: float,
-        member_timeout: float = MEMBER_TIMEOUT_SECONDS,
+        wait: float = 0,
+        poll_rule: Rule | None = None,
     ) -> T:
         """Runs a request with failover. Raises FUTURE_REVISION if the swarm has not reached `revision`.
 
@@ -292,7 +311,8 @@ class Session:
                     raise SwarmError(503, "BEHIND", f"a member has not reached revision {revision}") from None
                 raise
 
-        return self._turns.take(checked, timeout, member_timeout)
+        rule = poll_rule if wait else Rule("unverified", ask)
+        return self._turns.take(checked, timeout, wait + MEMBER_TIMEOUT_SECONDS, rule, wait)
 
     def _check_reached(self, revision: int, timeout: float) -> None:
         """Raises FUTURE_REVISION if a linearizable read shows an earlier revision. Does nothing if that read fails."""

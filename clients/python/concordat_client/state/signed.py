@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import threading
 import time
 from collections.abc import Callable
@@ -19,6 +20,7 @@ from ..errors import NotSent, SwarmError, VerificationError
 from ..members import Members
 from ..moment import now
 from ..proofs import Proofs
+from ..races import Rule
 from .attestation import check_attested, delegation
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer, OwnEnvelope
@@ -133,8 +135,12 @@ class SignedRequests:
         timeout = deadline - time.monotonic()
         call = _Call(request, data, self._lifetime(timeout), self._session_key)
         self._sign_with_new_nonce(call)
+        # A copy starts only after the first attempt was sent, so `call.may_be_accepted` already covers it.
+        rule = Rule("verified", lambda server, seconds: self._submit(copy.copy(call), server, seconds))
         try:
-            result = self._turns.take(lambda server, seconds: self._ask(call, server, seconds), timeout, member_timeout)
+            result = self._turns.take(
+                lambda server, seconds: self._ask(call, server, seconds), timeout, member_timeout, rule
+            )
         except (SwarmError, VerificationError) as failed:
             if call.is_read or not call.may_be_accepted:
                 raise

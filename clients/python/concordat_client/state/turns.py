@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
+from typing import TypeVar, cast
 
 from ..back_off import back_off
 from ..causes import Causes
 from ..errors import SwarmError, Untrusted, VerificationError, well_formed
 from ..members import Members
+from ..races import Rule
 from ..scope import no_later_than
 from .errors import FAILURES, StateError, UnprovenError
 
@@ -27,12 +28,19 @@ class Turns:
     def __init__(self, members: Members) -> None:
         self._members = members
 
-    def take(self, ask: Callable[[str, float], T], timeout: float, member_timeout: float = MEMBER_TIMEOUT_SECONDS) -> T:
+    def take(
+        self,
+        ask: Callable[[str, float], T],
+        timeout: float,
+        member_timeout: float = MEMBER_TIMEOUT_SECONDS,
+        rule: Rule | None = None,
+        wait: float = 0,
+    ) -> T:
         """Calls `ask(server, seconds)` for each member in turn, and returns the first result.
 
         A StateError or UnprovenError from `ask` is final. Any other SwarmError or VerificationError moves on to the
         next member. The most informative error is raised at the timeout, or once enough members have rejected the
-        request permanently.
+        request permanently. See `Races.run` for `rule` and `wait`.
         """
         deadline = time.monotonic() + timeout
         causes = Causes(self._members.access, self._members.servers)
@@ -43,7 +51,7 @@ class Turns:
                     raise _public_error(causes.cause())
                 try:
                     with well_formed("the response"), no_later_than(deadline):
-                        return ask(server, min(member_timeout, left))
+                        return cast(T, self._members.races.run(server, min(member_timeout, left), ask, rule, wait)[1])
                 except (StateError, UnprovenError):
                     raise
                 except (SwarmError, VerificationError) as failed:

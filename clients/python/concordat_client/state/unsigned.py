@@ -10,6 +10,7 @@ from ..answers import Json
 from ..errors import SwarmError
 from ..members import Members
 from ..outcomes import is_in_doubt
+from ..races import Rule
 from ..values import JsonText
 from .errors import refusal, unknown_outcome
 from .operations import STATE_OPERATIONS
@@ -50,10 +51,11 @@ class UnsignedRequests:
             whose = "an operator's key" if needs_operator else "a key that the policy names"
             raise refusal("NOT_PERMITTED", f"this call requires {whose}: pass `genesis` and `key`")
         if entry.read:
-            call_at = self._members.call_at
-            return self._turns.take(
-                lambda at, seconds: call_at(at, entry.route, fields, seconds), timeout, member_timeout
-            )
+
+            def read(server: str, seconds: float) -> Any:
+                return self._members.call_at(server, entry.route, fields, seconds)
+
+            return self._turns.take(read, timeout, member_timeout, Rule("unverified", read))
         if "arguments" in fields:
             fields["arguments"] = JsonText(fields["arguments"])
         if entry.repeat != "never":
@@ -95,8 +97,10 @@ class UnsignedRequests:
                     doubts[:] = [failed]
                 raise
 
+        # Members sign each copy anew, so a late copy of an `acquire` could take effect after the release.
+        rule = Rule("unverified", ask) if op == "renew" else None
         try:
-            return self._turns.take(ask, timeout, member_timeout)
+            return self._turns.take(ask, timeout, member_timeout, rule)
         except SwarmError as failed:
             # After LEASE_ENDED, it does not matter whether an earlier attempt was executed: its effects were removed
             # when the lease ended.
@@ -131,7 +135,7 @@ class UnsignedRequests:
                 raise behind
             return response
 
-        return self._turns.take(ask, timeout)
+        return self._turns.take(ask, timeout, rule=Rule("unverified", ask))
 
     def _lock(self, name: str, timeout: float) -> Any:
         """Reads a lock linearizably.
@@ -147,4 +151,4 @@ class UnsignedRequests:
                 del claim["left_ms"]
             return response
 
-        return self._turns.take(ask, timeout)
+        return self._turns.take(ask, timeout, rule=Rule("unverified", ask))

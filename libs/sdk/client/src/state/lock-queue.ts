@@ -44,6 +44,7 @@ interface Hint {
  * limits how long one Byzantine member can hide from a waiter that the waiter has acquired the lock.
  */
 const POLL_MS = { least: WATCH_WAIT_MS, perWaiterAhead: 100, most: 10_000 };
+const OVERDUE_MS = 500;
 
 /**
  * The waiters of one client for one lock. The lock passes to waiters in order, so only this client's first waiter sends
@@ -133,10 +134,13 @@ export class LockQueue {
       //
       // A member should end the poll early only when the waiter gets the lock. If the polled member responds before
       // this timer fires without reporting that, the code below switches to another member.
-      const timer = setTimeout(() => {
+      const check = (): void => {
         asked.hasWaited = true;
+        // The second check is due only if the member has not ended the poll in time.
+        timer = setTimeout(check, waitMs / 2 + OVERDUE_MS);
         void this.crossCheck(head, signal, asked.leave);
-      }, waitMs / 2);
+      };
+      let timer = setTimeout(check, waitMs / 2);
       const answer = await this.ask(head, waitMs, options).finally(() => clearTimeout(timer));
       return { ...asked, hint: answer };
     });

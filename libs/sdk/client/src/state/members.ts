@@ -4,7 +4,7 @@ import { RefusedRequest } from '../ask-members';
 import { backOffMs } from '../swarm/back-off';
 import { isTemporary, UnprovenError, withEarlierCause } from '../swarm/errors';
 import { isLockedOut } from '../swarm/links/access-refusals';
-import type { AskingOptions, SwarmLink } from '../swarm/links/link';
+import { type AskingOptions, raceAt, type RaceRule, type SwarmLink } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
 import { isDiskFull } from '../swarm/write-outcome';
@@ -26,6 +26,8 @@ export interface FailoverOptions extends CallLimits {
   readonly tryMs?: number;
   /** Returns false for a failure after which the request must not be sent to another member. */
   readonly mayRepeat?: (thrown: unknown) => boolean;
+  /** Without a rule, the call is never at two members at once. */
+  readonly race?: RaceRule<unknown> | undefined;
 }
 
 export const leftMs = ({ startMs, timeoutMs }: CallLimits): number => startMs + timeoutMs - performance.now();
@@ -81,7 +83,8 @@ export class Members {
         let member: string | undefined;
         const onSend: AskingOptions['onSend'] = (asked) => (member = asked);
         try {
-          return await ask({ signal, timeoutMs: Math.ceil(Math.max(1, allowedMs)), onSend });
+          const options = { signal, timeoutMs: Math.ceil(Math.max(1, allowedMs)), onSend };
+          return await raceAt(this.link, failover.race, options, ask);
         } catch (thrown) {
           signal.throwIfAborted();
           if (failover.mayRepeat?.(thrown) === false) throw thrown;

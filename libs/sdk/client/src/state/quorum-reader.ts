@@ -1,4 +1,4 @@
-import type { Digest } from '@concordat/protocol';
+import { type Digest, merged } from '@concordat/protocol';
 import {
   createReadQuestion,
   isFailure,
@@ -9,7 +9,7 @@ import {
 import { RefusedRequest } from '../ask-members';
 import type { EpochConfirmer } from '../swarm/epoch-confirmer';
 import { isTemporary, UnreachableError } from '../swarm/errors';
-import { type AskingOptions, call, type SwarmLink } from '../swarm/links/link';
+import { type AskingOptions, call, type SwarmLink, VERIFIED } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import type { Trust } from '../swarm/trust';
 import { callLimitsOf } from './channel';
@@ -38,6 +38,10 @@ const mayBeOverload = (thrown: unknown): boolean =>
 const isUnsupported = (thrown: unknown): boolean =>
   thrown instanceof RefusedRequest && (thrown.status === 400 || thrown.status === 404);
 
+/** A member of 0.3.0 returns this result if other callers have used up the work limit of its round. */
+const isCutShort = ([first]: readonly Result[] = []): boolean =>
+  first !== undefined && isFailure(first) && first.error === 'ENVELOPE_FULL';
+
 /** Asks one member for results that a quorum has signed, and verifies them (Spec §14.10). */
 export class QuorumReader {
   private pausedUntilMs = -Infinity;
@@ -54,17 +58,22 @@ export class QuorumReader {
     const unsupported: (string | undefined)[] = [];
     let isSupported = false;
     const attempt = async (options: AskingOptions): Promise<readonly Result[] | undefined> => {
+      // The failure of a copy says nothing about the link's current member.
+      if (options.address !== undefined)
+        return this.ask(reads, options).then((results) => (isCutShort(results) ? undefined : results));
       const switchMember = link.leaver?.();
       let member: string | undefined;
+      const onSend: AskingOptions['onSend'] = (asked) => {
+        member = asked;
+        options.onSend?.(asked);
+      };
       try {
-        const results = await this.ask(reads, { ...options, onSend: (asked) => (member = asked) });
+        const results = await this.ask(reads, { ...options, onSend });
         if (results === undefined) switchMember?.();
-        const [first] = results ?? [];
-        // A member of 0.3.0 returns this result if other callers have used up the work limit of its round.
-        if (first !== undefined && isFailure(first) && first.error === 'ENVELOPE_FULL')
+        if (isCutShort(results))
           throw new RefusedRequest(
             429,
-            first.error,
+            'ENVELOPE_FULL',
             'the member is busy with large reads of other callers: retry later',
           );
         return results;
@@ -85,7 +94,7 @@ export class QuorumReader {
         return undefined;
       }
     };
-    return members.withFailover(limits, attempt);
+    return members.withFailover(merged(limits, { race: VERIFIED }), attempt);
   }
 
   private async ask(reads: readonly UnorderedRead[], options: AskingOptions): Promise<Result[] | undefined> {

@@ -1,6 +1,6 @@
 import { RefusedRequest } from '../ask-members';
 import { UnprovenError, UnreachableError } from '../swarm/errors';
-import type { LinkOptions } from '../swarm/links/link';
+import type { AskingOptions } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
 import { underAny } from '../swarm/waiting';
 import { type Channel, order, callLimitsOf } from './channel';
@@ -43,7 +43,7 @@ export class RevisionCheck {
   withFailover<T>(
     revision: number,
     failover: FailoverOptions,
-    ask: (options: LinkOptions, suspect: () => void) => Promise<T>,
+    ask: (options: AskingOptions, suspect: () => void) => Promise<T>,
   ): Promise<T> {
     return this.run(revision, failover.signal, (signal, suspect) =>
       this.channel.members.withFailover({ ...failover, signal }, (options) =>

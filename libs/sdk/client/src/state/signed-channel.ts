@@ -43,7 +43,7 @@ import { EpochConfirmer, type OwnEnvelope } from '../swarm/epoch-confirmer';
 import { now } from '../swarm/moment';
 import { EpochSurvey } from '../swarm/epoch-survey';
 import { NotSentError, UnprovenError, UnreachableError } from '../swarm/errors';
-import { call, type SwarmLink } from '../swarm/links/link';
+import { call, type SwarmLink, UNVERIFIED, VERIFIED } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
@@ -286,7 +286,8 @@ export class SignedChannel implements Channel {
   async prove(key: string, atLeast: number, limits: CallLimits): Promise<KeyAnswer> {
     const { link, proofs, trust } = this.parts;
     await this.confirmer.surveyed(limits);
-    return this.members.withFailover(limits, async (options) => {
+    // A proof does not show that the entry is recent.
+    return this.members.withFailover({ ...limits, race: UNVERIFIED }, async (options) => {
       const answer = await call(link, 'get_key', { key, read: 'proven', at_least: atLeast }, options);
       const proof = answer.proof as KeyProof | undefined;
       if (proof === undefined) throw new UnprovenError(`the response for the key "${key}" has no proof`);
@@ -357,7 +358,7 @@ export class SignedChannel implements Channel {
     const signedAt = now();
     let openTries = 0;
     const sendWithFailover = (envelope: Envelope): Promise<EnvelopeOutcome> =>
-      this.members.withFailover(terms, async (options) => {
+      this.members.withFailover(merged(terms, { race: VERIFIED }), async (options) => {
         const limits = callLimitsOf(options);
         openTries++;
         const [question, once] = [{ envelope: toBase64Url(envelope.bytes) }, name === 'submit_state'];

@@ -7,7 +7,7 @@ import {
   type StateOperationName,
 } from '@concordat/shared-state';
 import { SwarmError, UnreachableError } from '../swarm/errors';
-import { call, type LinkOptions } from '../swarm/links/link';
+import { call, type LinkOptions, UNVERIFIED } from '../swarm/links/link';
 import { type Channel, order, type Outcome, callLimitsOf } from './channel';
 import { Leases } from './leases';
 import { Locks } from './locks';
@@ -382,11 +382,15 @@ export class SwarmState {
   ): Promise<T> {
     const { atLeast = 0 } = options;
     try {
-      return await new RevisionCheck(this.channel).withFailover(atLeast, callLimitsOf(options), async (asking) => {
-        const answer = await ask(asking);
-        if (answer.revision >= atLeast) return answer;
-        throw new UnreachableError(`a member has not reached revision ${atLeast}`);
-      });
+      return await new RevisionCheck(this.channel).withFailover(
+        atLeast,
+        { ...callLimitsOf(options), race: UNVERIFIED },
+        async (asking) => {
+          const answer = await ask(asking);
+          if (answer.revision >= atLeast) return answer;
+          throw new UnreachableError(`a member has not reached revision ${atLeast}`);
+        },
+      );
     } catch (thrown) {
       throw asStateError(thrown);
     }

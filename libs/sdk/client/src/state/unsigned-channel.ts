@@ -12,7 +12,7 @@ import {
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { UnknownOutcomeError, UnreachableError } from '../swarm/errors';
-import { call, type ClientEndpoint, type LinkOptions, type SwarmLink } from '../swarm/links/link';
+import { call, type ClientEndpoint, type LinkOptions, type SwarmLink, UNVERIFIED } from '../swarm/links/link';
 import { SendWindow } from '../swarm/send-window';
 import { unlessAborted } from '../swarm/waiting';
 import { isInDoubt } from '../swarm/write-outcome';
@@ -118,6 +118,8 @@ export class UnsignedChannel implements Channel {
       );
     const isOnce = repeat === 'never';
     const once = { tryMs: Infinity, mayRepeat: wasNotAccepted };
+    // Members sign each copy anew, so a late copy of an `acquire` could take effect after the release.
+    const race = isRead(request) || op === 'renew' ? UNVERIFIED : undefined;
     let doubt: unknown;
     const ask = async (options: LinkOptions): Promise<AtRevision> => {
       const timeoutMs = Math.min(GATEWAY_MS.most, Math.max(GATEWAY_MS.least, options.timeoutMs));
@@ -134,7 +136,7 @@ export class UnsignedChannel implements Channel {
       }
     };
     try {
-      return await this.members.withFailover({ ...limits, ...(isOnce && once) }, ask);
+      return await this.members.withFailover({ ...limits, race, ...(isOnce && once) }, ask);
     } catch (thrown) {
       limits.signal?.throwIfAborted();
       // After LEASE_ENDED, it does not matter whether an earlier attempt was executed: its effects were removed when
@@ -161,7 +163,7 @@ export class UnsignedChannel implements Channel {
         throw new UnreachableError(`a member has not reached revision ${barrier.revision}`);
     };
     try {
-      return await this.members.withFailover(limits, async (options) => {
+      return await this.members.withFailover({ ...limits, race: UNVERIFIED }, async (options) => {
         const asking = this.link
           .ask(routeOf(name).verb as ClientEndpoint, question, options)
           .catch((thrown: unknown) => {
@@ -186,7 +188,7 @@ export class UnsignedChannel implements Channel {
   private async lock(name: string, limits: CallLimits): Promise<Outcome<'get_lock'>> {
     const barrier = await this.execute(BARRIER, limits);
     const plain = ({ lease, owner, value, fence }: Claim): Claim => ({ lease, owner, value, fence });
-    return this.members.withFailover(limits, async (options) => {
+    return this.members.withFailover({ ...limits, race: UNVERIFIED }, async (options) => {
       const { revision, lock } = await call(this.link, 'explain_lock', { name }, options);
       if (revision < barrier.revision)
         throw new UnreachableError(`a member has not reached revision ${barrier.revision}`);

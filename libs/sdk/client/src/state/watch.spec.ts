@@ -1,5 +1,6 @@
 import type { Change } from '@concordat/shared-state';
 import { UnprovenError } from '../swarm/errors';
+import { Races } from '../swarm/links/races';
 import { pause } from '../swarm/waiting';
 import { compacted, type MemberBehavior, StateLink } from '../testing/state-link';
 import type { SwarmClient } from '../swarm/swarm-client';
@@ -31,6 +32,22 @@ describe("a client's watch of key changes", () => {
     const question = { of: 'keys', prefix: '', after: 0, through: 1, reader: 'r'.repeat(43) } as const;
     link.all(() => Promise.resolve({ ...found, epoch: 0, attestations: link.attest(question, found) }));
     await expect(settled(state.changes('', 0))).rejects.toThrow(UnprovenError);
+  });
+
+  it('gets a change from a second member if the polled member is silent, and leaves that member only then', async () => {
+    const move = jest.fn();
+    const races = new Races({ othersThan: () => [1], move });
+    const ask = link.ask.bind(link);
+    Object.assign(link, { race: races.run.bind(races) });
+    link.ask = (endpoint, question, options) =>
+      options.raced === 'poll' ? new Promise(() => undefined) : ask(endpoint, question, options);
+    const changed = first(1, state.watch('k', { after: 0 }));
+    await jest.advanceTimersByTimeAsync(2_000);
+    expect(move).not.toHaveBeenCalled();
+    put('k1');
+    await jest.advanceTimersByTimeAsync(1_000);
+    expect(move).toHaveBeenCalledTimes(1);
+    expect(await changed).toBe('k1');
   });
 
   const oldNews =

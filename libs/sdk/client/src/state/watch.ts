@@ -1,6 +1,6 @@
 import { type Change, type Changes, readerField, type WatchQuestion } from '@concordat/shared-state';
 import { UnreachableError } from '../swarm/errors';
-import { type AskingOptions, call } from '../swarm/links/link';
+import { type AskingOptions, call, type RaceRule, UNVERIFIED } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
 import { onAbort, unlessAborted } from '../swarm/waiting';
 import { type Channel, callLimitsOf } from './channel';
@@ -13,6 +13,9 @@ import { asStateError } from './unsigned-channel';
  * NATS does not report a member that crashes during the request, so only a timeout reveals the crash.
  */
 export const WATCH_WAIT_MS = 2_000;
+
+/** A waiting member is slow only if another member has changes to report. */
+const SIGNED_POLL: RaceRule<unknown> = { kind: 'poll', counts: (answer) => (answer as Changes).changes.length > 0 };
 
 /**
  * One watcher's position in the history of changes.
@@ -47,14 +50,18 @@ class Cursor {
    */
   async next(): Promise<readonly Change[]> {
     const { members } = this.channel;
-    const failover = { signal: this.signal, startMs: 0, timeoutMs: Infinity, tryMs: WATCH_WAIT_MS + TRY_MS };
+    const race = this.channel.id === undefined ? undefined : SIGNED_POLL;
+    const failover = { race, signal: this.signal, startMs: 0, timeoutMs: Infinity, tryMs: WATCH_WAIT_MS + TRY_MS };
     const { revision, changes } = await this.revisionCheck.withFailover(
       this.question.after,
       failover,
       async (options, suspect) => {
+        if (options.address !== undefined) return this.crossCheck(options);
         if (this.isStuck === true && this.channel.id === undefined) suspect();
         const [{ reachable }, startMs, switchMember] = [this, performance.now(), members.link.leaver?.()];
-        if (startMs - this.crossCheckedMs >= WATCH_WAIT_MS / 2) this.crossCheck();
+        // Ignore a failure. The next check goes to a different member.
+        if (startMs - this.crossCheckedMs >= WATCH_WAIT_MS / 2)
+          this.crossCheck({ aside: this.crossChecks++, timeoutMs: TRY_MS, signal: this.signal }).catch(() => undefined);
         const answer = await this.ask(WATCH_WAIT_MS, options);
         if (answer.revision < reachable) switchMember?.();
         if (answer.revision <= this.question.after && performance.now() - startMs < WATCH_WAIT_MS / 2)
@@ -67,13 +74,11 @@ class Cursor {
     return changes;
   }
 
-  private crossCheck(): void {
+  private async crossCheck(options: AskingOptions): Promise<Changes> {
     this.crossCheckedMs = performance.now();
-    this.ask(0, { aside: this.crossChecks++, timeoutMs: TRY_MS, signal: this.signal }).then(
-      ({ revision }) => (this.reachable = Math.max(this.reachable, revision)),
-      // Ignore the failure. The next check goes to a different member.
-      () => undefined,
-    );
+    const answer = await this.ask(0, options);
+    this.reachable = Math.max(this.reachable, answer.revision);
+    return answer;
   }
 
   private ask(waitMs: number, options: AskingOptions): Promise<Changes> {
@@ -100,11 +105,15 @@ async function askMember(
  */
 export async function pageAfter(channel: Channel, question: WatchQuestion, limits: CallLimits): Promise<Changes> {
   try {
-    return await new RevisionCheck(channel).withFailover(question.after, limits, async (options) => {
-      const answer = await askMember(channel, question, 0, options);
-      if (answer.revision > question.after) return answer;
-      throw new UnreachableError(`no member returns the changes after revision ${question.after}`);
-    });
+    return await new RevisionCheck(channel).withFailover(
+      question.after,
+      { ...limits, race: UNVERIFIED },
+      async (options) => {
+        const answer = await askMember(channel, question, 0, options);
+        if (answer.revision > question.after) return answer;
+        throw new UnreachableError(`no member returns the changes after revision ${question.after}`);
+      },
+    );
   } catch (thrown) {
     throw asStateError(thrown);
   }

@@ -86,10 +86,15 @@ describe('a client with a faulty member', () => {
     ['hangs', stall],
   ])('sends an unsigned proposal to the next member if the DNS lookup %s', async (_, resolve) => {
     const member = await servers.start(ACCEPTED);
-    jest.spyOn(dns, 'lookup').mockImplementation((...args: unknown[]) => resolve(args.at(-1) as () => void));
+    // A health request beside the slow proposal makes a second lookup, which must not advance the clock again.
+    jest
+      .spyOn(dns, 'lookup')
+      .mockImplementation(jest.fn())
+      .mockImplementationOnce((...args: unknown[]) => resolve(args.at(-1) as () => void));
     const members = new HttpLink(['localhost:1', member], jest.fn(), undefined, quickFetch());
     jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
     expect(await members.ask('propose', { value: 1 }, { timeoutMs: 2_000 })).toEqual({ proposal_id: 'id' });
+    await members.close();
   });
 
   it.each<[string, RawAnswer]>([

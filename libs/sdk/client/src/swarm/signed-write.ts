@@ -10,7 +10,7 @@ import {
   withEarlierCause,
 } from './errors';
 import { isLockedOut, RefusedAccess } from './links/access-refusals';
-import type { AskingOptions, SwarmLink } from './links/link';
+import { type AskingOptions, raceAt, type RaceRule, type SwarmLink, UNVERIFIED } from './links/link';
 import { pause, PAUSE_MS } from './waiting';
 import { isDiskFull, isInDoubt, isRefusal } from './write-outcome';
 
@@ -50,6 +50,8 @@ export class SignedWrite {
   private refusals = 0;
   private wasReceived = false;
   private mayBeAccepted = false;
+  /** The copies at other members that have not failed. */
+  private openCopies = 0;
 
   constructor(
     private readonly link: SwarmLink,
@@ -62,13 +64,20 @@ export class SignedWrite {
    * Tries one member after another. Rejects with the last failure at the deadline, or when trying more members would
    * not help.
    */
-  async withFailover<T>({ signal, endMs, tryMs }: TryLimits, ask: (options: AskingOptions) => Promise<T>): Promise<T> {
+  async withFailover<T>(
+    { signal, endMs, tryMs }: TryLimits,
+    ask: (options: AskingOptions) => Promise<T>,
+    rule: RaceRule<T> = UNVERIFIED,
+  ): Promise<T> {
+    const askOrCopy = (options: AskingOptions): Promise<T> =>
+      options.address === undefined ? ask(options) : this.trackCopy(ask(options));
     for (let pauseMs = PAUSE_MS.first; ;) {
       const timeoutMs = Math.ceil(Math.min(tryMs, Math.max(1, endMs - performance.now())));
       const switchMember = this.link.leaver?.();
       let member: string | undefined;
       try {
-        return await ask({ signal, timeoutMs, once: true, onSend: (asked) => (member = asked) });
+        const options: AskingOptions = { signal, timeoutMs, once: true, onSend: (asked) => (member = asked) };
+        return await raceAt(this.link, rule, options, askOrCopy);
       } catch (thrown) {
         signal?.throwIfAborted();
         if (!(thrown instanceof SwarmError || thrown instanceof RefusedRequest)) throw thrown;
@@ -105,9 +114,20 @@ export class SignedWrite {
 
   /** Returns the error for the caller: the failure itself if it is conclusive, and otherwise an UnknownOutcomeError. */
   outcome(thrown: unknown): unknown {
+    if (this.openCopies > 0 && !this.isInadmissible) return new UnknownOutcomeError([...this.failures, thrown]);
     if (!this.wasReceived) return withEarlierCause(thrown, this.failures.at(-2));
     const isProven = this.isInadmissible || (this.isConfirmed(thrown) && !this.mayBeAccepted);
     return isRefusal(thrown) && isProven ? thrown : new UnknownOutcomeError([...this.failures, thrown]);
+  }
+
+  private trackCopy<T>(copy: Promise<T>): Promise<T> {
+    this.openCopies++;
+    return copy.catch((thrown: unknown) => {
+      this.openCopies--;
+      this.wasReceived ||= !(thrown instanceof NotSentError);
+      if (isInDoubt(thrown)) this.mayBeAccepted = true;
+      throw thrown;
+    });
   }
 
   private note(thrown: unknown, member: string | undefined): void {

@@ -5,7 +5,7 @@ import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
 import { isInadmissible, type SubmitOptions } from './envelopes';
 import { NotDecidedError, UnprovenError } from './errors';
-import { call, invalidField, type LinkOptions, type SwarmLink } from './links/link';
+import { call, invalidField, type LinkOptions, type RaceRule, type SwarmLink, UNVERIFIED } from './links/link';
 import { ageMs, type Moment, now } from './moment';
 import type { Proofs } from './proofs';
 import { SendWindow } from './send-window';
@@ -47,6 +47,8 @@ export const TRY_MS = 3_000;
  * byte limit is a quarter of one member's share of the pool.
  */
 const IN_FLIGHT = { requestsMax: 2_000, bytesMax: 2 * 1024 * 1024 };
+
+const PROVEN: RaceRule<Submitted> = { kind: 'verified', counts: ({ proof }) => proof !== undefined };
 
 /** The first JSON fields of a certificate. Verifiers of version 0.1.0 require this order in a file. */
 const KEY_ORDER = Object.fromEntries(
@@ -175,14 +177,15 @@ export class Submitter {
     tries: SignedWrite,
   ): Promise<Submitted> {
     const limits = { signal, endMs: startMs + timeoutMs + SLACK_MS, tryMs: TRY_MS };
-    return tries.withFailover(limits, async (options) => {
+    const attempt = async (options: LinkOptions): Promise<Submitted> => {
       if (!wait) return this.ask(envelope, false, options);
       const submitted = await this.askForProof(envelope, options);
       const { status } = submitted;
       if (status === 'decided' || status === 'partial') return submitted;
       // A member that is shutting down responds before the decision. Throw, so that the next member is tried.
       throw new NotDecidedError(proposalId(envelope, 0), status);
-    });
+    };
+    return tries.withFailover(limits, attempt, wait ? PROVEN : UNVERIFIED);
   }
 
   private async ask(envelope: Envelope, wait: boolean, options: LinkOptions): Promise<Submitted> {

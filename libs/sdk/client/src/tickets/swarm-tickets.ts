@@ -23,7 +23,7 @@ import type { CallOptions } from '../state/types';
 import { asStateError } from '../state/unsigned-channel';
 import { changesAfter } from '../state/watch';
 import { UnprovenError } from '../swarm/errors';
-import { call } from '../swarm/links/link';
+import { call, UNVERIFIED } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import type { Trust } from '../swarm/trust';
 import { setLongTimer, unlessAborted } from '../swarm/waiting';
@@ -365,7 +365,7 @@ export class SwarmTickets {
     const { id, revision } = typeof ticketOrId !== 'object' ? await this.get(ticketOrId, options) : ticketOrId;
     const { members } = this.channel;
     try {
-      return await members.withFailover(callLimitsOf(options), async (asking) => {
+      return await members.withFailover({ ...callLimitsOf(options), race: UNVERIFIED }, async (asking) => {
         const limits = callLimitsOf(asking);
         const receipt = (await call(
           members.link,

@@ -13,11 +13,14 @@ import {
   invalidField,
   type LinkOptions,
   type MemberAddress,
+  type RaceRule,
   type SwarmLink,
+  VERIFIED,
 } from './link';
 import type { OpenSocket, SocketLike } from '../live-frames';
 import type { FetchText } from './local-fetch';
 import { memberAddress } from './member-address';
+import { Races } from './races';
 import { Spread } from '../spread';
 import { timerMs } from '../waiting';
 import { isInDoubt, isRefusal, isWrite, wasNotTaken } from '../write-outcome';
@@ -57,6 +60,8 @@ interface Proving {
 interface Asked extends AskingOptions, Pick<Sent, 'verb' | 'call'> {
   readonly isOnce: boolean;
   readonly isWrite: boolean;
+  /** The duration of a long poll, or 0. */
+  readonly waitMs: number;
   /** The deadline, from `performance.now()`. */
   readonly endMs: number;
   /** One failure for each member that was tried. */
@@ -78,7 +83,7 @@ function isFinal({ failures, endMs, isOnce, refusals }: Asked, server: string, f
   return isLate || (isOnce && !wasNotTaken(failure));
 }
 
-/** Reaches members over HTTP. Calls go to the first address that responds, until that address fails. */
+/** Reaches members over HTTP. Calls go to the first address that responds, until that address fails or is slow. */
 export class HttpLink implements SwarmLink {
   readonly isHttp = true;
   readonly provenClient: string | undefined;
@@ -92,6 +97,15 @@ export class HttpLink implements SwarmLink {
   /** The members whose last response refused the client's key. */
   private readonly refusing = new Set<string>();
   private readonly answeredMs = new Map<string, number>();
+  private readonly races = new Races({
+    othersThan: (member = this.usual) =>
+      this.servers.flatMap((server, address) => (server === member || this.refusing.has(server) ? [] : [address])),
+    move: (member = this.usual, address) => {
+      const { length } = this.servers;
+      this.spread.failed(member);
+      if (member === this.usual) this.current += (address + length - (this.current % length)) % length;
+    },
+  });
 
   /**
    * The link needs at least one address, such as `http://127.0.0.1:8002`. Throws a TypeError for an invalid
@@ -125,9 +139,14 @@ export class HttpLink implements SwarmLink {
     const isOnce = call.body !== undefined && (route.idempotent !== true || options.idempotent === false);
     options.signal?.throwIfAborted();
     const endMs = performance.now() + timerMs(options.timeoutMs);
-    const kind = { isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
+    const waitMs = Number.isInteger(question['wait_ms']) ? Math.max(0, question['wait_ms'] as number) : 0;
+    const kind = { waitMs, isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
     const refusals = this.proving && new AccessRefusals(this.servers.length, this.tokenServers, this.proving.f);
     return this.askInTurn({ ...options, ...kind, verb: endpoint, call, endMs, failures: [], refusals });
+  }
+
+  race<T>(rule: RaceRule<T>, options: AskingOptions, ask: (options: AskingOptions) => Promise<T>): Promise<T> {
+    return this.servers.length > 1 ? this.races.run(rule, options, ask) : ask(options);
   }
 
   get provesKey(): boolean {
@@ -250,7 +269,21 @@ export class HttpLink implements SwarmLink {
     const isShared = hasOthers && call.body === undefined && !/[?&]wait/.test(call.path);
     const timeoutMs = isShared ? Math.min(leftMs(), Math.max(SHARE_MIN_MS, Math.ceil(leftMs() / 2))) : leftMs();
     asked.onSend?.(server);
-    return this.send(server, { verb: endpoint, call, headers, signal, timeoutMs, connectMs });
+    const answer = this.send(server, { verb: endpoint, call, headers, signal, timeoutMs, connectMs });
+    return hasOthers ? this.races.probeBeside(answer, asked, () => this.compareHealth(server)) : answer;
+  }
+
+  /** The responses need no verification, because they are not used. */
+  private compareHealth(server: string): Promise<unknown> {
+    return this.races.run(VERIFIED, { timeoutMs: PROBE_MS, signal: this.closed.signal }, (options) => {
+      const { address, onSend, timeoutMs, signal } = options;
+      onSend?.(server);
+      return this.send(address === undefined ? server : (this.servers[address] ?? ''), {
+        ...HEALTH,
+        timeoutMs,
+        signal,
+      });
+    });
   }
 
   /**

@@ -37,6 +37,19 @@ export interface AskingOptions extends LinkOptions {
   readonly idempotent?: boolean;
   /** Called before each request with the receiving member, or with undefined if the broker chooses the member. */
   readonly onSend?: (member: string | undefined) => void;
+  /** Set by `race` on the first attempt. */
+  readonly raced?: RaceRule<unknown>['kind'];
+}
+
+/** When a call is copied to another member. The call must take effect only once, even if several members receive it. */
+export interface RaceRule<T> {
+  /**
+   * An `unverified` call is copied only when it is late, so that a member cannot get a false response accepted by
+   * being fast. A `verified` call is sometimes copied early, to compare members. The copy of a `poll` must not wait.
+   */
+  readonly kind: 'verified' | 'unverified' | 'poll';
+  /** Returns whether the result of a copy may end the call. Default: unless it is undefined. */
+  readonly counts?: (result: T) => boolean;
 }
 
 /** A NATS endpoint, or the name of an operation that has no endpoint. */
@@ -45,7 +58,7 @@ export type ClientEndpoint = ApiEndpoint | CallName;
 /**
  * A way to send requests to exactly one of a link's addresses. A failure of such a request does not affect other calls.
  */
-export type MemberAddress = Pick<SwarmLink, 'ask'>;
+export type MemberAddress = Pick<SwarmLink, 'ask' | 'race'>;
 
 /** A transport to the members of a swarm: HTTP or NATS. */
 export interface SwarmLink {
@@ -64,6 +77,11 @@ export interface SwarmLink {
    * write that a member may have accepted rejects with an UnknownOutcomeError.
    */
   ask(endpoint: ClientEndpoint, question: Readonly<Record<string, unknown>>, options: AskingOptions): Promise<unknown>;
+  /**
+   * Calls `ask`, and again with the option `address` if the member is slow. Resolves with the first result, and rejects
+   * if the first attempt fails before that. Absent if the link cannot choose members.
+   */
+  race?<T>(rule: RaceRule<T>, options: AskingOptions, ask: (options: AskingOptions) => Promise<T>): Promise<T>;
   /** Switches to another member for the next request. Absent if the link cannot choose members. */
   next?(): void;
   /**
@@ -94,6 +112,17 @@ export const addressesOf = (link: SwarmLink, count: number, usual: number): Memb
       link.ask(endpoint, question, { ...options, address: (usual + offset) % count }),
   }));
 
+export const VERIFIED = { kind: 'verified' } as const;
+export const UNVERIFIED = { kind: 'unverified' } as const;
+
+/** Races a call if it has a rule and the link supports races. Otherwise calls `ask` once. */
+export const raceAt = <T>(
+  link: MemberAddress,
+  rule: RaceRule<T> | undefined,
+  options: AskingOptions,
+  ask: (options: AskingOptions) => Promise<T>,
+): Promise<T> => (rule && link.race?.(rule, options, ask)) ?? ask(options);
+
 /** Calls an operation over a link. The response comes from one member, and is neither verified nor validated. */
 export async function call<N extends CallName>(
   link: MemberAddress,
@@ -105,5 +134,9 @@ export async function call<N extends CallName>(
   const lacking = pathFields(route).find((field) => Reflect.get(question, field) === undefined);
   if (lacking !== undefined) throw invalidField(`${lacking} is required`);
   const timeoutMs = options?.timeoutMs ?? responseTimeoutMs(route, question);
-  return (await link.ask((route.verb ?? name) as ClientEndpoint, question, { ...options, timeoutMs })) as AnswerOf<N>;
+  const ask = (each: AskingOptions): Promise<unknown> =>
+    link.ask((route.verb ?? name) as ClientEndpoint, question, each);
+  const isQuickRead = route.by === 'member' && route.waits !== true && route.http?.startsWith('GET ') === true;
+  const mayRace = isQuickRead && (options?.raced ?? options?.address ?? options?.aside) === undefined;
+  return (await raceAt(link, mayRace ? UNVERIFIED : undefined, { ...options, timeoutMs }, ask)) as AnswerOf<N>;
 }

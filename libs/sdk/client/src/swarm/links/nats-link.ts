@@ -5,7 +5,15 @@ import { fromBase64Url, subjectsOf } from '@concordat/protocol';
 import { askMembers, readAnswer, RefusedRequest } from '../../ask-members';
 import { parseAnswer } from './answer-body';
 import { NoRespondersError, NotSentError, UnreachableError } from '../errors';
-import { addressesOf, type AskingOptions, type ClientEndpoint, type MemberAddress, type SwarmLink } from './link';
+import {
+  addressesOf,
+  type AskingOptions,
+  type ClientEndpoint,
+  type MemberAddress,
+  type RaceRule,
+  type SwarmLink,
+} from './link';
+import { Races } from './races';
 import { unlessAborted } from '../waiting';
 import { asWriteFailure, isDiskFull, isWrite } from '../write-outcome';
 
@@ -16,6 +24,8 @@ type Question = Readonly<Record<string, unknown>>;
  */
 const ASK_ANOTHER: ReadonlySet<number> = new Set([429, 503]);
 const SEARCH_PAUSE_MS = 1_000;
+/** How long the link avoids the shared subject after a slow response. The broker then balances the load again. */
+const UNSHARED_MS = 60_000;
 
 /** Converts a bus error to the client's error types. Other errors, such as rejections, are returned unchanged. */
 function asLinkFailure(thrown: unknown): unknown {
@@ -43,6 +53,20 @@ export class NatsLink implements SwarmLink {
   private readonly first: number;
   private search: Promise<unknown> | undefined;
   private searchedMs = -Infinity;
+  private sharesAtMs = Infinity;
+  private readonly races = new Races({
+    // Without the members' names, a copy goes to the shared subject too.
+    othersThan: (member) =>
+      this.members.length === 0
+        ? [0]
+        : this.members.flatMap((_, index) => (this.memberAt(index + 1) === member ? [] : [index + 1])),
+    move: (member, address) => {
+      if (member !== this.memberAt(this.current)) return;
+      if (this.current === 0) this.sharesAtMs = performance.now() + UNSHARED_MS;
+      this.current = address;
+    },
+    isShared: () => this.current === 0,
+  });
 
   constructor(
     private readonly bus: Pick<Bus, 'request' | 'close'>,
@@ -79,6 +103,14 @@ export class NatsLink implements SwarmLink {
     return unlessAborted(answer, signal);
   }
 
+  race<T>(rule: RaceRule<T>, options: AskingOptions, ask: (options: AskingOptions) => Promise<T>): Promise<T> {
+    if (performance.now() >= this.sharesAtMs) {
+      this.sharesAtMs = Infinity;
+      this.current = 0;
+    }
+    return this.members.length === 1 ? ask(options) : this.races.run(rule, options, ask);
+  }
+
   next(): void {
     this.switchFrom(this.current);
   }
@@ -103,6 +135,10 @@ export class NatsLink implements SwarmLink {
       this.search = undefined;
       this.searchedMs = performance.now();
     });
+  }
+
+  private memberAt(address: number): string | undefined {
+    return address === 0 ? undefined : this.members[(this.first + address) % this.members.length];
   }
 
   private switchFrom(tried: number): void {
@@ -136,11 +172,11 @@ export class NatsLink implements SwarmLink {
     { onSend, ...options }: Omit<AskingOptions, 'signal'>,
     current: number,
   ): Promise<unknown> {
-    const { bus, swarm, members, first } = this;
+    const { bus, swarm } = this;
     const route = routeOf(asked, question);
     const endpoint = route.verb as ApiEndpoint | undefined;
     if (endpoint === undefined) throw new TypeError(`${asked} is available over HTTP only`);
-    const node = current === 0 || route.by !== 'member' ? undefined : members[(first + current) % members.length];
+    const node = route.by === 'member' ? this.memberAt(current) : undefined;
     onSend?.(node);
     if (route.raw !== 'envelope')
       return askMembers(bus, swarm, parseAnswer)(endpoint, question, {
