@@ -18,7 +18,7 @@ export const MEMBER_CALLS = [
     name: 'call-payload-untagged',
     section: '13.8',
     rule: 'A tag covers the payload.',
-    patches: [patch('crypto/call-session', 'hmac.update(payload)', 'hmac')],
+    patches: [patch('crypto/call-session', '`), payload)', '`))')],
     killers: [test(CALLS, 'are anonymous with another subject or payload')],
   },
   {
