@@ -19,6 +19,7 @@ export class Expectation {
   private inFlightLeft: number;
   private laterLeft: number;
   private surplusBatches = 0;
+  private wasPassedOver = false;
 
   constructor(
     private readonly context: Context,
@@ -31,9 +32,9 @@ export class Expectation {
     this.laterLeft = BATCHES_BEFORE_TURN + (context.committee.n * volume) / FAIR_SHARE_MIN;
   }
 
-  /** True if the leader has ordered far more batches than an honest leader needs. */
+  /** True if the leader has ordered far more batches than an honest leader needs, or has just left room unused. */
   get isExceeded(): boolean {
-    return this.laterLeft <= 0 || this.surplusBatches > this.context.config.pipelineDepth;
+    return this.wasPassedOver || this.laterLeft <= 0 || this.surplusBatches > this.context.config.pipelineDepth;
   }
 
   /** Returns true once no envelope waits. Removes those whose nonces another envelope has used. */
@@ -59,6 +60,12 @@ export class Expectation {
     else this.laterLeft -= volume;
     if (this.anySizeLeft-- > 0) return singleMs;
     this.surplusBatches += 1 - needed;
+    this.wasPassedOver = !wasInFlight && volume < FULL_SHARE && !this.isServedBy(envelopes);
     return needed * pipelinedMs;
+  }
+
+  private isServedBy(envelopes: readonly Envelope[]): boolean {
+    const ids = new Set(envelopes.map(({ id }) => id));
+    return this.waiting.some(({ id }) => ids.has(id));
   }
 }

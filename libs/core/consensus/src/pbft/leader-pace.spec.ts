@@ -110,7 +110,7 @@ describe('a PBFT backup', () => {
   });
 
   it.each([
-    ['complains if many small batches overtake its request, even while it works', 1, 20, true],
+    ['complains if small batches overtake its request, even while it works', 1, 5, true],
     ['complains if many full batches overtake its request, even while it works', BATCH_SIZE, 14, true],
     ['accepts that a few full batches overtake its request', BATCH_SIZE, 3, false],
   ])('%s', (_, size, batches, complains) => {
