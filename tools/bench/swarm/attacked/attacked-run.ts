@@ -15,15 +15,14 @@ import { FAULTY, stealKey } from './stolen-member';
 import type { Attacker, Strategy } from './strategies';
 
 const WARM_UP_MS = 4_000;
-/** The time that the swarm and the clients get to react to the attack, and later to the crash. */
+/** The time that the swarm and the clients get to react to the attack or the crash. */
 const REACTION_MS = 5_000;
 const MEASURED_MS = 5_000;
 const FAULTY_PROGRAM = join(ROOT, 'tools/bench/swarm/attacked/faulty-member.cjs');
 
 /** The measurements of one swarm. */
 export interface Outcome {
-  readonly attacked: Served;
-  readonly down: Served;
+  readonly served: Served;
   /** The number of times that each part of the attack took effect. */
   readonly evidence: Readonly<Record<string, number>>;
   /** The PBFT leader at the end of the attack. */
@@ -56,7 +55,10 @@ function startClients(swarm: Swarm, httpLink: Link | undefined): Worker {
   });
 }
 
-/** Measures one strategy on a new swarm: first under attack, and then with the faulty member down. */
+/**
+ * Measures one strategy on a new swarm, or a crash of the faulty member in its place. The crash needs its own swarm,
+ * because members become much faster during their first minute, as V8 compiles their code.
+ */
 export class AttackedRun {
   private isAttacking = false;
   private filtered = 0;
@@ -64,6 +66,7 @@ export class AttackedRun {
   constructor(
     private readonly engine: EngineName,
     private readonly strategy: Strategy,
+    private readonly fault: 'attack' | 'crash',
   ) {}
 
   /** Resolves with undefined if the faulty member lost its PBFT leadership before the attack. */
@@ -110,13 +113,18 @@ export class AttackedRun {
       await once(clients, 'message');
       await pause(WARM_UP_MS);
       if (((await this.leaderOf(swarm)) ?? FAULTY) !== FAULTY) return undefined;
+      if (this.fault === 'crash') {
+        await faulty.end('SIGKILL');
+        httpLink?.cut('reset');
+        return { served: await servedAfterReaction(clients), evidence: {} };
+      }
 
       this.isAttacking = true;
       const httpBytes = httpLink?.forwarded.out ?? 0;
       if (httpLink !== undefined) httpLink.delayMs = httpDelayMs;
       if (batches !== undefined) process.kill(faulty.pid as number, BEGIN_SIGNAL);
       const timer = repeated && setInterval(repeated.act, repeated.everyMs);
-      const attacked = await servedAfterReaction(clients).finally(() => clearInterval(timer));
+      const served = await servedAfterReaction(clients).finally(() => clearInterval(timer));
       if (!swarm.members.every(({ isRunning }) => isRunning)) throw new Error('a member exited during the attack');
       const evidence = {
         ...(batches && { 'unfair batches': faulty.log().split(OMITTED).length - 1 }),
@@ -125,10 +133,7 @@ export class AttackedRun {
         ...repeated?.evidence(),
       };
       const leader = await this.leaderOf(swarm);
-
-      await faulty.end('SIGKILL');
-      httpLink?.cut('reset');
-      return { attacked, down: await servedAfterReaction(clients), evidence, ...(leader !== undefined && { leader }) };
+      return { served, evidence, ...(leader !== undefined && { leader }) };
     } finally {
       await clients.terminate();
       await httpLink?.close();

@@ -11,16 +11,16 @@ const RATIO_MIN = 0.7;
 const CALL_MS_MAX = 2_000;
 const STARTS_MAX = 3;
 
-async function outcomeOf(engine: EngineName, strategy: Strategy): Promise<Outcome> {
+async function outcomeOf(engine: EngineName, strategy: Strategy, fault: 'attack' | 'crash'): Promise<Outcome> {
   for (let start = 0; start < STARTS_MAX; start++) {
-    const outcome = await new AttackedRun(engine, strategy).run();
+    const outcome = await new AttackedRun(engine, strategy, fault).run();
     if (outcome !== undefined) return outcome;
     console.log('The leader was replaced before the attack began.');
   }
   throw new Error(`${STARTS_MAX} swarms replaced an honest leader. Run the benchmark on an idle machine.`);
 }
 
-function rowOf({ attacked, down, evidence, leader }: Outcome): object {
+function rowOf({ served: attacked, evidence, leader }: Outcome, { served: down }: Outcome): object {
   const ratioOf = (kind: 'put' | 'get'): string => {
     const ratio = attacked.perSecond[kind] / down.perSecond[kind];
     const figure = `${attacked.perSecond[kind].toFixed(0)} / ${down.perSecond[kind].toFixed(0)} = ${ratio.toFixed(2)}`;
@@ -47,11 +47,12 @@ export async function main(names = 'all', engines?: string): Promise<void> {
   for (const engine of enginesOf(engines)) {
     const rows: Record<string, object> = {};
     for (const [name, strategy] of strategies) {
-      const outcome = await outcomeOf(engine, strategy);
+      const outcome = await outcomeOf(engine, strategy, 'attack');
+      const down = await outcomeOf(engine, strategy, 'crash');
       const counts = Object.entries(outcome.evidence).map(([what, count]) => `${count} ${what}`);
-      const failures = [...outcome.attacked.failures, ...outcome.down.failures];
+      const failures = [...outcome.served.failures, ...down.served.failures];
       console.log(`${engine}, ${name}: ${[...counts, ...failures.slice(0, 1)].join(', ')}`);
-      rows[name] = rowOf(outcome);
+      rows[name] = rowOf(outcome, down);
     }
     console.table(rows);
   }
