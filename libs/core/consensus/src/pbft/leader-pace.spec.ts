@@ -101,6 +101,16 @@ describe('a PBFT backup', () => {
     expect(new Backup().serve(100, 0).serve(3, 450).complains).toBe(true);
   });
 
+  it('does not let fast batches make up for an unfair order', () => {
+    const backup = new Backup({ shortestRoundTripMs: () => 200 });
+    for (let turn = 0; turn < 12; turn++) {
+      const envelope = backup.request();
+      for (let count = 0; count < 6; count++) backup.decideAfter(50, backup.envelope());
+      backup.decideAfter(0, envelope);
+    }
+    expect(backup.complains).toBe(true);
+  });
+
   it('forgets rare pauses', () => {
     const backup = new Backup();
     for (let pauses = 0; pauses < 5; pauses++) {

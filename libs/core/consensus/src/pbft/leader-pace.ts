@@ -27,6 +27,8 @@ export class LeaderPace {
   private view: View | undefined;
   private expectation: Expectation | undefined;
   private lateness = new Lateness(FORGIVEN_SHARE);
+  /** The time lost to batches that overtook the envelopes. Fast batches do not make up for an unfair order. */
+  private unfairness = new Lateness(FORGIVEN_SHARE);
   /** The readings of both clocks when the leader was last measured. */
   private measured = { at: 0, idleMs: 0 };
   /** The time that an honest leader needs for the batches since then. Undefined if none was executed. */
@@ -86,6 +88,7 @@ export class LeaderPace {
     this.view = view;
     this.expectation = undefined;
     this.lateness = new Lateness(FORGIVEN_SHARE);
+    this.unfairness = new Lateness(FORGIVEN_SHARE);
     this.complaints.clear();
   }
 
@@ -105,6 +108,7 @@ export class LeaderPace {
     if (delayMs > 0 && touch.isOutOfTouch) return;
     const limitMs = timeouts.progressMs * this.tolerance;
     this.lateness.add(Math.min(delayMs, ONE_DELAY_SHARE * limitMs), at, limitMs);
-    if (this.lateness.msAt(at) >= limitMs) this.complaints.complain();
+    if (isExceeded && delayMs > 0) this.unfairness.add(Math.min(delayMs, ONE_DELAY_SHARE * limitMs), at, limitMs);
+    if (Math.max(this.lateness.msAt(at), this.unfairness.msAt(at)) >= limitMs) this.complaints.complain();
   }
 }
