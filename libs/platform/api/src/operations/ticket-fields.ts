@@ -59,7 +59,7 @@ export const ticket = named(
     use_by: since("The log time until which a resource accepts the ticket's receipt."),
     settled_early: z
       .literal(true)
-      .optional()
+      .exactOptional()
       .describe('Present if operators settled the ticket before `use_by`. Since 0.5.0.'),
     settle_by: since('The log time at which the ticket becomes `unsure` if it has no outcome.'),
     cost: whole.nullable().describe('The actual cost of the action.'),
