@@ -44,6 +44,24 @@ export const SLOW_LEADERS = [
     killers: [test('pbft/leader-pace', 'complains about a leader that imitates an excessive distance')],
   },
   {
+    name: 'complaint-not-announced',
+    section: '3.8',
+    rule: 'A backup lists its complaint in its STATUS.',
+    patches: [patch('pbft/pbft-catch-up', ', ...this.complaints.own]', ']')],
+    killers: [
+      test(SWARM, 'with pbft, honest clients keep 0.7 of their throughput if a slow leader uses extended timeouts'),
+    ],
+  },
+  {
+    name: 'complaints-ignored',
+    section: '3.8',
+    rule: 'The complaints of f + 1 backups end a view.',
+    patches: [patch('pbft/pbft-engine', 'this.complaints.suffice(this.asking)', 'false')],
+    killers: [
+      test(SWARM, 'with pbft, honest clients keep 0.7 of their throughput if a slow leader uses extended timeouts'),
+    ],
+  },
+  {
     name: 'one-complaint-ends-view',
     section: '3.8',
     rule: 'The complaints of f members do not end a view.',

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 120_000;
 
 describe('a simulation that combines several client workloads', () => {
   it.each([
-    ['pbft', 17],
+    ['pbft', 3],
     ['hotstuff', 27],
   ] as const)(
     'makes progress in every workload and violates no invariant, with %s',

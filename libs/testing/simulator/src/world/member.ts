@@ -277,7 +277,8 @@ export class SimulatedMember {
       const instead = runtime.adversary.divert(message, runtime.committee.indexOf(nodeName(to)) ?? OBSERVER);
       const only = instead.length === 1 ? instead[0] : undefined;
       const fault = only !== undefined && differsInShare(only, message) ? 'spoiled-share' : strategy;
-      if (only !== message && fault !== undefined) witness.hit(fault, step, to);
+      const isSteered = runtime.adversary.steer !== undefined && (step === 'pre-prepare' || step === 'propose');
+      if ((only !== message || isSteered) && fault !== undefined) witness.hit(fault, step, to);
       for (const lie of instead) network.send(index, to, messageVerifier.packetOf(lie));
     }
     if (this.traps.waitsFor('mid-send', step)) witness.hit('crash-mid-send', step, index);

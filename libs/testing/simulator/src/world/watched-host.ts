@@ -1,4 +1,4 @@
-import { ExecutionFailure, type Effect, type ReplicaEvent } from '@concordat/consensus';
+import type { Effect, ReplicaEvent } from '@concordat/consensus';
 import { EVIDENCE_KINDS, isRejection, type Authentic, type MemberIndex } from '@concordat/protocol';
 import {
   ReplicaHost,
@@ -92,7 +92,7 @@ export const answerOf =
  * bug.
  */
 export function blameHalt(blame: Blame, index: MemberIndex, { code, message, cause }: HaltReason): void {
-  const thrown = cause instanceof ExecutionFailure ? cause.cause : cause;
+  const thrown = code === 'execution' && cause instanceof Error ? cause.cause : cause;
   if (code !== 'execution' && code !== 'invariant' && code !== 'defect') blame('halted', index, message);
   else blame('engine-throws', index, thrown instanceof Error ? String(thrown.stack) : message);
 }
