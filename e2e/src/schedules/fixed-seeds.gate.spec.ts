@@ -27,8 +27,11 @@ describe('fault simulations of PBFT and HotStuff with fixed seeds', () => {
   });
 
   it('violate no invariant when clients use all features at once, and reach every feature interaction on the coverage checklist', async () => {
-    // In seed 116, one operator continues to free a client, which few schedules reach.
-    const rare = await simulate(['--protocol', 'hotstuff', ...MIX, '--seed', 116, '--count', 1]);
-    expect(unreached([rare, ...(await withBothEngines(MIX, 22, 13))], 'mixed')).toEqual([]);
+    // Few schedules reach these: in seed 116, one operator continues to free a client; in seed 55, they revoke a ticket.
+    const rare = await Promise.all([
+      simulate(['--protocol', 'hotstuff', ...MIX, '--seed', 116, '--count', 1]),
+      simulate(['--protocol', 'pbft', ...MIX, '--seed', 55, '--count', 1]),
+    ]);
+    expect(unreached([...rare, ...(await withBothEngines(MIX, 22, 13))], 'mixed')).toEqual([]);
   });
 });

@@ -3,13 +3,17 @@ import type { Authentic, Digest, MemberIndex } from '@concordat/protocol';
 import type { ScheduleOptions } from '../schedules/schedule';
 import type { Blame, Checker } from '../watch';
 
+/** A lagging member asks each supplier five times before it fetches a state, and may know a supplier in two epochs. */
+const CATCH_UP_TICKS_PER_NODE = 10;
+
 /**
  * Returns the default bound on a wait. The faults may have raised the timeouts to their cap. The current view can then
  * fail, and so can those of the faulty members: one each with PBFT, three each with HotStuff. One more timeout is for
- * the backlog.
+ * the backlog. The quorum may also need a member that must first catch up (Spec §10.3).
  */
-export const waitMaxMsOf = ({ engine, f, replica }: ScheduleOptions): number =>
-  (2 + f * (engine === 'pbft' ? 1 : 3)) * replica.viewChangeTimeoutMaxMs;
+export const waitMaxMsOf = ({ engine, f, members, membership, replica }: ScheduleOptions): number =>
+  (2 + f * (engine === 'pbft' ? 1 : 3)) * replica.viewChangeTimeoutMaxMs +
+  CATCH_UP_TICKS_PER_NODE * (members + membership.observers) * replica.statusIntervalMs;
 
 /**
  * Checks that a correct member executes each envelope that it admits within a bound, once the network is stable. `settle`
