@@ -65,6 +65,11 @@ export class MemberLoad {
     return this.thread.current ?? createJob('');
   }
 
+  /** The time that consensus has not needed (Spec §3.8). Readers use all time that a slow leader leaves, so theirs counts. */
+  get spareMs(): number {
+    return performance.nodeTiming.idleTime + this.thread.usedMs;
+  }
+
   /** True if calls have just waited for other members, or were refused. Load is then the probable cause of a timeout. */
   get isOverloaded(): boolean {
     const latestMs = Math.max(this.ordering.backlogAtMs, this.rounds.backlogAtMs, this.refusedMs);

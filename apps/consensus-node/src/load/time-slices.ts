@@ -33,6 +33,8 @@ const afterPromises = (callback: () => void): void => void Promise.resolve().the
 export class TimeSlices {
   /** The job whose step is running. */
   current: Job | undefined;
+  /** The total time of all steps, without pauses of the whole process. */
+  usedMs = 0;
   private readonly queue: CallQueue<Step>;
   private readonly averageMs = new Map<string, number>();
   private leftMs = SLICE_MS;
@@ -95,6 +97,7 @@ export class TimeSlices {
     this.averageMs.set(operation, averageMs + SMOOTHING * (elapsedMs - averageMs));
     const chargeMsMax = INTERNAL.has(operation) ? INTERNAL_CHARGE_MS_MAX : OUTLIER_FACTOR * averageMs;
     this.queue.charge(flow, Math.min(elapsedMs, chargeMsMax));
+    this.usedMs += Math.min(elapsedMs, chargeMsMax);
     this.leftMs -= elapsedMs;
   }
 

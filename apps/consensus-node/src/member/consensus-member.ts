@@ -455,6 +455,7 @@ export class ConsensusMember implements MemberPort {
       replayFilter: this.replays.filter,
       roundTripMs: () => this.clocks.roundTrips.toQuorumMs(start.committee),
       shortestRoundTripMs: (member) => this.clocks.roundTrips.shortestMs(start.committee.member(member)?.nodeId),
+      idleMs: () => this.load.spareMs,
       isBusy: () => this.load.utilization.isBusy,
       expectsPause: () => this.load.codeLoading.isExpected,
       onReceived: (message) => {

@@ -43,6 +43,7 @@ export interface RuntimeParts {
   readonly roundTripMs: () => number;
   readonly isBusy: () => boolean;
   readonly expectsPause: () => boolean;
+  readonly idleMs: () => number;
   readonly shortestRoundTripMs: (member: MemberIndex) => number;
   /** Called for each valid message from another member. */
   readonly onReceived: (message: Verified) => void;
@@ -88,7 +89,7 @@ export function createRuntime(start: EpochStart, parts: RuntimeParts): MemberRun
     isBusy: parts.isBusy,
     expectsPause: parts.expectsPause,
     shortestRoundTripMs: parts.shortestRoundTripMs,
-    idleMs: () => performance.nodeTiming.idleTime,
+    idleMs: parts.idleMs,
     replayFilter,
   });
   // A node that has no key in this epoch's member table signs with the key from `KEY_FILE`. The members do not count

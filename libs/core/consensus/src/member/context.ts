@@ -88,7 +88,7 @@ export class Context {
     this.batchSize = { requestsMax: Math.min(config.batchSize, batchRequestsMax), bytesMax: batchBytesMax };
   }
 
-  /** The current time on a clock that runs only while this member has nothing to do. */
+  /** The current time on a clock that runs only while this member is idle or serves callers. */
   get idleMs(): number {
     return this.timeouts.idleMs?.() ?? this.at;
   }

@@ -37,7 +37,7 @@ export interface ReplicaOptions {
   readonly roundTripMs?: () => number;
   /** Returns the shortest round trip that was ever measured to a member. Defaults to 0. */
   readonly shortestRoundTripMs?: (member: MemberIndex) => number;
-  /** Reads a clock that runs only while this member's process has nothing to do. Defaults to the monotonic clock. */
+  /** Reads a clock that runs only while this member is idle or serves callers. Defaults to the monotonic clock. */
   readonly idleMs?: () => number;
   /** Returns true if this member's own process is under load (Spec §3.5, §4.6). */
   readonly isBusy?: () => boolean;
