@@ -5,6 +5,7 @@ import { isFailure, readStateRequest } from '@concordat/shared-state';
 import { type Job } from '../load/call-queue';
 import { IDLE_FLOWS_MAX } from '../load/fair-queue';
 import { createJob, QUEUE_WAIT_MS } from '../load/member-load';
+import { ATTEST_GETS } from '../load/round-pauses';
 import { type MemberPort } from '../member/member-port';
 import { isSandboxFailure, sandboxFailed } from '../state/sandbox-failure';
 import { requestsIn } from './proposed';
@@ -29,33 +30,37 @@ function isRenewal(member: MemberPort, { envelope }: InputOf<'submit_state'>): b
   );
 }
 
+const hasOnlyGets = ({ questions }: InputOf<'attest_reads'>): boolean =>
+  questions.every(({ reads }) => reads.every((read) => (read as { readonly op?: unknown } | null)?.op === 'get'));
+
 /**
  * Returns the jobs for callers of an internal operation that are not authenticated members. Members of release 0.4.0 are
  * among them, and need a refusal as early as other members. The first calls of all connections share one part, so a new
  * reply subject for each call gains nothing.
  */
-function ordinaryJobs(name: OperationName, waitMs: number): (source: CallSource) => Job {
+function ordinaryJobs(waitMs: number): (operation: string, source: CallSource) => Job {
   const known = new RecentCache<string>(IDLE_FLOWS_MAX);
-  return (source) => {
+  return (operation, source) => {
     const instance = known.get(source.instance) ?? '';
     known.set(source.instance, source.instance);
-    return createJob(name, 'normal', { ...source, instance }, 2 * waitMs);
+    return createJob(operation, 'normal', { ...source, instance }, 2 * waitMs);
   };
 }
 
 function schedule(member: MemberPort, name: OperationName, handler: Handler): Handler {
   const { priority, role, internal }: Operation = OPERATIONS[name];
-  const ordinaryJob = internal && ordinaryJobs(name, QUEUE_WAIT_MS[priority ?? 'normal']);
+  const ordinaryJob = internal && ordinaryJobs(QUEUE_WAIT_MS[priority ?? 'normal']);
   const priorityOf = (request: object): CallPriority | undefined =>
     name === 'submit_state' && isRenewal(member, request as InputOf<'submit_state'>) ? 'urgent' : priority;
   // Encoding the response to a read can be most of its cost. The other responses are small, or limited by a window.
   const hasLargeResponse = role === 'reader' && priority === undefined;
   return async (request, call) => {
     const { thread, openCalls, decisionPolls } = member.load;
+    const operation = name === 'attest_reads' && hasOnlyGets(request as InputOf<'attest_reads'>) ? ATTEST_GETS : name;
     const job =
       ordinaryJob && call.source && call.source.member === undefined
-        ? ordinaryJob(call.source)
-        : createJob(name, priorityOf(request), call.source, request.timeout_ms);
+        ? ordinaryJob(operation, call.source)
+        : createJob(operation, priorityOf(request), call.source, request.timeout_ms);
     const slots = name === 'follow_decisions' ? decisionPolls : openCalls;
     // A client's waiting calls must not block its renewals, which wait for nothing but a quorum.
     const free = call.source && job.flow[0] !== 'urgent' ? slots.take(call.source) : undefined;

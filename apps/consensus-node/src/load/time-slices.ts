@@ -1,5 +1,6 @@
 import { ALL_OPERATIONS } from '@concordat/api';
 import { CallQueue, type Job, type WaitingJob } from './call-queue';
+import { ATTEST_GETS, RoundPauses } from './round-pauses';
 
 interface Step extends WaitingJob {
   readonly job: Job;
@@ -16,7 +17,10 @@ const CREDIT_MS = 20;
  */
 const OUTLIER_FACTOR = 4;
 /** Most steps of an internal operation are tiny, so its average would hide the large rounds of one caller. */
-const INTERNAL: ReadonlySet<string> = new Set(ALL_OPERATIONS.flatMap(({ name, internal }) => (internal ? name : [])));
+const INTERNAL: ReadonlySet<string> = new Set([
+  ATTEST_GETS,
+  ...ALL_OPERATIONS.flatMap(({ name, internal }) => (internal ? name : [])),
+]);
 const INTERNAL_CHARGE_MS_MAX = 100;
 const SMOOTHING = 1 / 16;
 
@@ -36,6 +40,7 @@ export class TimeSlices {
   /** The total time of all steps, without pauses of the whole process. */
   usedMs = 0;
   private readonly queue: CallQueue<Step>;
+  private readonly pauses: RoundPauses<Step>;
   private readonly averageMs = new Map<string, number>();
   private leftMs = SLICE_MS;
   private nextSliceMs = SLICE_MS;
@@ -44,6 +49,8 @@ export class TimeSlices {
 
   constructor(onRefused: () => void) {
     this.queue = new CallQueue({ credit: CREDIT_MS, onRefused });
+    const idleMs = (): number => performance.nodeTiming.idleTime;
+    this.pauses = new RoundPauses({ idleMs, resume: (step) => this.push(step), onRefused });
   }
 
   get waiting(): number {
@@ -66,16 +73,19 @@ export class TimeSlices {
   }
 
   private wait(job: Job, refuseAtMs: number): Promise<void> {
-    return new Promise((start, refuse) => {
-      this.queue.push({ job, flow: job.flow, refuseAtMs, start, refuse });
-      if (this.isServing) return;
-      this.isServing = true;
-      afterPromises(() => this.serve());
-    });
+    return new Promise((start, refuse) => this.push({ job, flow: job.flow, refuseAtMs, start, refuse }));
+  }
+
+  private push(step: Step): void {
+    this.queue.push(step);
+    if (this.isServing) return;
+    this.isServing = true;
+    afterPromises(() => this.serve());
   }
 
   private serve(): void {
-    const step = this.leftMs > 0 ? this.queue.shift() : undefined;
+    let step = this.leftMs > 0 ? this.queue.shift() : undefined;
+    while (step !== undefined && this.pauses.holds(step)) step = this.queue.shift();
     this.current = step?.job;
     this.isServing = step !== undefined;
     if (step === undefined) {
@@ -91,7 +101,7 @@ export class TimeSlices {
     });
   }
 
-  private charge({ flow }: Step, elapsedMs: number): void {
+  private charge({ job, flow }: Step, elapsedMs: number): void {
     const [, , , operation] = flow;
     const averageMs = this.averageMs.get(operation) ?? Math.min(elapsedMs, SLICE_MS);
     this.averageMs.set(operation, averageMs + SMOOTHING * (elapsedMs - averageMs));
@@ -99,6 +109,7 @@ export class TimeSlices {
     this.queue.charge(flow, Math.min(elapsedMs, chargeMsMax));
     this.usedMs += Math.min(elapsedMs, chargeMsMax);
     this.leftMs -= elapsedMs;
+    this.pauses.charge(job, elapsedMs);
   }
 
   /** A refill costs an idle member a turn of the event loop, so it waits until half of the slice is used. */
