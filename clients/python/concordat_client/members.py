@@ -133,8 +133,13 @@ class Members:
         once = body is not None and not route.idempotent
 
         def copy(server: str, seconds: float) -> Any:
-            self._choose([server], False)
-            answer = self._send(server, path, body, self._headers(headers or {}), seconds, once, has_others=False)
+            try:
+                self._choose([server], False)
+                answer = self._send(server, path, body, self._headers(headers or {}), seconds, once, has_others=False)
+            except SwarmError as failed:
+                if signed:
+                    signed[0].note_failed_copy(failed)
+                raise
             return answer if is_proven is None or is_proven(answer) else None
 
         rule = None

@@ -92,6 +92,9 @@ class Tries:
         self._verdicts: dict[str, str] = {}
         self.was_received = False
         self.may_be_accepted = False
+        self._copies = 0
+        # The failures of copies that had no effect. Other threads append to it.
+        self._refused_copies: list[Exception] = []
 
     def note(self, server: str, failed: Exception) -> None:
         if isinstance(failed, NotSent):
@@ -106,7 +109,12 @@ class Tries:
 
     def note_copy(self) -> None:
         """Records that a second member gets the write, and may accept it after the first has rejected it."""
-        self.was_received = self.may_be_accepted = True
+        self.was_received = True
+        self._copies += 1
+
+    def note_failed_copy(self, failed: SwarmError) -> None:
+        if not is_in_doubt(failed):
+            self._refused_copies.append(failed)
 
     def forget_verdicts(self) -> None:
         self._verdicts.clear()
@@ -125,6 +133,5 @@ class Tries:
     def is_refused(self, f: int) -> bool:
         """Returns whether the write was certainly not executed."""
         verdicts = list(self._verdicts.values())
-        return not self.was_received or (
-            not self.may_be_accepted and any(verdicts.count(each) > f for each in verdicts)
-        )
+        is_open = self.may_be_accepted or len(self._refused_copies) < self._copies
+        return not self.was_received or (not is_open and any(verdicts.count(each) > f for each in verdicts))

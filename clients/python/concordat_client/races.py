@@ -17,6 +17,7 @@ from typing import Any, Literal, NamedTuple
 
 from .copy_budget import STEP_SECONDS, CopyBudget
 from .errors import SwarmError, VerificationError, well_formed
+from .queueing import Queueing
 from .scope import while_waiting
 
 # A call without a response is late after this time.
@@ -75,6 +76,7 @@ class Races:
     def __init__(self, servers: Callable[[], list[str]], move: Callable[[str, str], None], health: Ask) -> None:
         self.servers = servers
         self.budget = CopyBudget()
+        self.queueing = Queueing()
         # The member that the client left last, the member to which it moved, and the time.
         self.last_move = "", "", -math.inf
         self._move, self._health = move, health
@@ -97,6 +99,8 @@ class Races:
             return race.wins[0].server, race.wins[0].result
         finally:
             self._judge(server, race)
+        if race.kind in ("verified", "unverified"):
+            self.queueing.on_result(server, race.elapsed)
         return server, result
 
     def probe(self, server: str) -> None:
@@ -108,7 +112,7 @@ class Races:
         if not race.has_lost:
             if race.asked and race.kind != "poll":
                 self.budget.on_tie()
-        elif self.budget.on_loss(race.wins[0].is_late, is_repeated=self.last_move[0] == server):
+        elif not race.is_left_behind and self.budget.on_loss(race.wins[0].is_late, self.last_move[0] == server):
             self.last_move = server, race.wins[0].server, time.monotonic()
             self._move(server, race.wins[0].server)
 
@@ -127,6 +131,15 @@ class _Race:
         self._late_at = self._start + (POLL_CHECK_SECONDS if self.kind == "poll" else wait + LATE_SECONDS)
         compares = not wait and self.kind != "poll" and races.budget.may_compare
         self._due_at = self._start + NOISE_SECONDS if compares else self._late_at
+
+    @property
+    def elapsed(self) -> float:
+        return time.monotonic() - self._start
+
+    @property
+    def is_left_behind(self) -> bool:
+        left, _, moved_at = self._races.last_move
+        return left == self._server and moved_at >= self._start
 
     def on_wait(self) -> float:
         """Runs while the first attempt waits for its response. Returns the seconds until it must run again."""
@@ -147,9 +160,11 @@ class _Race:
 
     def _take_server(self, is_late: bool) -> str | None:
         budget = self._races.budget
-        left, moved_to, moved_at = self._races.last_move
+        if is_late and self.kind != "poll" and self._races.queueing.explains(self._server, self.elapsed):
+            return None
+        _, moved_to, _ = self._races.last_move
         # The calls that wait at a member follow the client when it leaves that member.
-        if left == self._server and moved_at >= self._start and moved_to not in self.asked:
+        if self.is_left_behind and moved_to not in self.asked:
             return moved_to
         others = sorted(set(self._races.servers()) - {self._server})
         if self.kind == "poll" and others:

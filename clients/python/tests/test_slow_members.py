@@ -6,10 +6,24 @@ import unittest
 from typing import Any
 from unittest import mock
 
-from concordat_client import Swarm, copy_budget, races
+from concordat_client import Swarm, SwarmError, copy_budget, races
 from concordat_client.copy_budget import CopyBudget
+from concordat_client.outcomes import Tries
 
 from .fakes import GENESIS, WAIT_SECONDS, Call, Member, SkippingClock, certificate_of, until
+
+
+class ACopiedWrite(unittest.TestCase):
+    def test_counts_as_refused_only_if_its_copy_was_refused_too(self) -> None:
+        full, lost = SwarmError(507, "DISK_FULL", "no space"), SwarmError(504, "HTTP_504", "no response")
+        for failure_of_copy, is_refused in (full, True), (lost, False):
+            tries = Tries()
+            tries.note_copy()
+            for server in "ab":
+                tries.note(server, full)
+            self.assertFalse(tries.is_refused(1))
+            tries.note_failed_copy(failure_of_copy)
+            self.assertEqual(tries.is_refused(1), is_refused)
 
 
 @mock.patch.object(races, "LATE_SECONDS", 0.05)
@@ -44,6 +58,17 @@ class ASlowMember(unittest.TestCase):
                 self.assertEqual(self.fast.calls[-1].envelope, self.slow.calls[-1].envelope)
                 self.assertEqual(swarm._members.races.last_move[:2], (self.slow.url, self.fast.url))
                 self.assertEqual(swarm._members.current, self.fast.url)
+
+    def test_causes_no_copy_while_it_answers_calls_that_waited_as_long(self) -> None:
+        for answering, copies in ("a", set()), ("c", {"b"}):
+            clock = SkippingClock()
+            with mock.patch.object(races, "time", clock):
+                client = races.Races(lambda: ["a", "b"], mock.Mock(), mock.Mock())
+                race = races._Race(client, "a", 300, races.Rule("verified", mock.Mock()), 0)
+                clock.skip(100)
+                client.queueing.on_result(answering, 90)
+                race.on_wait()
+            self.assertEqual(race.asked, copies)
 
     def test_is_left_after_a_comparison_although_it_is_never_late(self) -> None:
         def delay(call: Call) -> Any:

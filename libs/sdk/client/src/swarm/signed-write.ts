@@ -10,7 +10,7 @@ import {
   withEarlierCause,
 } from './errors';
 import { isLockedOut, RefusedAccess } from './links/access-refusals';
-import { type AskingOptions, raceAt, type RaceRule, type SwarmLink, UNVERIFIED } from './links/link';
+import { type AskingOptions, raceAt, type RaceRule, type SwarmLink } from './links/link';
 import { pause, PAUSE_MS } from './waiting';
 import { isDiskFull, isInDoubt, isRefusal } from './write-outcome';
 
@@ -62,12 +62,12 @@ export class SignedWrite {
 
   /**
    * Tries one member after another. Rejects with the last failure at the deadline, or when trying more members would
-   * not help.
+   * not help. Pass a `rule` only if members that get the call at the same time all report its success.
    */
   async withFailover<T>(
     { signal, endMs, tryMs }: TryLimits,
     ask: (options: AskingOptions) => Promise<T>,
-    rule: RaceRule<T> = UNVERIFIED,
+    rule?: RaceRule<T>,
   ): Promise<T> {
     const askOrCopy = (options: AskingOptions): Promise<T> =>
       options.address === undefined ? ask(options) : this.trackCopy(ask(options));

@@ -26,7 +26,14 @@ import { Envelopes, type Placed } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
 import { isTemporary, isUndecided, NotDecidedError, SwarmError, UnprovenError } from './errors';
 import { followBatches, followEvents, untilAny, type WatchedBatch } from './following';
-import { type AskingOptions, call, type ClientEndpoint, type LinkOptions, type SwarmLink } from './links/link';
+import {
+  type AskingOptions,
+  call,
+  type ClientEndpoint,
+  type LinkOptions,
+  type SwarmLink,
+  UNVERIFIED,
+} from './links/link';
 import type { LiveFrame } from './live-frames';
 import { createSignedAccess } from './signed-access';
 import { SignedWrite } from './signed-write';
@@ -408,7 +415,11 @@ export class SwarmClient extends Closable {
     tries.restartInDoubt();
     try {
       const limits = { signal, endMs: performance.now() + ANSWER_MS, tryMs: ANSWER_MS };
-      return await tries.withFailover(limits, ({ once: _, ...options }) => this.lookUp(proposalId, options));
+      return await tries.withFailover(
+        limits,
+        ({ once: _, ...options }) => this.lookUp(proposalId, options),
+        UNVERIFIED,
+      );
     } catch (thrown) {
       signal?.throwIfAborted();
       if (thrown instanceof UnprovenError) throw thrown;

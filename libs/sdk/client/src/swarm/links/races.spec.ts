@@ -91,6 +91,18 @@ describe.each([
     expect(Math.max(...(await repeat(1, () => read(link), 60)))).toBeLessThan(2_000);
   });
 
+  it('copies few calls that wait behind its own backlog', async () => {
+    const freeAtMs = new Map<string, number>();
+    delayOf = (member) => {
+      const waitMs = Math.max(0, (freeAtMs.get(member) ?? 0) - performance.now()) + 50;
+      freeAtMs.set(member, performance.now() + waitMs);
+      return waitMs;
+    };
+    const link = createLink();
+    const { length } = await repeat(5_000, () => read(link), 50);
+    expect(received.length).toBeLessThanOrEqual(1.1 * length);
+  });
+
   it('sends no copy while its member is fast', async () => {
     delayOf = () => 20;
     const link = createLink();
@@ -155,13 +167,26 @@ describe('copies of calls', () => {
     expect(received.filter(({ target }) => target.endsWith('/put')).map(({ member }) => member)).toEqual(['a', 'b']);
   });
 
+  it("sends no copy of a ballot's vote, which the slower member would refuse as a second vote", async () => {
+    delayOf = slowA(2_000);
+    const link = overHttp();
+    const limits = { signal: undefined, endMs: performance.now() + 9_000, tryMs: 3_000 };
+    const cast = { ballot: 'b', voter: 0, vote: '', signature: '' };
+    await settled(new SignedWrite(link, 1).withFailover(limits, (each) => call(link, 'cast_vote', cast, each)));
+    expect(received.filter(({ target }) => target.endsWith('/votes'))).toHaveLength(1);
+  });
+
   it('reports an unknown outcome if members refuse a write whose copy is unanswered', async () => {
     const write = new SignedWrite(overHttp(), 0);
     const limits = { signal: undefined, endMs: performance.now() + 9_000, tryMs: 3_000 };
-    const failing = write.withFailover(limits, async ({ address }) => {
-      await pause(address === undefined ? 1_100 : NEVER, undefined);
-      throw new RefusedRequest(400, 'INVALID_FIELD', 'no');
-    });
+    const failing = write.withFailover(
+      limits,
+      async ({ address }) => {
+        await pause(address === undefined ? 1_100 : NEVER, undefined);
+        throw new RefusedRequest(400, 'INVALID_FIELD', 'no');
+      },
+      UNVERIFIED,
+    );
     expect(await settled(failing.catch((thrown: unknown) => write.outcome(thrown)))).toBeInstanceOf(
       UnknownOutcomeError,
     );

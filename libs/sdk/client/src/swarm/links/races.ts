@@ -1,6 +1,7 @@
 import { onAbort, timerMs } from '../waiting';
 import { CopyBudget, STEP_MS } from './copy-budget';
 import type { AskingOptions, RaceRule } from './link';
+import { Queueing } from './queueing';
 
 /** A call without a response is late after this time. */
 const LATE_MS = 1_000;
@@ -30,6 +31,7 @@ export interface MemberChoice {
 interface Shared {
   readonly choice: MemberChoice;
   readonly budget: CopyBudget;
+  readonly queueing: Queueing;
   lastMove?: { readonly from: string | undefined; readonly to: number; readonly atMs: number };
 }
 
@@ -63,7 +65,10 @@ class Race<T> {
       this.resolve = resolve;
       this.ask({ ...this.options, signal: this.ended.signal, raced: this.rule.kind, onSend })
         .finally(() => this.end(false))
-        .then(resolve, reject);
+        .then((result) => {
+          if (this.rule.kind !== 'poll') this.shared.queueing.onResult(this.member, this.elapsedMs);
+          resolve(result);
+        }, reject);
       const lateMs = this.rule.kind === 'poll' ? POLL_CHECK_MS : LATE_MS;
       this.timer = setTimeout(() => this.onTimer(compareAfterMs === undefined), compareAfterMs ?? lateMs);
     });
@@ -71,6 +76,11 @@ class Race<T> {
 
   private get elapsedMs(): number {
     return performance.now() - this.startMs;
+  }
+
+  private get isLeftBehind(): boolean {
+    const { lastMove } = this.shared;
+    return lastMove !== undefined && lastMove.from === this.member && lastMove.atMs >= this.startMs;
   }
 
   private onTimer(isLate: boolean): void {
@@ -90,10 +100,10 @@ class Race<T> {
   }
 
   private takeAddress(isLate: boolean): number | undefined {
-    const { choice, budget, lastMove } = this.shared;
+    const { choice, budget, queueing, lastMove } = this.shared;
+    if (isLate && this.rule.kind !== 'poll' && queueing.explains(this.member, this.elapsedMs)) return undefined;
     // The calls that wait at a member follow the client when it leaves that member.
-    const isLeftBehind = lastMove !== undefined && lastMove.from === this.member && lastMove.atMs >= this.startMs;
-    if (isLeftBehind && !this.asked.has(lastMove.to)) return lastMove.to;
+    if (lastMove !== undefined && this.isLeftBehind && !this.asked.has(lastMove.to)) return lastMove.to;
     const others = choice.othersThan(this.member);
     if (this.rule.kind === 'poll') return others[Math.floor(Math.random() * others.length)];
     const unasked = others.filter((address) => !this.asked.has(address));
@@ -111,6 +121,7 @@ class Race<T> {
     this.timer = setTimeout(() => {
       const { shared, member } = this;
       this.end(true);
+      if (this.isLeftBehind) return;
       if (!shared.budget.onLoss(isLate, shared.lastMove !== undefined && shared.lastMove.from === member)) return;
       shared.lastMove = { from: member, to: address, atMs: performance.now() };
       shared.choice.move(member, address);
@@ -140,7 +151,7 @@ export class Races {
   private probedMs = -Infinity;
 
   constructor(choice: MemberChoice) {
-    this.shared = { choice, budget: new CopyBudget() };
+    this.shared = { choice, budget: new CopyBudget(), queueing: new Queueing() };
   }
 
   /** Implements `SwarmLink.race`. */
