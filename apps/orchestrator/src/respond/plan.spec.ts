@@ -69,6 +69,10 @@ describe("the threat response service's planner", () => {
     },
   );
 
+  it('keeps the leader if requests wait but no member is suspected, even at the highest level', () => {
+    expect(planFor({ ...suspected, kind: 'slow-leader', members: [] }, POLICIES.maximum, 'n1')).toEqual([]);
+  });
+
   it('plans nothing for a threat that has ended', () => {
     expect(planFor({ ...suspected, level: 'critical', over: true }, POLICIES.maximum, 'n1')).toEqual([]);
   });

@@ -33,6 +33,8 @@ const rank = (level: Threat['level']): number => THREAT_LEVELS.indexOf(level);
  */
 export function planFor(threat: Threat, policy: Policy, leader: string | undefined): readonly Planned[] {
   if (threat.over) return [];
+  // Overload also makes requests wait, and a view change would add to it.
+  if (threat.kind === 'slow-leader' && threat.members.length === 0) return [];
   const answers = COUNTERMEASURES_BY_THREAT[threat.kind];
   // Use the lower threshold `leadersFrom` only if the threat names suspects. Without a suspect, there is no reason to
   // expect another leader to do better.
