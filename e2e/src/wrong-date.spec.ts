@@ -108,7 +108,7 @@ describe('after one write under a date a year ahead', () => {
     ).rejects.toMatchObject({ reason: 'ticket_key_held' });
     await until('the audit log has both changes', async () => {
       const entries = await (await fetch(`${up.urlOf('memory-logger')}/api/v1/log/entries?limit=256`)).text();
-      return entries.includes('"op":"restart_budget"') && entries.includes('"early":true');
+      return ['"op":"restart_budget"', '"early":true', '"settled_early":true'].every((text) => entries.includes(text));
     });
   });
 

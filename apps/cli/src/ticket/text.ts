@@ -128,6 +128,7 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
     ['started at', timeText(ticket.started_at)],
     ['outcome due by', state === 'started' ? timeText(ticket.settle_by) : undefined],
     ['ended by', stated(ticket.ended_by && clientText(ticket.ended_by, names))],
+    ['settled', ticket.settled_early && 'early, before its receipt had expired in log time'],
   ];
   return [
     ...fields.flatMap(([name, value]) => (value === undefined ? [] : fieldLines(name, value, VALUE_COLUMN, columns))),

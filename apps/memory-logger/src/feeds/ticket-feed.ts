@@ -30,6 +30,7 @@ function noteOf(change: Change): TicketNote {
     ...{ about: 'ticket', revision, id, state, kind, digest, policy, policy_version: ticket.policy_version },
     ...{ requester, approved_by: voters(true), rejected_by: voters(false), executor, ended_by: ticket.ended_by },
     ...{ cost_max: ticket.cost_max, cost, fence },
+    ...(ticket.settled_early && { settled_early: true }),
   };
 }
 

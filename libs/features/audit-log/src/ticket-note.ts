@@ -55,7 +55,10 @@ const ticketNoteShape = variants('about', {
   request: { sequence: integer(1), operator: name, request: anyObject },
 });
 /** A change of a ticket, policy, budget, halt or member table, a change by operators, or a gap between such changes. */
-export type TicketNote = Shaped<typeof ticketNoteShape>;
+export type TicketNote = Shaped<typeof ticketNoteShape> & {
+  /** Present if operators settled the ticket before its receipt had expired in log time. */
+  readonly settled_early?: true;
+};
 
 /**
  * The value of the `speaker` field in the log entries about tickets. The members are named as the source, because f + 1
@@ -82,7 +85,8 @@ export const ticketEvent = (note: TicketNote): LogEvent => ({
 export function ticketNoteIn(event: { readonly kind: string; readonly note?: unknown }): TicketNote | undefined {
   if (event.kind !== 'note') return undefined;
   try {
-    return ticketNoteShape(event.note, 'note');
+    const { settled_early, ...required } = anyObject(event.note, 'note');
+    return { ...ticketNoteShape(required, 'note'), ...(settled_early === true && { settled_early }) };
   } catch (error) {
     if (error instanceof ShapeError) return undefined;
     throw error;
