@@ -14,10 +14,11 @@ import type { Served } from './honest-clients';
 import { FAULTY, stealKey } from './stolen-member';
 import type { Attacker, Strategy } from './strategies';
 
-const WARM_UP_MS = 4_000;
+/** Members measure their first round trips while they start, and need this time to correct them. */
+const WARM_UP_MS = 12_000;
 /** The time that the swarm and the clients get to react to the attack or the crash. */
 const REACTION_MS = 5_000;
-const MEASURED_MS = 5_000;
+const MEASURED_MS = 10_000;
 const FAULTY_PROGRAM = join(ROOT, 'tools/bench/swarm/attacked/faulty-member.cjs');
 
 /** The measurements of one swarm. */
@@ -115,7 +116,6 @@ export class AttackedRun {
       if (((await this.leaderOf(swarm)) ?? FAULTY) !== FAULTY) return undefined;
       if (this.fault === 'crash') {
         await faulty.end('SIGKILL');
-        httpLink?.cut('reset');
         return { served: await servedAfterReaction(clients), evidence: {} };
       }
 

@@ -2,6 +2,7 @@ import type { EngineName } from '@concordat/protocol';
 import { enginesOf } from '../measured-swarm';
 import { verdict } from '../verdict';
 import { AttackedRun, type Outcome } from './attacked-run';
+import type { Served } from './honest-clients';
 import { STRATEGIES, type Strategy } from './strategies';
 
 export { corruptBatches } from './faulty-batches';
@@ -10,6 +11,11 @@ export { runHonestClients } from './honest-clients';
 const RATIO_MIN = 0.7;
 const CALL_MS_MAX = 2_000;
 const STARTS_MAX = 3;
+/** The speed of a shared machine drifts, so the baselines are measured again after this many strategies. */
+const STRATEGIES_PER_BASELINE = 5;
+
+/** The service without an attack. */
+type Baseline = Readonly<Record<'down' | 'healthy', Served>>;
 
 async function outcomeOf(engine: EngineName, strategy: Strategy, fault: 'attack' | 'crash'): Promise<Outcome> {
   for (let start = 0; start < STARTS_MAX; start++) {
@@ -20,22 +26,56 @@ async function outcomeOf(engine: EngineName, strategy: Strategy, fault: 'attack'
   throw new Error(`${STARTS_MAX} swarms replaced an honest leader. Run the benchmark on an idle machine.`);
 }
 
-function rowOf({ served: attacked, evidence, leader }: Outcome, { served: down }: Outcome): object {
+function rowOf({ served: attacked, evidence, leader }: Outcome, baselines: readonly Baseline[]): object {
   const ratioOf = (kind: 'put' | 'get'): string => {
-    const ratio = attacked.perSecond[kind] / down.perSecond[kind];
-    const figure = `${attacked.perSecond[kind].toFixed(0)} / ${down.perSecond[kind].toFixed(0)} = ${ratio.toFixed(2)}`;
-    return verdict(figure, Number.isFinite(ratio) && ratio >= RATIO_MIN);
+    const ratios = (['down', 'healthy'] as const).map((swarm) => {
+      const total = baselines.reduce((sum, baseline) => sum + baseline[swarm].perSecond[kind], 0);
+      return (attacked.perSecond[kind] * baselines.length) / total;
+    });
+    // On shared cores, the others get the CPU time of a member that is down. Even a healthy swarm can then miss the
+    // ratio, so the slower baseline decides.
+    const isMet = ratios.every(Number.isFinite) && Math.max(...ratios) >= RATIO_MIN;
+    return verdict(ratios.map((ratio) => ratio.toFixed(2)).join(' / '), isMet);
   };
-  const failed = attacked.failures.length + down.failures.length;
+  const failed = [attacked, ...baselines.flatMap(({ down, healthy }) => [down, healthy])].flatMap(
+    ({ failures }) => failures,
+  ).length;
   const tookPlace = Object.values(evidence).every((count) => count > 0);
   return {
-    'puts/s, attacked / down': ratioOf('put'),
-    'gets/s, attacked / down': ratioOf('get'),
+    'puts, of down / of healthy': ratioOf('put'),
+    'gets, of down / of healthy': ratioOf('get'),
     'longest ms': verdict(Math.round(attacked.longestMs), attacked.longestMs <= CALL_MS_MAX),
     failed: verdict(failed, failed === 0),
     'took place': verdict(tookPlace ? 'yes' : 'no', tookPlace),
     ...(leader !== undefined && { leader }),
   };
+}
+
+/** Compares each strategy with the mean of the baselines before and after it. */
+async function rowsOf(engine: EngineName, strategies: readonly [string, Strategy][]): Promise<object> {
+  const measure = async (name: string, strategy?: Strategy): Promise<Outcome> => {
+    const outcome = await outcomeOf(engine, strategy ?? {}, strategy === undefined ? 'crash' : 'attack');
+    const { perSecond, failures } = outcome.served;
+    const counts = Object.entries({ 'puts/s': Math.round(perSecond.put), ...outcome.evidence });
+    const parts = [...counts.map(([what, count]) => `${count} ${what}`), ...failures.slice(0, 1)];
+    console.log(`${engine}, ${name}: ${parts.join(', ')}`);
+    return outcome;
+  };
+  const measureBaseline = async (): Promise<Baseline> => ({
+    down: (await measure('member down')).served,
+    healthy: (await measure('healthy', {})).served,
+  });
+  const rows: Record<string, object> = {};
+  let before = await measureBaseline();
+  for (let first = 0; first < strategies.length; first += STRATEGIES_PER_BASELINE) {
+    const outcomes = new Map<string, Outcome>();
+    for (const [name, strategy] of strategies.slice(first, first + STRATEGIES_PER_BASELINE))
+      outcomes.set(name, await measure(name, strategy));
+    const after = await measureBaseline();
+    for (const [name, outcome] of outcomes) rows[name] = rowOf(outcome, [before, after]);
+    before = after;
+  }
+  return rows;
 }
 
 /** Attacks a new swarm with each strategy. The exit code is 1 if a criterion is missed. */
@@ -44,16 +84,5 @@ export async function main(names = 'all', engines?: string): Promise<void> {
     if (Object.hasOwn(STRATEGIES, name)) return [name, STRATEGIES[name] as Strategy];
     throw new Error(`there is no strategy "${name}". Pass all, or some of ${Object.keys(STRATEGIES).join(',')}.`);
   });
-  for (const engine of enginesOf(engines)) {
-    const rows: Record<string, object> = {};
-    for (const [name, strategy] of strategies) {
-      const outcome = await outcomeOf(engine, strategy, 'attack');
-      const down = await outcomeOf(engine, strategy, 'crash');
-      const counts = Object.entries(outcome.evidence).map(([what, count]) => `${count} ${what}`);
-      const failures = [...outcome.served.failures, ...down.served.failures];
-      console.log(`${engine}, ${name}: ${[...counts, ...failures.slice(0, 1)].join(', ')}`);
-      rows[name] = rowOf(outcome, down);
-    }
-    console.table(rows);
-  }
+  for (const engine of enginesOf(engines)) console.table(await rowsOf(engine, strategies));
 }
