@@ -1,11 +1,11 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type EngineName } from '@concordat/protocol';
 import { until } from '@concordat/until';
-import { type CommandResult, concordat } from './testing/command-line';
+import { CLI, type CommandResult, concordat } from './testing/command-line';
 import { withFreePorts } from './testing/free-port';
 import { LocalUp } from './testing/local-up';
 import { metric } from './testing/metrics';
@@ -165,6 +165,15 @@ describe('`concordat up` with a build that cannot replay its data', () => {
         await until('`up` reports the halt', () => events.includes('swarm_halted') || up.exitCode !== null);
         expect(events).toMatch(/swarm_halted.*failed at request/);
         expect(await inSwarm('snapshot', 'save', join(root, 'last'))).toMatchObject({ exitCode: 0, body: { keys: 1 } });
+        const saved = spawnSync(process.execPath, [
+          CLI,
+          'snapshot',
+          'save',
+          join(root, 'last'),
+          '--swarm',
+          good.folder,
+        ]);
+        expect(saved.output.join('')).toContain('warning: the snapshot lacks acknowledged writes');
         expect(JSON.stringify(await inSwarm('status'))).toContain('execution_failed');
       } finally {
         up.kill('SIGTERM');

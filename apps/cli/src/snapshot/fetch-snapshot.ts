@@ -91,7 +91,12 @@ export async function fetchSnapshot(
   let failure: unknown = answers.find((answer) => answer.status === 'rejected')?.reason;
   for (const offer of offers.sort((a, b) => b.sequence - a.sequence)) {
     try {
-      return await download(offer.api, offer.sequence, request);
+      const snapshot = await download(offer.api, offer.sequence, request);
+      if (offer.incomplete === true) {
+        const message = `the snapshot lacks acknowledged writes, because ${offer.api.server} failed to replay the decisions after sequence ${offer.sequence}. Start the earlier build or a corrected one, and save another snapshot.`;
+        output.event({ event: 'snapshot_incomplete', message }, `warning: ${message}`);
+      }
+      return snapshot;
     } catch (thrown) {
       failure = snapshotError(`of ${offer.api.server}`, thrown);
       if (!(failure instanceof CliError) || offer === offers.at(-1)) break;

@@ -12,7 +12,7 @@ const KEPT_MAX = 4;
 const KEPT_MS = 60_000;
 
 /** The parts of a member that supply snapshots. */
-export type SnapshotSource = Pick<MemberPort, 'swarmId' | 'epochs' | 'snapshotBase'> & {
+export type SnapshotSource = Pick<MemberPort, 'swarmId' | 'epochs' | 'snapshotBase' | 'halt'> & {
   readonly decisions: Pick<MemberPort['decisions'], 'read'>;
   state(): { readonly executed: number };
 };
@@ -36,7 +36,14 @@ export class SnapshotApi {
     const base = certificate?.sequence ?? 0;
     this.keep(base, state);
     const certified = (certificate && certifiedState(member.epochs, certificate)) ?? null;
-    return { swarm_id: member.swarmId, base, sequence: member.state().executed, state_bytes: bytes.length, certified };
+    return {
+      swarm_id: member.swarmId,
+      base,
+      sequence: member.state().executed,
+      state_bytes: bytes.length,
+      certified,
+      ...(member.halt?.wasExecuted === true && { incomplete: true }),
+    };
   }
 
   async records(request: InputOf<'list_snapshot_records'>): Promise<AnswerOf<'list_snapshot_records'>> {

@@ -57,7 +57,7 @@ import { buildDisk, checkDiskOf } from './build-disk';
 import { buildGateway } from './build-gateway';
 import { buildSweeper } from './build-sweeper';
 import { createRuntime, type MemberRuntime, memberIndexOf } from './epoch-runtime';
-import { executionHalt, type ExecutionHalt } from './execution-halt';
+import { executionHalt, type ExecutionHalt, withoutInput } from './execution-halt';
 import { canHandOn, Regroup } from './hand-on';
 import { type SnapshotBase, withInitialState } from './initial-state';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
@@ -491,7 +491,7 @@ export class ConsensusMember implements MemberPort {
     const { logger, onHalted } = this.options;
     const { sequence, proposalId, cause } = failure;
     this.halt = executionHalt(failure, this.storedDecisions.lastSequence);
-    logger.error({ sequence, proposal_id: proposalId, err: cause }, this.halt.message);
+    logger.error({ sequence, proposal_id: proposalId, err: withoutInput(cause) }, this.halt.message);
     this.watch.halt();
     this.beginDrain();
     this.onHalt?.();

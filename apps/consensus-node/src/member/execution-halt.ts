@@ -21,3 +21,14 @@ export function executionHalt({ sequence, message }: ExecutionFailure, lastStore
     message: `${message}, so the member has halted. ${advice}; see "A bug in execution" in the operator's manual`,
   };
 }
+
+/**
+ * Returns an exception for the log, without the users' data that its message may quote. Parsers report their input in a
+ * SyntaxError, not always between quotation marks.
+ */
+export function withoutInput(thrown: unknown): Error {
+  const { name, message, stack = '' } = thrown instanceof Error ? thrown : new Error(`a ${typeof thrown} was thrown`);
+  const safe = name === 'SyntaxError' ? '[omitted]' : message.replace(/["'`].*["'`]/s, '[omitted]');
+  const frames = stack.includes(message) ? stack.slice(stack.indexOf(message) + message.length) : '';
+  return Object.assign(new Error(safe), { stack: `${name}: ${safe}${frames}` });
+}

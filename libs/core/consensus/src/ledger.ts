@@ -12,7 +12,6 @@ import {
   NULL_DIGEST,
   ORDINARY_CATEGORIES,
   OUTCOMES,
-  proposalId,
   purposeDigest,
   purposeHash,
   Reader,
@@ -38,7 +37,7 @@ import {
   type TableAccess,
 } from '@concordat/protocol';
 import { Deduplication, NO_GROUPS, type NonceVerdict } from './deduplication';
-import { ExecutionFailure } from './execution-failure';
+import { ExecutionFailure, proposalIdAt } from './execution-failure';
 import { Membership, type ChangeResult } from './membership/membership';
 import { MeteredVerifier } from './metered-verifier';
 import type { Module, ModuleContext } from './modules/module';
@@ -466,16 +465,6 @@ export class Ledger {
     const { requestLifetimeMaxMs, logTimeBoundMs } = this.table;
     return (this.time + requestLifetimeMaxMs + logTimeBoundMs) as Millis;
   }
-}
-
-/** Returns the id of the request at this position in the batch, or undefined after the last request. */
-function proposalIdAt(batch: Batch | undefined, position: number): string | undefined {
-  let index = position;
-  for (const envelope of batch?.envelopes ?? []) {
-    if (index < envelope.summary.count) return proposalId(envelope, index);
-    index -= envelope.summary.count;
-  }
-  return undefined;
 }
 
 /**

@@ -17,6 +17,10 @@ export const SNAPSHOTS = topic('The swarm', ['member'], {
         sequence: whole.describe('The last sequence in the snapshot.'),
         state_bytes: whole,
         certified: specified('7.12').nullable(),
+        incomplete: z
+          .boolean()
+          .optional()
+          .describe('True if the member failed to replay later decisions that it had executed before.'),
       }),
     ),
     errors: ['SNAPSHOT_GONE'],
