@@ -96,10 +96,12 @@ describe("calls on a member's main thread", () => {
 describe('internal calls', () => {
   const fromMember = (name: string): Call => ({ ...from(''), source: { member: name, client: '', instance: '' } });
   /** Returns a call whose handler takes `ms`, and then returns the time. */
-  const attesting = () =>
-    scheduled(member, {
-      attest_reads: ({ ms }: { ms: number }, _: Call) => Promise.resolve((nowMs += ms)),
-    }).attest_reads;
+  const attesting = (op = 'list') => {
+    const { attest_reads: attest } = scheduled(member, {
+      attest_reads: ({ ms }: { ms: number; questions: unknown }, _: Call) => Promise.resolve((nowMs += ms)),
+    });
+    return ({ ms }: { ms: number }, call: Call) => attest({ ms, questions: [{ reads: [{ op }] }] }, call);
+  };
 
   it.each([
     ['attest_reads', 'peer', 400],
@@ -112,7 +114,7 @@ describe('internal calls', () => {
       [from('a'), 'normal'],
       [admitted('n2', 0), 'normal'],
     ] as const) {
-      const job = await handlers[name]?.({}, call);
+      const job = await handlers[name]?.({ questions: [] }, call);
       expect([job?.flow[0], job?.refuseAtMs]).toEqual([expected, waitMs]);
     }
   });
@@ -123,6 +125,12 @@ describe('internal calls', () => {
     const backlog = Promise.all(Array.from({ length: 5 }, () => attest({ ms: 30 }, fromMember('n2'))));
     const honest = await Promise.all(Array.from({ length: 10 }, () => attest({ ms: 1 }, fromMember('n3'))));
     expect(honest.at(-1)).toBe(40);
+    await backlog;
+  });
+
+  it("do not wait behind the same member's lists if they contain only gets", async () => {
+    const backlog = Promise.all(Array.from({ length: 5 }, () => attesting()({ ms: 10 }, fromMember('n2'))));
+    expect(await attesting('get')({ ms: 1 }, fromMember('n2'))).toBe(11);
     await backlog;
   });
 

@@ -16,12 +16,16 @@ describe('liveness scenarios', () => {
     scene.impose(lost({ to: [0], kinds: ['requests', 'status'] }), lost({ from: [0], kinds: ['fetch'] }));
     scene.submit(2);
     const censored = (): boolean => [1, 2, 3].every((member) => scene.view(member) === 0);
+    // Complaints about its pace would also replace this leader, so check that the timer keeps running.
+    const timerStarts = new Set<number | undefined>();
     for (let round = 0; round < 40 && censored(); round++) {
+      if (round > 0) timerStarts.add(scene.state(2)?.timer?.startedAt);
       scene.submit(0);
       scene.run(50);
     }
     expect(scene.cluster.elapsedMs).toBeLessThan(2000);
     expect(censored()).toBe(false);
+    expect([...timerStarts]).toEqual([expect.any(Number)]);
     scene.settle();
   });
 
