@@ -26,18 +26,31 @@ const UNLIMITED = [531, Infinity, 531, 531];
 
 describe('a HotStuff member', () => {
   it('shortens only the views of leaders that are late again and again', () => {
-    expect(rotationsOf()(10, [2, 2, 120, 2])).toEqual([531, Infinity, 31, 531]);
+    expect(rotationsOf()(10, [2, 2, 120, 2])).toEqual([531, Infinity, 0, 531]);
+  });
+
+  it('gives such leaders the usual time again after two seconds', () => {
+    const rotate = rotationsOf();
+    rotate(10, [2, 2, 120, 2]);
+    expect(rotate(100, [2, 2, 2, 2], false)?.[2]).toBe(0);
+    expect(rotate(150, [2, 2, 2, 2], false)?.[2]).toBeGreaterThan(31);
+  });
+
+  it('leaves the usual time to leaders that were very late once', () => {
+    const rotate = rotationsOf();
+    rotate(1, [2, 2, 900, 2]);
+    expect(rotate(1, [2, 2, 2, 2])?.[2]).toBe(31);
   });
 
   it('restores the time once their views succeed on time, but not if they fail early', () => {
     const rotate = rotationsOf();
     rotate(10, [2, 2, 120, 2]);
-    expect(rotate(20, [2, 2, 2, 2], false)?.[2]).toBeLessThan(40);
+    expect(rotate(300, [2, 2, 2, 2], false)?.[2]).toBeLessThan(90);
     expect(rotate(20, [2, 2, 2, 2])).toEqual(UNLIMITED);
   });
 
   it('does not shorten views if all leaders are slow', () => {
-    expect(rotationsOf()(10, [100, 100, 120, 100])).toEqual([800, Infinity, 800, 800]);
+    expect(rotationsOf()(10, [100, 100, 120, 100])).toEqual([700, Infinity, 700, 700]);
   });
 
   it('does not shorten the views of a distant leader', () => {

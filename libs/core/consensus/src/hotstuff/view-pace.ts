@@ -4,7 +4,7 @@ import { Lateness } from '../member/lateness';
 import { RecentDurations } from '../member/recent-durations';
 
 /** A view is on time if it takes at most this multiple of the median. */
-const MEDIANS_PER_VIEW = 3;
+const MEDIANS_PER_VIEW = 2;
 /** A view is always on time within this fraction of its base timeout. A member that is down costs about as much. */
 const ON_TIME_SHARE = 1 / 4;
 /** The fraction of all time that the views of one pair of leaders may lose. Each member belongs to three pairs. */
@@ -12,8 +12,18 @@ const FORGIVEN_SHARE = 1 / 50;
 /** The median covers two rotations. Faulty members take part in fewer than half of these views. */
 const SAMPLES_PER_MEMBER = 4;
 
-interface Measured {
+/** A pair that reaches the limit twice within this many progress timeouts is treated as absent for half as long. */
+const REPEATED_TIMEOUTS = 8;
+
+interface Pair {
   readonly lateness: Lateness;
+  /** The last time at which the lateness reached its limit. */
+  exhaustedAt: number;
+  skippedUntil: number;
+}
+
+interface Measured {
+  readonly pair: Pair;
   readonly startedAt: number;
   readonly startedIdleMs: number;
   /** The idle time within which the view is on time. */
@@ -28,7 +38,7 @@ interface Measured {
  * belongs to the pair, so that a faulty member cannot shorten the other views of an honest one.
  */
 export class ViewPace {
-  private readonly latenesses = new Map<number, Lateness>();
+  private readonly pairs = new Map<number, Pair>();
   private readonly durations: RecentDurations;
   private current: Measured | undefined;
 
@@ -41,8 +51,9 @@ export class ViewPace {
     // All members follow a leader that abandons its own view, so a leader leaves this decision to the others.
     if (this.current === undefined || this.context.leader === this.context.self) return Infinity;
     const { at, idleMs, timeouts } = this.context;
-    const { lateness, startedIdleMs, onTimeMs } = this.current;
-    return onTimeMs + Math.max(0, timeouts.viewLatenessMaxMs - lateness.msAt(at)) - (idleMs - startedIdleMs);
+    const { pair, startedIdleMs, onTimeMs } = this.current;
+    if (at < pair.skippedUntil) return 0;
+    return onTimeMs + Math.max(0, timeouts.viewLatenessMaxMs - pair.lateness.msAt(at)) - (idleMs - startedIdleMs);
   }
 
   /** Starts to measure the current view. */
@@ -51,16 +62,19 @@ export class ViewPace {
     const next = committee.leaderOf((view + 1) as View);
     const usualMs = Math.max(MEDIANS_PER_VIEW * this.durations.quantileMs(1 / 2), ON_TIME_SHARE * timeouts.viewMs);
     const onTimeMs = usualMs + Math.max(timeouts.distanceMs(leader), timeouts.distanceMs(next));
-    this.current = { lateness: this.latenessOf(leader, next), startedAt: at, startedIdleMs: idleMs, onTimeMs };
+    this.current = { pair: this.pairOf(leader, next), startedAt: at, startedIdleMs: idleMs, onTimeMs };
   }
 
   /** Ends the measurement. A view that has failed early does not make up for a late one. */
   end(hasSucceeded: boolean): void {
     if (this.current === undefined) return;
     const { at, idleMs, timeouts } = this.context;
-    const { lateness, startedAt, startedIdleMs, onTimeMs } = this.current;
+    const { pair, startedAt, startedIdleMs, onTimeMs } = this.current;
+    const { lateness } = pair;
     const delayMs = idleMs - startedIdleMs - onTimeMs;
     if (hasSucceeded || delayMs > 0) lateness.add(delayMs, at, Math.max(lateness.msAt(at), timeouts.viewLatenessMaxMs));
+    if (delayMs > 0 && lateness.msAt(at) >= timeouts.viewLatenessMaxMs) this.onExhausted(pair);
+    else if (hasSucceeded && delayMs <= 0) pair.skippedUntil = 0;
     this.durations.add(at - startedAt);
     this.current = undefined;
   }
@@ -70,10 +84,22 @@ export class ViewPace {
     this.current = undefined;
   }
 
-  private latenessOf(leader: MemberIndex, next: MemberIndex): Lateness {
-    const pair = leader * this.context.committee.n + next;
-    const lateness = this.latenesses.get(pair) ?? new Lateness(FORGIVEN_SHARE);
-    this.latenesses.set(pair, lateness);
-    return lateness;
+  /** Without this rule, every view of a slow leader would cost more time than that of a leader that is down. */
+  private onExhausted(pair: Pair): void {
+    const { at, timeouts } = this.context;
+    const repeatedMs = REPEATED_TIMEOUTS * timeouts.progressMs;
+    if (at - pair.exhaustedAt < repeatedMs && at >= pair.skippedUntil) pair.skippedUntil = at + repeatedMs / 2;
+    pair.exhaustedAt = at;
+  }
+
+  private pairOf(leader: MemberIndex, next: MemberIndex): Pair {
+    const index = leader * this.context.committee.n + next;
+    const pair = this.pairs.get(index) ?? {
+      lateness: new Lateness(FORGIVEN_SHARE),
+      exhaustedAt: -Infinity,
+      skippedUntil: 0,
+    };
+    this.pairs.set(index, pair);
+    return pair;
   }
 }
