@@ -26,7 +26,11 @@ describe('the pauses between large read rounds', () => {
     for (let round = 0; round < 500; round++) {
       const job = { ...roundOf('a', `${round}`), refuseAtMs: Infinity };
       resume.mockClear();
-      if (holds(job)) for (; resume.mock.calls.length === 0; jest.advanceTimersByTime(1)) thread.idleMs += idleShare;
+      const isHeld = holds(job);
+      while (isHeld && resume.mock.calls.length === 0) {
+        thread.idleMs += idleShare;
+        jest.advanceTimersByTime(1);
+      }
       jest.advanceTimersByTime(ROUND_MS);
       pauses.charge(job, ROUND_MS);
     }
