@@ -5,7 +5,7 @@ import { RecentDurations } from '../member/recent-durations';
 
 /** A view is on time if it takes at most this multiple of the median. */
 const MEDIANS_PER_VIEW = 2;
-/** A view is always on time within this fraction of its base timeout. A member that is down costs about as much. */
+/** A view is always on time within this fraction of its base timeout. */
 const ON_TIME_SHARE = 1 / 4;
 /** The fraction of all time that the views of one pair of leaders may lose. Each member belongs to three pairs. */
 const FORGIVEN_SHARE = 1 / 50;
