@@ -44,7 +44,9 @@ describe('the pauses between large read rounds', () => {
       createJob(name, 'peer', { member: 'a', client: '', instance: '' }),
     );
     expect([holds(), holds(roundOf('b')), ...others.map(holds)]).toEqual([true, false, false, false]);
+    expect(pauses.waiting).toBe(1);
     jest.advanceTimersByTime(500);
+    expect(pauses.waiting).toBe(0);
     expect(refuse.mock.calls).toMatchObject([[{ code: 'OVERLOADED' }]]);
     jest.advanceTimersByTime(5_000);
     expect(holds()).toBe(false);

@@ -42,6 +42,10 @@ export class RoundPauses<Step extends WaitingJob> {
 
   constructor(private readonly ports: RoundPausePorts<Step>) {}
 
+  get waiting(): number {
+    return [...this.senders.values()].reduce((sum, { paused }) => sum + paused.size, 0);
+  }
+
   /** Returns true if the step's sender must pause. The step is then resumed or refused later. */
   holds(step: Step): boolean {
     const sender = isRound(step) ? this.senderOf(step) : undefined;

@@ -54,7 +54,7 @@ export class TimeSlices {
   }
 
   get waiting(): number {
-    return this.queue.size;
+    return this.queue.size + this.pauses.waiting;
   }
 
   /** Waits for the first step of a call. Rejects with OVERLOADED. */
