@@ -66,6 +66,13 @@ export const SLOW_SUPPLIERS = [
     killers: [test('member/transfer/catch-up', 'requests few decisions twice if each takes 400 ms to arrive')],
   },
   {
+    name: 'distance-shortens-ranges',
+    section: '10',
+    rule: 'A range that arrives late, but quickly, does not shorten the next one.',
+    patches: [patch('member/transfer/fetch-backoff', 'this.ticks, this.measuredLength', 'this.ticks')],
+    killers: [test('member/transfer/catch-up', 'requests whole ranges on a fast link with a round trip of 1000 ms')],
+  },
+  {
     name: 'silent-supplier-keeps-its-range',
     section: '10',
     rule: 'A range is given up when a probe overtakes it.',

@@ -265,6 +265,12 @@ describe('the back-off of requests for decisions', () => {
     expect(elapsedMs).toBeLessThan(1.5 * DECISIONS * decisionMs);
   });
 
+  it.each([300, 1000, 3000])('requests whole ranges on a fast link with a round trip of %i ms', (roundTripMs) => {
+    const { requested, elapsedMs } = catchUp((_peer, nowMs) => nowMs + roundTripMs);
+    expect(elapsedMs / roundTripMs).toBeLessThan(5);
+    expect(requested).toBeLessThan(1.5 * DECISIONS);
+  });
+
   it('does not start a state transfer while decisions arrive slowly', () => {
     expect(catchUp(queue(400)).offers).toBe(0);
   });

@@ -193,6 +193,9 @@ export class DecidedFetch {
   }
 
   private endRequest(): void {
+    const { request, context } = this;
+    if (request !== undefined)
+      this.backoff.onMeasured(context.ledger.executed + 1 - request.from, request.ageTicks - request.pauseTicksMax);
     this.chargeTo(undefined);
     this.request = undefined;
   }
