@@ -126,4 +126,8 @@ export const STEPS: Readonly<Record<string, Step>> = {
 };
 
 /** The code spans of several words that are not shell lines. */
-export const NOT_COMMANDS: readonly string[] = ["this member's key has voted for ...", 'quotas are nearly full'];
+export const NOT_COMMANDS: readonly string[] = [
+  "this member's key has voted for ...",
+  'quotas are nearly full',
+  'GET /api/v1/cluster/status',
+];
