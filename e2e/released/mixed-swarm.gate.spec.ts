@@ -1,6 +1,8 @@
 import { RELEASES } from './builds';
 import { testRollingUpgrade } from './mixed-swarm';
 
-describe.each(RELEASES.slice(-1))('a rolling upgrade from $version with pbft', (release) => {
-  testRollingUpgrade(release, 'pbft');
+const PAUSE_MS = 300;
+
+describe.each(RELEASES.slice(-1))('a rolling upgrade from $version with pbft under light load', (release) => {
+  testRollingUpgrade(release, 'pbft', PAUSE_MS);
 });

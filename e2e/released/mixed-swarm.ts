@@ -11,7 +11,7 @@ import { clientOf, programOf, type Release } from './builds';
 import { recordUpgrade, UPGRADE_TIMEOUTS } from './upgrades';
 
 /** Defines the tests of a rolling upgrade from a release. Each test continues where the previous one ended. */
-export function testRollingUpgrade(release: Release, engine: EngineName): void {
+export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs = 0): void {
   const { protocol } = release;
   let swarm: Swarm;
   let load: DirectLoad | undefined;
@@ -67,7 +67,7 @@ export function testRollingUpgrade(release: Release, engine: EngineName): void {
   });
 
   it('loses no request while two of four members are upgraded', async () => {
-    load = new DirectLoad(swarm.members, 1);
+    load = new DirectLoad(swarm.members, 1, pauseMs);
     for (const index of [0, 1]) {
       await load.more();
       const member = swarm.member(index);
@@ -110,7 +110,7 @@ export function testRollingUpgrade(release: Release, engine: EngineName): void {
   });
 
   it('loses no request while the other two members are upgraded, and then uses the newest protocol', async () => {
-    load = new DirectLoad(swarm.members, 1);
+    load = new DirectLoad(swarm.members, 1, pauseMs);
     for (const member of [swarm.member(2), swarm.member(3)]) {
       await load.more();
       await member.end('SIGTERM');

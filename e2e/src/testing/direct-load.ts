@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '@concordat/until';
 import type { Acknowledged } from './load';
 import type { MemberProcess } from './swarm';
@@ -28,6 +29,8 @@ export class DirectLoad {
   constructor(
     private readonly members: readonly MemberProcess[],
     clientsPerMember: number,
+    /** The time between a client's proposals. Without it, the load takes all CPU time. */
+    private readonly pauseMs = 0,
   ) {
     this.clients = Array.from({ length: members.length * clientsPerMember }, (_, client) => this.run(client));
   }
@@ -59,6 +62,7 @@ export class DirectLoad {
       const member = this.members[at % this.members.length];
       if (member === undefined) throw new Error('there is no member to ask');
       const reported = await this.propose(member, { client, n });
+      if (this.pauseMs > 0) await delay(this.pauseMs);
       if (reported === 'decided') continue;
       if (reported !== 'not taken')
         this.unanswered.push(`${member.name}, client ${String(client)}, ${String(n)}: ${reported}`);
