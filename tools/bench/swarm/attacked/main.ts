@@ -32,9 +32,10 @@ function rowOf({ served: attacked, evidence, leader }: Outcome, baselines: reado
       const total = baselines.reduce((sum, baseline) => sum + baseline[swarm].perSecond[kind], 0);
       return (attacked.perSecond[kind] * baselines.length) / total;
     });
-    // On shared cores, the others get the CPU time of a member that is down. Even a healthy swarm can then miss the
-    // ratio, so the slower baseline decides.
-    const isMet = ratios.every(Number.isFinite) && Math.max(...ratios) >= RATIO_MIN;
+    // On shared cores, the others get the CPU time of a member that is down. The ratio to the healthy swarm shows
+    // how much of a miss that explains.
+    const [ofDown = 0] = ratios;
+    const isMet = ratios.every(Number.isFinite) && ofDown >= RATIO_MIN;
     return verdict(ratios.map((ratio) => ratio.toFixed(2)).join(' / '), isMet);
   };
   const failed = [attacked, ...baselines.flatMap(({ down, healthy }) => [down, healthy])].flatMap(
