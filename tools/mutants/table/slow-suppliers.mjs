@@ -70,7 +70,13 @@ export const SLOW_SUPPLIERS = [
     section: '10',
     rule: 'A range that arrives late, but quickly, does not shorten the next one.',
     patches: [patch('member/transfer/fetch-backoff', 'this.ticks, this.measuredLength', 'this.ticks')],
-    killers: [test('member/transfer/catch-up', 'requests whole ranges on a fast link with a round trip of 1000 ms')],
+    killers: [
+      test('member/transfer/catch-up', 'requests whole ranges on a fast link with a round trip of 1000 ms'),
+      test(
+        'simulator/scenarios/distant-catch-up.gate',
+        'a distant member catches up after a restart while the others keep deciding',
+      ),
+    ],
   },
   {
     name: 'silent-supplier-keeps-its-range',
