@@ -146,8 +146,8 @@ it.each<[string, number, number, Attack]>([
   ['a HotStuff member sends only heartbeats', 0.7, 400, { options: LINEAR, rules: [ONLY_HEARTBEATS] }],
   [
     'a HotStuff member also imitates distance',
-    0.25,
-    1_000,
+    0.5,
+    700,
     { options: { ...LINEAR, ...DISTANT, extendsTimeouts: true }, rules: [ONLY_HEARTBEATS] },
   ],
 ])('if %s, clients keep %d of their throughput and wait at most %d ms', (_, shareMin, waitMaxMs, attack) => {
