@@ -165,8 +165,9 @@ const notProposed: Rule = (found) => {
   if (isBehind) return undefined;
   if (leader === undefined || !leader.inReach || leader.state === 'unreachable') return undefined;
   const who = leader.member === self ? 'This member is the leader and' : `The leader ${leader.nodeId}`;
+  const envelopes = state.poolEnvelopes === 1 ? '1 envelope is' : `${String(state.poolEnvelopes)} envelopes are`;
   return {
-    reason: `${who} has not proposed the request yet. ${String(state.poolEnvelopes)} envelopes are waiting at this member.`,
+    reason: `${who} has not proposed the request yet. ${envelopes} waiting at this member.`,
     help: [
       `Either the leader proposes it, or members request a view change to the leader ${String(found.nextLeader)}. This member abandons its view ${soon(found)}.`,
     ],

@@ -104,10 +104,10 @@ describe('diagnosis of a pending proposal in PBFT', () => {
     },
     {
       name: 'the local member is the leader and has not proposed the request',
-      given: { self: 0 },
+      given: { self: 0, state: { poolEnvelopes: 1 } },
       expected: {
         reasons: [
-          'This member is the leader and has not proposed the request yet. 3 envelopes are waiting at this member.',
+          'This member is the leader and has not proposed the request yet. 1 envelope is waiting at this member.',
         ],
       },
     },
