@@ -175,7 +175,11 @@ describe('state transfer', () => {
     const cluster = LeftBehind.member3('pbft', true);
     for (const index of [0, 1, 2]) {
       cluster.run(100);
-      cluster.node(index).rotate();
+      const node = cluster.node(index);
+      const open = node.votes.filter(({ sequence }) => sequence > node.replica.state().stable);
+      node.rotate();
+      // A real log never deletes PBFT votes above the stable checkpoint.
+      node.entries.push(...open.map((message) => ({ kind: 'vote' as const, message })));
       cluster.crash(index);
     }
     for (const index of [0, 1, 2, 3]) cluster.restart(index);
