@@ -1,4 +1,4 @@
-import { digestOf, request, Script } from './testing/script';
+import { batchOf, digestOf, request, Script } from './testing/script';
 
 /** A test case: a scenario, and the threats that are expected after it. */
 interface Row {
@@ -441,6 +441,31 @@ describe('detection of a leader that delays requests', () => {
       threats: ['slow-leader n0'],
     },
   ]);
+
+  it.each([
+    { pauses: 2, laterMs: 0, threats: ['slow-leader (n0)'] },
+    { pauses: 1, laterMs: 0, threats: [] },
+    { pauses: 2, laterMs: 3_000, threats: [] },
+  ])(
+    'reports $threats if members replace a leader $laterMs ms after $pauses pauses',
+    ({ pauses, laterMs, threats }) => {
+      const s = new Script();
+      times(pauses, (index) => {
+        s.quiet.add(0);
+        relay(s, `first ${index}`);
+        relay(s, `second ${index}`);
+        s.pass(300);
+        s.quiet.clear();
+        const batch = batchOf(`first ${index}`);
+        s.send('prePrepare', 0, { sequence: ++s.executed, digest: batch.digest, batch });
+        s.decide([`second ${index}`]);
+      });
+      s.pass(laterMs);
+      giveUp(s);
+      s.pass(1_300);
+      expect(s.threats()).toEqual(threats);
+    },
+  );
 });
 
 describe('censorship detection', () => {

@@ -7,6 +7,8 @@ export interface Suspicion {
   readonly ratio: number;
   readonly atMs: number;
   readonly reason: string;
+  /** True if pauses of an honest leader also fit the measurement. */
+  readonly mayBeBenign?: boolean;
 }
 
 /** The time for members to report an unreachable peer in their next STATUS. */

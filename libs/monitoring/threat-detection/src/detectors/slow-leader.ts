@@ -1,4 +1,4 @@
-import type { MessageKind, View } from '@concordat/protocol';
+import type { Batch, MessageKind, View } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import { LeaderSuspicion } from '../leader-suspicion';
 import type { SwarmModel } from '../swarm-model';
@@ -29,6 +29,8 @@ const PROPOSALS_MIN = 4;
  */
 const REPLACED_RATIO_MAX = 1.5;
 const FORGET_MS = 60_000;
+/** Delays explain a view change that follows within this many leader timeouts. */
+const REPLACED_WITHIN_TIMEOUTS = 4;
 
 interface Idleness {
   readonly ms: number;
@@ -36,6 +38,13 @@ interface Idleness {
   readonly ratio: number;
   /** True if more than f members reported that a request was waiting. */
   readonly isReported: boolean;
+}
+
+/** A wait for a proposal that was longer than tolerated. */
+interface Delay {
+  readonly by: string;
+  readonly ms: number;
+  readonly endMs: number;
 }
 
 /**
@@ -49,6 +58,8 @@ export class SlowLeader implements Detector {
   /** The time of each member's last vote. */
   private readonly lastVotes = new Map<string, number>();
   private lastProposalMs = -Infinity;
+  /** The last two delays that did not overlap, including those of a leader that was not continuously online. */
+  private delays: readonly Delay[] = [];
   private readonly suspicion: LeaderSuspicion;
   /** The last view whose leader was evaluated after a view change. */
   private evaluatedView: View | undefined;
@@ -66,18 +77,7 @@ export class SlowLeader implements Detector {
     if (novelty === 'repeat' || message.epoch !== this.swarmModel.committee.epoch) return;
     if (message.kind === 'status') this.requests.onStatus(message, atMs);
     const batch = proposedIn(observed);
-    if (batch !== undefined) {
-      const taken = this.requests.propose(batch);
-      const sinceMs = Math.max(this.votedMs(by), Math.min(...taken.map(([, request]) => request.sinceMs)));
-      if (taken.length > 0 && this.swarmModel.wasSteady(by, sinceMs, atMs)) {
-        const isReported = taken.some(([id]) => this.requests.reportedUntilMs(id) !== undefined);
-        const last = this.idle.get(by) ?? new Recent<Idleness>(PROPOSALS);
-        this.idle.set(by, last);
-        const ms = atMs - sinceMs - this.swarmModel.stalledMs(by, sinceMs, atMs);
-        last.add({ ms, ratio: ms / this.limitMs, isReported }, atMs);
-      }
-      this.lastProposalMs = atMs;
-    }
+    if (batch !== undefined) this.onProposal(by, batch, atMs);
     if (message.kind === 'requests') this.requests.relay(message.envelopes, atMs);
     if (UNDER_WAY.includes(message.kind)) this.lastVotes.set(by, atMs);
     // Only PBFT view changes count against a leader. A HotStuff TIMEOUT does not identify the slow member: it may be
@@ -89,6 +89,7 @@ export class SlowLeader implements Detector {
     this.requests.forgetBefore(Infinity);
     this.suspicion.drop();
     this.leaving.clear();
+    this.delays = [];
     this.evaluatedView = undefined;
   }
 
@@ -110,7 +111,23 @@ export class SlowLeader implements Detector {
     });
     const suspicion = this.suspicion.look(atMs);
     if (suspicion === undefined) return signs;
-    return [...signs, this.sign(suspicion.name, suspicion.ratio, true, suspicion.reason)];
+    const { name, ratio, reason, mayBeBenign = false } = suspicion;
+    return [...signs, { ...this.sign(name, ratio, !mayBeBenign, reason), mayBeBenign }];
+  }
+
+  private onProposal(by: string, batch: Batch, atMs: number): void {
+    this.lastProposalMs = atMs;
+    const taken = this.requests.propose(batch);
+    if (taken.length === 0) return;
+    const sinceMs = Math.max(this.votedMs(by), Math.min(...taken.map(([, request]) => request.sinceMs)));
+    const ms = atMs - sinceMs - this.swarmModel.stalledMs(by, sinceMs, atMs);
+    if (ms >= this.limitMs && this.delays.every(({ endMs }) => endMs <= sinceMs))
+      this.delays = [...this.delays.slice(-1), { by, ms, endMs: atMs }];
+    if (!this.swarmModel.wasSteady(by, sinceMs, atMs)) return;
+    const isReported = taken.some(([id]) => this.requests.reportedUntilMs(id) !== undefined);
+    const last = this.idle.get(by) ?? new Recent<Idleness>(PROPOSALS);
+    this.idle.set(by, last);
+    last.add({ ms, ratio: ms / this.limitMs, isReported }, atMs);
   }
 
   private get limitMs(): number {
@@ -134,7 +151,7 @@ export class SlowLeader implements Detector {
 
   /**
    * Records a member's VIEW-CHANGE. Once more than f members have sent a VIEW-CHANGE, checks how long the old leader
-   * was idle. The leader is suspected only if its recent messages show that it was online.
+   * was idle. The leader is accused only if its recent messages show that it was online.
    */
   private onViewChange(by: string, next: View, atMs: number): void {
     const { swarmModel } = this;
@@ -151,9 +168,24 @@ export class SlowLeader implements Detector {
     const last = this.idle.get(name)?.values(atMs).at(-1);
     const beforeLastMs = last !== undefined && last.ratio >= 1 ? last.ms : 0;
     const idleMs = Math.max(beforeLastMs, ...waitedMs);
-    if (!swarmModel.wasSteady(name, atMs - idleMs, atMs)) return;
     const ratio = Math.min(REPLACED_RATIO_MAX, idleMs / this.limitMs);
     const reason = `delayed requests by ${Math.round(idleMs)} ms, and members voted to replace it as leader`;
-    if (ratio >= 1) this.suspicion.raise({ name, ratio, atMs, reason });
+    if (ratio >= 1 && swarmModel.wasSteady(name, atMs - idleMs, atMs))
+      this.suspicion.raise({ name, ratio, atMs, reason });
+    else this.reportRepeatedDelay(name, atMs);
+  }
+
+  /**
+   * Members replace a slow leader after a few proposals (Spec §3.8), which are too few to tell intent from pauses. The
+   * report therefore accuses no member.
+   */
+  private reportRepeatedDelay(name: string, atMs: number): void {
+    const fromMs = atMs - REPLACED_WITHIN_TIMEOUTS * this.swarmModel.leaderTimeoutMs;
+    const delays = this.delays.filter(({ by, endMs }) => by === name && endMs >= fromMs);
+    if (delays.length < 2) return;
+    const idleMs = Math.min(...delays.map(({ ms }) => ms));
+    const ratio = Math.min(REPLACED_RATIO_MAX, idleMs / this.limitMs);
+    const reason = `requests repeatedly waited ${Math.round(idleMs)} ms for the leader ${name}, and members voted to replace it`;
+    this.suspicion.raise({ name, ratio, atMs, reason, mayBeBenign: true });
   }
 }
