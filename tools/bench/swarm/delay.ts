@@ -5,9 +5,10 @@ import { startNatsServer } from '@concordat/nats';
 import type { EngineName } from '@concordat/protocol';
 import { Link } from '../../../e2e/src/testing/link';
 import { natsServerBinary, type Swarm } from '../../../e2e/src/testing/swarm';
-import { agreed, type ConnectClient, enginesOf, VALUE, withSwarm } from './measured-swarm';
+import { agreed, type ConnectClient, enginesOf, totalOf, VALUE, withSwarm } from './measured-swarm';
 import { requestUntilGranted, startApprovers } from './quick-tickets';
 import { type Figures, mediansOf, timeOf } from './timing';
+import { verdict } from './verdict';
 
 const DELAY_MS = 20;
 const ROUNDS = 9;
@@ -82,6 +83,8 @@ async function measure(swarm: Swarm, connectClient: ConnectClient, link: Link, c
   const operator = await connectClient({ privateKey: swarm.operator.privateKey });
   const stopApprovers = await startApprovers(operator, [await clientAt(1), await clientAt(3)]);
   await operator.state.put('key', VALUE);
+  const viewChanges = (): Promise<number> => totalOf(swarm.members, 'byzantine_view_changes');
+  const changesBefore = await viewChanges();
   const rows: object[] = [];
   for (const call of calls) {
     link.delayMs = 0;
@@ -90,6 +93,11 @@ async function measure(swarm: Swarm, connectClient: ConnectClient, link: Link, c
       for (const row of await rowsOf({ swarm, link, clients }, call, distance)) rows.push({ asked, ...row });
   }
   await stopApprovers();
+  const changes = (await viewChanges()) - changesBefore;
+  const slow = await totalOf(swarm.members, 'consensus_views_left_total{reason="slow-leader"}');
+  console.log(
+    `view changes of all members: ${changes}; views left because of a slow leader: ${verdict(slow, slow === 0)}`,
+  );
   return rows;
 }
 
