@@ -45,6 +45,14 @@ describe('a simulation that combines several client workloads', () => {
     expect(runSchedule(350_637_323, { ...OF_FIXED_SEEDS, engine: 'pbft' }).violations).toEqual([]);
   });
 
+  it(
+    'violates no invariant if a cancelled call requests an unordered lease before the upgrade',
+    () => {
+      expect(runSchedule(9_652_846, { ...ALL, engine: 'hotstuff' }).violations).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
   it('has a linearizable history even when many writes get no response', () => {
     expect(runSchedule(835_173_373, { ...OF_FIXED_SEEDS, engine: 'pbft' }).violations).toEqual([]);
   });

@@ -18,6 +18,8 @@ export class CancellationChecker {
   check({ actor, request, status }: Step<'lock' | 'cancel_lock'>): void {
     if (status === 'NOT_PERMITTED') return;
     const { model, findings, calls, counts } = this;
+    // Before protocol 4, members reject this field before they look up the call.
+    if (status === 'INVALID_FIELD' && !model.isActive && 'unordered' in request) return;
     const name = `${actor.id} ${request.call_id}`;
     const call = calls.get(name);
     const isRemembered = call !== undefined && (counts.get(call.holder) ?? 0) - call.own < REMEMBERED;
