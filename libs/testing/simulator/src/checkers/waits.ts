@@ -1,5 +1,5 @@
 import type { CommittedBlock } from '@concordat/consensus';
-import type { Authentic, Digest, MemberIndex } from '@concordat/protocol';
+import type { Authentic, Digest, MemberIndex, Sequence } from '@concordat/protocol';
 import type { ScheduleOptions } from '../schedules/schedule';
 import type { Blame, Checker } from '../watch';
 
@@ -23,6 +23,8 @@ export class WaitsChecker implements Checker {
   /** The longest wait since the network became stable. */
   longestMs = 0;
   private readonly admissions = new Map<Digest, { readonly member: MemberIndex; readonly atMs: number }>();
+  /** The sequence at which each envelope was first executed. */
+  private readonly sequences = new Map<Digest, Sequence>();
   private stableFromMs = Infinity;
 
   constructor(
@@ -43,16 +45,27 @@ export class WaitsChecker implements Checker {
     for (const [id, { member }] of this.admissions) if (member === stopped) this.admissions.delete(id);
   }
 
-  executed(member: MemberIndex, { batch }: CommittedBlock): void {
+  executed(member: MemberIndex, { batch, sequence }: CommittedBlock): void {
     for (const { id } of batch?.envelopes ?? []) {
-      const admission = this.admissions.get(id);
-      if (admission?.member !== member) continue;
-      this.admissions.delete(id);
-      const waitMs = this.nowMs() - Math.max(admission.atMs, this.stableFromMs);
-      this.longestMs = Math.max(this.longestMs, waitMs);
-      if (waitMs <= this.waitMaxMs) continue;
-      const text = `envelope ${id} waited ${waitMs.toFixed(0)} ms on a stable network; the bound is ${String(this.waitMaxMs)} ms`;
-      this.blame('wait', admission.member, text);
+      if (!this.sequences.has(id)) this.sequences.set(id, sequence);
+      this.endWait(member, id);
     }
+  }
+
+  /** A transferred state ends the waits of the envelopes that it includes. */
+  installed(member: MemberIndex, sequence: Sequence): void {
+    for (const id of this.admissions.keys())
+      if ((this.sequences.get(id) ?? Infinity) <= sequence) this.endWait(member, id);
+  }
+
+  private endWait(member: MemberIndex, id: Digest): void {
+    const admission = this.admissions.get(id);
+    if (admission?.member !== member) return;
+    this.admissions.delete(id);
+    const waitMs = this.nowMs() - Math.max(admission.atMs, this.stableFromMs);
+    this.longestMs = Math.max(this.longestMs, waitMs);
+    if (waitMs <= this.waitMaxMs) return;
+    const text = `envelope ${id} waited ${waitMs.toFixed(0)} ms on a stable network; the bound is ${String(this.waitMaxMs)} ms`;
+    this.blame('wait', admission.member, text);
   }
 }
