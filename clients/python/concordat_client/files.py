@@ -10,6 +10,7 @@ from typing import Any
 from .ed25519 import Key
 from .encoding import unbase64
 from .errors import VerificationError, must
+from .key_permissions import exposure_of
 
 
 def object_once(members: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -43,8 +44,9 @@ def read_key(path: str | os.PathLike[str]) -> Key:
     Raises ValueError if the file is invalid or other users can access it. The message never quotes the file's
     content.
     """
-    if os.name == "posix" and os.stat(path).st_mode & 0o077:
-        raise ValueError(f"key file {path}: other users can access it: run chmod 600")
+    exposure = exposure_of(path)
+    if exposure is not None:
+        raise ValueError(f"key file {path}: {exposure}")
     try:
         fields = read(path)
         must((fields["format"], fields["scheme"]) == ("concordat.key.v1", "ed25519"), "wrong format")

@@ -11,6 +11,20 @@ const RESOLVER = 'client/contexts/resolve-context';
 /** Mutants of the rules that keep a command with the swarm of its context. */
 export const CONTEXTS = [
   {
+    name: 'mounted-key-with-any-mode',
+    section: '0.7',
+    rule: 'A mounted key is rejected if all users can read it.',
+    patches: [patch('crypto/key-permissions', ' && shared === GROUP_READS', '')],
+    killers: [test('crypto/key-permissions', 'rejects a Secret with the default mode')],
+  },
+  {
+    name: 'mounted-key-of-any-owner',
+    section: '0.7',
+    rule: 'Only root can share a key with a group.',
+    patches: [patch('crypto/key-permissions', 'uid === ROOT && ', '')],
+    killers: [test('crypto/key-permissions', 'rejects a key that another user shares with a group')],
+  },
+  {
     name: 'context-token-for-any-address',
     section: '13',
     rule: "A context's token goes only to the addresses that the context lists.",

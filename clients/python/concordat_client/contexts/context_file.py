@@ -13,6 +13,7 @@ from ..addresses import address
 from ..epochs import EpochPin, parse_pin
 from ..errors import SwarmError, VerificationError, well_formed
 from ..files import object_once
+from ..key_permissions import MOUNT_ADVICE
 
 T = TypeVar("T")
 
@@ -48,7 +49,8 @@ def read_parsed(file: Path, what: str, parse: Callable[[Path], T]) -> T:
         with well_formed("its content"):
             return parse(file)
     except OSError as failed:
-        raise context_error(f"the {what} {file} cannot be read: {failed.strerror}") from None
+        advice = f". {MOUNT_ADVICE}" if isinstance(failed, PermissionError) else ""
+        raise context_error(f"the {what} {file} cannot be read: {failed.strerror}{advice}") from None
     except VerificationError as failed:
         reason = failed.__cause__ if isinstance(failed.__cause__, ValueError) else failed
         raise context_error(f"the {what} {file} is invalid: {reason}") from None
@@ -88,6 +90,17 @@ def _address_in(field: str, text: object) -> str:
         raise ValueError(f'it has an invalid address in "{field}": write one such as https://node-0:8002') from None
 
 
+def _without_volume_version(folder: Path) -> Path:
+    """The files of a Kubernetes volume are links through `..data` into a directory such as `..2027_01_01`.
+
+    Each update deletes that directory, so a path that is read later must use the links.
+    """
+    for version in (folder, *folder.parents):
+        if version.name.startswith("..") and (version.parent / "..data").exists():
+            return version.parent / folder.relative_to(version)
+    return folder
+
+
 def _parse(file: Path) -> Context:
     with file.open("rb") as opened:
         data = opened.read(CONTEXT_BYTES_MAX + 1)
@@ -95,7 +108,7 @@ def _parse(file: Path) -> Context:
         raise ValueError(f"it exceeds the limit of {CONTEXT_BYTES_MAX} bytes")
     fields = json.loads(data, object_pairs_hook=object_once)
     _check_fields(fields)
-    folder = file.resolve().parent
+    folder = _without_volume_version(file.resolve().parent)
     members = checked_members(fields.get("members", []))
     for member in (each for each in members if "ca" in each):
         if not _is_text(member["ca"]):

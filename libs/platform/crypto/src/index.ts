@@ -10,6 +10,7 @@ export { createEd25519Suite, signatureSuite, type KeyPair, type SignatureSuite }
 export { createRsaPssSuite } from './rsa-pss';
 export { fileJson, fileText, JsonFileError } from './json-file';
 export { createKeyFile, KeyFileError, readKeyFile, type StoredKey } from './key-file';
+export { unreadableText } from './key-permissions';
 export { createClientSigner, createSigner, type ClientSigner, type MemberSigner } from './signer';
 export { deflate, inflate } from './deflate';
 export { createMessageVerifier, type MessageVerifier } from './message-verifier';

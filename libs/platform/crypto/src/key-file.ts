@@ -13,6 +13,7 @@ import {
 import { dirname } from 'node:path';
 import { equalBytes, fromBase64Url, SIGNATURE_SCHEMES, toBase64Url, type SignatureScheme } from '@concordat/protocol';
 import { fileJson } from './json-file';
+import { exposureOf, unreadableText } from './key-permissions';
 import { signatureSuite, type KeyPair } from './signature-suite';
 
 /** The machine-readable reason why a key file cannot be used. */
@@ -50,7 +51,6 @@ export interface StoredKey extends KeyPair {
 const FORMAT = 'concordat.key.v1';
 const FIELDS = ['format', 'scheme', 'public_key', 'private_key'];
 const OWNER_ONLY = 0o600;
-const OTHERS = 0o077;
 /** The maximum size of a key file. An RSA key file has about 2 KiB. */
 const FILE_BYTES_MAX = 16 * 1024;
 
@@ -127,11 +127,10 @@ function readOwn(path: string): Uint8Array {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, 'r');
-    const { mode, size } = fstatSync(descriptor);
-    if ((mode & OTHERS) !== 0 && process.platform !== 'win32') {
-      const octal = (mode & 0o777).toString(8).padStart(4, '0');
-      throw new KeyFileError('exposed', path, `other users can access it (mode ${octal}): run chmod 600 ${path}`);
-    }
+    const stats = fstatSync(descriptor);
+    const exposure = exposureOf(path, stats);
+    if (exposure !== undefined) throw new KeyFileError('exposed', path, exposure);
+    const { size } = stats;
     if (size > FILE_BYTES_MAX)
       throw new KeyFileError('malformed', path, `is too large for a key file (${String(size)} bytes)`);
     return readFileSync(descriptor);
@@ -139,7 +138,7 @@ function readOwn(path: string): Uint8Array {
     if (error instanceof KeyFileError) throw error;
     const code = codeOf(error);
     if (code === 'ENOENT') throw new KeyFileError('missing', path, 'does not exist', { cause: error });
-    throw new KeyFileError('unreadable', path, `cannot be read (${code})`, { cause: error });
+    throw new KeyFileError('unreadable', path, unreadableText(code), { cause: error });
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }

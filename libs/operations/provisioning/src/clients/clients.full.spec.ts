@@ -75,8 +75,22 @@ describe('a party that manages its clients', () => {
 
   it('gives a client with limits neither a token nor an nkey', async () => {
     await grant('payer', { terms: { role: 'restricted' } });
-    expect(readdirSync(at('payer'))).toEqual(['ca.pem', 'context.json', 'genesis.json', 'key.json', 'members']);
+    expect(readdirSync(at('payer'))).toEqual([
+      'ca.pem',
+      'context.json',
+      'genesis.json',
+      'key.json',
+      'member-alpha.pem',
+    ]);
     expect([contextOf('payer').servers, filesThatName('payer')]).toEqual([[], []]);
+  });
+
+  it('also refreshes the authorities in a directory of release 0.4.0, to which saved contexts refer', async () => {
+    await grant('payer');
+    folder.files.write(at('payer', 'members', 'alpha.pem'), 'outdated');
+    await refreshClient(sponsor(), { name: 'payer', out: at('payer') });
+    expect(contextOf('payer').members?.[0]?.ca).toMatch(/payer.member-alpha\.pem$/);
+    expect(readFileSync(at('payer', 'members', 'alpha.pem'), 'utf8')).toBe(folder.own().ca);
   });
 
   it('leaves nothing behind if the swarm refuses an admission', async () => {

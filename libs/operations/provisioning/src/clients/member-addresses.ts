@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ContextMember } from '@concordat/tooling';
 import { type Files } from '../files';
@@ -14,7 +15,11 @@ export interface MemberAddress {
 export const writeMembers = (files: Files, dir: string, members: readonly MemberAddress[]): ContextMember[] =>
   members.map(({ nodeId, url, ca }) => {
     if (ca === undefined) return { nodeId, url };
-    const file = join(dir, 'members', `${nodeId}.pem`);
+    // A Kubernetes Secret has no subdirectories.
+    const file = join(dir, `member-${nodeId}.pem`);
     files.keep(file, ca);
+    // A saved context may still refer to the file of release 0.4.0.
+    const earlier = join(dir, 'members', `${nodeId}.pem`);
+    if (existsSync(earlier)) files.keep(earlier, ca);
     return { nodeId, url, ca: file };
   });

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { fileJson, fileText } from '@concordat/crypto';
+import { fileJson, fileText, unreadableText } from '@concordat/crypto';
 import { bareToken, errorMessage, type Genesis, genesisFromJson } from '@concordat/protocol';
 import { parseExactly } from '../json/exact-json';
 import { ContextError } from './context-error';
@@ -16,7 +16,7 @@ export function readParsed<T>(file: string, what: string, parse: (bytes: Uint8Ar
     const reason = errorMessage(cause);
     // The messages of `fileText` and `fileJson` continue a sentence about the file.
     const invalid = reason.startsWith('is ') ? reason : `is invalid: ${reason}`;
-    const problem = syscall === undefined ? invalid : `cannot be read (${code})`;
+    const problem = syscall === undefined ? invalid : unreadableText(code);
     throw new ContextError(`the ${what} ${file} ${problem}`, 'INVALID_CONTEXT', { cause });
   }
 }

@@ -39,7 +39,7 @@ function arrange({ env = {}, files, links = {}, fields }: Setup): void {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
   }
-  for (const [path, target] of Object.entries(links)) symlinkSync(target, path);
+  for (const [path, target] of Object.entries(links)) symlinkSync(join(root, target), path);
   const variables = Object.entries({ HOME: 'ROOT/home', ...env });
   jest.replaceProperty(
     process,

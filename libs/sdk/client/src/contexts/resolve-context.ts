@@ -70,9 +70,18 @@ function withHome(path: string, env: Environment): string {
   return join(home, path.slice(1));
 }
 
+/**
+ * The files of a Kubernetes volume are links through `..data` into a directory such as `..2027_01_01`. Each update
+ * deletes that directory, so a path that is read later must use the links.
+ */
+function withoutVolumeVersion(folder: string): string {
+  const [, volume, rest = ''] = /^(.*\/)\.\.[^/]+(.*)$/.exec(folder) ?? [];
+  return volume !== undefined && existsSync(join(volume, '..data')) ? join(volume, rest) : folder;
+}
+
 function contextIn(file: string, env: Environment, name = file): NamedContext {
   const context = readParsed(file, 'context', (bytes) => contextFromJson(exactJson(bytes)), CONTEXT_BYTES_MAX);
-  const folder = dirname(realpathSync(file));
+  const folder = withoutVolumeVersion(dirname(realpathSync(file)));
   return { ...withPaths(context, (path) => resolve(folder, withHome(path, env))), name, file };
 }
 
