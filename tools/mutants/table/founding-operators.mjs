@@ -3,6 +3,18 @@ import { patch, test } from './build.mjs';
 /** Mutants of the rules for the operators of new and local swarms. */
 export const FOUNDING_OPERATORS = [
   {
+    name: 'provision-signs-for-listed-guard',
+    section: '16',
+    rule: 'A guard in the genesis gets no signed appointment, which a dismissal would not revoke.',
+    patches: [patch('provisioning/provision', '!isListed && ', '')],
+    killers: [
+      test(
+        'cli/commands/deployment/provision',
+        'lists the guards in the member table, and never signs an appointment that would outlast a dismissal',
+      ),
+    ],
+  },
+  {
     name: 'generated-operators-need-half',
     section: '16',
     rule: 'Generated operators need a majority, unless the user sets a threshold.',

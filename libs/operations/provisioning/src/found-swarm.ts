@@ -8,6 +8,7 @@ import {
   createOperatorKeys,
   foundingThreshold,
   settingsOf,
+  supportsThreshold,
   tableGuardIn,
   type OperatorForm,
   type SwarmForm,
@@ -84,8 +85,10 @@ export function foundSwarm(files: Files, out: string, founding: Founding): Genes
   const operatorKeys = createOperatorKeys(join(out, 'operator'), founding.operators ?? 1, scheme);
   for (const { file } of operatorKeys) files.note(file);
   const operators = operatorKeys.map(({ publicKey }) => publicKey);
-  // With a threshold, one operator's signature cannot appoint a guard.
-  const guards = operatorThreshold > 1 ? GUARD_ROLES.map((role) => tableGuardIn(join(out, role), role, scheme)) : [];
+  // Unlike a signed appointment, an entry in the member table can be revoked, and is valid under any threshold.
+  const guards = supportsThreshold(founding)
+    ? GUARD_ROLES.map((role) => tableGuardIn(join(out, role), role, scheme))
+    : [];
   for (const { role } of guards) files.note(keyFileOf(out, role));
   const genesis = createGenesis({
     ...{ swarm, members, scheme, operators, operatorThreshold, guards, ...settings },

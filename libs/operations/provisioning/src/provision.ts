@@ -73,7 +73,8 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
     files.note(keyFileOf(out, name));
   }
   for (const role of GUARD_ROLES) {
-    if (operatorThresholdOf(table) === 1) appointGuard(files, out, genesis, role);
+    const isListed = table.guards?.some((guard) => guard.role === role) === true;
+    if (!isListed && operatorThresholdOf(table) === 1) appointGuard(files, out, genesis, role);
     else if (!existsSync(keyFileOf(out, role)))
       throw usageError(
         `${keyFileOf(out, role)} is missing: restore the file, or create a key with \`concordat key\` and have the operators run \`concordat appoint\`.`,

@@ -64,8 +64,10 @@ export function configureGuard<S extends Schemas>(
   if (genesis === undefined || KEY_FILE === undefined) throw new SettingsError(problems);
   const signer = readSigner(KEY_FILE, genesis, problems);
   const listed = signer && listedAppointment(genesis.table, toBase64Url(signer.publicKey), 0);
-  // The container image and the chart set APPOINTMENT_FILE for every guard.
-  const hasNoFile = APPOINTMENT_FILE === '' || (listed !== undefined && !existsSync(APPOINTMENT_FILE));
+  // The container image and the chart set APPOINTMENT_FILE for every guard, also for one that has replaced the key
+  // that the genesis lists.
+  const usesTable = listed !== undefined || genesis.table.guards?.some((guard) => guard.role === role) === true;
+  const hasNoFile = APPOINTMENT_FILE === '' || (usesTable && !existsSync(APPOINTMENT_FILE));
   const appointment = hasNoFile ? undefined : readAppointment(APPOINTMENT_FILE, problems);
   if (signer !== undefined && appointment !== undefined) {
     const fault = appointmentError(appointment, { signer, genesis, role });

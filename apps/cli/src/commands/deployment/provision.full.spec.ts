@@ -9,11 +9,12 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { checkBrokerIdentity } from '@concordat/nats';
 import { configureGuard, GUARD_SETTINGS, openBroker, type SettingProblem } from '@concordat/service';
-import { EXIT } from '@concordat/tooling';
+import { EXIT, genesisText, makeKey, readGenesisFile } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
 
@@ -49,7 +50,7 @@ describe("`concordat provision` (generates a cluster's credentials)", () => {
     const { exitCode, err } = await provision('all', '--nats-server', 'broker', '--host', '10.0.0.7');
     expect([exitCode, err]).toEqual([EXIT.done, '']);
     const folder = join(temporary.path, 'all');
-    const guard = [...COMMON, ...SERVER, 'appointment.json', 'key.json'].sort();
+    const guard = [...COMMON, ...SERVER, 'key.json'].sort();
     expect(
       Object.fromEntries(readdirSync(folder).map((name) => [name, readdirSync(join(folder, name)).sort()])),
     ).toEqual({
@@ -102,6 +103,35 @@ describe("`concordat provision` (generates a cluster's credentials)", () => {
     const uses = (name: string): number =>
       new X509Certificate(readFileSync(join(temporary.path, 'all', name, 'tls.pem'))).keyUsage.length;
     expect([uses('orchestrator'), uses('node-0'), uses('broker')]).toEqual([1, 1, 2]);
+  });
+
+  it('lists the guards in the member table, and never signs an appointment that would outlast a dismissal', async () => {
+    await provision('listed');
+    const own = (name: string): string => join(temporary.path, 'listed', 'orchestrator', name);
+    const { guards } = readGenesisFile(own('genesis.json')).table;
+    expect(guards?.map(({ nodeId }) => nodeId).sort()).toEqual(['memory-logger', 'orchestrator', 'security-monitor']);
+    rmSync(own('key.json'));
+    expect((await provision('listed')).err).toContain('concordat appoint');
+    makeKey(own('key.json'), 'ed25519');
+    expect((await provision('listed')).exitCode).toBe(EXIT.done);
+    // The image sets APPOINTMENT_FILE also for a guard whose new key only a later member table lists.
+    const env = {
+      GENESIS_FILE: own('genesis.json'),
+      KEY_FILE: own('key.json'),
+      APPOINTMENT_FILE: own('appointment.json'),
+    };
+    const addresses = { NATS_URL: 'tls://broker:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
+    expect(configureGuard(GUARD_SETTINGS, addresses, env, 'orchestrator').identity.appointment).toBeUndefined();
+  });
+
+  it('still signs appointments for an existing swarm whose genesis lists no guards', async () => {
+    await provision('earlier');
+    const folder = join(temporary.path, 'earlier');
+    const genesis = readGenesisFile(join(folder, 'operator', 'genesis.json'));
+    for (const path of Object.keys(contents(folder)).filter((each) => each.endsWith('genesis.json')))
+      writeFileSync(join(folder, path), genesisText({ ...genesis, table: { ...genesis.table, guards: [] } }));
+    expect((await provision('earlier')).exitCode).toBe(EXIT.done);
+    expect(readdirSync(join(folder, 'orchestrator'))).toContain('appointment.json');
   });
 
   it("on a rerun, recreates lost files, and does not need the certificate authority's key if no file is lost", async () => {
@@ -176,7 +206,7 @@ describe("`concordat provision` (generates a cluster's credentials)", () => {
   });
 
   it("replaces symlinks in a service's directory instead of overwriting their targets", async () => {
-    await provision('linked', '--nats-server', 'broker');
+    await provision('linked', '--nats-server', 'broker', '--protocol-version=2');
     const folder = join(temporary.path, 'linked');
     const key = join(folder, 'operator', 'operator.json');
     const before = readFileSync(key, 'utf8');
