@@ -161,6 +161,8 @@ export const LOCAL = {
   LOCAL_OPERATOR_KEY_FILE: path,
   /** Directory in which `concordat party` leaves admissions and revocations for this member to apply and order. */
   CLIENT_CHANGES_DIR: path,
+  /** A second port that serves only the approvers' page, for a proxy or an Ingress. 0 means none. */
+  APPROVER_PORT: integer(0, 65_535),
   /**
    * File with the key that the member switches to once the member table lists it. The file may be created while the
    * member runs.
@@ -251,6 +253,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   SNAPSHOT_FILE: '',
   LOCAL_OPERATOR_KEY_FILE: '',
   CLIENT_CHANGES_DIR: '',
+  APPROVER_PORT: '0',
   GROUP_COMMIT: 'auto',
   LOG_LEVEL: 'info',
   LOG_PRETTY: 'false',

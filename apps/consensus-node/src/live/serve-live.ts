@@ -14,7 +14,7 @@ import { stateCalls } from './state-calls';
 /** The options of serveLive. */
 export interface ServeLiveOptions {
   readonly member: MemberPort;
-  readonly accessPolicy: Pick<AccessPolicy, 'access' | 'originCheck' | 'requestsPerSecond'>;
+  readonly accessPolicy: Pick<AccessPolicy, 'access' | 'approverPort' | 'originCheck' | 'requestsPerSecond'>;
   readonly logger: LiveServerOptions['logger'];
   readonly onFatal: LiveServerOptions['onFatal'];
 }

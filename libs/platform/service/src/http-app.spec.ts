@@ -1,10 +1,12 @@
 import 'reflect-metadata';
-import { type AddressInfo, connect } from 'node:net';
+import { type AddressInfo, connect, type Socket } from 'node:net';
 import { Controller, Get, Module, Post } from '@nestjs/common';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { type Access, byMethod } from './access/caller-check';
 import { type AccessPolicy, OPEN_ACCESS } from './access/access-policy';
+import { listenForApprovers } from './access/approver-port';
 import { OriginCheck } from './access/origin-check';
+import { webSocketCaller } from './access/web-socket-caller';
 import { createTestApp } from './testing/test-app';
 
 // The bundles do not contain Fastify's schema compilers, so an application must work without them.
@@ -57,6 +59,36 @@ describe('an HTTP application', () => {
     return app;
   }
   const codeOf = (response: { json<T>(): T }) => response.json<{ error?: { code: string } }>().error?.code;
+
+  it("serves only public routes on the approvers' port", async () => {
+    const policy = {
+      permissionOf: (method: string) => ({ role: 'anybody', ...(method === 'GET' && { anyOrigin: true }) }) as const,
+    };
+    const first = await open();
+    await first.listen(0, '127.0.0.1');
+    const { port: approverPort } = first.getHttpServer().address() as AddressInfo;
+    const app = await open({ ...policy, approverPort });
+    await app.listen(0, '127.0.0.1');
+    await first.close();
+    await listenForApprovers(app.getHttpServer(), approverPort, '127.0.0.1');
+    const statusesAt = async (url: string) => [
+      (await fetch(`${url}/read`)).status,
+      (await fetch(`${url}/do`, { method: 'POST' })).status,
+    ];
+    expect(await statusesAt(await app.getUrl())).toEqual([200, 201]);
+    expect(await statusesAt(`http://127.0.0.1:${approverPort}`)).toEqual([200, 404]);
+  });
+
+  it("refuses a WebSocket on the approvers' port, and on a socket that has lost its port", async () => {
+    const callerAt = (localPort?: number) =>
+      webSocketCaller(
+        { ...OPEN_ACCESS, approverPort: 2 },
+        { role: 'reader' },
+        { headers: {}, socket: { localPort } as Socket },
+      );
+    await expect(callerAt(1)).resolves.toHaveProperty('role');
+    for (const port of [2, undefined]) await expect(callerAt(port)).rejects.toThrow("only the approvers' page");
+  });
 
   it.each([
     ['a successful request', 'GET', '/read', 200],

@@ -3,6 +3,7 @@ import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { type SettingProblem } from '../settings';
 import { type Access, EVERYBODY, byMethod, checkRole, identify, type PermissionOf } from './caller-check';
 import { readApiTokens } from './api-tokens';
+import { refuseApproverPort } from './approver-port';
 import { addressOf } from './call-source';
 import { type Certificate, readCertificate } from './certificate';
 import { clientLimit } from './client-limit';
@@ -20,6 +21,8 @@ export interface AccessPolicy {
   readonly requestsPerSecond: number;
   /** The server's TLS certificate. If it is set, the server accepts only HTTPS. */
   readonly certificate?: Certificate;
+  /** A second port, which serves only the approvers' page. */
+  readonly approverPort?: number | undefined;
 }
 
 /** The settings that define the access policy. */
@@ -27,6 +30,7 @@ interface AccessSettings {
   readonly HTTP_HOST?: string;
   readonly HTTP_NAMES?: readonly string[];
   readonly API_TOKENS_FILE?: string;
+  readonly APPROVER_PORT?: number;
   readonly CORS_ORIGINS?: readonly string[];
   readonly CLIENT_REQUESTS_PER_SECOND?: number;
   readonly HTTP_TLS_CERT_FILE?: string;
@@ -57,6 +61,7 @@ export function createAccessPolicy(
   return {
     ...(certificate && { certificate }),
     access: (file === '' ? undefined : readApiTokens(file, problems)) ?? EVERYBODY,
+    approverPort: settings.APPROVER_PORT || undefined,
     permissionOf,
     originCheck: new OriginCheck(host, origins, names),
     requestsPerSecond: settings.CLIENT_REQUESTS_PER_SECOND ?? 0,
@@ -78,7 +83,10 @@ export function admitCallers(adapter: FastifyAdapter, accessPolicy: AccessPolicy
   adapter.getInstance().addHook('onRequest', async (request, reply) => {
     const { url: route } = request.routeOptions;
     const permission = route === undefined ? undefined : accessPolicy.permissionOf(request.method, route);
-    if (permission?.anyOrigin !== true) accessPolicy.originCheck.check(request.headers, READING.has(request.method));
+    if (permission?.anyOrigin !== true) {
+      refuseApproverPort(accessPolicy.approverPort, request.socket);
+      accessPolicy.originCheck.check(request.headers, READING.has(request.method));
+    }
     const access = permission?.session === true ? accessPolicy.sessions : accessPolicy.access;
     if (access !== undefined) await identify(access, request, addressOf(request.ip));
     if (!UNCOUNTED.has(route)) await count?.(request, reply);

@@ -40,7 +40,10 @@ export const hasRole = ({ role }: Caller, least: Role): boolean =>
 
 /** The fields of an operation that determine who may call it. */
 export interface Permission extends Pick<Operation, 'role' | 'restricted' | 'gatewaySigns' | 'session'> {
-  /** Skips the OriginCheck, for a route that is meant to be public and grants nothing for reaching the port. */
+  /**
+   * Marks a route that is meant to be public, and grants nothing for reaching the port. It skips the OriginCheck, and
+   * is also served on the approvers' port.
+   */
   readonly anyOrigin?: true;
 }
 

@@ -1,6 +1,7 @@
 import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { ApiError } from '@concordat/api';
 import { tokenOfProtocol } from '@concordat/protocol';
+import { refuseApproverPort } from './approver-port';
 import { addressOf, type CallSource } from './call-source';
 import { type Caller, checkPermission, type Permission } from './caller-check';
 import { type AccessPolicy } from './access-policy';
@@ -17,10 +18,11 @@ function authorizationOf(headers: IncomingHttpHeaders): string | undefined {
  * if the caller is not allowed to connect.
  */
 export async function webSocketCaller(
-  { access, originCheck }: Pick<AccessPolicy, 'access' | 'originCheck'>,
+  { access, approverPort, originCheck }: Pick<AccessPolicy, 'access' | 'approverPort' | 'originCheck'>,
   permission: Permission,
   { headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>,
 ): Promise<Caller & CallSource> {
+  refuseApproverPort(approverPort, socket);
   // Treat the request as a write, because browsers let any page open a WebSocket to any host and read its messages.
   originCheck.check(headers, false);
   const address = addressOf(socket.remoteAddress);

@@ -1,6 +1,7 @@
 import { connectNatsService, NatsBus, NatsServiceStrategy } from '@concordat/nats';
 import { type Type } from '@nestjs/common';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { listenForApprovers } from '../access/approver-port';
 import { createHttpApp } from '../http-app';
 import { type Running, runProcess } from '../run-process';
 import { type Environment } from '../settings';
@@ -31,6 +32,7 @@ export const STARTED_FIELDS = Symbol('started fields');
  */
 export async function startApp(module: Type, config: ServiceConfig, onFatal: OnFatal): Promise<Running> {
   const { HTTP_PORT, HTTP_HOST, SHUTDOWN_DELAY_MS } = config.common;
+  const { approverPort } = config.accessPolicy;
   const cleanup = new Cleanup();
   let app: NestFastifyApplication | undefined;
   const stop = async (): Promise<void> => {
@@ -45,6 +47,7 @@ export async function startApp(module: Type, config: ServiceConfig, onFatal: OnF
     await app.init();
     await app.startAllMicroservices();
     await app.listen(HTTP_PORT, HTTP_HOST);
+    if (approverPort !== undefined) await listenForApprovers(app.getHttpServer(), approverPort, HTTP_HOST);
     await logStarted(app);
     const drain = app.get<Drain>(DRAIN);
     return { stop, drainMs: drain.timeoutMs, notice: { delayMs: SHUTDOWN_DELAY_MS, give: () => drain.giveNotice() } };
