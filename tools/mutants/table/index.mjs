@@ -16,6 +16,7 @@ import { APP_COMMANDS } from './app-commands.mjs';
 import { CLIENT_NAMES } from './client-names.mjs';
 import { CLIENT_TABLE } from './client-table.mjs';
 import { CONTEXTS } from './contexts.mjs';
+import { DEPLOYMENTS } from './deployments.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
@@ -139,6 +140,7 @@ export const MUTANTS = [
   ...FRAMEWORKS,
   ...STATE_COMMANDS,
   ...CONTEXTS,
+  ...DEPLOYMENTS,
   ...PROCESSES,
   ...PROTECTED_FUNCTIONS,
   ...FOUNDING_OPERATORS,

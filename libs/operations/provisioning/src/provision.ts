@@ -4,6 +4,7 @@ import { GUARD_ROLES } from '@concordat/guards';
 import { guardCredentials } from '@concordat/local-swarm';
 import { operatorThresholdOf, type Genesis } from '@concordat/protocol';
 import { genesisText, keyFileOf, makeKey, OPERATOR_KEY, usageError } from '@concordat/tooling';
+import { writeApiTokens } from './api-tokens';
 import type { Subject } from './authority';
 import { checkAuthorityReplacement } from './authority-check';
 import { brokerConfig } from './broker-config';
@@ -11,6 +12,7 @@ import { writeContexts } from './contexts';
 import { Files } from './files';
 import { foldersIn, type Founding, foundSwarm } from './found-swarm';
 import { identitiesOf } from './identities';
+import { ServiceNames } from './kubernetes/service-names';
 import { nkeyIn } from './nkeys';
 
 /** The options of `concordat provision`. */
@@ -24,6 +26,12 @@ export interface ProvisionOptions extends Founding {
   readonly jetstreamDomain?: string;
   /** Additional host names for all TLS certificates. */
   readonly host: readonly string[];
+  /** The Helm chart's Service for all members, as NAME.NAMESPACE. Each process then has the address of its own Service. */
+  readonly kubernetes?: string;
+  /** The broker's URLs for the contexts, if they are not those of `natsServer`. */
+  readonly natsUrl?: string;
+  /** True if the operator and the clients get API tokens. */
+  readonly tokens?: boolean;
   /** Members that will join later. */
   readonly join: readonly string[];
   /** Allows replacing the certificate authority if its key is missing or different. */
@@ -51,6 +59,7 @@ const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
 export async function provision(options: ProvisionOptions): Promise<Provisioned> {
   const { out, natsServer: servers, natsStore: store, host, jetstreamDomain } = options;
   const files = new Files();
+  const names = ServiceNames.of(out, options.kubernetes);
   const genesis = foundSwarm(files, out, options);
   const { swarm, table } = genesis;
   const { members, clients } = membersAndClients(options, genesis);
@@ -58,8 +67,8 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
   const subjects: readonly Subject[] = [
     ...identitiesOf(members, clients)
       .filter(({ role }) => role !== 'operator' && role !== 'client')
-      .map(({ name }) => ({ name, hosts, use: 'server' as const })),
-    ...servers.map((name) => ({ name, hosts, use: 'peer' as const })),
+      .map(({ name }) => ({ name, hosts: [...hosts, ...names.ofProcess(name)], use: 'server' as const })),
+    ...servers.map((name) => ({ name, hosts: [...hosts, ...names.ofService(name)], use: 'peer' as const })),
   ];
   // Issue the certificates first, so that a refusal leaves no incomplete identity behind.
   const isAuthorityReplaced = await certifyAll(files, options, swarm, { subjects, readers: ['operator', ...clients] });
@@ -86,12 +95,9 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       join(out, server, 'nats-server.conf'),
       brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain }),
     );
-  writeContexts(files, out, genesis, {
-    members,
-    clients,
-    servers,
-    scheme: options.plainHttp === true ? 'http' : 'https',
-  });
+  if (options.tokens === true) writeApiTokens(files, out, identities);
+  names.save(files, out);
+  writeContexts(files, out, genesis, { ...options, members, clients, names });
   return {
     genesis,
     identities: [...identities.map(({ name }) => name), ...servers],

@@ -1,11 +1,20 @@
 import { GUARDS, type GuardName } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
-import { brokerConfig, Files, type BrokerRole, type Identity } from '@concordat/provisioning';
-import { EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
-import { InvalidArgumentError, type Command } from 'commander';
+import { brokerConfig, Files, updatePermissions, type BrokerRole, type Identity } from '@concordat/provisioning';
+import { EXIT, readGenesisFile, readText, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { hostName, names, subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
+
+const CONFIG_BYTES_MAX = 64 * 1024 * 1024;
+
+/** A configuration, and the names of its generated users. */
+interface Generated {
+  readonly text: string;
+  readonly users: readonly string[];
+  readonly server?: string;
+}
 
 type Named = Pick<Identity, 'name' | 'nkey'>;
 
@@ -15,7 +24,8 @@ interface NatsConfigOptions {
   readonly guard: readonly Named[];
   readonly operator: readonly Named[];
   readonly client: readonly Named[];
-  readonly system: string;
+  readonly system?: string;
+  readonly update?: string;
   readonly natsServer: readonly string[];
   readonly server?: string;
   readonly natsStore: string;
@@ -38,9 +48,9 @@ export function registerNatsConfig(program: Command, session: Session): void {
     .option('--guard <role=nkey>', `a guard, where the role is one of ${GUARDS.join(', ')}; repeatable`, named, [])
     .option('--operator <name=nkey>', 'an operator who administers the swarm; repeatable', named, [])
     .option('--client <name=nkey>', 'a client that sends requests and watches events; repeatable', named, [])
-    .requiredOption(
+    .option(
       '--system <nkey>',
-      "public nkey of the broker's system user, who may inspect the broker",
+      "public nkey of the broker's system user, who may inspect the broker; required without --update",
       publicNkey,
     )
     .option('--nats-server <name...>', 'host names of all servers in the NATS cluster', names(hostName), ['nats-0'])
@@ -51,12 +61,29 @@ export function registerNatsConfig(program: Command, session: Session): void {
       'JetStream domain of the servers; set the same name in NATS_JETSTREAM_DOMAIN',
       subjectToken,
     )
+    .addOption(
+      new Option(
+        '--update <file>',
+        'start from this generated configuration, and only give its users the permissions of this release',
+      ).conflicts([
+        'member',
+        'guard',
+        'operator',
+        'client',
+        'system',
+        'natsServer',
+        'server',
+        'natsStore',
+        'jetstreamDomain',
+      ]),
+    )
     .option('--out <file>', 'write the configuration to this file instead of standard output')
     .action(session.action((options: NatsConfigOptions) => write(options, session)));
 }
 
-function write(options: NatsConfigOptions, session: Session): ExitCode {
-  const { system, natsServer: servers, natsStore: store, jetstreamDomain, out } = options;
+function generate(options: NatsConfigOptions): Generated {
+  const { system, natsServer: servers, natsStore: store, jetstreamDomain } = options;
+  if (system === undefined) throw usageError("required option '--system <nkey>' not specified");
   const genesis = readGenesisFile(options.genesis);
   const { server = servers[0] ?? '' } = options;
   if (!servers.includes(server)) throw usageError(`--server ${server} is not listed in --nats-server.`);
@@ -67,16 +94,24 @@ function write(options: NatsConfigOptions, session: Session): ExitCode {
       `the genesis lists the member ${missing.nodeId}, but its nkey is missing: add --member ${missing.nodeId}=NKEY.`,
     );
   const text = brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain });
+  return { text, server, users: identities.map(({ name }) => name) };
+}
+
+function write(options: NatsConfigOptions, session: Session): ExitCode {
+  const { update, out } = options;
+  const { text, server, users }: Generated =
+    update === undefined ? generate(options) : updatePermissions(readText(update, 'configuration', CONFIG_BYTES_MAX));
+  if (users.length === 0) session.output.warning('the configuration has no generated user, so it is unchanged.');
   if (out === undefined) {
     session.surroundings.out(text);
     return EXIT.done;
   }
   new Files().write(out, text);
-  session.output.result({ file: out, server, identities: identities.map(({ name }) => name) }, () =>
+  session.output.result({ file: out, server, identities: users }, () =>
     renderFields([
       ['configuration', out],
       ['of', server],
-      ['identities', identities.map(({ name }) => name)],
+      ['identities', users],
     ]),
   );
   return EXIT.done;

@@ -46,6 +46,23 @@ describe("`concordat provision` (generates a cluster's credentials)", () => {
       expect(['broker', 'node-0', 'validator'].filter(passesAt(host))).toEqual(['broker']);
   });
 
+  it("adds the addresses of the chart's Services to an existing swarm, and keeps them in later runs", async () => {
+    await provision('chart');
+    await provision('chart', '--kubernetes', 'prod.swarms');
+    await provision('chart', '--join', 'node-1');
+    const files = contents(join(temporary.path, 'chart'));
+    for (const node of ['node-0', 'node-1']) {
+      const host = `prod-${node}.swarms.svc`;
+      expect(files['client/context.json']).toContain(`https://${host}:8002`);
+      expect(new X509Certificate(files[`${node}/tls.pem`]!).checkHost(host)).toBe(host);
+    }
+  });
+
+  it('rejects a Service without a namespace before it writes a file', async () => {
+    expect((await provision('no-namespace', '--kubernetes', 'prod')).err).toContain('NAME.NAMESPACE');
+    expect(existsSync(join(temporary.path, 'no-namespace'))).toBe(false);
+  });
+
   it('gives each service a directory with only its own credentials, in owner-only files', async () => {
     const { exitCode, err } = await provision('all', '--nats-server', 'broker', '--host', '10.0.0.7');
     expect([exitCode, err]).toEqual([EXIT.done, '']);

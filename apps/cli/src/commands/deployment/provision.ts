@@ -4,7 +4,7 @@ import { SIGNATURE_SCHEMES, swarmId } from '@concordat/protocol';
 import { provision, type ProvisionOptions } from '@concordat/provisioning';
 import { commandLine, CONTEXT_FILE, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
-import { hostName, integer, names, subjectToken } from '../../arguments/options';
+import { hostName, integer, names, natsUrl, subjectToken } from '../../arguments/options';
 import { snapshotOptions } from '../../arguments/snapshot-options';
 import { type Session } from '../../session';
 import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
@@ -44,6 +44,15 @@ export function registerProvision(program: Command, session: Session): void {
       subjectToken,
     )
     .option('--host <name...>', 'additional host names or addresses for all TLS certificates', names(hostName), [])
+    .option(
+      '--kubernetes <name.namespace>',
+      "the Helm chart's Service for all members; certificates and contexts then name each process's own Service, also in later runs",
+    )
+    .option('--nats-url <url>', 'URLs of an external broker for the contexts, separated by commas', natsUrl)
+    .option(
+      '--tokens',
+      'give the operator and each client an API token, and each member and guard a tokens.json for API_TOKENS_FILE',
+    )
     .option('--join <id...>', 'nodes that are not in the genesis and will join later', names(subjectToken), [])
     .option('--client <id...>', 'names of the clients; each gets a separate nkey', names(subjectToken), ['client'])
     .option('--plain-http', 'write http:// addresses into the contexts, for APIs that are served without TLS')

@@ -41,7 +41,8 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
   const folder = temporaryFolder();
   const path = (...names: string[]): string => join(folder.path, ...names);
   const files = { 'node-0/key.json': '{"secret":0}', 'node-0/nats.nk': 'SU0', 'client/ca.pem': 'authority' };
-  const names = ['s-client', 's-node-0'];
+  const names = ['s-client', 's-node-0', 's-operator', 's-authority'];
+  const offline = { 'operator/operator.json': 'operator', 'authority/ca-key.pem': 'authority' };
   let cluster: FakeKubernetes;
   let server: FakeServer;
 
@@ -68,6 +69,8 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
   beforeAll(() => {
     make('ids', files);
     make('other', { ...files, 'node-0/key.json': '{"secret":1}' });
+    make('whole', { ...files, ...offline });
+    make('rerun', { ...files, ...offline, 'node-0/key.json': '{"secret":1}' });
     make('account', { token: 'let-me-in\n', 'ca.crt': '', namespace: 'swarms' });
   });
   afterAll(folder.remove);
@@ -80,7 +83,7 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
   it('`create` makes one Secret for each member or client, and creates nothing more when run again', async () => {
     expect(await create('ids')).toEqual({ exitCode: EXIT.done, out: 'created s-client, s-node-0\n', err: '' });
     expect(Buffer.from(cluster.kept.get('s-node-0')?.data['key.json'] ?? '', 'base64').toString()).toBe('{"secret":0}');
-    expect((await create('ids')).out).toBe('all 2 Secrets already exist\n');
+    expect((await create('ids')).out).toBe('all Secrets that the pods need already exist\n');
   });
 
   it('`create` changes nothing if all Secrets already exist, even if they contain other keys than the local files', async () => {
@@ -88,6 +91,30 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
     const before = new Map(cluster.kept);
     expect((await create('other')).exitCode).toBe(EXIT.done);
     expect(cluster.kept).toEqual(before);
+  });
+
+  it('`create` adds no new operator or authority after those were moved out of the cluster', async () => {
+    await create('whole');
+    for (const name of ['s-operator', 's-authority']) cluster.kept.delete(name);
+    expect((await create('rerun')).exitCode).toBe(EXIT.done);
+    expect([...cluster.kept.keys()]).toEqual(['s-client', 's-node-0']);
+  });
+
+  it('`create` does not complete a swarm whose operator key it cannot store', async () => {
+    cluster.refused = 's-operator';
+    await create('whole');
+    expect([...cluster.kept.keys()]).toEqual(['s-authority']);
+  });
+
+  it("`print --omit-offline-keys` keeps the guards' signing keys, and no others", async () => {
+    make('used', { ...files, ...offline, 'node-0/next-key.json': '', 'orchestrator/key.json': '', '.lock/1': '' });
+    const { out } = await run(['secrets', 'print', '--from', path('used'), '--prefix', 's', '--omit-offline-keys']);
+    const { items } = JSON.parse(out) as { readonly items: readonly Kept[] };
+    expect(items.map(({ metadata, data }) => `${metadata.name}: ${Object.keys(data).join()}`)).toEqual([
+      's-client: ca.pem',
+      's-node-0: nats.nk',
+      's-orchestrator: key.json',
+    ]);
   });
 
   it('`create` resumes after a partial failure', async () => {

@@ -1,4 +1,10 @@
-import { identitySecrets, restoreIdentities, SecretStore, storeSecrets } from '@concordat/provisioning';
+import {
+  identitySecrets,
+  restoreIdentities,
+  SecretStore,
+  storeSecrets,
+  withoutOfflineKeys,
+} from '@concordat/provisioning';
 import { EXIT, readText, type ExitCode } from '@concordat/tooling';
 import { type Command, InvalidArgumentError } from 'commander';
 import { httpUrl } from '../../arguments/options';
@@ -10,6 +16,10 @@ interface FromOptions {
   readonly from: string;
   readonly prefix: string;
   readonly only?: readonly string[];
+}
+
+interface PrintOptions extends FromOptions {
+  readonly omitOfflineKeys?: boolean;
 }
 
 interface CreateOptions extends FromOptions {
@@ -29,7 +39,11 @@ export function registerSecrets(program: Command, session: Session): void {
     .description(
       'Print the identities as Kubernetes Secrets, for `kubectl create -f -`. The output contains private keys.',
     )
-    .action(session.action((options: FromOptions) => print(options, session)));
+    .option(
+      '--omit-offline-keys',
+      "omit the operator, the authority and the members' signing keys, for `kubectl replace -f -` in a running swarm",
+    )
+    .action(session.action((options: PrintOptions) => print(options, session)));
   fromOptions(secrets.command('create'))
     .description('Create the Secrets from a pod inside the Kubernetes cluster. Existing Secrets are never changed.')
     .option('--api <url>', "URL of the Kubernetes API (default: that of the pod's cluster)", httpUrl)
@@ -63,8 +77,9 @@ function prefixArgument(text: string): string {
   return text;
 }
 
-function print({ from, prefix, only }: FromOptions, { output }: Session): ExitCode {
-  const list = { apiVersion: 'v1', kind: 'List', items: identitySecrets(from, prefix, only) };
+function print({ from, prefix, only, omitOfflineKeys = false }: PrintOptions, { output }: Session): ExitCode {
+  const secrets = identitySecrets(from, prefix, only);
+  const list = { apiVersion: 'v1', kind: 'List', items: omitOfflineKeys ? withoutOfflineKeys(secrets) : secrets };
   output.result(list, () => JSON.stringify(list, undefined, 2));
   return EXIT.done;
 }
@@ -78,7 +93,7 @@ async function create(options: CreateOptions, session: Session): Promise<ExitCod
   const secrets = identitySecrets(from, prefix, only);
   const created = await storeSecrets(store, secrets);
   session.output.result({ created, secrets: secrets.length }, () =>
-    created.length === 0 ? `all ${secrets.length} Secrets already exist` : `created ${created.join(', ')}`,
+    created.length === 0 ? 'all Secrets that the pods need already exist' : `created ${created.join(', ')}`,
   );
   return EXIT.done;
 }

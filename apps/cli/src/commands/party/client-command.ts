@@ -1,11 +1,13 @@
 import { type ClientResult, isPartyDir, isProvisionedDir, type Sponsor, withSponsor } from '@concordat/provisioning';
 import { cellText, EXIT, type ExitCode, usageError } from '@concordat/tooling';
+import { type Command } from 'commander';
 import { findSwarm } from '../../discovery/find-swarm';
 import { knownSwarms } from '../../discovery/known-swarms';
 import { type Session } from '../../session';
 import { toCliError } from '../../state/connection';
 import { type SponsorOptions } from './client-options';
 import { summaryOf } from './party-summary';
+import { SponsorContext } from './sponsor-context';
 
 /** The client that a command line names. */
 export interface NamedClient {
@@ -27,32 +29,43 @@ export function splitName(text: string): { readonly party: string | undefined; r
   return { party: slash < 0 ? undefined : text.slice(0, slash), name: text.slice(slash + 1) };
 }
 
-async function dirOf({ dir, swarm: selector }: SponsorOptions, session: Session): Promise<string> {
+async function dirOf(
+  { dir, swarm: selector }: SponsorOptions,
+  context: SponsorContext,
+  session: Session,
+): Promise<string> {
   if (dir !== undefined) return dir;
   if (selector === undefined && (isPartyDir('.') || isProvisionedDir('.'))) return '.';
   // A revocation that is typed in the wrong directory must not succeed in an unrelated swarm.
   const known = (await knownSwarms(session.env)).filter(({ isHere }) => isHere || selector !== undefined);
   const swarm = await findSwarm({ selector, given: new Map(), main: 'folder' }, known);
-  if (swarm !== undefined) return swarm.folder;
+  const found = swarm?.folder ?? context.provisionedDir();
+  if (found !== undefined) return found;
   throw usageError('this directory contains no party and no swarm: pass --dir, or --swarm for a local swarm.');
 }
 
 /** Runs a command for one client, and prints its result once the running services have applied it. */
 export async function runForClient(
   text: string,
-  options: SponsorOptions,
+  command: Command,
   session: Session,
   work: (client: NamedClient) => Promise<Report>,
 ): Promise<ExitCode> {
   const { output } = session;
   const { party, name } = splitName(text);
-  const dir = await dirOf(options, session);
-  const { lines, ...value } = await withSponsor({ ...options, dir, party }, async (sponsor) => {
-    const fullName = `${sponsor.party}/${name}`;
-    const report = await work({ sponsor, dir, name, fullName });
-    const summary = output.json && sponsor.folder !== undefined ? summaryOf(sponsor.folder) : {};
-    return { ...summary, party: sponsor.party, client: fullName, ...report };
-  }).catch((thrown: unknown) => {
+  const options = command.opts<SponsorOptions>();
+  const context = new SponsorContext(command, session);
+  const dir = await dirOf(options, context, session);
+  const { lines, ...value } = await withSponsor(
+    { ...options, dir, party, routeTo: context.routeTo },
+    async (sponsor) => {
+      context.check(sponsor.genesis, dir);
+      const fullName = `${sponsor.party}/${name}`;
+      const report = await work({ sponsor, dir, name, fullName });
+      const summary = output.json && sponsor.folder !== undefined ? summaryOf(sponsor.folder) : {};
+      return { ...summary, party: sponsor.party, client: fullName, ...report };
+    },
+  ).catch((thrown: unknown) => {
     throw toCliError(thrown);
   });
   if (value.deferred !== undefined)

@@ -4,6 +4,7 @@ import { CLIENT_ROLES, QUOTA_NAMES } from '@concordat/shared-state';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { duration } from '../../arguments/duration';
 import { httpUrl, integer, subjectToken } from '../../arguments/options';
+import { acceptContext } from '../../discovery/context-option';
 import { swarmOption } from '../../discovery/swarm-option';
 
 /** The options that select the member which manages a client. */
@@ -40,13 +41,17 @@ function quota(text: string, earlier: TermOptions['quota']): TermOptions['quota'
 
 /** Adds the options of SponsorOptions. */
 export const sponsorOptions = (command: Command): Command =>
-  command
+  acceptContext(command)
     .option(
       '--dir <dir>',
-      'directory of the party, or of a local or provisioned swarm (default: the current directory, or else its local swarm)',
+      'directory of the party, or of a local or provisioned swarm (default: the current directory, then its local swarm, then the provisioned directory of the context)',
     )
     .addOption(swarmOption().conflicts('dir'))
-    .option('--member <node=url>', 'address of a provisioned member, if it is not the default; repeatable', memberUrls)
+    .option(
+      '--member <node=url>',
+      'address at which the client reaches a provisioned member, if it is not the default; repeatable',
+      memberUrls,
+    )
     .option('--timeout-ms <ms>', 'maximum time to wait for a quorum, in milliseconds', integer(100, 600_000), 10_000);
 
 /** Adds the options of TermOptions. */

@@ -42,8 +42,8 @@ export function registerClients(party: Command, session: Session): void {
     sponsorOptions(party.command(name).description(description))
       .argument('<name>', "name of the client, or MEMBER/NAME in one organisation's swarm (default: the first member)")
       .action(
-        session.action((text: string, options: ClientOptions) =>
-          runForClient(text, options, session, (client) => action(client, options, session.output)),
+        session.action((text: string, options: ClientOptions, parsed: Command) =>
+          runForClient(text, parsed, session, (client) => action(client, options, session.output)),
         ),
       );
 

@@ -45,8 +45,8 @@ export function registerInvite(party: Command, session: Session): void {
         .default(DAY_MS, '1d'),
     )
     .action(
-      session.action((text: string, options: InviteOptions) =>
-        runForClient(text, options, session, (client) => invite(client, options, session.output)),
+      session.action((text: string, options: InviteOptions, command: Command) =>
+        runForClient(text, command, session, (client) => invite(client, options, session.output)),
       ),
     );
 }

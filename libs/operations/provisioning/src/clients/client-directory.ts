@@ -62,10 +62,13 @@ export class ClientDirectory {
     const ca = join(dir, 'ca.pem');
     if (own.ca !== undefined) files.keep(ca, own.ca);
     const earlier = this.context();
+    const id = swarmId(nativeHash, genesis);
     const context: SwarmContext = {
       ...earlier,
       ...(access.isAccessOnly ? { accessKey: keyFile } : { key: earlier?.key ?? keyFile }),
-      swarmId: swarmId(nativeHash, genesis),
+      swarmId: id,
+      // A successor counts its epochs from 0.
+      pinEpoch: earlier?.swarmId === id ? earlier.pinEpoch : undefined,
       genesis: join(dir, 'genesis.json'),
       members: writeMembers(files, dir, members),
       ...(access.hasToken && folder !== undefined

@@ -13,7 +13,9 @@ const succeeds = (attempt: Promise<unknown>): Promise<boolean> =>
   );
 
 /** Returns a warning if a client could avoid its role by calling a member or the local broker without credentials. */
-export async function openAccessWarning({ members }: Sponsor, dir: string): Promise<string | undefined> {
+export async function openAccessWarning(sponsor: Sponsor, dir: string): Promise<string | undefined> {
+  const { route } = sponsor;
+  const members = route?.servers.map((url) => ({ nodeId: url, url, ca: route.ca })) ?? sponsor.members;
   const accepted = await Promise.all(
     members.map(({ url, ca }) => succeeds(new HttpApi(url, undefined, { ca }).call('get_cluster_status', {}, PROBE))),
   );
@@ -22,7 +24,7 @@ export async function openAccessWarning({ members }: Sponsor, dir: string): Prom
   if (url && (await succeeds(connectBus({ url, name: 'concordat party' }).then((bus) => bus.close()))))
     open.push('the broker');
   if (open.length === 0) return undefined;
-  return `the role does not confine this client, because it can call ${open.join(', ')} without credentials: set API_TOKENS_FILE for each member, and use a broker that requires credentials.`;
+  return `the role does not confine this client, because it can call ${open.join(', ')} without credentials: set API_TOKENS_FILE for each member (REQUIRE_TOKENS in Compose, api.tokens in the Helm chart), and use a broker that requires credentials.`;
 }
 
 /** Returns a warning if the keys that nobody admitted hold more than their share, which the first admission lowers. */

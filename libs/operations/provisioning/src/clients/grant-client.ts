@@ -9,6 +9,7 @@ import { grantCredentials, hasCredentials } from '../party/credentials';
 import { ADMIN } from '../party/party-folder';
 import { bindToken, checkTokenRoom } from '../party/tokens';
 import { checkName, type ClientTerms, firstAdmission, idOf, readAdmissionRequest, requestAdmission } from './admission';
+import { currentClient } from './change-client';
 import { type AccessForm, ClientDirectory } from './client-directory';
 import { isPartyDir, isProvisionedDir } from './open-sponsor';
 import { canWait, order, orderQueued } from './order-change';
@@ -99,7 +100,7 @@ export async function grantClient(sponsor: Sponsor, grant: Grant): Promise<Clien
     throw new CliError(
       EXIT.unreachable,
       'NO_QUORUM',
-      `the swarm did not confirm the admission: check that a quorum runs, and pass other addresses with --member if necessary. If the name is then taken, revoke it first. The cause: ${messageOf(thrown)}`,
+      `the swarm did not confirm the admission: check that a quorum runs, and select a context or pass --member if the members have other addresses. If the name is then taken, revoke it first. The cause: ${messageOf(thrown)}`,
     );
   }
   if (hasToken) grantCredentials(folder, name, result.id, directory);
@@ -114,8 +115,17 @@ async function checkNoPasskey({ party, swarm }: Sponsor, name: string): Promise<
     );
 }
 
+/**
+ * Returns the admission of a client that one organisation's directory has no record of. A provisioned directory keeps
+ * no records, and a successor inherits its clients without them.
+ */
+async function lookUp(sponsor: Sponsor, name: string): Promise<{ readonly key: string } | undefined> {
+  const client = await currentClient(sponsor, name);
+  return client?.state === 'admitted' && client.passkey === undefined ? client : undefined;
+}
+
 /** Throws a CliError unless the directory can be that of an active client with this name. */
-function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDirectory): void {
+async function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDirectory): Promise<void> {
   const { party, genesis, store, folder } = sponsor;
   const { dir, keyFile } = directory;
   const record = store?.record(checkName(name));
@@ -126,15 +136,14 @@ function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDirectory
   const isInherited =
     context?.swarmId === swarmId(nativeHash, genesis) && (folder === undefined || context.tokenFile === undefined);
   const isKnown = record === undefined ? hasCredentials(folder, name) || isInherited : record.revoked !== true;
-  if (!isKnown)
+  const needsLookup = !isKnown && record === undefined && folder === undefined;
+  const found = needsLookup ? await lookUp(sponsor, name) : undefined;
+  if (!isKnown && found === undefined)
     throw usageError(
       `${party} has no record of an active client ${name}: pass the client's directory for this swarm with --out, or use \`concordat party grant\`.`,
     );
-  if (
-    record !== undefined &&
-    existsSync(keyFile) &&
-    toBase64Url(readMemberKey(keyFile).publicKey) !== record.admission.key
-  )
+  const key = (record?.admission ?? found)?.key;
+  if (key !== undefined && existsSync(keyFile) && toBase64Url(readMemberKey(keyFile).publicKey) !== key)
     throw usageError(`${keyFile} is not the key of ${party}/${name}: choose another --out.`);
 }
 
@@ -151,7 +160,7 @@ export async function refreshClient(
   const directory = new ClientDirectory(grant.out);
   const record = store?.record(checkName(name));
   if (record === undefined) await checkNoPasskey(sponsor, name);
-  checkRefresh(sponsor, name, directory);
+  await checkRefresh(sponsor, name, directory);
   const hasToken = hasCredentials(folder, name);
   const hasOnlyToken = record === undefined && hasToken;
   if (grant.key !== undefined && !hasOnlyToken) throw usageError(`${party}/${name} already has a key: remove --key.`);

@@ -15,7 +15,7 @@ import { withLock } from '../presence';
 import { ClientStore } from './client-store';
 import { type MemberAddress } from './member-addresses';
 import { type Sponsor } from './sponsor';
-import { MemberKeyAccess } from './swarm-access';
+import { type ContextRoute, isAnyListening, MemberKeyAccess } from './swarm-access';
 
 /** The options that select the admitting member. */
 export interface SponsorOptions {
@@ -25,6 +25,8 @@ export interface SponsorOptions {
   readonly party?: string | undefined;
   /** URLs by node id, which replace the default addresses of one organisation's members. */
   readonly member?: Readonly<Record<string, string>> | undefined;
+  /** Returns other addresses of a provisioned swarm, for a machine that cannot reach those of its clients. */
+  readonly routeTo?: (genesis: Genesis) => ContextRoute | undefined;
   readonly timeoutMs: number;
 }
 
@@ -96,9 +98,11 @@ async function asMember<T>(files: Files, genesis: Genesis, options: SponsorOptio
     return url === undefined ? [] : [{ nodeId, url, ca }];
   });
   const memberDir = join(dir, party);
-  const swarm = new MemberKeyAccess({ party, genesis, members, memberDir, token: undefined, timeoutMs });
+  const needsRoute = isProvisioned && !(await isAnyListening(members.map(({ url }) => url)));
+  const route = needsRoute ? options.routeTo?.(genesis) : undefined;
+  const swarm = new MemberKeyAccess({ party, genesis, members, route, memberDir, token: undefined, timeoutMs });
   const store = isProvisioned ? undefined : new ClientStore(files, memberDir);
-  return run({ party, genesis, members, memberDir, swarm, store }, work);
+  return run({ party, genesis, members, route, memberDir, swarm, store }, work);
 }
 
 /**

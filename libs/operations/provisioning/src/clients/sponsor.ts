@@ -2,7 +2,7 @@ import { type Genesis } from '@concordat/protocol';
 import { type PartyFolder } from '../party/party-folder';
 import { type ClientStore } from './client-store';
 import { type MemberAddress } from './member-addresses';
-import { type SwarmAccess } from './swarm-access';
+import { type ContextRoute, type SwarmAccess } from './swarm-access';
 
 /** The member that admits and revokes a client: that of a party, or any member of one organisation's swarm. */
 export interface Sponsor {
@@ -11,6 +11,8 @@ export interface Sponsor {
   readonly genesis: Genesis;
   /** The addresses for a client's context, with this member first. */
   readonly members: readonly MemberAddress[];
+  /** Present if this machine cannot reach those addresses. */
+  readonly route?: ContextRoute | undefined;
   /** The directory with the member's key. */
   readonly memberDir: string;
   readonly swarm: SwarmAccess;

@@ -18,10 +18,19 @@ export interface SwarmAccess {
   ownView(): Promise<readonly AdmittedClient[]>;
 }
 
+/** The addresses of a context, such as forwarded ports, at which an operator reaches a provisioned swarm. */
+export interface ContextRoute {
+  readonly servers: readonly string[];
+  readonly ca?: string | undefined;
+  readonly token?: string;
+}
+
 interface Options {
   readonly party: string;
   readonly genesis: Genesis;
   readonly members: readonly MemberAddress[];
+  /** Replaces `members`. */
+  readonly route?: ContextRoute | undefined;
   /** The directory with the member's key. */
   readonly memberDir: string;
   /** A token for the party's own member. */
@@ -49,6 +58,9 @@ export function memberKeyFiles(memberDir: string): string[] {
   const next = join(memberDir, 'next-key.json');
   return [...(existsSync(next) ? [next] : []), join(memberDir, 'key.json')];
 }
+
+export const isAnyListening = async (urls: readonly string[]): Promise<boolean> =>
+  (await Promise.all(urls.map(isListening))).includes(true);
 
 /** Reaches the swarm at any member, so that a party can manage its clients while its own member is down. */
 export class MemberKeyAccess implements SwarmAccess {
@@ -98,17 +110,17 @@ export class MemberKeyAccess implements SwarmAccess {
   }
 
   private async connect(): Promise<SwarmClient> {
-    const { genesis, members, token } = this.options;
+    const { genesis, members, route, token } = this.options;
     const [keyFile = ''] = this.keyFiles;
-    const urls = members.map(({ url }) => url);
-    if (!(await Promise.all(urls.map(isListening))).includes(true)) {
+    const urls = route?.servers ?? members.map(({ url }) => url);
+    if (!(await isAnyListening(urls))) {
       const reason = urls.length === 0 ? 'the swarm is not running' : `no member responds at ${urls.join(', ')}`;
       throw new CliError(EXIT.unreachable, 'UNREACHABLE', `${reason}.`);
     }
     return connect({
       genesis: genesisToJson(genesis),
       privateKey: readMemberKey(keyFile).privateKey,
-      members,
+      ...(route ?? { members }),
       ...(this.own === undefined || token === undefined ? {} : { servers: this.own.url, ca: this.own.ca, token }),
     });
   }

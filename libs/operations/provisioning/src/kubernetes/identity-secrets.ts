@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { GUARDS } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
 import { makeFile, messageOf, systemCode, usageError } from '@concordat/tooling';
 import { z } from 'zod';
@@ -35,7 +36,7 @@ export const parseSecret = (value: unknown): Pick<IdentitySecret, 'metadata' | '
  * `from`. `only` restricts the identities. Throws a CliError on invalid input.
  */
 export function identitySecrets(from: string, prefix: string, only?: readonly string[]): readonly IdentitySecret[] {
-  const all = entriesOf(from).filter((entry) => entry.isDirectory());
+  const all = entriesOf(from).filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'));
   if (all.length === 0) throw usageError(`${from} contains no identities: create them with \`concordat provision\`.`);
   const unknown = only?.find((name) => !all.some((entry) => entry.name === name));
   if (unknown !== undefined) throw usageError(`${from} contains no identity ${unknown}.`);
@@ -56,6 +57,20 @@ export function identitySecrets(from: string, prefix: string, only?: readonly st
     };
   });
 }
+
+const identityOf = ({ metadata }: IdentitySecret): string => metadata.labels[IDENTITY_LABEL] ?? '';
+
+/** Returns true for the Secrets that no pod needs, and that operators delete once they have a copy. */
+export const isOffline = (secret: IdentitySecret): boolean => ['authority', 'operator'].includes(identityOf(secret));
+
+/** Returns what the cluster needs once each member has copied its signing key to its volume. */
+export const withoutOfflineKeys = (secrets: readonly IdentitySecret[]): readonly IdentitySecret[] =>
+  secrets.flatMap((secret) => {
+    if (isOffline(secret)) return [];
+    if (GUARDS.some((guard) => guard === identityOf(secret))) return secret;
+    const kept = Object.entries(secret.data).filter(([file]) => !file.includes('key.json'));
+    return { ...secret, data: Object.fromEntries(kept) };
+  });
 
 function entriesOf(folder: string) {
   try {

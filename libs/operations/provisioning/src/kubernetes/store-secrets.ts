@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CliError, EXIT } from '@concordat/tooling';
-import { type IdentitySecret } from './identity-secrets';
+import { type IdentitySecret, isOffline } from './identity-secrets';
 import { type SecretStore } from './secret-store';
 
 /**
  * Creates the missing Secrets and returns their names. Never changes an existing Secret.
  *
- * If all Secrets exist, they are kept even if their content differs from `secrets`. If only some exist, for example
- * after an interrupted run, their content must match `secrets`; otherwise rejects with a CliError.
+ * If all Secrets that pods need exist, they are kept even if their content differs from `secrets`. If only some exist,
+ * for example after an interrupted run, their content must match `secrets`; otherwise rejects with a CliError.
  */
 export async function storeSecrets(
   store: Pick<SecretStore, 'read' | 'create'>,
@@ -18,13 +18,16 @@ export async function storeSecrets(
     const data = await store.read(metadata.name);
     if (data !== undefined) found.set(metadata.name, data);
   }
-  if (found.size === secrets.length) return [];
   const others = secrets.filter(
     ({ metadata: { name }, data }) => found.has(name) && !isDeepStrictEqual(found.get(name), data),
   );
   const missing = secrets.filter(({ metadata }) => !found.has(metadata.name));
-  if (others.length > 0) throw mixed(others, missing);
-  for (const secret of missing) if (!(await store.create(secret))) throw mixed([secret], []);
+  const needed = missing.filter((secret) => !isOffline(secret));
+  if (others.length > 0 && needed.length === 0) return [];
+  if (others.length > 0) throw mixed(others, needed);
+  // The offline keys come first, so that an interrupted run is never taken for a swarm whose keys were moved out.
+  for (const secret of [...missing.filter(isOffline), ...needed])
+    if (!(await store.create(secret))) throw mixed([secret], []);
   return missing.map(({ metadata }) => metadata.name);
 }
 

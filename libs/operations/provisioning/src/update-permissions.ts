@@ -1,0 +1,27 @@
+import { GUARDS } from '@concordat/local-swarm';
+import { userText } from './broker-config';
+import { type BrokerRole } from './identities';
+
+const ROLES: readonly BrokerRole[] = ['member', ...GUARDS, 'operator', 'client'];
+const SUBJECTS = String.raw`\{ allow: \[[^\]]*\] \}`;
+/** A user as `userText` of every release writes it. */
+const GENERATED_USER = new RegExp(
+  String.raw`^ {6}# ([\w-]+): (${ROLES.join('|')})\s+\{\s+nkey: (U[A-Z2-7]{55})\s+permissions \{\s+publish ${SUBJECTS}\s+subscribe ${SUBJECTS}\s+\}\s+\}`,
+  'gm',
+);
+
+/**
+ * Gives the generated users in a broker configuration the permissions that their roles have in this release. It needs
+ * no key, and keeps all other text, such as users that an administrator has added.
+ */
+export function updatePermissions(config: string): { readonly text: string; readonly users: readonly string[] } {
+  const users: string[] = [];
+  const domain = /^ {2}domain: "([\w-]+)"/m.exec(config)?.[1];
+  const text = config.replace(GENERATED_USER, (user: string, name: string, role: BrokerRole, nkey: string) => {
+    const swarm = /"bft\.([\w-]+)\.api\.>"/.exec(user)?.[1];
+    if (swarm === undefined) return user;
+    users.push(name);
+    return userText(swarm, { name, role, nkey }, domain);
+  });
+  return { text, users };
+}

@@ -1,0 +1,47 @@
+import { patch, test } from './build.mjs';
+
+const SECRETS = 'cli/commands/deployment/secrets';
+const STORE = 'provisioning/kubernetes/store-secrets';
+
+/** Mutants of the rules that limit what a deployment exposes. */
+export const DEPLOYMENTS = [
+  {
+    name: 'approver-port-serves-api',
+    section: '13.7',
+    rule: "The approvers' port serves no other route.",
+    patches: [
+      patch('service/access/access-policy', 'refuseApproverPort(accessPolicy.approverPort, request.socket);', ''),
+    ],
+    killers: [test('service/http-app', "serves only public routes on the approvers' port")],
+  },
+  {
+    name: 'approver-port-serves-web-sockets',
+    section: '13.7',
+    rule: "The approvers' port accepts no WebSocket.",
+    patches: [patch('service/access/web-socket-caller', 'refuseApproverPort(approverPort, socket);', '')],
+    killers: [
+      test('service/http-app', "refuses a WebSocket on the approvers' port, and on a socket that has lost its port"),
+    ],
+  },
+  {
+    name: 'secrets-without-operator',
+    section: '16',
+    rule: "A swarm's Secrets are complete only after its operator key is stored.",
+    patches: [patch(STORE, '[...missing.filter(isOffline), ...needed]', 'missing')],
+    killers: [test(SECRETS, '`create` does not complete a swarm whose operator key it cannot store')],
+  },
+  {
+    name: 'secrets-of-two-swarms',
+    section: '16',
+    rule: 'Only the offline keys may be missing from the Secrets of an earlier run.',
+    patches: [patch(STORE, ' && needed.length === 0', '')],
+    killers: [test(SECRETS, '`create` refuses to mix Secrets from two provisioning runs')],
+  },
+  {
+    name: 'member-keys-return-to-cluster',
+    section: '16',
+    rule: "Secrets without offline keys contain no member's signing key.",
+    patches: [patch('provisioning/kubernetes/identity-secrets', "!file.includes('key.json')", "file !== 'key.json'")],
+    killers: [test(SECRETS, "`print --omit-offline-keys` keeps the guards' signing keys, and no others")],
+  },
+];
