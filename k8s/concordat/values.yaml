@@ -15,6 +15,13 @@ image:
 # not support it.
 storageAccessMode: ReadWriteOncePod
 
+# The security context of all pods. On OpenShift, which assigns the ids itself, set the three ids to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+
 identities:
   # If true, a Job generates the keys, TLS certificates and genesis, and stores them in one Secret per identity. If
   # false, you create the Secrets yourself with `concordat provision`, and no key is generated in the cluster.
@@ -89,12 +96,28 @@ api:
   shutdownDelaySeconds: 5
   # The name of a Secret whose key `token` contains a proposer's token. `helm test` needs it if `tokens` is set.
   testTokenSecret: ''
+  # How long `helm test` waits for a quorum. Keep it below Helm's --timeout, which is 5 minutes by default.
+  testWaitSeconds: 180
+  # An Ingress for the whole API. Set `tokens` too. For approvers, use `approverPage` instead.
   ingress:
     enabled: false
     className: ''
     host: ''
     tlsSecretName: ''
     annotations: {}
+
+approverPage:
+  # The member that invites approvers and serves their page.
+  member: node-0
+  # An Ingress that exposes only the approvers' page.
+  ingress:
+    enabled: false
+    className: ''
+    host: ''
+    tlsSecretName: ''
+    annotations: {}
+  # Annotations of the page's Service, where some ingress controllers read their settings for a backend with TLS.
+  serviceAnnotations: {}
 
 nats:
   # The URL of an external broker (tls://... or nats://...). Separate several URLs with commas. If empty, the chart runs
@@ -122,7 +145,8 @@ monitoring:
 
 networkPolicy:
   enabled: true
-  # The labels of namespaces that may connect to the API, in addition to this release's pods. {} selects all namespaces.
+  # The labels of namespaces that may connect to the API. {} selects all namespaces. A pod in the release's own
+  # namespace needs only the label concordat/client-of: <the release's name>.
   apiFrom: []
   # The labels of the namespaces in which Prometheus runs.
   metricsFrom:

@@ -66,7 +66,11 @@ const EXPECTED = {
   chart: below('concordat', [
     ...['.helmignore', 'Chart.yaml', 'LICENSE', 'README.md', 'values.schema.json', 'values.yaml'],
     ...sources('k8s/concordat', 'templates', /\.(yaml|tpl|txt)$/),
-    ...sources('k8s/concordat', 'files', /\/(dashboards\/concordat-.+\.json|rules\/.+\.yml|take-identity\.cjs)$/),
+    ...sources(
+      'k8s/concordat',
+      'files',
+      /\/(dashboards\/concordat-.+\.json|rules\/.+\.yml|(take-identity|helm-test)\.cjs)$/,
+    ),
   ]),
   compose: below('concordat', [
     ...['LICENSE', 'docker-compose.yml', 'observability/prometheus/prometheus.yml'],

@@ -124,7 +124,7 @@ const MEANING: readonly Break[] = [
   [
     'an Ingress to an undefined Service port',
     'ingress.yaml',
-    'port: { name: http }',
+    'port: { name: {{ last . }} }',
     'port: { name: web }',
     'there is no prod-concordat',
   ],

@@ -25,6 +25,10 @@ api:
     host: swarm.example.org
     tlsSecretName: swarm-tls
     annotations: { nginx.ingress.kubernetes.io/backend-protocol: HTTPS }
+approverPage:
+  member: node-2
+  ingress: { enabled: true, host: approve.example.org, tlsSecretName: approve-tls }
+  serviceAnnotations: { example.org/backend: tls }
 nats: { servers: 5 }
 monitoring: { enabled: true, dashboards: true, labels: { release: prometheus } }
 networkPolicy:

@@ -8,7 +8,16 @@
 //
 // A member's existing signing key is never overwritten. The member may have rotated the key since the Secret was
 // created, and the key must stay with the vote log in the same directory.
-const { chmodSync, copyFileSync, existsSync, readdirSync, readFileSync, renameSync } = require('node:fs');
+const {
+  chmodSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} = require('node:fs');
 const { join } = require('node:path');
 
 const [from, to] = [process.env.IDENTITY_FROM, process.env.IDENTITY_TO];
@@ -19,6 +28,30 @@ const fail = (message) => {
   process.stderr.write(`take-identity: ${message}\n`);
   process.exit(1);
 };
+
+function copy(folder, name) {
+  const half = join(to, `.${name}.half`);
+  rmSync(half, { force: true });
+  writeFileSync(half, readFileSync(join(folder, name)), { mode: OWNER_ONLY, flush: true });
+  renameSync(half, join(to, name));
+}
+
+// After a change of the user id, the files belong to the earlier user, and only an owner can change their permissions.
+for (const name of readdirSync(to).filter((each) => !each.endsWith('.half'))) {
+  const file = statSync(join(to, name));
+  if (!file.isFile()) continue;
+  if (file.uid === process.geteuid()) chmodSync(join(to, name), OWNER_ONLY);
+  else takeOver(name, file.uid);
+}
+
+function takeOver(name, owner) {
+  try {
+    copy(to, name);
+  } catch (error) {
+    if (error.code !== 'EACCES') throw error;
+    fail(`${name} belongs to user ${owner}: change podSecurityContext.fsGroup together with runAsUser.`);
+  }
+}
 
 // Skip Kubernetes' internal entries, whose names begin with two dots.
 const given = readdirSync(from).filter((name) => !name.startsWith('..'));
@@ -32,16 +65,10 @@ if (inBoth('genesis.json') && !same('genesis.json')) {
 }
 for (const name of given) {
   if (inBoth(name) && (name === KEPT || same(name))) continue;
-  const half = join(to, `.${name}.half`);
-  copyFileSync(join(from, name), half);
-  chmodSync(half, OWNER_ONLY);
-  renameSync(half, join(to, name));
+  copy(from, name);
 }
 if (process.env.IDENTITY_HAS_KEY === 'true' && !existsSync(join(to, KEPT))) {
   fail(
     'key.json is missing from both the Secret and the volume. A member that has lost its key must generate a new key and join again with it.',
   );
-}
-for (const entry of readdirSync(to, { withFileTypes: true })) {
-  if (entry.isFile()) chmodSync(join(to, entry.name), OWNER_ONLY);
 }

@@ -40,20 +40,45 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- printf "%s/%s:%s" $root.Values.image.registry (index . 1) ($root.Values.image.tag | default $root.Chart.AppVersion) -}}
 {{- end }}
 
+{{/* Returns "true" if image.tag selects release 0.4.0 or an earlier one, whose command lacks the newer options. */}}
+{{- define "concordat.hasOldImages" -}}
+{{- if regexMatch "^v?0\\.[1-4]\\.0($|-)" .Values.image.tag }}true{{ end -}}
+{{- end }}
+
+{{/* Returns "true" if the approvers' page has its own Ingress. */}}
+{{- define "concordat.publishesApprovers" -}}
+{{- if dig "ingress" "enabled" false (.Values.approverPage | default dict) }}true{{ end -}}
+{{- end }}
+
+{{/* Returns the name of the member that serves the approvers' page. */}}
+{{- define "concordat.approverMember" -}}
+{{- $member := dig "member" "node-0" (.Values.approverPage | default dict) -}}
+{{- $count := int (.Values.members.replicas | default .Values.members.founders) -}}
+{{- if ge (trimPrefix "node-" $member | int) $count -}}
+{{- fail (printf "approverPage.member is %s, but the last member is node-%d" $member (sub $count 1)) -}}
+{{- end -}}
+{{- $member -}}
+{{- end }}
+
 {{/* Renders the fields that all pods of the chart share. */}}
 {{- define "concordat.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
 serviceAccountName: {{ include "concordat.name" . }}
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 10001
-  runAsGroup: 10001
-  fsGroup: 10001
-  # Without this policy, every mount would make the keys in the volume group-readable again.
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile:
-    type: RuntimeDefault
+{{- /* With another policy, every mount would make the keys in the volume group-readable again. */}}
+{{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- $given := .Values.podSecurityContext | default dict }}
+{{- /* `helm upgrade --reuse-values` from 0.4.0 does not apply the defaults in values.yaml. */}}
+{{- if not (hasKey $given "runAsNonRoot") }}
+{{- $context = merge $context (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) }}
+{{- end }}
+{{- range $name, $value := $given }}
+{{- $_ := set $context $name $value }}
+{{- if kindIs "invalid" $value }}
+{{- $_ := unset $context $name }}
+{{- end }}
+{{- end }}
+securityContext: {{ toJson $context }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -255,6 +280,10 @@ memory-logger: 8103
 {{- range $index := until (ternary 0 (int .Values.nats.servers) (ne .Values.nats.externalUrl "")) -}}
 {{- $all = append $all (printf "%s-nats-%d" (include "concordat.name" $) $index) -}}
 {{- end -}}
+{{- /* For an external broker, the Job stores the configurations of the default servers. */ -}}
+{{- if .Values.nats.externalUrl -}}
+{{- $all = concat $all (list "nats-0" "nats-1" "nats-2") -}}
+{{- end -}}
 {{- toYaml $all -}}
 {{- end }}
 
@@ -280,23 +309,4 @@ volumeMounts:
   {{- if .Values.identities.snapshotVolume }}
   - { name: snapshot, mountPath: /snapshot, readOnly: true }
   {{- end }}
-{{- end }}
-
-{{- define "concordat.testing" -}}
-{{ include "concordat.container" . }}
-env:
-  - name: CONCORDAT_URL
-    value: {{ include "concordat.scheme" . | lower }}://{{ include "concordat.name" . }}:8002
-  - { name: NODE_EXTRA_CA_CERTS, value: /swarm/ca.pem }
-  {{- with .Values.api.testTokenSecret }}
-  - name: CONCORDAT_TOKEN
-    valueFrom:
-      secretKeyRef: { name: {{ . }}, key: token }
-  {{- end }}
-resources:
-  requests: { cpu: 50m, memory: 96Mi }
-  limits: { memory: 256Mi }
-volumeMounts:
-  - { name: client, mountPath: /swarm, readOnly: true }
-  - { name: tmp, mountPath: /tmp }
 {{- end }}

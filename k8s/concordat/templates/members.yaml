@@ -94,9 +94,15 @@ spec:
             {{- if .Values.identities.snapshotVolume }}
             {{- $_ := set $own "SNAPSHOT_FILE" "/snapshot/predecessor.snapshot" }}
             {{- end }}
+            {{- if include "concordat.publishesApprovers" . }}
+            {{- $_ := set $own "APPROVER_PORT" "8003" }}
+            {{- end }}
             {{- include "concordat.env" (list $settings $own .Values.members.settings) | nindent 12 }}
           ports:
             - { name: http, containerPort: 8002 }
+            {{- if include "concordat.publishesApprovers" . }}
+            - { name: approvers, containerPort: 8003 }
+            {{- end }}
           {{- include "concordat.probes" . | nindent 10 }}
           resources: {{- toYaml .Values.members.resources | nindent 12 }}
           volumeMounts:
@@ -178,7 +184,7 @@ spec:
   ports:
     - { name: http, port: 8002, targetPort: http }
 ---
-# The Service for clients. It routes to any member that is ready.
+# The Service for clients without a context. It routes to any member that is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -188,3 +194,20 @@ spec:
   selector: {{- include "concordat.selector" (list $ "member") | nindent 4 }}
   ports:
     - { name: http, port: 8002, targetPort: http }
+{{- range $index := until $count }}
+---
+# The address of one member, which its certificate and the contexts name. A client proves its key to each member.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-node-{{ $index }}
+  labels: {{- include "concordat.labels" (list $ "member") | nindent 4 }}
+spec:
+  # Clients fail over by themselves, and a member without a quorum still serves snapshots.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "concordat.selector" (list $ "member") | nindent 4 }}
+    apps.kubernetes.io/pod-index: {{ $index | quote }}
+  ports:
+    - { name: http, port: 8002, targetPort: http }
+{{- end }}

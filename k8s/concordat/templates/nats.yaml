@@ -30,19 +30,37 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {{- include "concordat.selector" (list $ "nats") | nindent 20 }}
-      containers:
-        - name: nats
-          image: {{ .Values.nats.image }}
+      initContainers:
+        # The Secret has the permissions of the release that created it. A new image restarts the servers with its own.
+        - name: permissions
+          image: {{ include "concordat.image" (list $ "cli") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # nats-server.conf uses relative paths for the files in its directory.
-          workingDir: /etc/nats
-          args: [--config, /etc/nats/nats-server.conf]
+          {{- if include "concordat.hasOldImages" . }}
+          command: [cp, -f, /etc/nats/nats-server.conf, /config/nats-server.conf]
+          {{- else }}
+          args: [nats-config, --update=/etc/nats/nats-server.conf, --out=/config/nats-server.conf]
+          {{- end }}
           {{- include "concordat.container" . | nindent 10 }}
-          env:
+          env: &pod-name
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+          resources:
+            requests: { cpu: 10m, memory: 96Mi }
+            limits: { memory: 256Mi }
+          volumeMounts:
+            - { name: identities, mountPath: /etc/nats, subPathExpr: $(POD_NAME), readOnly: true }
+            - { name: config, mountPath: /config }
+      containers:
+        - name: nats
+          image: {{ .Values.nats.image }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          # nats-server.conf uses relative paths for the files of its Secret.
+          workingDir: /etc/nats
+          args: [--config, /config/nats-server.conf]
+          {{- include "concordat.container" . | nindent 10 }}
+          env: *pod-name
           ports:
             - { name: clients, containerPort: 4222 }
             - { name: cluster, containerPort: 6222 }
@@ -61,6 +79,7 @@ spec:
           resources: {{- toYaml .Values.nats.resources | nindent 12 }}
           volumeMounts:
             - { name: identities, mountPath: /etc/nats, subPathExpr: $(POD_NAME), readOnly: true }
+            - { name: config, mountPath: /config, readOnly: true }
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
       volumes:
@@ -77,6 +96,8 @@ spec:
                     - { key: {{ . }}, path: {{ $server }}/{{ . }} }
                     {{- end }}
               {{- end }}
+        - name: config
+          emptyDir: { sizeLimit: 16Mi }
         - name: tmp
           emptyDir: { sizeLimit: 64Mi }
   volumeClaimTemplates:

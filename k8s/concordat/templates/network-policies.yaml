@@ -29,6 +29,9 @@ spec:
             matchLabels:
               app.kubernetes.io/name: concordat
               app.kubernetes.io/instance: {{ .Release.Name | quote }}
+        - podSelector:
+            matchLabels:
+              concordat/client-of: {{ .Release.Name | quote }}
         {{- range .Values.networkPolicy.apiFrom }}
         - namespaceSelector:
             matchLabels: {{- toYaml . | nindent 14 }}
@@ -59,6 +62,22 @@ spec:
         - podSelector:
             matchLabels: {{- include "concordat.selector" (list $ "member") | nindent 14 }}
     {{- end }}
+{{- if include "concordat.publishesApprovers" . }}
+---
+# The approvers' page is public, so an ingress controller can reach its port from anywhere, but not the API.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $name }}-approvers
+  labels: {{- include "concordat.labels" (list $ "member") | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "concordat.selector" (list $ "member") | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - port: approvers
+{{- end }}
 {{- if not .Values.nats.externalUrl }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -78,6 +97,9 @@ spec:
             matchLabels:
               app.kubernetes.io/name: concordat
               app.kubernetes.io/instance: {{ .Release.Name | quote }}
+        - podSelector:
+            matchLabels:
+              concordat/client-of: {{ .Release.Name | quote }}
         {{- range .Values.networkPolicy.apiFrom }}
         - namespaceSelector:
             matchLabels: {{- toYaml . | nindent 14 }}

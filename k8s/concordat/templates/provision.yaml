@@ -86,6 +86,16 @@ spec:
             - --operator-threshold={{ . }}
             {{- end }}
             - --nats-store=/data
+            {{- if not (include "concordat.hasOldImages" .) }}
+            - --kubernetes={{ $api }}.{{ .Release.Namespace }}
+            {{- if not .Values.api.tls }}
+            - --plain-http
+            {{- end }}
+            {{- with .Values.nats.externalUrl }}
+            {{- /* A password in the URL is that of the members, and must not reach the clients' contexts. */}}
+            - --nats-url={{ regexReplaceAll "//[^,]*@" . "//" }}
+            {{- end }}
+            {{- end }}
             {{- if .Values.identities.snapshotVolume }}
             - --from-snapshot=/snapshot/predecessor.snapshot
             {{- end }}

@@ -7,29 +7,38 @@ metadata:
   labels: {{- include "concordat.labels" (list $ "test") | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    # Helm 3 cannot show the log of a pod that it has deleted.
+    helm.sh/hook-delete-policy: before-hook-creation
 spec:
   {{- include "concordat.pod" . | nindent 2 }}
   restartPolicy: Never
-  initContainers:
-    - name: propose
-      image: {{ include "concordat.image" (list $ "cli") }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [propose, '{"action":"helm-test"}', --cert, /tmp/decision.json]
-      {{- include "concordat.testing" . | nindent 6 }}
-    # Fetch the epoch chain, because the membership may have changed since the genesis. The members of each epoch sign
-    # the next member table.
-    - name: epochs
-      image: {{ include "concordat.image" (list $ "cli") }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [epochs, --genesis, /swarm/genesis.json, --out, /tmp/epochs.json]
-      {{- include "concordat.testing" . | nindent 6 }}
+  # `helm test --logs` does not show init containers, so one container runs all steps.
   containers:
-    - name: verify
+    - name: decides
       image: {{ include "concordat.image" (list $ "cli") }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [verify, /tmp/decision.json, --genesis, /swarm/genesis.json, --epochs, /tmp/epochs.json]
-      {{- include "concordat.testing" . | nindent 6 }}
+      command: [node, -e]
+      args:
+        - {{ .Files.Get "files/helm-test.cjs" | toJson }}
+      {{- include "concordat.container" . | nindent 6 }}
+      env:
+        - name: CONCORDAT_URL
+          value: {{ include "concordat.scheme" . | lower }}://{{ $name }}:8002
+        - { name: NODE_EXTRA_CA_CERTS, value: /swarm/ca.pem }
+        - { name: MEMBERS, value: '{{ .Values.members.replicas | default .Values.members.founders }}' }
+        - { name: WAIT_SECONDS, value: '{{ .Values.api.testWaitSeconds | default 180 }}' }
+        {{- with .Values.api.testTokenSecret }}
+        - name: CONCORDAT_TOKEN
+          valueFrom:
+            # Without `optional`, the pod would not start, and have no log that names the cause.
+            secretKeyRef: { name: {{ . }}, key: token, optional: true }
+        {{- end }}
+      resources:
+        requests: { cpu: 50m, memory: 128Mi }
+        limits: { memory: 384Mi }
+      volumeMounts:
+        - { name: client, mountPath: /swarm, readOnly: true }
+        - { name: tmp, mountPath: /tmp }
   volumes:
     - name: client
       secret:

@@ -1,0 +1,121 @@
+import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { type IIngress } from 'kubernetes-models/networking.k8s.io/v1/Ingress';
+import { parse } from 'yaml';
+import { CHART, type RenderedChart, renderChart } from './objects';
+import { containersOf, ofKind, podTemplates } from './pods';
+
+const CLI = resolve(__dirname, '../../../dist/apps/cli/main.cjs');
+const PAGE = { ingress: { enabled: true, host: 'approve.example.org' } };
+const API = { ingress: { enabled: true, host: 'api.example.org' } };
+
+function render(values: object, chart = CHART): RenderedChart {
+  writeFileSync('values.json', JSON.stringify(values));
+  return renderChart(['values.json'], chart);
+}
+
+/** Runs the provisioning Job's command, and returns its directory. */
+function provisioned({ objects }: RenderedChart): string {
+  const { args = [] } = podTemplates(objects)
+    .flatMap(containersOf)
+    .find(({ name }) => name === 'provision')!;
+  const out = mkdtempSync('identities-');
+  execFileSync(process.execPath, [CLI, ...args, `--out=${out}`]);
+  return out;
+}
+
+const urlsIn = (out: string): URL[] =>
+  [...readFileSync(`${out}/client/context.json`, 'utf8').matchAll(/\w+:\/\/[^",]+/g)].map(([url]) => new URL(url));
+
+const routesOf = ({ objects }: RenderedChart): string[] =>
+  ofKind<IIngress>(objects, 'Ingress')
+    .flatMap(({ spec }) => spec?.rules?.[0]?.http?.paths ?? [])
+    .map(({ path = '', backend }) => `${path} ${backend.service?.name ?? ''}`);
+
+const userIdsOf = ({ objects }: RenderedChart): string[] => [
+  ...new Set(podTemplates(objects).map(({ spec: { securityContext: ids } }) => [ids?.runAsUser, ids?.fsGroup].join())),
+];
+
+describe("the provisioning Job's files", () => {
+  it('have only addresses of Services, each of which exactly one certificate names', () => {
+    const chart = render({});
+    const out = provisioned(chart);
+    const services = ofKind(chart.objects, 'Service').map(({ metadata }) => `${metadata.name}.swarms.svc`);
+    const certificates = readdirSync(out, { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('/tls.pem'))
+      .map((file) => new X509Certificate(readFileSync(`${out}/${file}`)));
+    expect(urlsIn(out)).toHaveLength(4 + 2 + 3);
+    for (const { hostname } of urlsIn(out)) {
+      expect(services).toContain(hostname);
+      expect(certificates.filter((certificate) => certificate.checkHost(hostname))).toHaveLength(1);
+    }
+  });
+
+  it("have an external broker's address without its password, and become Secrets that the Job may read", () => {
+    const chart = render({ api: { tls: false }, nats: { externalUrl: 'nats://members:secret@broker.example:4333' } });
+    const out = provisioned(chart);
+    const others = urlsIn(out).filter(({ protocol }) => protocol !== 'http:');
+    expect(others.map(String)).toEqual(['nats://broker.example:4333']);
+    const role = JSON.stringify(ofKind(chart.objects, 'Role'));
+    expect(readdirSync(out).filter((name) => !role.includes(`"prod-concordat-${name}"`))).toEqual([]);
+  });
+});
+
+describe('the Ingresses', () => {
+  it("publish the approvers' page alone", () => {
+    const chart = render({ approverPage: PAGE });
+    expect(routesOf(chart)).toEqual(['/approve prod-concordat-approvers', '/api/v1/approver prod-concordat-approvers']);
+    expect(chart.notes).not.toContain('WARNING');
+  });
+
+  it("send the approvers' requests to one member, also beside the API", () => {
+    expect(routesOf(render({ api: API, approverPage: { member: 'node-2' } }))).toEqual([
+      '/approve prod-concordat-node-2',
+      '/api/v1/approver prod-concordat-node-2',
+      '/ prod-concordat',
+    ]);
+  });
+
+  it('cause a warning if they expose the API without tokens', () => {
+    const tokens = [{ name: 'a', role: 'reader', token_sha256: 'a'.repeat(64) }];
+    expect(render({ api: API }).notes).toContain('WARNING: api.ingress exposes the whole API at api.example.org');
+    expect(render({ api: { ...API, tokens } }).notes).not.toContain('WARNING');
+  });
+
+  it.each([
+    ['the last member is node-3', { approverPage: { ...PAGE, member: 'node-4' } }],
+    ['its own host name', { approverPage: PAGE, api: PAGE }],
+    ['needs release 0.5.0', { approverPage: PAGE, image: { tag: '0.4.0' } }],
+  ])('reject values with the error "%s"', (error, values) => {
+    expect(() => render(values)).toThrow(error);
+  });
+});
+
+it.each([
+  [{ runAsUser: 1_000_680_000, fsGroup: 5 }, '1000680000,5'],
+  [{ runAsUser: null, runAsGroup: null, fsGroup: null }, ','],
+])('all pods take their ids from %j', (podSecurityContext, ids) => {
+  expect(userIdsOf(render({ podSecurityContext }))).toEqual([ids]);
+});
+
+describe('the values of release 0.4.0', () => {
+  it('work without the newer defaults, as with --reuse-values', () => {
+    cpSync(CHART, 'reused', { recursive: true });
+    const defaults = parse(readFileSync('reused/values.yaml', 'utf8')) as object;
+    const isNew = (key: string) => ['podSecurityContext', 'approverPage', 'testWaitSeconds'].includes(key);
+    writeFileSync(
+      'reused/values.yaml',
+      JSON.stringify(defaults, (key, value: unknown) => (isNew(key) ? undefined : value)),
+    );
+    for (const values of [{ api: API }, { approverPage: PAGE }, { podSecurityContext: { runAsUser: 7 } }])
+      expect(render(values, './reused').objects).toEqual(render(values).objects);
+  });
+
+  it("pass no newer option to that release's images", () => {
+    const newer = /--kubernetes|--update/g;
+    expect(JSON.stringify(render({}).objects).match(newer)).toHaveLength(2);
+    expect(JSON.stringify(render({ image: { tag: '0.4.0' } }).objects)).not.toMatch(newer);
+  });
+});
