@@ -39,6 +39,7 @@ x-environment: &environment
   DATA_DIR: /swarm/data
   # Accept only these host names, so that other websites cannot reach the API through DNS rebinding.
   HTTP_NAMES: node-0,node-1,node-2,node-3,node-4,node-5,node-6,orchestrator,security-monitor,validator,memory-logger,${HOST_NAME:-localhost}
+  API_TOKENS_FILE: ${REQUIRE_TOKENS:+/swarm/tokens.json}
   LOG_LEVEL: ${LOG_LEVEL:-info}
 
 x-member: &member
@@ -60,6 +61,9 @@ x-nats: &nats
   <<: *hardened
   image: ${NATS_IMAGE:-nats:2.14.3-alpine}
   user: 10001:10001
+  # A new release changes this label, so Compose restarts the server, which then loads that release's permissions.
+  labels:
+    concordat.provisioned-by: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.5.0}
   working_dir: /swarm
   entrypoint: [nats-server, --config, nats-server.conf]
   networks: [broker]
@@ -87,8 +91,11 @@ services:
     entrypoint: [sh, -euc]
     command:
       - |
-        node /concordat/app/main.cjs provision --out /identities --plain-http --nodes ${MEMBERS:-4} $${OPERATORS:+--operators $$OPERATORS} $${OPERATOR_THRESHOLD:+--operator-threshold $$OPERATOR_THRESHOLD} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
-        chown -R 10001:10001 /identities/*
+        if [ -e /predecessor.snapshot ]; then set -- --from-snapshot /predecessor.snapshot; fi
+        node /concordat/app/main.cjs provision --out /identities --plain-http "$$@" ${REQUIRE_TOKENS:+--tokens} --nodes ${MEMBERS:-4} $${OPERATORS:+--operators $$OPERATORS} $${OPERATOR_THRESHOLD:+--operator-threshold $$OPERATOR_THRESHOLD} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
+        if [ -e /predecessor.snapshot ]; then for key in /identities/node-*/key.json; do cp /predecessor.snapshot "$${key%/*}"; done; fi
+        # Running services create and delete files meanwhile.
+        find /identities/* -ignore_readdir_race -name home -prune -o ! -user 10001 -exec chown -h 10001:10001 {} +
     volumes:
       - authority:/identities/authority
       - operator:/identities/operator
@@ -201,17 +208,50 @@ services:
     depends_on: []
     restart: 'no'
     init: true
-    user: 10001:10001
-    environment:
+    # The command runs as the host's user who owns this directory, so that this user owns the files that it writes. It
+    # keeps two capabilities for its volumes, which belong to user 10001. Docker creates a missing directory as root.
+    user: 0:0
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETPCAP, SETUID]
+    working_dir: /files
+    entrypoint:
+      - sh
+      - -euc
+      - |
+        if [ "$$(id -u)" != 0 ]; then exec node /concordat/app/main.cjs "$$@"; fi
+        if [ "$$(stat -c %u /files)" = 0 ]; then chown --reference=/owner /files; fi
+        exec setpriv --reuid "$$(stat -c %u /files)" --regid "$$(stat -c %g /files)" --clear-groups \
+          --securebits +no_setuid_fixup --bounding-set -all,+dac_override,+fowner \
+          --inh-caps +dac_override,+fowner --ambient-caps +dac_override,+fowner node /concordat/app/main.cjs "$$@"
+      - concordat
+    environment: &command-environment
       CONCORDAT_CONTEXT: /swarm/context.json
       # The client's key and ticket store must outlast the container.
       HOME: /swarm/home
       CONCORDAT_PAGE_URL: http://${ADDRESS:-127.0.0.1}:8002
       NATS_NKEY_FILE: /swarm/nats.nk
       NATS_TLS_CA_FILE: /swarm/ca.pem
-    volumes: [client:/swarm]
-  # Runs a command with the operator's key, which the client's container must not have.
-  operator: { <<: *command, volumes: [operator:/swarm] }
+    volumes:
+      - client:/swarm
+      - ./client-files:/files:z
+      - ./observability/prometheus:/owner:ro
+  # Runs a command with the operator's key, and with the members' keys, which sign admissions and invitations. The
+  # client's container must have neither.
+  operator:
+    <<: *command
+    environment: { <<: *command-environment, CONCORDAT_CONTEXT: /identities/operator/context.json }
+    tmpfs: [/tmp, /identities]
+    volumes:
+      - operator:/swarm
+      - ./operator-files:/files:z
+      - ./observability/prometheus:/owner:ro
+      - operator:/identities/operator
+      - node-0:/identities/node-0:ro
+      - node-1:/identities/node-1:ro
+      - node-2:/identities/node-2:ro
+      - node-3:/identities/node-3:ro
+      - node-4:/identities/node-4:ro
+      - node-5:/identities/node-5:ro
+      - node-6:/identities/node-6:ro
 
   prometheus:
     <<: *hardened
