@@ -18,7 +18,22 @@ export const BROWSER_FLAGS = [
 const GUIDE = readFileSync(join(ROOT, 'docs/operating/approver-page.md'), 'utf8');
 const EXAMPLE = /```nginx\n([^`]+)```/.exec(GUIDE)?.[1] ?? '';
 
-/** Four parties. Each can serve its page behind the nginx example of the docs. */
+/** Serves a party's page behind the nginx example of the docs. */
+export async function servePage(party: Party): Promise<{ origin: string; stop: () => Promise<void> }> {
+  const host = `approve.${party.name}.test`;
+  const port = await freePort();
+  const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))?.[1] ?? '';
+  await party.run(`concordat provision --out proxy --nodes 1 --host ${host}`);
+  const site = EXAMPLE.replace('listen 443', `listen 127.0.0.1:${port}`)
+    .replace(':8002', `:${memberPort}`)
+    .replace(/\S+fullchain.pem/, 'node-0/tls.pem')
+    .replace(/\S+privkey.pem/, 'node-0/tls-key.pem')
+    .replace('/etc/nginx/concordat-ca.pem', '../ca.pem')
+    .replace('approve.example.com', host);
+  return { origin: `https://${host}:${port}`, stop: await startNginx(party.file('proxy'), site) };
+}
+
+/** Four parties. Each can serve its page. */
 export class ApproverSwarm {
   readonly parties: Party[] = [];
   private readonly proxies: (() => Promise<void>)[] = [];
@@ -40,18 +55,9 @@ export class ApproverSwarm {
 
   /** Starts a party's proxy, and returns its origin. */
   async serve(party: Party): Promise<string> {
-    const host = `approve.${party.name}.test`;
-    const port = await freePort();
-    const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))?.[1] ?? '';
-    await party.run(`concordat provision --out proxy --nodes 1 --host ${host}`);
-    const site = EXAMPLE.replace('listen 443', `listen 127.0.0.1:${port}`)
-      .replace(':8002', `:${memberPort}`)
-      .replace(/\S+fullchain.pem/, 'node-0/tls.pem')
-      .replace(/\S+privkey.pem/, 'node-0/tls-key.pem')
-      .replace('/etc/nginx/concordat-ca.pem', '../ca.pem')
-      .replace('approve.example.com', host);
-    this.proxies.push(await startNginx(party.file('proxy'), site));
-    return `https://${host}:${port}`;
+    const { origin, stop } = await servePage(party);
+    this.proxies.push(stop);
+    return origin;
   }
 
   async stop(): Promise<void> {

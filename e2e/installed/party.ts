@@ -31,7 +31,7 @@ export class Party {
     private readonly ports: Readonly<Record<'route' | 'nats' | 'http' | 'guard', number>>,
   ) {}
 
-  static async create(installed: EmptyFolder, name: string, folder = name): Promise<Party> {
+  static async create(installed: Pick<EmptyFolder, 'env' | 'file'>, name: string, folder = name): Promise<Party> {
     const cwd = installed.file(folder);
     mkdirSync(cwd, { recursive: true });
     const env = { ...installed.env, HOME: cwd, CONCORDAT_URL: '', CONCORDAT_CONTEXT: join(cwd, 'context.json') };

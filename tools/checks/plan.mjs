@@ -20,6 +20,7 @@ const RUNNERS = {
   released: ['e2e/released/run.mjs'],
   browser: ['e2e/browser/run.mjs'],
   installed: ['e2e/installed/run.mjs'],
+  acceptance: ['e2e/acceptance/run.mjs'],
   chart: ['k8s/check/run.mjs'],
 };
 
@@ -83,6 +84,9 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
     ]),
     ...numbered('processes', PROCESS_PARTS, (index) =>
       jest(select('full', 'processes').filter((_, at) => at % PROCESS_PARTS === index)),
+    ),
+    ...Object.fromEntries(
+      select('full', 'acceptance').map((spec) => [`acceptance-${basename(spec, '.spec.ts')}`, jest([spec])]),
     ),
     releases: jest(select('full', 'released')),
     packages: [...jest(select('full', 'installed')), script('examples', 'scripts/examples.mjs')],

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 /** A spec has the kind of the first pattern that matches its path. The kind determines the command that runs it. */
 const KINDS = /** @type {const} */ ([
   ['browser', /^e2e\/browser\//],
+  ['acceptance', /^e2e\/acceptance\//],
   ['released', /^e2e\/released\//],
   ['installed', /^e2e\/installed\//],
   ['chart', /^k8s\/check\/src\//],

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { NODE } from './control-plane.mjs';
 
-const DISKS = 24;
+const DISKS = 80;
 
 /**
  * A storage class for pre-created local volumes, as on machines without a storage driver. Each volume is a directory

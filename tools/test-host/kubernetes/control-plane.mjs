@@ -1,13 +1,13 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from '../compose-drill/commands.mjs';
-import { until } from '../testing/until.mjs';
+import { run } from '../commands.mjs';
+import { until } from '../../testing/until.mjs';
 
 /** The cluster's address, inside its own network namespace. */
 export const ADDRESS = '10.10.0.1';
 export const SERVICES = '10.96.0.0/16';
 export const DOMAIN = 'cluster.local';
-export const NODE = 'drill';
+export const NODE = 'test';
 
 /**
  * Starts etcd, the API server, the controllers and the scheduler. Resolves with the path of an administrator's

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { SetupError, ensureFromConda } from '../../scripts/ensure.mjs';
-import { run } from '../compose-drill/commands.mjs';
+import { SetupError, ensureFromConda } from '../../../scripts/ensure.mjs';
+import { ensurePackages } from '../commands.mjs';
 
 const KUBERNETES = '1.34.3';
 const CONDA = [
@@ -9,8 +9,9 @@ const CONDA = [
   'etcd=3.4.16',
   'coredns=1.8.4',
   'cni-plugins=1.3.0',
+  'traefik=3.7.1',
 ];
-const DEBIAN = ['containerd', 'runc', 'iptables', 'conntrack', 'iproute2', 'util-linux'];
+const DEBIAN = ['containerd', 'runc', 'iptables', 'conntrack'];
 
 /**
  * Installs the programs for a single-node cluster: Kubernetes from conda-forge, and the container runtime from Debian.
@@ -22,8 +23,6 @@ export async function ensureKubernetes() {
   const folder = ensureFromConda('kubernetes', CONDA);
   if (folder === undefined)
     throw new SetupError('Kubernetes is fetched with micromamba: install it (https://mamba.readthedocs.io).');
-  await Promise.all(['containerd', 'conntrack'].map((program) => run(program, ['--version']))).catch(() =>
-    run('apt-get', ['install', '-y', '--no-install-recommends', ...DEBIAN]),
-  );
+  await ensurePackages(...DEBIAN);
   return { bin: join(folder, 'bin'), cni: join(folder, 'lib', 'cni') };
 }

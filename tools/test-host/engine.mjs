@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
+  mkdtempSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -10,12 +11,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { SetupError } from '../../scripts/ensure.mjs';
 import { until } from '../testing/until.mjs';
-import { run, WORK } from './commands.mjs';
+import { ensurePackages, run, WORK } from './commands.mjs';
 
 /** The first Debian release whose docker compose supports `up --wait`. */
 const COMPOSE_RELEASE = 'trixie';
+const CONFIG = join(WORK, 'docker-config');
 
 /** Downloads the Docker CLI plugins from COMPOSE_RELEASE, and unpacks them into this repository. */
 async function fetchPlugins(folder) {
@@ -40,69 +41,44 @@ async function fetchPlugins(folder) {
   for (const name of readdirSync(plugins)) symlinkSync(join(plugins, name), join(folder, name));
 }
 
-/** Returns an environment in which `docker compose` works. Downloads Debian's plugin if none is installed. */
-async function withCompose() {
-  const has = (env) =>
-    run('docker', ['compose', 'version'], { env }).then(
-      () => env,
-      () => undefined,
-    );
-  const present = await has(process.env);
-  if (present) return present;
-  const config = join(WORK, 'docker-config');
-  const plugins = join(config, 'cli-plugins');
+/** Installs Docker from Debian, unless the machine has an engine, and the plugins of its command. */
+export async function ensureDocker() {
+  await run('dockerd', ['--version']).catch(() => ensurePackages('docker.io', 'iptables'));
+  const plugins = join(CONFIG, 'cli-plugins');
   if (!existsSync(plugins)) await fetchPlugins(plugins);
-  return { ...process.env, DOCKER_CONFIG: config };
 }
 
-async function startEngine(env) {
-  if (process.getuid?.() !== 0)
-    throw new SetupError(
-      'No Docker engine responds: start one, or run this drill as root on Debian, where it starts its own engine.',
-    );
-  await run('dockerd', ['--version']).catch(() =>
-    run('apt-get', ['install', '-y', '--no-install-recommends', 'docker.io', 'iptables']),
-  );
-  const socket = `unix://${join(WORK, 'docker.sock')}`;
+/**
+ * Starts a Docker engine with its own images and containers. Resolves with the variables that select it.
+ *
+ * @param {readonly string[]} options further options of dockerd
+ * @returns {Promise<{ env: NodeJS.ProcessEnv, stop(): Promise<void> }>}
+ */
+export async function startEngine(...options) {
+  // The path of a socket must be short.
+  const state = mkdtempSync('/run/concordat-');
+  const env = { ...process.env, DOCKER_CONFIG: CONFIG, DOCKER_HOST: `unix://${state}/docker.sock` };
   const log = join(WORK, 'dockerd.log');
   const output = openSync(log, 'w');
-  const places = [
-    '--data-root',
-    join(WORK, 'engine'),
-    '--exec-root',
-    join(WORK, 'exec'),
-    '--pidfile',
-    join(WORK, 'dockerd.pid'),
-  ];
-  const engine = spawn('dockerd', [...places, '--host', socket], { stdio: ['ignore', output, output], detached: true });
+  const paths = [`--data-root=${WORK}/engine`, `--exec-root=${state}`, `--pidfile=${state}/pid`];
+  const args = [...paths, `--host=${env.DOCKER_HOST}`, ...options];
+  const engine = spawn('dockerd', args, { stdio: ['ignore', output, output] });
   const ended = new Promise((resolve) => engine.once('close', resolve));
-  const own = { ...env, DOCKER_HOST: socket };
   const stop = async () => {
     engine.kill('SIGTERM');
     await ended;
+    // The engine leaves the host's network namespace mounted.
+    if (existsSync(`${state}/netns/default`)) await run('umount', [`${state}/netns/default`]);
+    rmSync(state, { recursive: true, force: true });
   };
   try {
-    await until('the Docker engine', () => run('docker', ['info'], { env: own }));
+    await until('the Docker engine', () => run('docker', ['version'], { env }));
+    // An interrupted run leaves containers that the engine starts again.
+    const left = await run('docker', ['ps', '--all', '--quiet'], { env });
+    if (left !== '') await run('docker', ['rm', '--force', ...left.split('\n')], { env });
   } catch (error) {
     await stop();
     throw new Error(`dockerd did not start:\n${readFileSync(log, 'utf8').slice(-2_000)}`, { cause: error });
   }
-  return { env: own, isOwn: true, stop };
-}
-
-/**
- * Returns a Docker engine with compose: the one that is already running, or a temporary one for this drill.
- *
- * @returns {Promise<{ env: NodeJS.ProcessEnv, isOwn: boolean, stop(): Promise<void> }>}
- */
-export async function openEngine() {
-  mkdirSync(WORK, { recursive: true });
-  const env = await withCompose();
-  const answers = await run('docker', ['info'], { env }).then(
-    () => true,
-    () => false,
-  );
-  if (answers) return { env: { ...env }, isOwn: false, stop: async () => undefined };
-  rmSync(join(WORK, 'dockerd.pid'), { force: true });
-  return startEngine(env);
+  return { env, stop };
 }

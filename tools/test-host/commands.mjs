@@ -2,19 +2,11 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/ensure.mjs';
 
-/** The directory in which the drill caches its downloads and builds. */
-export const WORK = join(ROOT, '.concordat', 'compose-drill');
+/** The directory in which the test host caches its downloads and images. */
+export const WORK = join(ROOT, '.concordat', 'test-host');
 
-/** Returns the time in milliseconds from a clock that does not jump while the process runs. */
-const clock = () => performance.timeOrigin + performance.now();
-/**
- * The start time of the drill. Child processes inherit this value, so that they print elapsed times from the same
- * starting point.
- */
-const began = Number((process.env.DRILL_BEGAN ??= String(clock())));
-
-/** Prints a progress line with the elapsed time. */
-export const say = (line) => process.stdout.write(`${((clock() - began) / 1_000).toFixed(1).padStart(6)} s  ${line}\n`);
+/** @param {string} line */
+export const say = (line) => void process.stderr.write(`concordat: ${line}\n`);
 
 /**
  * Runs a command and resolves with its standard output. If the command fails, rejects with all its output.
@@ -39,4 +31,17 @@ export function run(command, args, { cwd = ROOT, env = process.env } = {}) {
       else reject(new Error(`${command} ${args.join(' ')} exited with ${code}:\n${written.all.trim()}`));
     });
   });
+}
+
+/**
+ * Installs the Debian packages that are missing.
+ *
+ * @param {readonly string[]} names
+ */
+export async function ensurePackages(...names) {
+  const states = await run('dpkg-query', ['--show', '--showformat=${db:Status-Status} ', ...names]).catch(() => '');
+  if (states.split(' ').every((state) => state === 'installed')) return;
+  say(`installing ${names.join(', ')} (apt-get)`);
+  await run('apt-get', ['update']);
+  await run('apt-get', ['install', '-y', '--no-install-recommends', ...names]);
 }

@@ -1,9 +1,11 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureNatsServer } from '../../scripts/ensure.mjs';
-import { run, WORK } from './commands.mjs';
+import { ensureNatsServer, ensurePrometheus } from '../../scripts/ensure.mjs';
+import { ensurePackages, run, WORK } from './commands.mjs';
 
-const DEBIAN = 'concordat-drill/debian';
+const DEBIAN = 'concordat-test/debian';
+/** The image that keeps each pod's network namespace alive. */
+export const PAUSE = 'concordat-test/pause:latest';
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';
 const NODE_PACKAGE = `node-linux-${process.arch}@24`;
 const NPM_PACKAGE = 'npm@10';
@@ -17,12 +19,14 @@ const LEFT_OUT = [
   '/usr/share/i18n/*',
 ];
 
+/** @param {NodeJS.ProcessEnv} env @param {string} name */
+export const hasImage = async (env, name) => (await run('docker', ['images', '--quiet', name], { env })) !== '';
+
 async function debian(env) {
+  if (await hasImage(env, DEBIAN)) return;
   const archive = join(WORK, 'debian.tar');
   if (!existsSync(archive)) {
-    await run('mmdebstrap', ['--version']).catch(() =>
-      run('apt-get', ['install', '-y', '--no-install-recommends', 'mmdebstrap']),
-    );
+    await ensurePackages('mmdebstrap');
     const slim = LEFT_OUT.map((path) => `--dpkgopt=path-exclude=${path}`);
     const packages = '--include=ca-certificates,libstdc++6,busybox';
     await run('mmdebstrap', ['--variant=minbase', packages, ...slim, 'bookworm', archive]);
@@ -31,17 +35,18 @@ async function debian(env) {
 }
 
 /**
- * Builds an image on top of Debian from additional Dockerfile lines. `fill` populates the build context. Resolves with
- * the image's name.
+ * Builds an image on top of Debian from additional Dockerfile lines, unless it exists. `fill` populates the build
+ * context. Resolves with the image's name.
  */
-export async function image(env, name, lines, fill = () => undefined) {
+async function image(env, name, lines, fill = () => undefined) {
+  const tag = `concordat-test/${name}:latest`;
+  if (await hasImage(env, tag)) return tag;
   const context = join(WORK, 'contexts', name);
   rmSync(context, { recursive: true, force: true });
   mkdirSync(context, { recursive: true });
   await fill(context);
   writeFileSync(join(context, 'Dockerfile'), `FROM ${DEBIAN}\n${lines.join('\n')}\n`);
-  const tag = `concordat-drill/${name}`;
-  await run('docker', ['build', '--tag', tag, context], { env });
+  await run('docker', ['build', '--network=none', '--tag', tag, context], { env });
   return tag;
 }
 
@@ -90,18 +95,16 @@ const programImage = (env, name, path, lines = []) =>
  * it.
  *
  * @param {NodeJS.ProcessEnv} env the environment for the Docker engine
- * @param {string} [prometheus] the path of the Prometheus binary, if its image is needed
  */
-export async function makeBaseImages(env, prometheus) {
+export async function makeBaseImages(env) {
   await debian(env);
+  await image(env, 'pause', ['ENTRYPOINT ["/bin/busybox", "sleep", "infinity"]']);
   return {
     NODE_IMAGE: await nodeImage(env),
     NATS_IMAGE: await programImage(env, 'nats-server', ensureNatsServer(), ['ENTRYPOINT ["nats-server"]']),
-    ...(prometheus && {
-      PROMETHEUS_IMAGE: await programImage(env, 'prometheus', prometheus, [
-        'RUN install -d -o nobody /prometheus',
-        'USER nobody',
-      ]),
-    }),
+    PROMETHEUS_IMAGE: await programImage(env, 'prometheus', ensurePrometheus().prometheus, [
+      'RUN install -d -o nobody /prometheus',
+      'USER nobody',
+    ]),
   };
 }

@@ -1,13 +1,14 @@
-// `node client.mjs SERVER GENESIS` decides values continuously until its standard input ends. It then reads the whole
+// `node load.mjs CONTEXT` decides values continuously until its standard input ends. It then reads the whole
 // log and checks that each value appears exactly once. It prints one JSON line after the first decision, and one with
 // the results at the end.
-import { readFileSync } from 'node:fs';
-import { connect } from '../../dist/client/index.cjs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { connect } from '../../../dist/client/index.cjs';
 
 const CALLERS = 4;
+/** Limits the rate, because the whole deployment shares this machine's processors. */
+const PAUSE_MS = 500;
 
-const [server, genesisFile] = process.argv.slice(2);
-const swarm = await connect({ servers: [server], genesis: JSON.parse(readFileSync(genesisFile, 'utf8')) });
+const swarm = await connect({ context: process.argv[2] });
 const decided = new Map();
 const found = { decided: 0, slowestMs: 0, lost: 0, twice: 0 };
 let isOver = false;
@@ -18,10 +19,11 @@ const report = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 async function call(caller) {
   for (let count = 0; !isOver; count += 1) {
     const began = performance.now();
-    const { proposalId, sequence } = await swarm.decide({ caller, count });
+    const { proposalId, sequence } = await swarm.decide({ caller, count }, { timeoutMs: 60_000 });
     if (decided.size === 0) report({ sequence });
     decided.set(proposalId, { sequence, times: 0 });
     found.slowestMs = Math.max(found.slowestMs, Math.round(performance.now() - began));
+    await pause(PAUSE_MS);
   }
 }
 

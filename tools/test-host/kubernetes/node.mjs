@@ -1,19 +1,20 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { run } from '../compose-drill/commands.mjs';
-import { until } from '../testing/until.mjs';
+import { run } from '../commands.mjs';
+import { until } from '../../testing/until.mjs';
 import { ADDRESS, DOMAIN, NODE } from './control-plane.mjs';
-import { PAUSE } from './images.mjs';
+import { PAUSE } from '../base-images.mjs';
 import { storage } from './storage.mjs';
 
 const PODS = '10.244.0.0/24';
+const SOCKET = '/run/containerd.sock';
 const PROXY_HEALTH = 'http://127.0.0.1:10256/healthz';
 
 const containerd = (folder, cni) => `version = 2
 root = '${folder}/containerd'
-state = '/run/concordat-drill'
+state = '/run/concordat-test'
 [grpc]
-address = '${folder}/containerd.sock'
+address = '${SOCKET}'
 [plugins.'io.containerd.grpc.v1.cri']
 sandbox_image = '${PAUSE}'
 restrict_oom_score_adj = true
@@ -44,8 +45,11 @@ const kubelet = (folder) => ({
   cgroupDriver: 'cgroupfs',
   clusterDNS: [ADDRESS],
   clusterDomain: DOMAIN,
-  containerRuntimeEndpoint: `unix://${folder}/containerd.sock`,
+  containerRuntimeEndpoint: `unix://${SOCKET}`,
   failCgroupV1: false,
+  // The images cannot be pulled again, so the kubelet must keep them on a disk that is mostly full.
+  evictionHard: { 'memory.available': '100Mi' },
+  imageGCHighThresholdPercent: 100,
   protectKernelDefaults: true,
   resolvConf: join(folder, 'resolv.conf'),
 });
@@ -85,7 +89,7 @@ export async function startNode({ folder, bin, cni, images, kubeconfig, start })
   write('resolv.conf', '');
   write('cni/pods.conflist', network);
   start('containerd', 'containerd', ['--config', write('containerd.toml', containerd(folder, cni))]);
-  const ctr = ['--address', join(folder, 'containerd.sock'), '--namespace', 'k8s.io'];
+  const ctr = ['--address', SOCKET, '--namespace', 'k8s.io'];
   await until('containerd', () => run('ctr', [...ctr, 'version']));
   await run('ctr', [...ctr, 'images', 'import', images]);
   start('coredns', join(bin, 'coredns'), ['-conf', write('Corefile', dns(kubeconfig))]);

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from '../compose-drill/commands.mjs';
+import { run } from '../commands.mjs';
 import { ADDRESS, DOMAIN } from './control-plane.mjs';
 
 /**
@@ -29,11 +29,11 @@ export async function prepareMachine(folder) {
     mkdirSync(path, { recursive: true });
     await run('mount', ['-t', 'tmpfs', 'tmpfs', path]);
   }
-  await run('ip', ['link', 'set', 'lo', 'up']);
   await run('ip', ['link', 'add', 'node', 'type', 'veth', 'peer', 'name', 'nowhere']);
   await run('ip', ['address', 'add', `${ADDRESS}/24`, 'dev', 'node']);
   for (const end of ['node', 'nowhere']) await run('ip', ['link', 'set', end, 'up']);
   await run('ip', ['route', 'add', 'default', 'dev', 'node']);
+  // The addresses in contexts end with `.svc`, and do not resolve here, as on an operator's machine.
   const resolver = join(folder, 'resolver');
   writeFileSync(resolver, `nameserver ${ADDRESS}\nsearch svc.${DOMAIN}\noptions ndots:5\n`);
   await run('mount', ['--bind', resolver, '/etc/resolv.conf']);

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { run } from '../compose-drill/commands.mjs';
 
 const CHAIN = 'POLICIES';
 const PAUSE_MS = 500;
+/** The address of `kubectl proxy`. */
+export const API_PROXY = 'http://127.0.0.1:8001';
 
 /** Returns true if labels match a Kubernetes selector. */
 function matches({ matchLabels = {}, matchExpressions = [] }, labels = {}) {
@@ -22,7 +23,7 @@ function matches({ matchLabels = {}, matchExpressions = [] }, labels = {}) {
 function peersOf(peers, { policy, pods, namespaces }) {
   if (peers === undefined) return [undefined];
   return peers.flatMap(({ podSelector = {}, namespaceSelector, ipBlock }) => {
-    if (ipBlock) throw new Error(`${policy.metadata.name}: ipBlock rules are not supported by this drill`);
+    if (ipBlock) throw new Error(`${policy.metadata.name}: ipBlock rules are not supported by this cluster`);
     const isThere = ({ namespace }) =>
       namespaceSelector
         ? matches(namespaceSelector, namespaces.get(namespace))
@@ -63,17 +64,14 @@ function chainOf(pod, direction, name, cluster) {
   return [`:${name} - [0:0]`, ...allowed, `-A ${name} -j DROP`, jump];
 }
 
-async function readCluster(env) {
-  const { items } = JSON.parse(
-    await run('kubectl', ['get', 'pods,networkpolicies,namespaces', '--all-namespaces', '--output=json'], { env }),
-  );
-  const ofKind = (kind) => items.filter((item) => item.kind === kind);
+async function readCluster() {
+  const list = async (path) => (await (await fetch(`${API_PROXY}/${path}?resourceVersion=0`)).json()).items;
   return {
-    pods: ofKind('Pod').filter(
+    pods: (await list('api/v1/pods')).filter(
       ({ status }) => status.podIP && status.phase !== 'Succeeded' && status.phase !== 'Failed',
     ),
-    policies: ofKind('NetworkPolicy'),
-    namespaces: new Map(ofKind('Namespace').map(({ metadata }) => [metadata.name, metadata.labels])),
+    policies: await list('apis/networking.k8s.io/v1/networkpolicies'),
+    namespaces: new Map((await list('api/v1/namespaces')).map(({ metadata }) => [metadata.name, metadata.labels])),
   };
 }
 
@@ -87,13 +85,11 @@ async function restore(rules) {
 /**
  * Enforces NetworkPolicies with iptables until the process exits, because the plain bridge network plugin does not
  * enforce them. Rejects on failure.
- *
- * @param {NodeJS.ProcessEnv} env
  */
-export async function enforcePolicies(env) {
+export async function enforcePolicies() {
   await restore(`*filter\n:${CHAIN} - [0:0]\n-I FORWARD -j ${CHAIN}\n-I INPUT -j ${CHAIN}\nCOMMIT\n`);
   for (let last = ''; ; await sleep(PAUSE_MS)) {
-    const cluster = await readCluster(env);
+    const cluster = await readCluster();
     const chains = cluster.pods.flatMap((pod, index) => [
       ...chainOf(pod, 'Ingress', `IN-${index}`, cluster),
       ...chainOf(pod, 'Egress', `OUT-${index}`, cluster),

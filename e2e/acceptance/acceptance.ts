@@ -1,0 +1,158 @@
+import { statSync } from 'node:fs';
+import { PROTOCOL_VERSION } from '@concordat/protocol';
+import { until } from '@concordat/until';
+import type { Browser } from 'playwright-core';
+import { startBrowser } from '../browser/browser';
+import { Phone } from '../browser/phone';
+import { ROOT } from '../installed/empty-folder';
+import { RELEASES, rootOf } from '../released/builds';
+import type { Deployment } from './deployments/deployment';
+import { guideAt } from './guide';
+import { underLoad } from './load';
+import { healthyMembers, processesOf } from './members';
+import type { Job } from './terminal';
+
+// Each step continues where the previous one ended. A step in `dailyUse` runs on every deployment, new and upgraded.
+
+const BROWSER_FLAGS = [
+  '--host-resolver-rules=MAP approve.* 127.0.0.1',
+  '--no-proxy-server',
+  '--ignore-certificate-errors',
+];
+const LOCK_TTL_MS = 20_000;
+
+const startAgent = ({ terminal, inAgent }: Deployment, task: string): Job =>
+  terminal.start(`${inAgent} node /app/agent.mjs ${task}`);
+const runAgent = (deployment: Deployment, task: string): Promise<unknown> => startAgent(deployment, task).result();
+
+/** Installs a release before the tests of a block, and removes it afterwards. */
+export function installed(deployment: Deployment, root = (): string => ROOT): void {
+  beforeAll(() => deployment.install(root()));
+  afterAll(() => deployment.remove().finally(() => deployment.terminal.close()));
+}
+
+function dailyUse(deployment: Deployment): void {
+  const { member, terminal, files } = deployment;
+  const payer = `${member}/payer`;
+  const json = async (line: string) =>
+    JSON.parse(await deployment.operator(`${line} --json`)) as Record<string, unknown>;
+  let browser: Browser | undefined;
+  let phone: Phone;
+  let origin: string;
+  afterAll(() => browser?.close());
+
+  it('admits a restricted agent, which runs without root on a read-only file system', async () => {
+    await deployment.admitAgent();
+    await deployment.operator('state put salaries secret');
+    await deployment.change(`state namespace jobs/ --writer ${payer}`);
+    expect(await runAgent(deployment, 'process')).toEqual({ isRoot: false, writeError: 'EROFS' });
+    expect(await runAgent(deployment, 'put jobs/1 open')).toHaveProperty('revision');
+    expect(await runAgent(deployment, 'get salaries')).toMatchObject({ error: 'NOT_PERMITTED' });
+    // This also verifies the certificate of each member for its address in the context.
+    expect(await runAgent(deployment, 'anonymous')).toEqual(Array<number>(4).fill(deployment.anonymousStatus));
+  });
+
+  it('enrols an approver in a browser', async () => {
+    const link = /\S+#invite=\S+/.exec(await deployment.inviteApprover())![0];
+    origin = new URL(link).origin;
+    browser = await startBrowser(BROWSER_FLAGS);
+    phone = await Phone.create(browser);
+    await phone.open(link);
+    await phone.tap('Create passkey');
+    const people = `--requester ${payer} --executor ${payer} --approver ${member}/alice:${await phone.code()}`;
+    await deployment.change('ticket budget set payments 500000 --window 24h');
+    await deployment.change(
+      `ticket policy set pay ${people} --budget payments --up-to 5000=0 --cost-from /cents --rule 1`,
+    );
+    expect(await deployment.operator('client list')).toContain(`${member}/alice`);
+  });
+
+  it('pays an invoice once, after her approval', async () => {
+    const payment = startAgent(deployment, 'pay 17 129900');
+    await phone.signInAt(`${origin}/approve#ticket=${await payment.prints(/"waiting":(\d+)/)}`);
+    await phone.tap('Approve');
+    await phone.sees('You approved this request');
+    expect(await payment.result()).toEqual({ result: 'paid invoice 17', runs: 1 });
+    expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
+    await phone.page.goto('about:blank');
+  });
+
+  it("keeps the agent's lock while its member is killed", async () => {
+    const holder = startAgent(deployment, `hold jobs/lock ${LOCK_TTL_MS}`);
+    await holder.prints(/fence/);
+    const processes = processesOf(member);
+    expect(processes).toHaveLength(1);
+    process.kill(processes[0]!, 'SIGKILL');
+    expect(await runAgent(deployment, `compete jobs/lock ${1.5 * LOCK_TTL_MS}`)).toMatchObject({
+      error: 'LOCK_TIMEOUT',
+    });
+    expect(await holder.result()).toMatchObject({ succeeded: true });
+    await healthyMembers(deployment);
+    await deployment.reconnect();
+  });
+
+  it('deploys an application, which the agent calls', async () => {
+    terminal.write(`${files}/counter.mjs`, guideAt('docs/applications.md')('Deploy and call', 'js'));
+    await deployment.change('app deploy counter counter.mjs');
+    expect(await runAgent(deployment, `call counter add '{"by":2}'`)).toEqual({ result: 2 });
+  });
+
+  it('calls the application over NATS', async () => {
+    const call = JSON.stringify({ app: 'counter', function: 'add', input: { by: 3 } });
+    expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ result: 5 });
+  });
+
+  it('verifies the audit log, whose export has the payment', async () => {
+    await until('a witnessed log with the payment', async () => {
+      await deployment.operator('log export log.json');
+      await terminal.run(`grep -q invoice-17 ${files}/log.json`);
+      return Number((await json('log verify'))['witnessed']) > 0;
+    });
+    expect(await json('log verify log.json')).toMatchObject({ holds: true });
+  });
+
+  it("saves a backup on the operator's machine", async () => {
+    await deployment.operator('snapshot save swarm.snapshot');
+    await deployment.operator('epochs --out epochs.json');
+    expect(statSync(terminal.file(`${files}/swarm.snapshot`)).size).toBeGreaterThan(0);
+  });
+}
+
+/** Defines the steps for a new swarm. `ownTests` defines tests that apply only to this deployment. */
+export function acceptNewSwarm(deployment: Deployment, ownTests?: () => void): void {
+  describe('a new swarm', () => {
+    installed(deployment);
+    dailyUse(deployment);
+    ownTests?.();
+
+    it('restores the backup, and does not pay the invoice again', async () => {
+      expect(await runAgent(deployment, 'put jobs/1 unsaved')).toHaveProperty('revision');
+      await deployment.restore();
+      await deployment.change('ticket resume --all');
+      expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
+      expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
+      expect(await runAgent(deployment, 'pay 18 1999')).toEqual({ result: 'paid invoice 18', runs: 1 });
+      expect(await runAgent(deployment, `call counter add '{"by":1}'`)).toEqual({ result: 6 });
+    });
+  });
+}
+
+/** Defines the steps for a swarm that the newest release has founded. */
+export function acceptUpgrade(deployment: Deployment): void {
+  const release = RELEASES.at(-1)!;
+  const protocols = async () => (await healthyMembers(deployment)).map(({ protocol }) => protocol);
+
+  describe(`a swarm of release ${release.version}`, () => {
+    installed(deployment, () => rootOf(release));
+
+    it('upgrades under load', async () => {
+      expect(await protocols()).toEqual(Array<number>(4).fill(release.protocol));
+      await underLoad(deployment, async () => {
+        await deployment.upgrade();
+        await until('the new protocol', async () => (await protocols()).every((each) => each === PROTOCOL_VERSION));
+      });
+    });
+
+    dailyUse(deployment);
+  });
+}

@@ -1,0 +1,54 @@
+import { Terminal } from '../terminal';
+
+/**
+ * What differs between the ways to run a swarm. Each method runs the commands of that deployment's guide. The agent is
+ * the restricted client `payer`, the approver is `alice`, and the backup is `swarm.snapshot`.
+ */
+export abstract class Deployment {
+  readonly terminal = new Terminal();
+  /** The member that admits the agent and the approver. */
+  readonly member: string = 'node-0';
+  /** The directory in which the operator's commands read and write files. */
+  readonly files: string = '.';
+  /** The start of a command line that runs a program in the agent's container. */
+  readonly inAgent: string = 'docker exec -i payer';
+  /** The swarm's name in NATS subjects. */
+  abstract readonly swarm: string;
+  /** The HTTP status of a call without credentials. */
+  abstract readonly anonymousStatus: number;
+
+  /** Starts a new swarm with the release in a checkout. */
+  abstract install(root: string): Promise<void>;
+
+  /** Upgrades to this checkout and its protocol. */
+  abstract upgrade(): Promise<void>;
+
+  /** Returns a context with which a program on this machine reaches the swarm throughout an upgrade. */
+  abstract loadContext(): Promise<string>;
+
+  /** Admits the agent, and starts its container. */
+  abstract admitAgent(): Promise<void>;
+
+  /** Publishes the approvers' page, and returns the output of `party invite`. */
+  abstract inviteApprover(): Promise<string>;
+
+  /** Replaces the swarm by a successor that starts from the backup, and moves the agent to it. */
+  abstract restore(): Promise<void>;
+
+  abstract remove(): Promise<void>;
+
+  /** Runs a `concordat` command as the operator. */
+  operator(line: string): Promise<string> {
+    return this.terminal.run(`concordat ${line}`);
+  }
+
+  /** Runs a `concordat` command as many operators as a change needs. */
+  async change(line: string): Promise<void> {
+    await this.operator(line);
+  }
+
+  /** Restores the operator's connections after a member has restarted. */
+  reconnect(): Promise<void> {
+    return Promise.resolve();
+  }
+}

@@ -1,0 +1,54 @@
+import { until } from '@concordat/until';
+import { ROOT } from '../../installed/empty-folder';
+import { guideAt } from '../guide';
+import { startAgentOnHost } from './agent-container';
+import { Deployment } from './deployment';
+
+const guide = guideAt('docs/operating/local.md');
+
+/** The swarm of `concordat up`. */
+export class Up extends Deployment {
+  readonly swarm = 'local';
+  readonly anonymousStatus = 200;
+
+  async install(root: string): Promise<void> {
+    this.terminal.installCommand(root);
+    await this.start('concordat up');
+  }
+
+  async upgrade(): Promise<void> {
+    this.terminal.installCommand(ROOT);
+    await this.operator('down');
+    await this.start('concordat up');
+    await this.terminal.run(guide('Upgrade'));
+  }
+
+  loadContext(): Promise<string> {
+    return Promise.resolve('.concordat/local');
+  }
+
+  async admitAgent(): Promise<void> {
+    await this.operator('party grant payer --role restricted');
+    await startAgentOnHost(this.terminal, 'payer');
+  }
+
+  inviteApprover(): Promise<string> {
+    return this.operator('party invite alice');
+  }
+
+  async restore(): Promise<void> {
+    const [stop = '', start = '', ...rest] = guide('Restore a backup').split('\n');
+    await this.terminal.run(stop);
+    await this.start(start);
+    await this.terminal.run(...rest);
+  }
+
+  async remove(): Promise<void> {
+    await this.terminal.run('docker rm --force payer', 'concordat down');
+  }
+
+  private async start(line: string): Promise<void> {
+    await this.terminal.start(line).prints(/http:/);
+    await until('the memory logger', () => this.terminal.run('curl -sf http://127.0.0.1:8103/readyz'));
+  }
+}

@@ -1,0 +1,4 @@
+import { acceptUpgrade } from './acceptance';
+import { Helm } from './deployments/helm';
+
+acceptUpgrade(new Helm());

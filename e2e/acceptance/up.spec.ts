@@ -1,0 +1,5 @@
+import { acceptNewSwarm, acceptUpgrade } from './acceptance';
+import { Up } from './deployments/up';
+
+acceptNewSwarm(new Up());
+acceptUpgrade(new Up());
