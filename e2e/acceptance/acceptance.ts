@@ -46,7 +46,7 @@ function dailyUse(deployment: Deployment): void {
     await deployment.operator('state put salaries secret');
     await deployment.change(`state namespace jobs/ --writer ${payer}`);
     expect(await runAgent(deployment, 'process')).toEqual({ isRoot: false, writeError: 'EROFS' });
-    expect(await runAgent(deployment, 'put jobs/1 open')).toHaveProperty('revision');
+    expect(await runAgent(deployment, 'put jobs/1 open')).toBeGreaterThan(0);
     expect(await runAgent(deployment, 'get salaries')).toMatchObject({ error: 'NOT_PERMITTED' });
     // This also verifies the certificate of each member for its address in the context.
     expect(await runAgent(deployment, 'anonymous')).toEqual(Array<number>(4).fill(deployment.anonymousStatus));
@@ -93,7 +93,7 @@ function dailyUse(deployment: Deployment): void {
 
   it('deploys an application, which the agent calls', async () => {
     terminal.write(`${files}/counter.mjs`, guideAt('docs/applications.md')('Deploy and call', 'js'));
-    await deployment.change('app deploy counter counter.mjs');
+    await deployment.change('app deploy counter counter.mjs --callers anybody');
     expect(await runAgent(deployment, `call counter add '{"by":2}'`)).toEqual({ result: 2 });
   });
 
@@ -126,7 +126,7 @@ export function acceptNewSwarm(deployment: Deployment, ownTests?: () => void): v
     ownTests?.();
 
     it('restores the backup, and does not pay the invoice again', async () => {
-      expect(await runAgent(deployment, 'put jobs/1 unsaved')).toHaveProperty('revision');
+      expect(await runAgent(deployment, 'put jobs/1 unsaved')).toBeGreaterThan(0);
       await deployment.restore();
       await deployment.change('ticket resume --all');
       expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
