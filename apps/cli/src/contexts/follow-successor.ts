@@ -20,6 +20,7 @@ import { pinOf } from '../arguments/epoch-pin';
 import { type Session } from '../session';
 import { type KnownEpochOptions, knownChains, pinsOf, successionVerdict } from '../verification/succession-check';
 import { changeContexts } from './context-changes';
+import { isPortable, type KeepFile, withCopies } from './context-copies';
 import { ContextStore } from './context-store';
 
 /** The inputs of `concordat context follow`. */
@@ -73,7 +74,7 @@ function addressesOf(
   old: NamedContext,
   { successor, successor_id: id }: SuccessionProof,
   { parties, source }: { readonly parties: readonly string[]; readonly source: NamedContext | undefined },
-  keep: (name: string, text: string) => string,
+  keep: KeepFile,
 ): Omit<SwarmContext, 'swarmId' | 'genesis'> {
   const own = old.members?.[0]?.nodeId;
   if (source !== undefined) {
@@ -122,17 +123,17 @@ export async function followSuccessor(
   if (old.localFolder !== undefined) throw usageError(`${old.name} is a local swarm: select a context file.`);
   const proof = await verified(old, options, session);
   const file = realpathSync(old.file);
-  const keep = (name: string, text: string): string => {
+  const keep: KeepFile = (name, text, mode = PUBLIC_MODE) => {
     const path = join(dirname(file), `${proof.successor_id.slice(0, 16)}.${name}`);
     replaceFile(path, text);
-    chmodSync(path, PUBLIC_MODE);
+    chmodSync(path, mode);
     return path;
   };
   await changeContexts(dirname(file), () => {
     if (!isDeepStrictEqual(store.read(selector), old))
       throw new CliError(EXIT.no, 'BUSY', `another command has changed the context ${old.name}: try again.`);
     const addresses = addressesOf(old, proof, { parties, source: from === undefined ? from : store.read(from) }, keep);
-    rewrite(file, {
+    const next: SwarmContext = {
       ...addresses,
       swarmId: proof.successor_id,
       genesis: keep('genesis.json', genesisText(proof.successor)),
@@ -141,7 +142,10 @@ export async function followSuccessor(
       accessKey: old.members === undefined ? (addresses.accessKey ?? addresses.key) : old.accessKey,
       // The successor counts its epochs from 0.
       pinEpoch: undefined,
-    });
+    };
+    // An operator's key may be offline, and must not reach an agent's directory.
+    const kept = [old.key, old.accessKey, next.operatorKey];
+    rewrite(file, from !== undefined && isPortable(file, old) ? withCopies(next, dirname(file), kept, keep) : next);
   });
   return proof;
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { signSuccession, verifySuccession } from '@concordat/client';
 import { draftSuccession, type JointSuccession } from '@concordat/client/internal';
@@ -275,6 +275,24 @@ describe('`concordat context follow`', () => {
     writeContextFile(source, { ...addresses, genesis: fresh(), key: fresh() });
     await follow('--from', source);
     expect(readContextFile(file)).toMatchObject({ ...addresses, key: keyFiles[2] });
+  });
+
+  it("copies the other context's files into a client's directory, so that the directory stays complete", async () => {
+    const { sign, out, swarm, next } = await client();
+    await sign(1);
+    const dir = fresh();
+    const own = { swarmId: swarm.id, genesis: join(dir, 'genesis.json'), servers: ['http://old'], pinEpoch: '0' };
+    mkdirSync(dir);
+    writeFileSync(own.genesis, genesisText(swarm.genesis));
+    writeContextFile(join(dir, 'context.json'), own);
+    const source = fresh();
+    const token = fresh();
+    writeFileSync(token, 'secret', { mode: 0o600 });
+    writeContextFile(source, { ...own, swarmId: swarmId(nativeHash, next), tokenFile: token });
+    expect(await run(['context', 'follow', out, '--from', source, '--context', dir])).toMatchObject({ exitCode: 0 });
+    rmSync(token);
+    const { tokenFile = '' } = readContextFile(join(dir, 'context.json'));
+    expect([readFileSync(tokenFile, 'utf8'), statSync(tokenFile).mode & 0o777]).toEqual(['secret', 0o600]);
   });
 
   it("rejects the public file of a party that only has the name of the successor's member", async () => {
