@@ -4,7 +4,8 @@ import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fa
 import { ApiError } from '@concordat/api';
 import { writeJson } from '@concordat/protocol';
 import { randomUUID } from 'node:crypto';
-import { followCertificate } from './access/certificate';
+import { type Server } from 'node:http';
+import { type Certificate, followCertificate } from './access/certificate';
 import { admitCallers, enableCors, type AccessPolicy } from './access/access-policy';
 import { answerSocket } from './answer-socket';
 import { answerFrameworkError, type ErrorSink } from './http-errors';
@@ -123,8 +124,20 @@ export async function createHttpApp(
   stateHeaders = options.stateHeaders ?? stateHeaders;
   acceptJsonOnly(adapter, options);
   addResponseHeaders(adapter, stateHeaders);
-  if (certificate) followCertificate(app.getHttpServer(), certificate);
+  if (certificate) followOnAllServers(adapter, certificate);
   return app;
+}
+
+/** Fastify creates another server for each further address of `localhost`, and lists those only under a symbol. */
+function followOnAllServers(adapter: FastifyAdapter, certificate: Certificate): void {
+  const fastify = adapter.getInstance();
+  followCertificate(fastify.server, certificate);
+  fastify.addHook('onListen', (done) => {
+    const key = Object.getOwnPropertySymbols(fastify).find((each) => each.description === 'fastify.serverBindings');
+    const further = key === undefined ? [] : (Reflect.get(fastify, key) as readonly Server[]);
+    for (const server of further) followCertificate(server, certificate);
+    done();
+  });
 }
 
 /** Returns the headers that describe the service's current state, for every response. */

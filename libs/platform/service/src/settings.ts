@@ -103,7 +103,7 @@ export const ADDRESS_SETTINGS = {
    */
   HTTP_NAMES: listSetting((name) => /^[\w.-]+$/.test(name), 'must be a comma-separated list of host names').default([]),
   /**
-   * PEM file of the TLS certificate chain. If set, the process serves only HTTPS. Renewed files are loaded within 10 s.
+   * PEM file of the TLS certificate chain. If set, the process serves only HTTPS. New connections use renewed files.
    */
   HTTP_TLS_CERT_FILE: z.string().default(''),
   /** PEM file of the private key for `HTTP_TLS_CERT_FILE`. */

@@ -1,8 +1,10 @@
-import { readFileSync, unwatchFile, watchFile } from 'node:fs';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { type Server as HttpServer } from 'node:http';
 import { Server as HttpsServer } from 'node:https';
 import { createSecureContext } from 'node:tls';
 import { type SettingProblem } from '../settings';
+import { reloader } from './reloader';
 
 /** A server's TLS certificate and private key, in PEM. */
 export interface Certificate {
@@ -18,12 +20,11 @@ interface CertificateSettings {
   readonly HTTP_TLS_KEY_FILE?: string;
 }
 
-/** The interval at which the certificate files are checked for changes. */
-const LOOK_EVERY_MS = 10_000;
-
 function read(certFile: string, keyFile: string): Certificate {
   const [cert, key] = [readFileSync(certFile), readFileSync(keyFile)];
   createSecureContext({ cert, key });
+  // OpenSSL compares a key only with a certificate of the same algorithm.
+  if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) throw new Error('the key does not match');
   return { cert, key, certFile, keyFile };
 }
 
@@ -53,25 +54,24 @@ export function readCertificate(settings: CertificateSettings, problems: Setting
 }
 
 /**
- * Reloads the TLS certificate for new connections when its files change, so that a renewal needs no restart. Partly
- * written files are ignored until the next change.
+ * Gives each new connection the certificate that is now in the files, so that a renewal needs no restart. `initial` is
+ * the certificate with which the server was created, and may already be outdated.
  */
-export function followCertificate(
-  server: HttpServer | HttpsServer,
-  { certFile, keyFile }: Pick<Certificate, 'certFile' | 'keyFile'>,
-  lookEveryMs = LOOK_EVERY_MS,
-): void {
+export function followCertificate(server: HttpServer | HttpsServer, initial: Certificate): void {
   if (!(server instanceof HttpsServer)) return;
-  const renew = (): void => {
+  const { certFile, keyFile } = initial;
+  let served = initial;
+  const load = (): boolean => {
     try {
-      server.setSecureContext(read(certFile, keyFile));
+      const current = read(certFile, keyFile);
+      if (!current.cert.equals(served.cert)) server.setSecureContext(current);
+      served = current;
+      return true;
     } catch {
-      // Keep the old certificate. The error may only mean that a renewal has written one of the two files so far.
-      // Writing the other file triggers another attempt.
+      // Keep the old certificate, and try again. A renewal may have written only one of the two files so far.
+      return false;
     }
   };
-  for (const file of [certFile, keyFile]) watchFile(file, { persistent: false, interval: lookEveryMs }, renew);
-  server.once('close', () => {
-    for (const file of [certFile, keyFile]) unwatchFile(file, renew);
-  });
+  // A new key is usable only with a new certificate. The server's own listener starts the handshake, so it runs last.
+  server.prependListener('connection', reloader(certFile, load));
 }

@@ -1,7 +1,12 @@
 import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ApiError } from '@concordat/api';
+import { issueCertificate } from '@concordat/nats/testing';
 import { proxyToMembers } from './proxy-to-members';
 
 const REQUEST = [
@@ -61,6 +66,23 @@ describe('the WebSocket proxy from a guard (monitoring service) to members', () 
   it("skips a member that returns 502, and keeps the path prefix of a member's URL", async () => {
     const down = await listen(createServer((_, response) => response.writeHead(502).end()));
     expect(await watch([down, `${await listen(member())}/swarm`], 'early words;')).toContain('/swarm/ws/page-1?');
+  });
+
+  it('verifies a member with the authority that NODE_EXTRA_CA_CERTS contains now', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'concordat-proxy-'));
+    const { certFile } = await issueCertificate(folder, ['old']);
+    const env = jest.replaceProperty(process, 'env', { ...process.env, NODE_EXTRA_CA_CERTS: certFile });
+    try {
+      const renewed = await issueCertificate(folder, ['guard', '127.0.0.1']);
+      const url = await listen(createHttpsServer(renewed, (_, response) => response.end('verified')));
+      const members = [url.replace('http:', 'https:')];
+      expect(await watch(members, 'verified')).toContain('no member responds');
+      writeFileSync(certFile, renewed.cert);
+      expect(await watch(members, 'verified')).toContain('verified');
+    } finally {
+      env.restore();
+      rmSync(folder, { recursive: true });
+    }
   });
 
   it("forwards a member's 401 response", async () => {

@@ -11,6 +11,7 @@ import { ApiError } from '@concordat/api';
 import { watchAccess } from '../access/access-watch';
 import { type Caller } from '../access/caller-check';
 import { onWebSockets } from '../web-sockets';
+import { withExtraAuthorities } from './extra-authorities';
 
 /**
  * The maximum number of WebSockets that a guard proxies concurrently, so that proxying does not crowd out its main
@@ -43,7 +44,8 @@ const WATCHED = /^\/ws\/[A-Za-z0-9_-]{1,63}(\?[\x21-\x7e]*)?$/;
 /** Proxies a watcher's WebSocket request to one member. Returns false if the member does not respond. */
 function proxyToMember(url: string, request: IncomingMessage, watcher: Duplex, early: Buffer): Promise<boolean> {
   return new Promise((resolve) => {
-    const ask = url.startsWith('https:') ? requestHttps : requestHttp;
+    const isTls = url.startsWith('https:');
+    const ask = isTls ? requestHttps : requestHttp;
     const { url: path = '', headers } = request;
     // The member receives the watcher's credentials, origin and host, so it applies the same checks as for a direct
     // connection.
@@ -51,6 +53,7 @@ function proxyToMember(url: string, request: IncomingMessage, watcher: Duplex, e
       headers: forwardedHeaders(headers),
       timeout: ANSWER_TIMEOUT_MS,
       agent: false,
+      ...(isTls && { secureContext: withExtraAuthorities() }),
     });
     asked.on('timeout', () => asked.destroy());
     asked.on('error', () => resolve(false));

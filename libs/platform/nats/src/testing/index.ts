@@ -1,0 +1,1 @@
+export { issueCertificate, type TestCertificate } from './certificates';
