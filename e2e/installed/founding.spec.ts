@@ -99,7 +99,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
   });
 
   it('lets one organisation renew its TLS certificates', async () => {
-    await beta.logs(/Server is ready/, async () => {
+    await beta.logs(/Reloaded server configuration/, async () => {
       rmSync(beta.file('broker/tls-key.pem'));
       expect(await beta.run(...guide('Renew certificates'))).toContain('broker/tls.pem');
     });

@@ -20,6 +20,18 @@ function mutant(name, rule, [file, find, replace], title) {
 
 /** Mutants of the code with which several parties found and change a swarm. */
 export const PARTIES = [
+  {
+    name: 'broker-reloads-change-of-trust',
+    section: '13',
+    rule: "A change of the trusted authorities' keys restarts the NATS server, which closes its open routes.",
+    patches: [patch('provisioning/party/party-services', 'return authorityKeysIn(text);', "return '';")],
+    killers: [
+      test(
+        'provisioning/party/party',
+        "restarts a service if a trusted authority's key changes, but not if certificates are renewed",
+      ),
+    ],
+  },
   mutant(
     'file-order',
     'The genesis does not depend on the order of the files.',

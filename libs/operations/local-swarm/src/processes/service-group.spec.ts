@@ -22,7 +22,7 @@ function run(...names: readonly ServiceName[]): Promise<number> {
     name,
     directory: '.',
     watched: [join(folder.path, name)],
-    reload: { from: 'users:', isReady },
+    reload: { fixedPart: (text: string) => text.replace(/users:.*/, ''), isReady },
     settings: () => ({}),
   }));
   return new ServiceGroup(specs, {

@@ -19,8 +19,8 @@ export interface ServiceSpec {
   readonly watched: readonly string[];
   /** Present if the service can load a part of its files on SIGHUP, without a restart. */
   readonly reload?: {
-    /** The text with which that part of a file starts. */
-    readonly from: string;
+    /** Returns the part of a watched file's content whose change still needs a restart. */
+    readonly fixedPart: (text: string, file: string) => string;
     /** Resolves with true once the process handles the signal. Before that, the signal would end it. */
     readonly isReady: () => Promise<boolean>;
   };
@@ -91,8 +91,10 @@ export class ServiceGroup {
     const files = watched.map(contentOf);
     const changed = watched.find((_, index) => files[index] !== service.files[index]);
     if (changed === undefined) return;
-    const fixedPart = (text = ''): string | undefined => (reload === undefined ? text : text.split(reload.from)[0]);
-    const needsRestart = watched.find((_, index) => fixedPart(files[index]) !== fixedPart(service.files[index]));
+    const fixedPart = (file: string, text = ''): string => reload?.fixedPart(text, file) ?? text;
+    const needsRestart = watched.find(
+      (file, index) => fixedPart(file, files[index]) !== fixedPart(file, service.files[index]),
+    );
     if (needsRestart === undefined && !(await reload?.isReady().catch(() => false))) return;
     service.files = files;
     const event = needsRestart === undefined ? 'reloading' : 'restarting';

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { parseEnv } from 'node:util';
 import { nativeHash } from '@concordat/crypto';
 import { CLIENT_CHANGES, isListening, type ServiceName, type ServiceSpec } from '@concordat/local-swarm';
@@ -7,11 +8,34 @@ import { readText, usageError } from '@concordat/tooling';
 import { checkNeverVoted, VOTING_STATE } from './earlier-votes';
 import { USERS_SECTION } from './party-broker';
 import { LOOPBACK, type PartyFolder } from './party-folder';
+import { authorityKeyOf } from './public-file';
 
-/** The NATS server reloads only its users. A reload would keep the open routes of a party that is no longer trusted. */
 const BROKER_FILES = ['nats-server.conf', 'parties-ca.pem', 'tls.pem'];
-/** A member or guard loads its tokens and a renewed TLS certificate by itself. */
-const NODE_FILES = ['settings.env', 'nats.nk', '../ca.pem'];
+/** A reload fails without harm while the key does not match the certificate, but a restart would end the server. */
+const RELOADED_BROKER_FILES = [...BROKER_FILES, 'tls-key.pem'];
+/** A member or guard loads its tokens, its TLS certificate and the party's authority by itself. */
+const NODE_FILES = ['settings.env', 'nats.nk'];
+
+function authorityKeysIn(text: string): string {
+  try {
+    return text
+      .split(/(?=-----BEGIN CERTIFICATE-----)/)
+      .map((ca) => authorityKeyOf({ ca }))
+      .join();
+  } catch {
+    // A damaged file counts as a change of trust.
+    return text;
+  }
+}
+
+/**
+ * The NATS server reloads its users and renewed certificates. A change of the trusted keys needs a restart, because a
+ * reload would keep the open routes of a party that is no longer trusted.
+ */
+function fixedPart(text: string, file: string): string {
+  if (basename(file) === 'parties-ca.pem') return authorityKeysIn(text);
+  return basename(file) === 'nats-server.conf' ? (text.split(USERS_SECTION)[0] ?? '') : '';
+}
 
 const settingsIn = (file: string): NodeJS.ProcessEnv => ({ ...parseEnv(readText(file, 'settings file')) });
 
@@ -27,11 +51,13 @@ function specOf(folder: PartyFolder, name: ServiceName): ServiceSpec {
     const address = /^listen: "(.+)"/m.exec(readText(folder.path(name, 'nats-server.conf'), 'NATS configuration'))?.[1];
     return address === undefined || isListening(`tls://${address.replace(/^(0\.0\.0\.0|\[::\]):/, `${LOOPBACK}:`)}`);
   };
+  const canReload = process.platform !== 'win32';
+  const brokerFiles = canReload ? RELOADED_BROKER_FILES : BROKER_FILES;
   return {
     name,
     directory: folder.path(name),
-    watched: (name === 'broker' ? BROKER_FILES : NODE_FILES).map((file) => folder.path(name, file)),
-    ...(name === 'broker' && process.platform !== 'win32' ? { reload: { from: USERS_SECTION, isReady } } : {}),
+    watched: (name === 'broker' ? brokerFiles : NODE_FILES).map((file) => folder.path(name, file)),
+    ...(name === 'broker' && canReload ? { reload: { fixedPart, isReady } } : {}),
     settings: () => ({
       // The settings of release 0.3.0 lack this directory.
       ...(name === 'member' ? { CLIENT_CHANGES_DIR: CLIENT_CHANGES } : {}),

@@ -248,6 +248,24 @@ describe('an organisation that runs one member of a shared cluster', () => {
     expect(read(alpha, 'broker/parties-ca.pem')).not.toContain(before);
   });
 
+  it("restarts a service if a trusted authority's key changes, but not if certificates are renewed", async () => {
+    const fixedParts = (): string[] =>
+      partyServices(alpha, []).flatMap(({ watched, reload }) =>
+        watched.map((file) => {
+          const text = readFileSync(file, 'utf8');
+          return reload?.fixedPart(text, file) ?? text;
+        }),
+      );
+    const before = fixedParts();
+    skipDays(3_600);
+    expect([await renewParty(alpha, {}), await renewParty(delta, {})]).toEqual([true, true]);
+    trustParties(alpha, [fileOf(delta)]);
+    expect(fixedParts()).toEqual(before);
+    distrustParty(alpha, 'delta');
+    trustParties(alpha, [fileOf(await newParty(join(root.path, 'other'), 'delta'))]);
+    expect(fixedParts()).not.toEqual(before);
+  });
+
   it("lists each trusted party's member in its context, with only that party's CA", () => {
     const members = (): unknown[] =>
       readContextFile(alpha.path('context.json')).members!.map(({ nodeId, ca }) => [nodeId, readFileSync(ca!, 'utf8')]);
