@@ -68,12 +68,12 @@ describe('the WebSocket proxy from a guard (monitoring service) to members', () 
     expect(await watch([down, `${await listen(member())}/swarm`], 'early words;')).toContain('/swarm/ws/page-1?');
   });
 
-  it('verifies a member with the authority that NODE_EXTRA_CA_CERTS contains now', async () => {
+  it("verifies a member's own address, with the authority that NODE_EXTRA_CA_CERTS contains now", async () => {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-proxy-'));
     const { certFile } = await issueCertificate(folder, ['old']);
     const env = jest.replaceProperty(process, 'env', { ...process.env, NODE_EXTRA_CA_CERTS: certFile });
     try {
-      const renewed = await issueCertificate(folder, ['guard', '127.0.0.1']);
+      const renewed = await issueCertificate(folder, ['127.0.0.1']);
       const url = await listen(createHttpsServer(renewed, (_, response) => response.end('verified')));
       const members = [url.replace('http:', 'https:')];
       expect(await watch(members, 'verified')).toContain('no member responds');

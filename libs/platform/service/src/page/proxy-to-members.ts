@@ -6,6 +6,7 @@ import {
   STATUS_CODES,
 } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import { isIPv4 } from 'node:net';
 import { type Duplex } from 'node:stream';
 import { ApiError } from '@concordat/api';
 import { watchAccess } from '../access/access-watch';
@@ -41,6 +42,12 @@ const forwardedHeaders = (headers: IncomingHttpHeaders): IncomingHttpHeaders =>
 /** The only paths that are proxied to a member. */
 const WATCHED = /^\/ws\/[A-Za-z0-9_-]{1,63}(\?[\x21-\x7e]*)?$/;
 
+/** By default, Node.js would verify the certificate for the forwarded `Host`. An IP address has no server name. */
+function serverNameOf(url: string): string {
+  const { hostname } = new URL(url);
+  return hostname.startsWith('[') || isIPv4(hostname) ? '' : hostname;
+}
+
 /** Proxies a watcher's WebSocket request to one member. Returns false if the member does not respond. */
 function proxyToMember(url: string, request: IncomingMessage, watcher: Duplex, early: Buffer): Promise<boolean> {
   return new Promise((resolve) => {
@@ -53,7 +60,7 @@ function proxyToMember(url: string, request: IncomingMessage, watcher: Duplex, e
       headers: forwardedHeaders(headers),
       timeout: ANSWER_TIMEOUT_MS,
       agent: false,
-      ...(isTls && { secureContext: withExtraAuthorities() }),
+      ...(isTls && { secureContext: withExtraAuthorities(), servername: serverNameOf(url) }),
     });
     asked.on('timeout', () => asked.destroy());
     asked.on('error', () => resolve(false));
