@@ -1,11 +1,12 @@
 // The container health check. Exits with 0 if the service in this container reports that it is ready.
-import { get as getHttp } from 'node:http';
-import { get as getHttps } from 'node:https';
+import { createRequire } from 'node:module';
 import { givenSetting } from './given.mjs';
 
-const [get, scheme] = givenSetting('HTTP_TLS_CERT_FILE') ? [getHttps, 'https'] : [getHttp, 'http'];
+const scheme = givenSetting('HTTP_TLS_CERT_FILE') ? 'https' : 'http';
+// This runs every few seconds in each container. An import would also load the module's WebSocket client.
+const { get } = createRequire(import.meta.url)(`node:${scheme}`);
 // Skip TLS verification: the request goes to this container, whose certificate may not list 127.0.0.1.
-const options = { rejectUnauthorized: false, timeout: 2_500 };
+const options = { rejectUnauthorized: false, timeout: 5_000 };
 const request = get(`${scheme}://127.0.0.1:${givenSetting('HTTP_PORT')}/readyz`, options, (answer) => {
   answer.pipe(process.stdout);
   answer.on('end', () => process.exit(answer.statusCode === 200 ? 0 : 1));
