@@ -99,13 +99,13 @@ function dailyUse(deployment: Deployment): void {
 
   it('calls the application over NATS', async () => {
     const call = JSON.stringify({ app: 'counter', function: 'add', input: { by: 3 } });
-    expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ result: 5 });
+    expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ output: 5 });
   });
 
   it('verifies the audit log, whose export has the payment', async () => {
     await until('a witnessed log with the payment', async () => {
       await deployment.operator('log export log.json');
-      await terminal.run(`grep -q invoice-17 ${files}/log.json`);
+      await terminal.run(`grep -q '"cost":129900,.*"state":"done"' ${files}/log.json`);
       return Number((await json('log verify'))['witnessed']) > 0;
     });
     expect(await json('log verify log.json')).toMatchObject({ holds: true });

@@ -71,7 +71,7 @@ const nodeImage = (env) =>
       // Copy this machine's CA certificates, because the npm registry may be behind a proxy with a private CA.
       `COPY ca-certificates.crt ${CERTIFICATES}`,
       'RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm && chmod +x /usr/local/lib/node_modules/npm/bin/npm-cli.js',
-      `ENV NODE_EXTRA_CA_CERTS=${CERTIFICATES}`,
+      `ENV npm_config_cafile=${CERTIFICATES}`,
     ],
     async (context) => {
       await unpack(NODE_PACKAGE, join(context, 'node'));

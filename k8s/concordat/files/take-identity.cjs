@@ -2,9 +2,8 @@
 // Copies an identity from its Kubernetes Secret into the directory that the app reads. Runs before each start, and
 // needs only Node.js.
 //
-// The apps reject key files that anyone but the owner can read. A Secret's files are readable by their group, so the
-// apps need a copy. Mounting a volume can also make the volume's files readable by their group, so the script resets
-// their permissions.
+// The apps reject their own key files if anyone else can read them. Mounting a volume can make its files readable by
+// their group, so the script resets their permissions.
 //
 // A member's existing signing key is never overwritten. The member may have rotated the key since the Secret was
 // created, and the key must stay with the vote log in the same directory.

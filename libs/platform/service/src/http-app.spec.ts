@@ -62,7 +62,7 @@ describe('an HTTP application', () => {
 
   it("serves only public routes on the approvers' port", async () => {
     const policy = {
-      permissionOf: (method: string) => ({ role: 'anybody', ...(method === 'GET' && { anyOrigin: true }) }) as const,
+      permissionOf: (method: string) => ({ role: 'anybody', ...(method === 'GET' && { anyOrigin: true as const }) }) as const,
     };
     const first = await open();
     await first.listen(0, '127.0.0.1');
