@@ -49,7 +49,10 @@ export function writeContexts(files: Files, out: string, genesis: Genesis, optio
       ca: own('ca.pem'),
       tokenFile: options.tokens === true ? own(TOKEN_FILE) : undefined,
       operatorKey: identity === 'operator' ? own(OPERATOR_KEY) : undefined,
-      nats: options.natsUrl ?? servers.map((host) => `tls://${host.includes(':') ? `[${host}]` : host}:4222`).join(),
+      // A password in the URL is not that of each client.
+      nats:
+        options.natsUrl?.replace(/\/\/[^,]*@/g, '//') ??
+        servers.map((host) => `tls://${host.includes(':') ? `[${host}]` : host}:4222`).join(),
       nkey: own('nats.nk'),
       natsCa: options.natsUrl?.startsWith('nats:') === true ? undefined : own('ca.pem'),
     });

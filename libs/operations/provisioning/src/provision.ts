@@ -4,7 +4,7 @@ import { GUARD_ROLES } from '@concordat/guards';
 import { guardCredentials } from '@concordat/local-swarm';
 import { operatorThresholdOf, type Genesis } from '@concordat/protocol';
 import { genesisText, keyFileOf, makeKey, OPERATOR_KEY, usageError } from '@concordat/tooling';
-import { writeApiTokens } from './api-tokens';
+import { hasApiTokens, writeApiTokens } from './api-tokens';
 import type { Subject } from './authority';
 import { checkAuthorityReplacement } from './authority-check';
 import { brokerConfig } from './broker-config';
@@ -95,9 +95,10 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       join(out, server, 'nats-server.conf'),
       brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain }),
     );
-  if (options.tokens === true) writeApiTokens(files, out, identities);
+  const tokens = options.tokens ?? hasApiTokens(out);
+  if (tokens) writeApiTokens(files, out, identities);
   names.save(files, out);
-  writeContexts(files, out, genesis, { ...options, members, clients, names });
+  writeContexts(files, out, genesis, { ...options, members, clients, names, tokens });
   return {
     genesis,
     identities: [...identities.map(({ name }) => name), ...servers],

@@ -10,18 +10,29 @@ const GENERATED_USER = new RegExp(
   'gm',
 );
 
+interface UpdatedConfig {
+  readonly text: string;
+  readonly users: readonly string[];
+  /** The permissions that users have lost, as `NAME "SUBJECT"`. */
+  readonly removed: readonly string[];
+}
+
 /**
  * Gives the generated users in a broker configuration the permissions that their roles have in this release. It needs
  * no key, and keeps all other text, such as users that an administrator has added.
  */
-export function updatePermissions(config: string): { readonly text: string; readonly users: readonly string[] } {
+export function updatePermissions(config: string): UpdatedConfig {
   const users: string[] = [];
+  const removed: string[] = [];
   const domain = /^ {2}domain: "([\w-]+)"/m.exec(config)?.[1];
   const text = config.replace(GENERATED_USER, (user: string, name: string, role: BrokerRole, nkey: string) => {
     const swarm = /"bft\.([\w-]+)\.api\.>"/.exec(user)?.[1];
     if (swarm === undefined) return user;
     users.push(name);
-    return userText(swarm, { name, role, nkey }, domain);
+    const updated = userText(swarm, { name, role, nkey }, domain);
+    for (const [subject] of user.matchAll(/"[^"]+"/g))
+      if (!updated.includes(subject)) removed.push(`${name} ${subject}`);
+    return updated;
   });
-  return { text, users };
+  return { text, users, removed };
 }

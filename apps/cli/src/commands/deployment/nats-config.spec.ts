@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
@@ -39,6 +39,14 @@ describe('concordat nats-config', () => {
     expect(outdated).not.toBe(current);
     writeFileSync(at('outdated.conf'), outdated);
     expect(await run(['nats-config', '--update', at('outdated.conf')])).toMatchObject({ out: current, err: '' });
+  });
+
+  it('updates a file in place with its mode, and names a permission that it removes', async () => {
+    const file = at('edited.conf');
+    const current = readFileSync(at('all', 'a', 'nats-server.conf'), 'utf8');
+    writeFileSync(file, current.replace('allow: [', '$&"billing.>"'), { mode: 0o644 });
+    expect((await run(['nats-config', '--update', file, '--out', file])).err).toContain('node-0 "billing.>"');
+    expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([current, 0o644]);
   });
 
   it('warns if a configuration has no user to update', async () => {

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { GUARDS, type GuardName } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
 import { brokerConfig, Files, updatePermissions, type BrokerRole, type Identity } from '@concordat/provisioning';
@@ -14,6 +15,7 @@ interface Generated {
   readonly text: string;
   readonly users: readonly string[];
   readonly server?: string;
+  readonly removed?: readonly string[];
 }
 
 type Named = Pick<Identity, 'name' | 'nkey'>;
@@ -99,14 +101,26 @@ function generate(options: NatsConfigOptions): Generated {
 
 function write(options: NatsConfigOptions, session: Session): ExitCode {
   const { update, out } = options;
-  const { text, server, users }: Generated =
-    update === undefined ? generate(options) : updatePermissions(readText(update, 'configuration', CONFIG_BYTES_MAX));
+  const {
+    text,
+    server,
+    users,
+    removed = [],
+  }: Generated = update === undefined
+    ? generate(options)
+    : updatePermissions(readText(update, 'configuration', CONFIG_BYTES_MAX));
   if (users.length === 0) session.output.warning('the configuration has no generated user, so it is unchanged.');
+  if (removed.length > 0)
+    session.output.warning(
+      `removed the permissions ${removed.join(', ')}: to keep a user as it is, delete the comment above it.`,
+    );
   if (out === undefined) {
     session.surroundings.out(text);
     return EXIT.done;
   }
-  new Files().write(out, text);
+  // The server may run as another user, and must still be able to read the file.
+  const earlier = statSync(out, { throwIfNoEntry: false });
+  new Files(process.geteuid?.() === 0 ? earlier : undefined).write(out, text, earlier && earlier.mode & 0o777);
   session.output.result({ file: out, server, identities: users }, () =>
     renderFields([
       ['configuration', out],

@@ -58,6 +58,19 @@ describe("`concordat provision` (generates a cluster's credentials)", () => {
     }
   });
 
+  it("keeps issuing tokens in later runs, keeps an added entry, and withdraws a removed client's", async () => {
+    const at = (path: string): string => join(temporary.path, 'tokens', path);
+    const entriesOf = (node: string) =>
+      JSON.parse(readFileSync(at(`${node}/tokens.json`), 'utf8')) as { name: string }[];
+    await provision('tokens', '--tokens', '--client', 'client', 'gone');
+    writeFileSync(at('node-0/tokens.json'), JSON.stringify([...entriesOf('node-0'), { name: 'own' }]));
+    rmSync(at('gone'), { recursive: true });
+    await provision('tokens', '--join', 'node-1');
+    expect(entriesOf('node-1').map(({ name }) => name)).toEqual(['provisioned-operator', 'provisioned-client']);
+    expect(entriesOf('node-0')).toEqual([...entriesOf('node-1'), { name: 'own' }]);
+    expect(readFileSync(at('client/context.json'), 'utf8')).toContain('"token_file": "token"');
+  });
+
   it('rejects a Service without a namespace before it writes a file', async () => {
     expect((await provision('no-namespace', '--kubernetes', 'prod')).err).toContain('NAME.NAMESPACE');
     expect(existsSync(join(temporary.path, 'no-namespace'))).toBe(false);

@@ -48,10 +48,14 @@ export function registerProvision(program: Command, session: Session): void {
       '--kubernetes <name.namespace>',
       "the Helm chart's Service for all members; certificates and contexts then name each process's own Service, also in later runs",
     )
-    .option('--nats-url <url>', 'URLs of an external broker for the contexts, separated by commas', natsUrl)
+    .option(
+      '--nats-url <url>',
+      'URLs of an external broker for the contexts, separated by commas; pass it in every run',
+      natsUrl,
+    )
     .option(
       '--tokens',
-      'give the operator and each client an API token, and each member and guard a tokens.json for API_TOKENS_FILE',
+      'give the operator and each client an API token, and each member and guard a tokens.json for API_TOKENS_FILE, also in later runs',
     )
     .option('--join <id...>', 'nodes that are not in the genesis and will join later', names(subjectToken), [])
     .option('--client <id...>', 'names of the clients; each gets a separate nkey', names(subjectToken), ['client'])

@@ -11,10 +11,12 @@ const TOKENS_MAX = 256;
 /** Entries that the user has added are kept as they are. */
 const tokenList = z.array(z.looseObject({ name: z.string() }));
 
-function tokensOf(folder: PartyFolder): z.output<typeof tokenList> {
-  const file = folder.path('tokens.json');
+/** Returns the entries of a token list, which need not exist. Throws a CliError if it is invalid. */
+export function tokensIn(file: string): z.output<typeof tokenList> {
   return existsSync(file) ? parsed(tokenList, readJson(file, 'token list'), file) : [];
 }
+
+const tokensOf = (folder: PartyFolder): z.output<typeof tokenList> => tokensIn(folder.path('tokens.json'));
 
 /** Returns true if the party accepts a token with this name, which its administrator may have added by hand. */
 export const hasToken = (folder: PartyFolder, name: string): boolean =>
