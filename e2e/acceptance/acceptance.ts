@@ -106,7 +106,7 @@ function dailyUse(deployment: Deployment): void {
     await until('a witnessed log with the payment', async () => {
       await deployment.operator('log export log.json');
       await terminal.run(`grep -q '"cost":129900,.*"state":"done"' ${files}/log.json`);
-      return Number((await json('log verify'))['witnessed']) > 0;
+      return Number((await json(`log verify ${deployment.witnesses}`))['witnessed']) > 0;
     });
     expect(await json('log verify log.json')).toMatchObject({ holds: true });
   });

@@ -23,7 +23,7 @@ export class Compose extends Deployment {
 
   async upgrade(): Promise<void> {
     await this.copyFiles(ROOT);
-    await this.terminal.run(guide('Upgrade'));
+    await this.terminal.run(guide('Upgrade'), guide('Switch the protocol'));
   }
 
   async loadContext(): Promise<string> {

@@ -12,6 +12,8 @@ export abstract class Deployment {
   readonly files: string = '.';
   /** The start of a command line that runs a program in the agent's container. */
   readonly inAgent: string = 'docker exec -i payer';
+  /** The options of `log verify` that name the witnesses, unless a context does. */
+  readonly witnesses: string = '';
   /** The swarm's name in NATS subjects. */
   abstract readonly swarm: string;
   /** The HTTP status of a call without credentials. */

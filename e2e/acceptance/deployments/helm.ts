@@ -39,6 +39,8 @@ export class Helm extends Deployment {
     this.useRelease(ROOT);
     await this.follow(guide('Renew TLS certificates'));
     await this.follow(guide('Upgrade'));
+    await this.reconnect();
+    await this.follow(guide('Switch the protocol'));
   }
 
   /** A forwarded port ends with its pod, so the load uses the members' Service. */

@@ -8,6 +8,7 @@ const guide = guideAt('docs/operating/local.md');
 
 /** The swarm of `concordat up`. */
 export class Up extends Deployment {
+  override readonly witnesses = '--witness http://127.0.0.1:8003 --witness http://127.0.0.1:8004';
   readonly swarm = 'local';
   readonly anonymousStatus = 200;
 

@@ -116,6 +116,7 @@ describe('the values of release 0.4.0', () => {
   it("pass no newer option to that release's images", () => {
     const newer = /--kubernetes|--update/g;
     expect(JSON.stringify(render({}).objects).match(newer)).toHaveLength(2);
-    expect(JSON.stringify(render({ image: { tag: '0.4.0' } }).objects)).not.toMatch(newer);
+    for (const tag of ['0.4.0', '0.4.0@sha256:abcd'])
+      expect(JSON.stringify(render({ image: { tag } }).objects)).not.toMatch(newer);
   });
 });

@@ -42,7 +42,7 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 
 {{/* Returns "true" if image.tag selects release 0.4.0 or an earlier one, whose command lacks the newer options. */}}
 {{- define "concordat.hasOldImages" -}}
-{{- if regexMatch "^v?0\\.[1-4]\\.0($|-)" .Values.image.tag }}true{{ end -}}
+{{- if regexMatch "^v?0\\.[1-4]\\.0($|[-@])" .Values.image.tag }}true{{ end -}}
 {{- end }}
 
 {{/* Returns "true" if the approvers' page has its own Ingress. */}}

@@ -92,8 +92,7 @@ spec:
             - --plain-http
             {{- end }}
             {{- with .Values.nats.externalUrl }}
-            {{- /* A password in the URL is that of the members, and must not reach the clients' contexts. */}}
-            - --nats-url={{ regexReplaceAll "//[^,]*@" . "//" }}
+            - {{ printf "--nats-url=%s" . | quote }}
             {{- end }}
             {{- end }}
             {{- if .Values.identities.snapshotVolume }}
