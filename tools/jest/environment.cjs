@@ -41,6 +41,8 @@ module.exports = class extends PlainEnvironment {
     if (config.globalConfig.detectOpenHandles) this.#openHandles.traceTimers();
     this.#reportsLeaks = config.projectConfig.testEnvironmentOptions.reportsLeaks ?? true;
     this.global.userEnvironment = surroundings.userEnvironment;
+    // This lets a test simulate another system with `jest.replaceProperty`.
+    Object.defineProperty(this.global.process, 'platform', { writable: true });
   }
 
   /** Lets everything that is open now, and the suite's directories, outlive the suite. */

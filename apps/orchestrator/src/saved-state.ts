@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PROTECTION_LEVELS } from '@concordat/guards';
 import { errorMessage } from '@concordat/protocol';
@@ -64,7 +64,7 @@ export class SavedState {
   private writeFile(name: string, value: object): void {
     const file = join(this.folder, name);
     writeFileSync(`${file}.tmp`, `${JSON.stringify(value)}\n`, { mode: 0o600, flush: true });
-    renameSync(`${file}.tmp`, file);
+    nodeFileSystem.rename(`${file}.tmp`, file);
     nodeFileSystem.syncFolder(this.folder);
   }
 }

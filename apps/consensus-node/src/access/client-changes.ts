@@ -1,10 +1,11 @@
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENT_CHANGE_FILE, type ErrorBody, REFUSED_CHANGE_FILE } from '@concordat/api';
 import { fileJson, nativeHash } from '@concordat/crypto';
 import { errorMessage } from '@concordat/protocol';
 import { type Problem, reloader } from '@concordat/service';
 import { admittedId, type ClientOperation } from '@concordat/shared-state';
+import { nodeFileSystem } from '@concordat/storage';
 import { checkedRequest } from '../api/state-refusals';
 
 /** An admission or revocation that this member's party has made, and that is not executed yet. */
@@ -75,7 +76,7 @@ export class ClientChanges {
     if (error !== undefined) {
       const refused = path.replace(/json$/, 'refused');
       writeFileSync(`${refused}.tmp`, JSON.stringify({ request: change.request, error }), { flush: true });
-      renameSync(`${refused}.tmp`, refused);
+      nodeFileSystem.rename(`${refused}.tmp`, refused);
     }
     rmSync(path, { force: true });
     this.byFile.delete(change.file);

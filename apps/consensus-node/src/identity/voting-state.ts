@@ -7,7 +7,6 @@ import {
   openSync,
   readdirSync,
   readFileSync,
-  renameSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
@@ -85,7 +84,7 @@ function writeLabel(path: string, value: Label): void {
   } finally {
     closeSync(descriptor);
   }
-  renameSync(temporary, path);
+  nodeFileSystem.rename(temporary, path);
   nodeFileSystem.syncFolder(dirname(resolve(path)));
 }
 

@@ -1,15 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  fstatSync,
-  fsyncSync,
-  openSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, fstatSync, fsyncSync, openSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseExactly } from '@concordat/client';
 import { must } from '@concordat/client/internal';
@@ -101,7 +91,7 @@ export class SnapshotWriter {
   /** Makes the file durable under its final name. */
   commit(): void {
     fsyncSync(this.descriptor);
-    renameSync(this.temporary, this.file);
+    nodeFileSystem.rename(this.temporary, this.file);
     nodeFileSystem.syncFolder(dirname(this.file));
   }
 

@@ -187,12 +187,14 @@ export interface LevelFiles {
  * and reads tables without verifying their checksums. Rejects with a StorageFailure.
  */
 export async function inspectLevel(location: string): Promise<LevelFiles> {
+  let names: string[] | undefined;
   try {
-    return await inspect(location, await readdir(location));
+    names = await readdir(location);
+    return await inspect(location, names);
   } catch (error) {
     if (!isMissing(error)) throw asFailure(location, 'read', error);
+    if (names === undefined) return INTACT;
     const { path, code } = error as NodeJS.ErrnoException;
-    if (path === location) return INTACT;
     return damaged(code === 'EISDIR' ? 'one of its files is a directory' : `${basename(path ?? location)} is missing`);
   }
 }

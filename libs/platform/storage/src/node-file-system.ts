@@ -16,6 +16,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
+import { retryWhileBusy } from './busy-files';
 import type { FileSystem, StorageFile, Synced } from './file-system';
 
 const readFrom = promisify(read);
@@ -99,6 +100,6 @@ export const nodeFileSystem: FileSystem = {
   createFolder: (folder) => void mkdirSync(folder, { recursive: true, mode: 0o700 }),
   syncFolder,
   freeBytes,
-  remove: (path) => unlinkSync(path),
-  rename: (from, to) => renameSync(from, to),
+  remove: (path) => retryWhileBusy(() => unlinkSync(path)),
+  rename: (from, to) => retryWhileBusy(() => renameSync(from, to)),
 };

@@ -1,7 +1,7 @@
 import { asciiBytes } from '@concordat/protocol';
 import type * as Fs from 'node:fs';
 import type * as FsPromises from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { LogArchive } from './audit-log/log-archive';
 import { readLogKey } from './audit-log/log-key';
 import { FailureLatch } from './failure-latch';
@@ -73,5 +73,34 @@ describe('durable storage on macOS', () => {
     onFullSync(() => Promise.reject(new Error('EIO')));
     await expect(archive.begin()).rejects.toMatchObject({ name: 'StorageFailure' });
     await archive.close();
+  });
+});
+
+describe('storage on Windows', () => {
+  const refuse = (): never => {
+    throw Object.assign(new Error('EPERM'), { code: 'EPERM' });
+  };
+
+  it('creates a database at a relative path, although errors name the absolute path', async () => {
+    const { readdir } = fsPromises;
+    jest.spyOn(fsPromises, 'readdir').mockImplementation((path) => readdir(resolve(String(path))) as never);
+    const level = await openLevel('new', 1 << 20, '');
+    expect(level.status).toBe('open');
+    await level.close();
+  });
+
+  it('replaces a file once its reader has closed it', () => {
+    simulate('win32');
+    fs.writeFileSync('next', 'new');
+    jest.spyOn(fs, 'renameSync').mockImplementationOnce(refuse).mockImplementationOnce(refuse);
+    nodeFileSystem.rename('next', 'current');
+    expect(fs.readFileSync('current', 'utf8')).toBe('new');
+  });
+
+  it('reports a file that stays open', () => {
+    simulate('win32');
+    jest.spyOn(Atomics, 'wait').mockReturnValue('timed-out');
+    jest.spyOn(fs, 'renameSync').mockImplementation(refuse);
+    expect(() => nodeFileSystem.rename('next', 'current')).toThrow('EPERM');
   });
 });

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { lchownSync, linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { nodeFileSystem } from '@concordat/storage';
+import { nodeFileSystem, retryWhileBusy } from '@concordat/storage';
 import { systemCode } from './errors';
 
 type Content = string | Uint8Array;
@@ -46,9 +46,9 @@ function writeAtomically(
   try {
     writeFileSync(temporary, content, { mode, flush: true, flag: 'wx' });
     if (owner !== undefined) lchownSync(temporary, owner.uid, owner.gid);
-    move(temporary, path);
+    retryWhileBusy(() => move(temporary, path));
   } finally {
-    rmSync(temporary, { force: true });
+    retryWhileBusy(() => rmSync(temporary, { force: true }));
   }
   nodeFileSystem.syncFolder(dirname(path));
 }

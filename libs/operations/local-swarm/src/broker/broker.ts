@@ -1,4 +1,4 @@
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import {
   connectBus,
   NatsServerError,
@@ -6,6 +6,7 @@ import {
   type NatsServer,
   type NatsServerOptions,
 } from '@concordat/nats';
+import { nodeFileSystem } from '@concordat/storage';
 import { CliError, EXIT, messageOf } from '@concordat/tooling';
 import { type Reaper } from '../processes/reaper';
 import { RestartPolicy } from '../processes/restart-policy';
@@ -110,7 +111,7 @@ async function startOnStore(
     const isRefused = thrown instanceof NatsServerError && thrown.code === 'exited';
     if (!isRefused || storeDir === undefined || !existsSync(storeDir)) throw thrown;
     const aside = freeAside(storeDir);
-    renameSync(storeDir, aside);
+    nodeFileSystem.rename(storeDir, aside);
     try {
       const server = await start();
       return {
@@ -120,7 +121,7 @@ async function startOnStore(
     } catch (again) {
       // This store was just created by the server that failed to start, so it contains no data.
       rmSync(storeDir, { recursive: true, force: true });
-      renameSync(aside, storeDir);
+      nodeFileSystem.rename(aside, storeDir);
       throw again;
     }
   }

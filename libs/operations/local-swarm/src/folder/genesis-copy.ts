@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
+import { nodeFileSystem } from '@concordat/storage';
 import { CliError, keyFileOf, readGenesisFile, replaceFile, usageError } from '@concordat/tooling';
 
 /**
@@ -45,7 +46,7 @@ export function keepCopy(genesisFile: string): void {
 function keepDamaged(file: string): void {
   if (!existsSync(file)) return;
   rmSync(`${file}.damaged`, { recursive: true, force: true });
-  renameSync(file, `${file}.damaged`);
+  nodeFileSystem.rename(file, `${file}.damaged`);
 }
 
 /** Returns a file's text, or undefined if the file is missing or unreadable. */

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { KeyFileError, nativeHash, readKeyFile, signatureSuite, type StoredKey } from '@concordat/crypto';
 import {
@@ -17,6 +17,7 @@ import {
   type SignatureScheme,
   type TableGuard,
 } from '@concordat/protocol';
+import { nodeFileSystem } from '@concordat/storage';
 import { makeKey, readMemberKey, replaceFile } from '@concordat/tooling';
 
 /** The duration of a guard's signed appointment, which equals that of a TLS certificate. */
@@ -95,7 +96,7 @@ function guardKey(file: string, scheme: SignatureScheme): Pick<StoredKey, 'publi
       return readKeyFile(file);
     } catch (thrown) {
       if (!(thrown instanceof KeyFileError)) throw thrown;
-      renameSync(file, `${file}.damaged`);
+      nodeFileSystem.rename(file, `${file}.damaged`);
     }
   }
   return makeKey(file, scheme);

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { nodeFileSystem } from '@concordat/storage';
 import { CliError, EXIT, makeKey, readMemberKey, usageError } from '@concordat/tooling';
 import { CLIENT_CHANGES, CLIENT_RECORDS } from '../folder/client-files';
 import { LocalOperators } from './local-operators';
@@ -69,5 +70,5 @@ function setAside(own: string, to: string): void {
   mkdirSync(to, { recursive: true, mode: 0o700 });
   for (const name of readdirSync(own))
     if (![OLD, 'member.log', CLIENT_CHANGES, CLIENT_RECORDS].some((kept) => name.startsWith(kept)))
-      renameSync(join(own, name), join(to, name));
+      nodeFileSystem.rename(join(own, name), join(to, name));
 }

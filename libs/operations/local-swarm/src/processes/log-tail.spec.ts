@@ -1,8 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
-import { logSize } from './log-tail';
+import { logSize, openLog } from './log-tail';
 import { spawnFrom } from './member-process';
 
 const LIMIT_BYTES = 16 * 1024 * 1024;
@@ -40,5 +40,12 @@ describe('the log file of a running process in a local swarm', () => {
       child.kill('SIGKILL');
     }
     await until('the end of the size checks', () => jest.getTimerCount() === 0);
+  });
+
+  it('is opened even if it is too large and cannot be renamed', () => {
+    writeFileSync('large.log', '');
+    truncateSync('large.log', LIMIT_BYTES + 1);
+    mkdirSync('large.log.1');
+    expect(() => closeSync(openLog('large.log'))).not.toThrow();
   });
 });

@@ -74,7 +74,11 @@ export function exitMessage(file: string, fromByte = 0): string | undefined {
 export function openLog(file: string): number {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const open = (): number => openSync(file, 'a', 0o600);
-  if (logSize(file) > LOG_BYTES_MAX) renameSync(file, `${file}.1`);
+  try {
+    if (logSize(file) > LOG_BYTES_MAX) renameSync(file, `${file}.1`);
+  } catch {
+    // Windows cannot rename a log that a viewer has open. `limitLogSize` shortens it later.
+  }
   try {
     return open();
   } catch {

@@ -26,6 +26,13 @@ async function makeFolder(folder: string): Promise<void> {
     await syncFolder(dirname(made));
 }
 
+/** Deletes a file that is harmless if it stays. Windows may refuse while the file is open under any of its names. */
+async function discard(file: string): Promise<void> {
+  await rm(file, { force: true }).catch((thrown: unknown) => {
+    if (!hasCode(thrown, 'EPERM', 'EBUSY')) throw thrown;
+  });
+}
+
 /**
  * Creates a file atomically and durably, and returns false if it already exists. If several processes try concurrently,
  * exactly one succeeds.
@@ -43,7 +50,7 @@ async function create(file: string, text: string): Promise<boolean> {
     throw thrown;
   } finally {
     await handle.close();
-    await rm(draft, { force: true });
+    await discard(draft);
     await syncFolder(dirname(file));
   }
 }
@@ -58,7 +65,7 @@ async function isStale(folder: string, { resource, value }: NonNullable<StoredGr
   await makeFolder(fences);
   await create(join(fences, String(value)), '');
   const seen = (await readdir(fences)).filter((name) => /^\d+$/.test(name)).map(Number);
-  for (const lower of seen.filter((each) => each < value)) await rm(join(fences, String(lower)), { force: true });
+  for (const lower of seen.filter((each) => each < value)) await discard(join(fences, String(lower)));
   return seen.some((each) => each > value);
 }
 
