@@ -7,6 +7,8 @@ import os
 import ssl
 from pathlib import Path
 
+from .user_folders import expand_home
+
 
 @functools.lru_cache(maxsize=256)
 def tls_trusting(pem: str) -> ssl.SSLContext:
@@ -23,7 +25,7 @@ def read_authorities(ca: str | os.PathLike[str]) -> str:
     is_text = "-----BEGIN " in given
     source = "the text in `ca`" if is_text else f"the CA file {given}"
     try:
-        data = given.encode() if is_text else Path(given).expanduser().read_bytes()
+        data = given.encode() if is_text else Path(os.path.expanduser(expand_home(given) or given)).read_bytes()
     except OSError as failed:
         raise ValueError(f"{source} cannot be read: {failed.strerror}") from None
     # Comments between certificates may have other characters, which `ssl` rejects.

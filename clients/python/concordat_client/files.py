@@ -5,12 +5,17 @@ from __future__ import annotations
 import decimal
 import json
 import os
+import sys
+import time
 from typing import Any
 
 from .ed25519 import Key
 from .encoding import unbase64
 from .errors import VerificationError, must
 from .key_permissions import exposure_of
+
+BUSY_RETRIES = 40
+BUSY_PAUSE_SECONDS = 0.05
 
 
 def object_once(members: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -26,6 +31,18 @@ def number(digits: str) -> float:
     return int(value) if value.is_integer() and decimal.Decimal(value) == decimal.Decimal(digits) else value
 
 
+def read_bytes(path: str | os.PathLike[str], retries: int = BUSY_RETRIES) -> bytes:
+    """Reads a file. Retries on Windows, which refuses while the file's creator is deleting its temporary name."""
+    try:
+        with open(path, "rb") as file:
+            return file.read()
+    except PermissionError:
+        if retries == 0 or sys.platform != "win32":
+            raise
+    time.sleep(BUSY_PAUSE_SECONDS)
+    return read_bytes(path, retries - 1)
+
+
 def read(path: str | os.PathLike[str]) -> Any:
     """Reads a JSON file in UTF-8 or UTF-16, such as a genesis, a certificate or an epoch chain.
 
@@ -33,8 +50,7 @@ def read(path: str | os.PathLike[str]) -> Any:
     Raises OSError if the file cannot be read, ValueError if it is not JSON, and VerificationError if an object has a
     duplicate key.
     """
-    with open(path, "rb") as file:
-        value = json.loads(file.read(), object_pairs_hook=object_once, parse_float=number)
+    value = json.loads(read_bytes(path), object_pairs_hook=object_once, parse_float=number)
     return value.get("fields", value)
 
 

@@ -118,6 +118,11 @@ class EntryPoints(unittest.TestCase):
         (file,) = Path("home/.local/state/concordat").glob("*/approvals/functions/key.json")
         self.assertEqual(generated, client_name(ensure_key(file).public))
 
+    def test_the_error_for_a_read_only_default_store_names_the_remedy(self) -> None:
+        swarm = ApprovalSwarm({"context": "./agent"})
+        with mock.patch("os.access", return_value=False), self.assertRaisesRegex(OSError, "not writable.*`store`"):
+            swarm.run(mock.Mock(), mock.Mock())
+
     def test_the_commands_take_a_context_or_a_genesis(self) -> None:
         write("decision.json", Swarm(context="./agent").decide(7)["certificate"])
         for line in (

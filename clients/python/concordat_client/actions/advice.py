@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import datetime
-import shlex
 from pathlib import Path
 from typing import NamedTuple
 
+from ..shell import shell_word
 from ..state.errors import StateError
 from ..tickets.answers import Ticket
 
@@ -56,18 +56,18 @@ class Advice(NamedTuple):
         """`policy set` would reset the tiers and the budget. Only protocol 4 has `policy update` and a reason."""
         if refused.reason not in ("not_requester", "not_executor") or refused.params is None:
             return "`concordat ticket policy set`"
-        name = shlex.quote(str(refused.params.get("policy")))
+        name = shell_word(str(refused.params.get("policy")))
         return self._line(f"policy update {name} --add-requester {self.client} --add-executor {self.client}")
 
     def _can_sign_as(self, party: str | None) -> bool:
         return party == self.client and self.key_file is not None
 
     def _command(self, words: str, party: str | None) -> str:
-        signer = f"--key {shlex.quote(str(self.key_file))}" if self._can_sign_as(party) else "--as-operator"
+        signer = f"--key {shell_word(str(self.key_file))}" if self._can_sign_as(party) else "--as-operator"
         if self.context_file and self._can_sign_as(party):
-            signer += f" --context {shlex.quote(str(self.context_file))}"
+            signer += f" --context {shell_word(str(self.context_file))}"
         return self._line(f"{words} {signer}")
 
     def _line(self, words: str) -> str:
-        selector = f" --swarm {shlex.quote(str(self.folder))}" if self.folder else ""
+        selector = f" --swarm {shell_word(str(self.folder))}" if self.folder else ""
         return f"`concordat ticket {words}{selector}`"

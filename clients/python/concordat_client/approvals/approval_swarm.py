@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+import errno
 import os
-import shlex
 from collections.abc import Callable
 from pathlib import Path
 
@@ -13,16 +13,18 @@ from ..actions.approval_loop import LoopOptions
 from ..actions.run_action import ActionOptions, approve_action, run_action
 from ..actions.store_executor import StoreExecutor
 from ..aio.swarm import AsyncSwarm
-from ..contexts.resolver import resolve_context, setting
+from ..contexts.resolver import resolve_context
+from ..shell import shell_word
 from ..state.errors import StateError
 from ..state.requests import TIMEOUT_SECONDS
 from ..steps import Steps
 from ..swarm import Swarm
 from ..tickets.answers import Ticket
 from ..tickets.attempt import TicketedResult
-from ..tickets.files import file_store
+from ..tickets.files import file_store, make_folder
 from ..tickets.ticket_wait import TicketWait
-from .context_swarm import context_swarm, state_folder
+from ..user_folders import MOVE_STATE, keeping, setting, state_folder
+from .context_swarm import context_swarm
 from .local_swarm import LocalSwarm, local_swarm
 from .options import ApprovalOptions, without_transaction
 from .recent_calls import notify_once
@@ -77,7 +79,15 @@ class ApprovalSwarm:
             )
 
     def _default_store(self) -> Path:
-        return self._local.store_folder if self._local else state_folder() / "tickets"
+        """Creates the directory. Raises OSError if it is read-only, which would otherwise show after the approval."""
+        folder = self._local.store_folder if self._local else state_folder() / "tickets"
+        with keeping(
+            "the ticket store", folder, "set the option `store`" + ("" if self._local else f", or {MOVE_STATE}")
+        ):
+            make_folder(folder)
+            if not os.access(folder, os.W_OK):
+                raise OSError(errno.EACCES, os.strerror(errno.EACCES))
+        return folder
 
     def _action_options(self, waits_for_votes: bool) -> ActionOptions:
         local = self._local
@@ -91,7 +101,7 @@ class ApprovalSwarm:
         live_link = f"{page.partition('#')[0].rstrip('/')}/#ticket={ticket['id']}" if page else ""
         links = vote_links_text(self._swarm, ticket, live_link)
         if self._local and (self._options.get("swarm") or self._options.get("context") or setting("CONCORDAT_CONTEXT")):
-            command += f" --swarm {shlex.quote(str(self._local.folder))}"
+            command += f" --swarm {shell_word(str(self._local.folder))}"
         how = f"run `{command}`" + (f", or open {links}" if links else "")
         self.warn(f"ticket {ticket['id']} ({ticket['kind']}) is waiting for approval: {how}")
 

@@ -5,18 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 
 from ..contexts.context_file import Context
-from ..contexts.resolver import user_folder
 from ..contexts.settings import Settings, context_settings, genesis_of
 from ..swarm import Swarm
+from ..user_folders import MOVE_STATE, state_folder
 from .local_swarm import ensure_key
 
 ORIGIN_DIGITS = 16
 
 _opened: dict[Path, tuple[object, Swarm]] = {}
-
-
-def state_folder() -> Path:
-    return user_folder("XDG_STATE_HOME", ".local/state")
 
 
 def _own_key_file(context: Context) -> Path:
@@ -29,7 +25,8 @@ def _own_key_file(context: Context) -> Path:
 def context_swarm(context: Context) -> tuple[Swarm, Path]:
     """Returns the client and its key file. The client is replaced if the context or one of its files has changed."""
     key_file = context.paths.get("key") or _own_key_file(context)
-    settings = context_settings(context, Settings(key=None if "key" in context.paths else ensure_key(key_file)))
+    key = None if "key" in context.paths else ensure_key(key_file, f"name a key in the context, or {MOVE_STATE}")
+    settings = context_settings(context, Settings(key=key))
     keys = [each.public for each in (settings.key, settings.access_key) if each]
     content = settings._replace(key=None, access_key=None), keys
     opened = _opened.get(context.file)

@@ -14,7 +14,6 @@ from pathlib import Path
 from ..actions.advice import LIFE_DAYS
 from ..answers import Json
 from ..contexts.local_folder import no_swarm, read_swarm
-from ..contexts.resolver import user_folder
 from ..ed25519 import Key
 from ..encoding import base64url
 from ..envelope import client_name
@@ -23,6 +22,7 @@ from ..files import read_key
 from ..native import SEED_BYTES
 from ..swarm import Swarm
 from ..tickets.files import create_file, make_folder
+from ..user_folders import MOVE_CONFIG, config_folder, keeping
 
 
 def notify(message: str) -> None:
@@ -30,13 +30,14 @@ def notify(message: str) -> None:
     print(f"concordat: {message}\n", end="", file=sys.stderr, flush=True)
 
 
-def ensure_key(file: Path) -> Key:
+def ensure_key(file: Path, remedy: str = "run this program as the user who runs `concordat up`") -> Key:
     """Reads a key file, and creates it if necessary. Processes that start together get the same key."""
-    if not file.exists():
+    if not os.path.exists(file):
         seed = os.urandom(SEED_BYTES)
         pair = {"public_key": base64url(Key(seed).public), "private_key": base64url(seed)}
-        make_folder(file.parent)
-        create_file(file, json.dumps({"format": "concordat.key.v1", "scheme": "ed25519", **pair}, indent=2) + "\n")
+        with keeping("a key", file.parent, remedy):
+            make_folder(file.parent)
+            create_file(file, json.dumps({"format": "concordat.key.v1", "scheme": "ed25519", **pair}, indent=2) + "\n")
     return read_key(file)
 
 
@@ -75,13 +76,13 @@ class LocalSwarm:
         with self._lock:
             if any(kind in (policy["name"], *policy["kinds"]) for policy in tickets.policies(timeout=timeout)):
                 return
-            approver_file = user_folder("XDG_CONFIG_HOME", ".config") / "client-ed25519.json"
+            approver_file = config_folder() / "client-ed25519.json"
             terms = {
                 "name": kind,
                 "kinds": [kind],
                 "requesters": [tickets.id],
                 "executors": [tickets.id],
-                "approvers": [{"id": client_name(ensure_key(approver_file).public), "name": "user"}],
+                "approvers": [{"id": client_name(ensure_key(approver_file, MOVE_CONFIG).public), "name": "user"}],
                 "rule": 1,
                 "life_ms": LIFE_DAYS * 86_400_000,
             }

@@ -14,6 +14,7 @@ from ..epochs import EpochPin, parse_pin
 from ..errors import SwarmError, VerificationError, well_formed
 from ..files import object_once
 from ..key_permissions import MOUNT_ADVICE
+from ..user_folders import expand_home
 
 T = TypeVar("T")
 
@@ -58,11 +59,10 @@ def read_parsed(file: Path, what: str, parse: Callable[[Path], T]) -> T:
 
 def absolute_path(path: str, folder: Path) -> Path:
     """Also expands a leading `~`, because no shell does that in a JSON file or a systemd unit."""
-    if path.partition("/")[0] == "~":
-        if os.name == "posix" and not os.path.isabs(os.environ.get("HOME", "")):
-            raise context_error(f"HOME is not set, so {path} cannot be found: use a full path")
-        path = os.path.expanduser(path)
-    return Path(os.path.abspath(folder / path))
+    expanded = expand_home(path)
+    if expanded is None:
+        raise context_error(f"HOME is not set, so {path} cannot be found: use a full path")
+    return Path(os.path.abspath(folder / expanded))
 
 
 def _is_text(value: object) -> bool:

@@ -10,25 +10,15 @@ from pathlib import Path
 from ..access import ID_PATTERN
 from ..addresses import address
 from ..epochs import swarm_id_of
+from ..user_folders import saved_context_file, setting
 from .context_file import Context, absolute_path, context_error, read_context_file, read_parsed
 from .local_folder import SELECT, default_folder, no_swarm, read_swarm
 
 CONTEXT_FILE = "context.json"
 
 
-def setting(name: str) -> str:
-    """Returns an environment variable without enclosing quotes, which `docker run --env-file` passes on."""
-    return re.sub(r"""^(["'])(.*)\1$""", r"\2", os.environ.get(name, "").strip()).strip()
-
-
-def user_folder(variable: str, default: str) -> Path:
-    """Returns Concordat's directory in an XDG base directory."""
-    named = Path(setting(variable))
-    return (named if named.is_absolute() else Path.home() / default) / "concordat"
-
-
 def _saved_file(name: str) -> Path:
-    file = user_folder("XDG_CONFIG_HOME", ".config") / "contexts" / f"{name}.json"
+    file = saved_context_file(name)
     if file.exists():
         return file
     names = sorted(each.stem for each in file.parent.glob("*.json"))

@@ -14,8 +14,9 @@ from ..authorities import read_authorities
 from ..ed25519 import Key
 from ..epochs import EpochPin, swarm_id_of
 from ..files import read, read_key
+from ..user_folders import setting
 from .context_file import Context, context_error, read_parsed
-from .resolver import resolve_context, setting
+from .resolver import resolve_context
 
 DEFAULT_SERVER = "http://127.0.0.1:8002"
 

@@ -14,6 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import cast
 
+from ..files import read_bytes
 from .outcomes import without_result
 from .run_marker import is_running, run_marker
 from .stores import (
@@ -61,6 +62,12 @@ def make_folder(folder: Path) -> None:
         _sync_folder(missing.parent)
 
 
+def _discard(file: Path) -> None:
+    """Deletes a file that is harmless if it stays. Windows refuses while the file is open under any of its names."""
+    with contextlib.suppress(FileNotFoundError, PermissionError):
+        file.unlink()
+
+
 def create_file(file: Path, text: str) -> bool:
     """Creates a file atomically and durably, and returns False if it already exists.
 
@@ -77,17 +84,17 @@ def create_file(file: Path, text: str) -> bool:
     except FileExistsError:
         return False
     finally:
-        draft.unlink(missing_ok=True)
+        _discard(draft)
         _sync_folder(file.parent)
 
 
 def _id_in(folder: Path) -> str:
-    return (folder / "store-id").read_text("utf-8").strip()
+    return read_bytes(folder / "store-id").decode().strip()
 
 
 def _text_of(file: Path) -> str | None:
     try:
-        return file.read_text("utf-8")
+        return read_bytes(file).decode()
     except FileNotFoundError:
         return None
 
@@ -103,7 +110,7 @@ def _is_stale(folder: Path, fence: Fence) -> bool:
     create_file(fences / str(fence.value), "")
     seen = [int(name) for name in os.listdir(fences) if re.fullmatch("[0-9]+", name)]
     for lower in (each for each in seen if each < fence.value):
-        (fences / str(lower)).unlink(missing_ok=True)
+        _discard(fences / str(lower))
     return any(each > fence.value for each in seen)
 
 
