@@ -2,6 +2,7 @@ import { builtinModules } from 'node:module';
 import { basename, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'rolldown';
+import { BUILTIN_FALLBACK } from './scripts/packages/builtin-fallback.mjs';
 import { WRITE_QUICKJS } from './scripts/packages/quickjs-file.mjs';
 
 /** The entry files of each app, by output name. Each entry produces `dist/<app>/<name>.cjs`. */
@@ -222,6 +223,7 @@ const forApp = (app) =>
 const NODE_CLIENT = forNode({ index: 'libs/sdk/client/src/index.ts' }, 'libs/sdk/client/tsconfig.json', 'dist/client');
 // Without strict mode, a protected function that is called without a receiver would get the global object as `this`.
 NODE_CLIENT.output.strict = true;
+NODE_CLIENT.output.plugins.push(BUILTIN_FALLBACK);
 
 /** The client's subpaths for agent frameworks, each with the packages of its framework. */
 export const ADAPTERS = {

@@ -1,6 +1,7 @@
 import { coerceMessageLikeToMessage, ToolMessage } from '@langchain/core/messages';
 import type { TicketedResult } from '../index';
 import { fieldsOf } from './internals';
+import { loadLangGraph } from './langgraph-module';
 import { asText, storedNote } from './tool-gate';
 
 /** A LangChain tool's output in the form that the ticket store keeps. */
@@ -42,7 +43,7 @@ export async function fromStored(
 ): Promise<StoredOutput> {
   const { content, command, ...rest } = outcome.result ?? {};
   if (command !== undefined && command.callId === callId) {
-    const { Command } = await import('@langchain/langgraph');
+    const { Command } = await loadLangGraph();
     return { content: new Command(JSON.parse(command.json, reviveMessage) as object), command };
   }
   const text = storedNote(outcome);

@@ -7,6 +7,7 @@ import { findGenerated, parseWith } from './generated-values';
 import { fieldsOf } from './internals';
 import { type CallConfig, conversationIn, pauseOf, type WaitingCall, waitingCallsIn } from './langchain-calls';
 import { fromStored, type StoredOutput, toStored } from './langchain-results';
+import { loadLangGraph } from './langgraph-module';
 import { SiblingCalls } from './sibling-calls';
 import type { ToolCall } from './tool-call';
 import { GATE, gateOf, type ToolApprovalOptions, ToolGate, waitForAll, type WaitForVotesOptions } from './tool-gate';
@@ -145,7 +146,7 @@ async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArgume
 
   const finished = await siblings.track(described.then((call) => runOrJoin(tool, gate, call, args, siblings)));
   if (finished !== undefined) return finished.output;
-  const { interrupt } = await import('@langchain/langgraph');
+  const { interrupt } = await loadLangGraph();
   await siblings.idle();
   // `interrupt` returns each resume value that the node has received, and then throws. No such value is a vote.
   for (;;) interrupt({ concordat: siblings.waiting });
