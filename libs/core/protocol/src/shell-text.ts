@@ -9,6 +9,14 @@ export function normalizeText(text: string): string {
   return QUOTED.exec(trimmed)?.[2]?.trim() ?? trimmed;
 }
 
-/** Quotes a text, if necessary, so that a POSIX shell reads it as one word. */
-export const shellWord = (text: string): string =>
-  /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+/** A Windows path in which no shell interprets a character between double quotes. */
+const WINDOWS_PATH = /^[A-Za-z]:(\\[\p{L}\p{N} _.,'()&@+=~#-]+)+$/u;
+
+/**
+ * Quotes a text, if necessary, so that a POSIX shell reads it as one word. A Windows path gets double quotes, because
+ * cmd.exe knows no others.
+ */
+export function shellWord(text: string): string {
+  if (WINDOWS_PATH.test(text)) return `"${text}"`;
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}

@@ -24,7 +24,8 @@ export { createShareAdder, createShareSigner, readBlsKeys } from './bls/aggregat
 export { verifierPrimitives } from './verifier-primitives';
 export { loadBlsCommittee } from './bls/committee';
 export { isBlsRefusal } from './bls/refusal';
-export { configFolder, ensureKeyFile, userKeyFile } from './user-key';
+export { configFolder, expandHome, homeFolder, stateFolder, systemHome } from './user-folders';
+export { ensureKeyFile, userKeyFile } from './user-key';
 export { RecentCache } from './recent-cache';
 export { createInvitation, type Invitation, type InvitationScope, verifyInvitation } from './invitation';
 export { TaggedTokens } from './tagged-token';

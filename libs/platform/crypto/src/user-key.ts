@@ -1,16 +1,8 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
-import { normalizeText, type SignatureScheme } from '@concordat/protocol';
+import { dirname, join } from 'node:path';
+import { type SignatureScheme } from '@concordat/protocol';
 import { createKeyFile, KeyFileError } from './key-file';
-
-type Environment = Readonly<Record<string, string | undefined>>;
-
-/** Returns the directory of the user's default keys and contexts, or undefined if the user has no home directory. */
-export const configFolder = (env: Environment): string | undefined =>
-  [
-    join(normalizeText(env['XDG_CONFIG_HOME'] ?? ''), 'concordat'),
-    join(normalizeText(env['HOME'] ?? ''), '.config', 'concordat'),
-  ].find((folder) => isAbsolute(folder));
+import { configFolder, type Environment } from './user-folders';
 
 /**
  * Returns the path of the user's default signing key, or undefined without a home directory. The key is not stored in a

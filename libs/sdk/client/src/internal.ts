@@ -68,3 +68,4 @@ export {
   isWithdrawn,
   withdraw,
 } from './actions/ticket-states';
+export { MOVE_STATE, writableStore } from './approvals/default-files';

@@ -1,5 +1,4 @@
-import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { genesisFromJson, normalizeText, originId, shellWord } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
@@ -19,6 +18,7 @@ import type { SwarmClient } from '../swarm/swarm-client';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { ticketLink } from '../tickets/ticket-id';
 import type { RequireApprovalOptions } from './approval-options';
+import { MOVE_STATE, userStateFolder } from './default-files';
 import { ensureLocalPolicy, localIdentity } from './local-setup';
 import { type LinkSource, linksText, voteLinks } from './vote-links';
 
@@ -57,11 +57,6 @@ const commandOf =
     return connection && line('--key', connection.keyFile, ...(local ?? ['--context', connection.context.file]));
   };
 
-function userStateFolder(): string {
-  const named = process.env['XDG_STATE_HOME'] ?? '';
-  return join(isAbsolute(named) ? named : join(homedir(), '.local', 'state'), 'concordat');
-}
-
 const userStoreFolder = (): string => join(userStateFolder(), 'tickets');
 
 /** A function never signs with the user's default key, because that key approves its tickets. */
@@ -69,7 +64,8 @@ function identityOf({ localFolder, key }: NamedContext, genesis: unknown): { key
   if (localFolder !== undefined) return localIdentity({ folder: localFolder, genesis }, 'functions');
   if (key !== undefined) return { keyFile: key };
   const folder = join(userStateFolder(), originId(nativeHash, genesisFromJson(genesis)).slice(0, 16));
-  return { keyFile: localIdentity({ folder, genesis }, 'functions').keyFile };
+  const remedy = `name a key in the context, or ${MOVE_STATE}`;
+  return { keyFile: localIdentity({ folder, genesis }, 'functions', remedy).keyFile };
 }
 
 const CHECK_MS = 5_000;

@@ -32,3 +32,6 @@ export function functionCaller(name: string, source: string, file: string, purpo
   const id = createHash('sha256').update(text).digest('hex').slice(0, 16);
   return { label: `function ${name}${file && ` in ${file}`}`, id, others: 'blocked' };
 }
+
+/** Returns true if a minifier has renamed the client's functions, and therefore those of the program too. */
+export const isMinified = (): boolean => !functionCaller.name.includes('functionCaller');

@@ -1,4 +1,5 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import type * as Os from 'node:os';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { genesisToJson } from '@concordat/protocol';
@@ -7,6 +8,7 @@ import { HISTORY, OPERATOR } from '../testing/state-link';
 import { TicketScene } from '../testing/ticket-scene';
 import { ensureLocalPolicy, withPolicyAdvice } from './local-setup';
 import { StateError } from '../state/state-error';
+import { requireApproval } from './require-approval';
 
 jest.mock('../swarm/connect');
 
@@ -41,4 +43,24 @@ it.each([
 ] as const)('advises an unlisted client to update the policy if the protocol allows it (case %#)', (details, words) => {
   const advised = withPolicyAdvice(new StateError('NOT_PERMITTED', 'no', details), 'pay', 'ID');
   expect((advised as StateError).message).toContain(`\`concordat ticket policy ${words}\``);
+});
+
+describe.each([
+  ['cannot be created', join(__filename, 'home'), 'not writable or cannot be created'],
+  ['is not set', '', 'no home directory'],
+])('if the home directory %s, the error names the cause and the remedy', (_, home, cause) => {
+  it("for the approver's key", async () => {
+    jest.replaceProperty(process, 'env', { HOME: home });
+    writeFileSync(join(folder, 'operator.json'), '');
+    const swarm = { folder, genesis: genesisToJson(HISTORY.genesis), servers: [] };
+    await expect(ensureLocalPolicy(swarm, new TicketScene().payer.tickets, 'deploy')).rejects.toThrow(
+      new RegExp(`${cause}.*set HOME or XDG_CONFIG_HOME`),
+    );
+  });
+
+  it('for the default store', async () => {
+    jest.spyOn(jest.requireActual<typeof Os>('node:os'), 'homedir').mockReturnValue(home);
+    const pay = requireApproval(() => 'paid', { swarm: new TicketScene().payer, kind: 'pay', key: 'a', waitMs: 0 });
+    await expect(pay()).rejects.toThrow(new RegExp(`${cause}.*set HOME or XDG_STATE_HOME`));
+  });
 });

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureKeyFile, nativeHash, readKeyFile, userKeyFile } from '@concordat/crypto';
+import { nativeHash, readKeyFile, userKeyFile } from '@concordat/crypto';
 import { clientId, DAY_MS, genesisFromJson, type SignatureScheme } from '@concordat/protocol';
 import type { CommandOf } from '../actions/action-call';
 import { hasCode, StateError } from '../state/state-error';
@@ -8,6 +8,7 @@ import type { CallOptions } from '../state/types';
 import { connect } from '../swarm/connect';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { LocalSwarm } from '../contexts/local-swarm';
+import { ensureDefaultKey } from './default-files';
 
 const LIFE_DAYS = 7;
 
@@ -17,16 +18,17 @@ const schemeOf = (genesis: unknown): SignatureScheme => genesisFromJson(genesis)
 export function localIdentity(
   { folder, genesis }: Pick<LocalSwarm, 'folder' | 'genesis'>,
   role: 'functions' | 'mcp',
+  remedy = 'run this program as the user who runs `concordat up`',
 ): { readonly keyFile: string; readonly storeFolder: string } {
   const keyFile = join(folder, 'approvals', role, 'key.json');
-  ensureKeyFile(keyFile, schemeOf(genesis));
+  ensureDefaultKey(keyFile, schemeOf(genesis), remedy);
   return { keyFile, storeFolder: join(folder, 'approvals', role, 'store') };
 }
 
 /**
  * Creates a policy in which the client of `tickets` requests and executes, and the user's default key approves. Resolves
  * with a message for the user. Resolves with undefined, and changes nothing, if an operator has already decided about
- * this kind or policy name, or if the operator's key or the user's home directory is missing.
+ * this kind or policy name, or if the operator's key is missing. Rejects if the user's key cannot be stored.
  */
 export async function ensureLocalPolicy(
   { folder, genesis, servers }: LocalSwarm,
@@ -38,10 +40,16 @@ export async function ensureLocalPolicy(
   const scheme = schemeOf(genesis);
   const approverFile = userKeyFile(process.env, scheme);
   const keyFile = join(folder, 'operator.json');
-  if (tickets.id === undefined || approverFile === undefined || !existsSync(keyFile)) return undefined;
+  if (tickets.id === undefined || !existsSync(keyFile)) return undefined;
   const policies = await tickets.policies(options);
   if (policies.some(({ name, kinds }) => name === kind || kinds.includes(kind))) return undefined;
-  ensureKeyFile(approverFile, scheme);
+  const remedy = 'set HOME or XDG_CONFIG_HOME to a writable directory';
+  if (approverFile === undefined)
+    throw new StateError(
+      'NO_POLICY',
+      `the policy ${kind} cannot be created, because there is no home directory for the key that approves its tickets: ${remedy}`,
+    );
+  ensureDefaultKey(approverFile, scheme, remedy);
   const approvers = [{ id: clientId(nativeHash, readKeyFile(approverFile).publicKey), name: 'user' }];
   const parties = { requesters: [tickets.id], executors: [tickets.id], approvers };
   const operator = await connect({ servers, genesis, keyFile });

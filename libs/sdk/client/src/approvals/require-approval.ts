@@ -12,8 +12,9 @@ import type { TicketedResult } from '../tickets/with-ticket';
 import { ADAPTER_INTERNALS } from './adapter-internals';
 import { checkOptions, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
+import { MOVE_STATE, writableStore } from './default-files';
 import { describeCall } from './describe-call';
-import { callingFile, functionCaller } from './function-identity';
+import { callingFile, functionCaller, isMinified } from './function-identity';
 import { checkSameCallee, notifyOnce } from './recent-calls';
 
 /** The function that {@link requireApproval} returns. */
@@ -44,7 +45,11 @@ interface PreparedCall<Arguments> {
   readonly waiting: ActionOptions;
 }
 
-async function storeOf(given: TicketStore<unknown> | string): Promise<TicketStore> {
+async function storeOf(given: TicketStore<unknown> | string | undefined, swarm: ApprovalSwarm): Promise<TicketStore> {
+  if (given === undefined) {
+    const isLocal = swarm.ensurePolicy !== undefined;
+    return writableStore(swarm.storeFolder(), `set the option \`store\`${isLocal ? '' : `, or ${MOVE_STATE}`}`);
+  }
   return typeof given === 'string' ? fileStore(given) : (given.withoutTransaction ?? (given as TicketStore));
 }
 
@@ -79,6 +84,10 @@ const noKeyWarning = (kind: string): string =>
   `calls of ${kind} with equal arguments are one action, and only the first one runs: set the option \`key\` to name ` +
   'the action, `repeat: true` to run each call, or `repeat: false` to keep this default';
 
+const minifiedWarning = (kind: string): string =>
+  `the kind ${kind} is a function's name in a minified bundle. The next build may change it, and could then repeat ` +
+  'actions that have already run: set the option `kind`';
+
 function protect<Arguments extends unknown[], Result>(
   fn: (...args: Arguments) => Result | PromiseLike<Result>,
   options: Options<Arguments>,
@@ -100,7 +109,8 @@ function protect<Arguments extends unknown[], Result>(
       const { tickets } = swarm;
       checkSameCallee(tickets.swarmId, call.request, options, { source, receiver });
       if (options.key === undefined && options.repeat === undefined) notifyOnce(tickets.swarmId, noKeyWarning(kind));
-      const openStore = (): Promise<TicketStore> => storeOf(options.store ?? swarm.storeFolder());
+      if (caller !== undefined && isMinified()) notifyOnce(tickets.swarmId, minifiedWarning(kind));
+      const openStore = (): Promise<TicketStore> => storeOf(options.store, swarm);
       return underAny([options.signal, swarm.gone], (signal) =>
         work({ tickets, call, copy, openStore, waiting: { ...loopOptions(swarm, options), signal } }),
       );

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
-import { configFolder, nativeHash } from '@concordat/crypto';
+import { basename, dirname, join, resolve } from 'node:path';
+import { configFolder, expandHome, nativeHash } from '@concordat/crypto';
 import { genesisFromJson, isId, normalizeText, swarmId } from '@concordat/protocol';
 import { ContextError } from './context-error';
 import { exactJson, readParsed } from './context-files';
@@ -62,12 +62,10 @@ function existingSavedFile(name: string, env: Environment): string {
   throw new ContextError(`there is no context ${name}: ${choice}${advice}`, 'NO_CONTEXT');
 }
 
-/** Expands a leading `~`. No shell does that in a JSON file, a systemd unit or an MCP host's configuration. */
 function withHome(path: string, env: Environment): string {
-  if (!/^~(\/|$)/.test(path)) return path;
-  const home = normalizeText(env['HOME'] ?? '');
-  if (!isAbsolute(home)) throw new ContextError(`HOME is not set, so ${path} cannot be found: use a full path`);
-  return join(home, path.slice(1));
+  const expanded = expandHome(path, env);
+  if (expanded === undefined) throw new ContextError(`HOME is not set, so ${path} cannot be found: use a full path`);
+  return expanded;
 }
 
 /**
