@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { type Surroundings } from '../output/output';
+import { launchOf } from './launch';
 import { waitStatusOf } from './process-table';
 
 // Node.js reports exit code 0 for a child that is killed by a signal without a name, such as SIGRTMIN, so a killed
@@ -65,12 +66,12 @@ export function prepareSpawn(): void {
 
 /** Spawns a process. Rejects with the system error if the process cannot start. */
 export async function spawnProcess(argv: readonly string[], options: CommandOptions): Promise<CommandProcess> {
-  const [file, ...args] = argv;
+  const { command: file, args, options: quoting } = launchOf(argv, options.env);
   const gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const worker = idle ?? startWorker();
   idle = undefined;
   worker.ref();
-  worker.postMessage({ file, args, options, gate });
+  worker.postMessage({ file, args, options: { ...quoting, ...options }, gate });
   const [pid] = (await once(worker, 'message')) as [number];
   let status: number | undefined;
   const readStatus = (): void => {

@@ -36,6 +36,7 @@ const SHELL_PROGRAM = /^(a|ba|da|k|z)?sh$/;
  * environment variable.
  */
 export function ignoredSignals(env: Surroundings['env']): NodeJS.Signals[] {
+  if (process.platform === 'win32') return [];
   const status = procFile(process.ppid, 'status');
   const mask = BigInt(`0x${/^SigIgn:\t(\w+)$/m.exec(status)?.[1] ?? 0}`);
   const isIgnored = (signal: NodeJS.Signals): boolean => ((mask >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;

@@ -1,3 +1,5 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { descriptorTarget } from './descriptors';
 import { hasVariable, type Process, processTable, startTimeOf } from './process-table';
@@ -19,6 +21,12 @@ export function send(pid: number, signal: NodeJS.Signals | 0): boolean {
   } catch {
     return false;
   }
+}
+
+/** Kills a process with its descendants. A signal would end only the cmd.exe that runs a batch file such as `npx`. */
+function killWindowsTree(pid: number): void {
+  const taskkill = join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', 'taskkill.exe');
+  spawnSync(taskkill, ['/pid', String(pid), '/t', '/f'], { stdio: 'ignore', windowsHide: true });
 }
 
 /** The markers by which a command's descendant processes can be found, even after their parent has exited. */
@@ -117,6 +125,7 @@ export class ProcessTree {
 
   private signalAll(signal: NodeJS.Signals): boolean {
     const members = this.members();
+    if (process.platform === 'win32') members.forEach(killWindowsTree);
     for (const pid of members) send(pid, signal);
     return members.length > 0;
   }

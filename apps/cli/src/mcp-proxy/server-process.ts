@@ -1,11 +1,13 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { type Readable, type Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { stdioUpstream, type Upstream } from '@concordat/agent-tools';
 import { cliMain } from '@concordat/tooling';
 import { notStarted } from '../lock/child';
-import { startSupervisor } from '../lock/supervisor';
+import { launchOf } from '../lock/launch';
+import { startSupervisor, type Supervisor } from '../lock/supervisor';
 import { type Surroundings } from '../output/output';
 
 /** How long the server gets to exit after its input has closed, and again after SIGTERM. */
@@ -17,29 +19,42 @@ export interface ServerProcess {
   readonly status: () => string;
 }
 
+/** `spawn` throws some errors and emits others. After either, an open supervisor would keep this process alive. */
+async function spawnServer(
+  argv: readonly string[],
+  env: Surroundings['env'],
+  supervisor: Supervisor,
+): Promise<ChildProcessByStdio<Writable, Readable, null>> {
+  try {
+    const { command, args, options } = launchOf(argv, env);
+    const child = spawn(command, args, {
+      ...options,
+      stdio: ['pipe', 'pipe', 'inherit'],
+      env,
+      detached: process.platform !== 'win32',
+      windowsHide: true,
+    });
+    if (child.pid !== undefined) supervisor.update({ pid: child.pid });
+    await once(child, 'spawn');
+    return child;
+  } catch (thrown) {
+    supervisor.close();
+    throw notStarted(argv[0] ?? '', thrown);
+  }
+}
+
 /**
  * Starts an MCP server. A supervisor stops the server and its descendants when the proxy ends, also by `kill -9`.
  * Rejects with a CliError if the command cannot start.
  */
-export async function startServer(
-  [program = '', ...args]: readonly string[],
-  env: Surroundings['env'],
-): Promise<ServerProcess> {
+export async function startServer(argv: readonly string[], env: Surroundings['env']): Promise<ServerProcess> {
   const mark = `CONCORDAT_HOLD_${randomBytes(8).toString('hex')}`;
   const supervisor = startSupervisor(cliMain);
   supervisor.update({ mark, graceMs: GRACE_MS, killAtMs: Number.MAX_SAFE_INTEGER });
   // A tool may show its environment to the model, so the server does not get the swarm's token or the paths of keys.
-  const inherited = Object.entries(env).filter(([name]) => !/^CONCORDAT_(?!HOLD_)/.test(name));
-  const child = spawn(program, args, {
-    stdio: ['pipe', 'pipe', 'inherit'],
-    env: { ...Object.fromEntries(inherited), [mark]: '1' },
-    detached: process.platform !== 'win32',
-  });
-  if (child.pid !== undefined) supervisor.update({ pid: child.pid });
-  await once(child, 'spawn').catch((thrown: unknown) => {
-    supervisor.close();
-    throw notStarted(program, thrown);
-  });
+  // Windows ignores the case of their names.
+  const inherited = Object.entries(env).filter(([name]) => !/^CONCORDAT_(?!HOLD_)/i.test(name));
+  const child = await spawnServer(argv, { ...Object.fromEntries(inherited), [mark]: '1' }, supervisor);
   // A descendant could otherwise keep the output open, and hide that the server has exited.
   const exited = once(child, 'exit').then(() => supervisor.close());
   const close = async (): Promise<void> => {

@@ -57,6 +57,7 @@ describe('startNatsServer', () => {
       code: 'exited',
       says: 'no_such_option',
     },
+    { name: 'an invalid path', options: { binary: `${__filename}/nats-server` }, code: 'exited', says: 'ENOTDIR' },
     { name: 'a missing binary', options: { binary: '/nowhere/nats-server' }, code: 'exited', says: 'ENOENT' },
   ])('reports the cause of a failed start: $name', async ({ options, code, says }) => {
     const failure = (await startBroker(options).catch((error: unknown) => error)) as NatsServerError;

@@ -120,7 +120,14 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   const folder = mkdtempSync(join(tmpdir(), 'concordat-nats-'));
   const configFile = join(folder, 'nats-server.conf');
   writeFileSync(configFile, configText(options), { mode: 0o600 });
-  const child = spawn(options.binary, ['-c', configFile], { stdio: ['ignore', 'ignore', 'pipe'] });
+  let child: ChildProcess;
+  try {
+    child = spawn(options.binary, ['-c', configFile], { stdio: ['ignore', 'ignore', 'pipe'] });
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true });
+    const advice = 'set NATS_SERVER_BIN to the binary of nats-server for this system';
+    throw new NatsServerError('exited', `${options.binary} cannot be run (${(error as Error).message}): ${advice}`);
+  }
   const lines: string[] = [];
   const kill = (): boolean => child.kill('SIGKILL');
   process.once('exit', kill);
