@@ -9,7 +9,7 @@ import {
   type RequestOf,
   routeOf,
 } from '@concordat/api';
-import { localFetch, NotSentError, parseResponse, RefusedRequest } from '@concordat/client';
+import { NotSentError, parseResponse, RefusedRequest } from '@concordat/client';
 import { errorIn, httpExchange, isInDoubt, isSuccess, isWrite, quickFetch } from '@concordat/client/internal';
 import type { z } from 'zod';
 import { commandLine } from './command-line';
@@ -85,10 +85,10 @@ export class HttpApi {
       call: httpCall(route, fields, usageError),
       timeoutMs,
       headers,
-      connectMs: this.access.connectMs,
+      connectMs: this.access.ca === undefined ? undefined : this.access.connectMs,
       token: this.token || this.access.proof?.(),
     };
-    const send = this.access.ca === undefined ? localFetch : quickFetch(this.access.ca);
+    const send = quickFetch(this.access.ca);
     const { status, text } = await httpExchange(send, this.server, sent).catch((thrown: unknown) => {
       throw isWrite(route) && isInDoubt(thrown)
         ? unknownOutcome(messageOf(thrown))
