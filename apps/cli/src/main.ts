@@ -1,13 +1,9 @@
 import './lock/at-start';
-import { homedir } from 'node:os';
 import { VERSION } from '@concordat/api';
 import { EXIT, type ExitCode, messageOf } from '@concordat/tooling';
 import { HELPERS } from './processes/helpers';
 
 // Every process of the CLI loads this file, so it imports the code of a command only when that command runs.
-
-// Keys, caches and ticket stores are stored under HOME, which Windows does not set.
-if (process.platform === 'win32') process.env['HOME'] ??= homedir();
 
 // The reader of the output may have exited (a closed terminal, `| head`). That must not fail the command.
 const outClosed = new AbortController();

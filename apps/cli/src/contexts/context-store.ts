@@ -7,7 +7,14 @@ import {
   savedContextNames,
   settingsFolder,
 } from '@concordat/client/internal';
-import { replaceFile, resolving, writeContextFile, type SwarmContext } from '@concordat/tooling';
+import {
+  replaceFile,
+  resolving,
+  type SwarmContext,
+  systemCode,
+  usageError,
+  writeContextFile,
+} from '@concordat/tooling';
 import { type Surroundings } from '../output/output';
 import { CURRENT_FILE } from './selection';
 
@@ -32,7 +39,19 @@ export class ContextStore {
   /** Runs `work` while no other command changes the saved contexts. Rejects with a CliError on failure. */
   async change<T>(work: () => T): Promise<T> {
     const { changeContexts } = await import('./context-changes');
-    return changeContexts(dirname(this.fileOf('any')), work);
+    const folder = dirname(this.fileOf('any'));
+    let hasLock = false;
+    return changeContexts(folder, () => {
+      hasLock = true;
+      return work();
+    }).catch((thrown: unknown) => {
+      const code = systemCode((thrown as Error).cause);
+      if (hasLock || code === undefined) throw thrown;
+      const problem = `contexts cannot be kept in ${folder}, because that directory is not writable or cannot be created`;
+      throw usageError(`${problem} (${code}): set HOME or XDG_CONFIG_HOME to a writable local directory.`, {
+        cause: thrown,
+      });
+    });
   }
 
   /** Saves a context, replacing any context of that name. */

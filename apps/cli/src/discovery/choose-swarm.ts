@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { CliError, commandLine, EXIT, shellWord } from '@concordat/tooling';
-import { identityIn, type KnownSwarm, realPath } from './known-swarms';
+import { CliError, commandLine, EXIT, isSamePath, realPath, shellWord } from '@concordat/tooling';
+import { identityIn, type KnownSwarm } from './known-swarms';
 import { DEFAULTS, isService, type Part, type Service, SWARMS_FOLDER } from './parts';
 
 const runs = ({ state }: KnownSwarm): boolean => state === 'running';
@@ -12,7 +12,7 @@ const preferring = (swarms: readonly KnownSwarm[], passes: (swarm: KnownSwarm) =
 
 /** Returns the `--swarm` value that identifies exactly this swarm from the working directory: its name or its path. */
 export const selectorOf = ({ name, folder }: Pick<KnownSwarm, 'name' | 'folder'>): string =>
-  realPath(folder) === realPath(join(SWARMS_FOLDER, name)) ? name : realPath(folder);
+  isSamePath(folder, join(SWARMS_FOLDER, name)) ? name : realPath(folder);
 
 const listed = (swarms: readonly KnownSwarm[], known: readonly KnownSwarm[]): string =>
   swarms
@@ -80,7 +80,7 @@ export function ownerOf(known: readonly KnownSwarm[], part: Part, value: string)
   const id = part === 'genesis' ? identityIn(value)?.id : undefined;
   const owners = known.filter((swarm) => {
     if (isService(part)) return urlsOf(swarm, part).map(hostOf).includes(hostOf(value));
-    return part === 'folder' ? swarm.folder === realPath(value) : swarm.id === id;
+    return part === 'folder' ? isSamePath(swarm.folder, value) : swarm.id === id;
   });
   const [owner, another] = preferring(owners, runs);
   return another === undefined ? owner : undefined;

@@ -1,9 +1,9 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { isListening } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
-import { CliError, EXIT, usageError } from '@concordat/tooling';
+import { CliError, EXIT, isSamePath, usageError } from '@concordat/tooling';
 import { listensAt, namedSwarm, ownerOf, swarmOfDirectory, unknownSwarm, unnamedSwarm } from './choose-swarm';
-import { identityIn, type KnownSwarm, realPath, swarmIn } from './known-swarms';
+import { identityIn, type KnownSwarm, swarmIn } from './known-swarms';
 import { swarmIdAt } from './member-probe';
 import { DEFAULTS, isService, type Part } from './parts';
 
@@ -71,7 +71,7 @@ async function selected(selector: string, data: string | undefined, known: reado
     throw folder === undefined
       ? unknownSwarm(selector, known)
       : new CliError(EXIT.usage, 'NO_SWARM', `${folder} contains no swarm.`);
-  if (data !== undefined && swarm.name !== selector && swarm.folder !== realPath(selector))
+  if (data !== undefined && swarm.name !== selector && !isSamePath(swarm.folder, selector))
     throw usageError(`${data} contains swarm ${swarm.name}, not ${selector}.`);
   return swarm;
 }

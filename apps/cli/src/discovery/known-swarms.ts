@@ -1,9 +1,17 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { isUp, readAddresses, type Addresses } from '@concordat/local-swarm';
 import { swarmId } from '@concordat/protocol';
-import { readGenesisFile, replaceFile, sha256, userCaches, writableUserCache } from '@concordat/tooling';
+import {
+  isSamePath,
+  readGenesisFile,
+  realPath,
+  replaceFile,
+  sha256,
+  userCaches,
+  writableUserCache,
+} from '@concordat/tooling';
 import { type Surroundings } from '../output/output';
 import { SWARMS_FOLDER } from './parts';
 
@@ -39,15 +47,6 @@ function attempt<T>(work: () => T): T | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Returns the absolute path, with the symbolic links resolved in the part of it that exists. */
-export function realPath(path: string): string {
-  const real = attempt(() => realpathSync(path));
-  if (real !== undefined) return real;
-  const absolute = resolve(path);
-  const parent = dirname(absolute);
-  return parent === absolute ? absolute : join(realPath(parent), basename(absolute));
 }
 
 const pathsIn = (folder: string): string[] =>
@@ -100,7 +99,7 @@ export async function swarmIn(path: string, isHere = true): Promise<KnownSwarm |
   if (await isUp(folder)) return { ...swarm, state: 'running', addresses };
   // An address file without a running `up` process means that the process was killed. A copied directory also contains
   // an address file, so check that the file was written in this directory.
-  if (addresses?.folder === folder) return { ...swarm, state: 'killed', addresses };
+  if (addresses !== undefined && isSamePath(addresses.folder, folder)) return { ...swarm, state: 'killed', addresses };
   return { ...swarm, state: 'stopped', addresses: undefined };
 }
 
@@ -118,10 +117,11 @@ export async function knownSwarms(env: Surroundings['env']): Promise<KnownSwarm[
   const remembered = userCaches(env)
     .flatMap(entriesIn)
     .filter(({ folder }) => isOwn(folder));
-  const folders = new Map(
-    remembered.map(({ folder, started_in: from }) => [folder, [from, folder].includes(process.cwd())]),
-  );
-  for (const path of pathsIn(SWARMS_FOLDER)) folders.set(realPath(path), true);
+  const folders = new Map<string, boolean>();
+  const add = (path: string, isHere: boolean): void =>
+    void folders.set([...folders.keys()].find((known) => isSamePath(known, path)) ?? path, isHere);
+  for (const { folder, started_in: from } of remembered) add(folder, isSamePath(from, '.') || isSamePath(folder, '.'));
+  for (const path of pathsIn(SWARMS_FOLDER)) add(realPath(path), true);
   const swarms = await Promise.all([...folders].map(([folder, isHere]) => swarmIn(folder, isHere)));
   return swarms.filter((swarm) => swarm !== undefined).sort((a, b) => a.folder.localeCompare(b.folder));
 }

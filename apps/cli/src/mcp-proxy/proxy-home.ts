@@ -1,21 +1,19 @@
 import { existsSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type SwarmTickets } from '@concordat/client';
-import { ensureLocalPolicy, localIdentity, readLocalSwarm } from '@concordat/client/internal';
-import { configFolder, nativeHash } from '@concordat/crypto';
+import { ensureLocalPolicy, localIdentity, MOVE_STATE, readLocalSwarm } from '@concordat/client/internal';
+import { configFolder, expandHome, nativeHash, stateFolder } from '@concordat/crypto';
 import { type Genesis, genesisToJson, originId, swarmId } from '@concordat/protocol';
-import { commandLine, OPERATOR_KEY, type SwarmContext, usageError } from '@concordat/tooling';
-import { realPath } from '../discovery/known-swarms';
+import { commandLine, isWithin, OPERATOR_KEY, realPath, type SwarmContext, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
-import { stateFolder } from '../state-folder';
 
 /** A refused call is sent again only within `receipt_ms`, and many rate limits ask for a pause of a minute. */
 const HTTP_RECEIPT_MS = 5 * 60_000;
 
 /** Returns the first argument that is the path of `folder` or of a directory above it. */
-export function argumentAbove(args: readonly string[], folder: string, home = '~'): string | undefined {
-  const paths = args.map((each) => each.replace(/^--?[\w-]+=/, '').replace(/^~(?=\/|$)/, () => home));
-  return paths.find((path) => path !== '' && join(realPath(folder), sep).startsWith(join(realPath(path), sep)));
+export function argumentAbove(args: readonly string[], folder: string, env: Session['env']): string | undefined {
+  const paths = args.map((each) => expandHome(each.replace(/^--?[\w-]+=/, ''), env) ?? '');
+  return paths.find((path) => path !== '' && isWithin(folder, path));
 }
 
 /** A successor uses the directory of the first swarm, unless version 0.3.0 has created one for a later swarm. */
@@ -68,7 +66,8 @@ export class ProxyHome {
     const folder = this.localFolder ?? (state && swarmFolder(state, genesis));
     if (folder === undefined)
       throw usageError('the proxy has no directory for its key and store: set HOME or XDG_STATE_HOME.');
-    const { keyFile, storeFolder } = localIdentity({ folder, genesis: genesisToJson(genesis) }, 'mcp');
+    const remedy = `pass --key and --store${this.localFolder === undefined ? `, or ${MOVE_STATE}` : ''}.`;
+    const { keyFile, storeFolder } = localIdentity({ folder, genesis: genesisToJson(genesis) }, 'mcp', remedy);
     if (storeFolder !== this.storeFolder) {
       this.log(
         `the proxy keeps ${admitted === undefined ? 'its own key and ' : ''}its default store in ${dirname(keyFile)}`,
@@ -107,7 +106,7 @@ export class ProxyHome {
     const { env, target } = this.session;
     const key = target.context?.key;
     for (const keys of [this.folder, key && dirname(key), configFolder(env)].filter((each) => each !== undefined)) {
-      const path = argumentAbove(paths, keys, env['HOME']);
+      const path = argumentAbove(paths, keys, env);
       if (path !== undefined)
         this.log(
           `warning: the server is given the directory ${path}, which contains the keys in ${keys}. A model that can ` +

@@ -79,7 +79,7 @@ describe('the command line of the MCP proxy', () => {
   ])(
     "detects whether a directory passed to the upstream server contains the cluster's keys (argument: %s)",
     (argument, found) => {
-      expect(argumentAbove([argument], '/user/work/.concordat/local', '/user')).toBe(found);
+      expect(argumentAbove([argument], '/user/work/.concordat/local', { HOME: '/user' })).toBe(found);
     },
   );
 
@@ -87,6 +87,13 @@ describe('the command line of the MCP proxy', () => {
     mkdirSync('real-home');
     symlinkSync('real-home', 'home');
     const home = resolve('home');
-    expect(argumentAbove(['~'], `${home}/.config/concordat`, home)).toBe(home);
+    expect(argumentAbove(['~'], `${home}/.config/concordat`, { HOME: home })).toBe(home);
+  });
+
+  it.each(['/USER/Work', '~\\work'])('on Windows, detects that the argument %s contains the keys', (argument) => {
+    const platform = jest.replaceProperty(process, 'platform', 'win32');
+    const found = argumentAbove([argument], '/user/work/.concordat/local', { USERPROFILE: '/user' });
+    platform.restore();
+    expect(found).toMatch(/^\/user\/work$/i);
   });
 });

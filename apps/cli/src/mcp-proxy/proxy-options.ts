@@ -1,6 +1,7 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { resolve } from 'node:path';
 import { readRules, type Rule, rulesForTools, type ServerDescription } from '@concordat/agent-tools';
+import { expandHome } from '@concordat/crypto';
 import { cellText, usageError } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { duration } from '../arguments/duration';
@@ -95,8 +96,11 @@ function urlIn(text: string): URL {
 }
 
 /** Hosts start the proxy without a shell, which would replace the tilde. */
-const pathIn = (text: string, env: Surroundings['env']): string =>
-  resolve(text.replace(/^~(?=[/\\])/, () => env['HOME'] ?? env['USERPROFILE'] ?? '~'));
+function pathIn(text: string, env: Surroundings['env']): string {
+  const path = expandHome(text, env);
+  if (path === undefined) throw usageError(`HOME is not set, so ${cellText(text)} cannot be found: use a full path.`);
+  return resolve(path);
+}
 
 /** Returns the store that `--store` or its variable names, if any. Throws a CliError if the text is invalid. */
 export function storeIn(

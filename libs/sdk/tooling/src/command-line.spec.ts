@@ -32,10 +32,23 @@ describe('a shell command printed for the user', () => {
     expect(commandName({ root: at(root), script: at(script), cwd: at(cwd), searchPath: at(path) })).toBe(name);
   });
 
-  it.each(['a b', 'Grüße', "it's", '$HOME', '{"a":1}', '~', '*', ''])(
+  it.each(['a b', 'Grüße', "it's", '$HOME', '{"a":1}', '~', '*', '', 'C:\\a b\\c', 'C:\\$HOME', 'C:\\a\\'])(
     'quotes %j so that the shell reads it unchanged',
     (word) => {
       expect(execFileSync('sh', ['-c', `printf '[%s]' ${shellWord(word)}`], { encoding: 'utf8' })).toBe(`[${word}]`);
     },
   );
+
+  it('puts a Windows path in the quotes that cmd.exe knows', () => {
+    expect(shellWord('C:\\Users\\Zoë B')).toBe('"C:\\Users\\Zoë B"');
+  });
+
+  it('uses npx in a project for which npm has installed a batch file', () => {
+    const root = at('windows/node_modules/concordat');
+    for (const folder of [root, join(root, '../.bin')]) mkdirSync(folder, { recursive: true });
+    for (const file of ['main.cjs', '../.bin/concordat.cmd']) writeFileSync(join(root, file), '');
+    expect(commandName({ root, script: join(root, 'main.cjs'), cwd: at('windows'), searchPath: '' })).toBe(
+      'npx concordat',
+    );
+  });
 });

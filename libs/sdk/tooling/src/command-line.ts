@@ -1,9 +1,10 @@
-import { existsSync, realpathSync } from 'node:fs';
-import { basename, delimiter, dirname, isAbsolute, join, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, delimiter, dirname, isAbsolute, join } from 'node:path';
 import { shellWord } from '@concordat/protocol';
 
 export { shellWord };
 import { packageRoot } from './bundles';
+import { isSamePath, isWithin } from './paths';
 
 const NAME = 'concordat';
 const LOCAL_BINS = join('node_modules', '.bin');
@@ -28,14 +29,21 @@ function projectOf(folder: string): string | undefined {
  * contains the installation. In any other directory, npx would download a package with the same name from the registry.
  */
 export function commandName({ root, script, cwd, searchPath }: Invocation): string {
-  const isOurs = (path: string): boolean => existsSync(path) && realpathSync(path).startsWith(`${root}${sep}`);
+  const isOurs = (path: string): boolean => existsSync(path) && isWithin(path, root);
+  // On Windows, npm installs a script instead of a link to the package.
+  const hasShim = (project: string): boolean =>
+    existsSync(join(project, LOCAL_BINS, `${NAME}.cmd`)) && isOurs(join(project, 'node_modules', NAME));
   // Ignore node_modules/.bin. npm adds that directory to the PATH of this process, but it is not on the PATH of the
   // user's shell.
   const folders = searchPath.split(delimiter).filter((folder) => isAbsolute(folder) && !folder.endsWith(LOCAL_BINS));
   const onPath = folders.map((folder) => join(folder, NAME)).find(existsSync);
   if (!isOurs(script) || (onPath !== undefined && isOurs(onPath))) return NAME;
   const project = projectOf(cwd);
-  if (project !== undefined && (project === root || isOurs(join(project, LOCAL_BINS, NAME)))) return `npx ${NAME}`;
+  if (
+    project !== undefined &&
+    (isSamePath(project, root) || isOurs(join(project, LOCAL_BINS, NAME)) || hasShim(project))
+  )
+    return `npx ${NAME}`;
   return basename(script) === NAME ? shellWord(script) : NAME;
 }
 

@@ -1,6 +1,7 @@
 import { accessSync, constants, existsSync, lstatSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
+import { homeFolder } from '@concordat/crypto';
 import { normalizeText } from '@concordat/service/given';
 
 type Env = Readonly<NodeJS.ProcessEnv>;
@@ -19,7 +20,7 @@ function candidates(env: Env): string[] {
   const named = (name: string): string => normalizeText(env[name] ?? '');
   return [
     join(named('XDG_CACHE_HOME'), 'concordat'),
-    join(named('HOME'), '.cache', 'concordat'),
+    join(homeFolder(env) ?? '', '.cache', 'concordat'),
     join(named('TMPDIR') || tmpdir(), `concordat-${USER ?? 'cache'}`),
   ].filter((folder) => isAbsolute(folder));
 }

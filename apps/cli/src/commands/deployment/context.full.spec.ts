@@ -95,6 +95,11 @@ describe('`concordat context` (saved connection profiles)', () => {
     expect(await json('show prod')).toMatchObject({ pin_epoch: '7', members: [{ node_id: 'a', url: 'https://a' }] });
   });
 
+  it('names the cause and the remedy if the home directory is not writable', async () => {
+    const { err } = await context('add a --from swarm/context.json', { HOME: join(home, 'empty.txt') });
+    expect(err).toMatch(/not writable.*set HOME or XDG_CONFIG_HOME/s);
+  });
+
   it('gives its files to the owner of the home directory, also if root runs it', async () => {
     const other = join(home, 'other');
     mkdirSync(other);

@@ -1,6 +1,8 @@
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileStore, type TicketStore } from '@concordat/client';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type TicketStore } from '@concordat/client';
+import { writableStore } from '@concordat/client/internal';
 import { nodeFileSystem } from '@concordat/storage';
 import { makeFile, replaceFile, systemCode } from '@concordat/tooling';
 import { KEEP_MS, type ProxyStore, type RecordId } from './proxy-store';
@@ -11,15 +13,33 @@ const NOT_SENT = '-';
 /** The store's own results and notes. The user may have chosen a directory that has other files. */
 const EXPIRING = /^[0-9a-f]{32}(-\d+\.json|\.last)$/;
 
+/** How often an operation is retried that Windows refuses because another process has the file open or is deleting it. */
+const BUSY_RETRIES = 40;
+const BUSY_PAUSE_MS = 50;
+
 /** Resolves with undefined if another process has removed a file, or has filled a directory, before `work` could. */
-const unlessRaced = <T>(work: Promise<T>): Promise<T | undefined> =>
-  work.catch((thrown: unknown) => {
-    if (['ENOENT', 'ENOTEMPTY', 'EEXIST'].includes(systemCode(thrown) ?? '')) return undefined;
-    throw thrown;
+async function unlessRaced<T>(work: () => Promise<T>, retries = BUSY_RETRIES): Promise<T | undefined> {
+  try {
+    return await work();
+  } catch (thrown) {
+    const code = systemCode(thrown) ?? '';
+    if (['ENOENT', 'ENOTEMPTY', 'EEXIST'].includes(code)) return undefined;
+    if (retries === 0 || !['EPERM', 'EBUSY'].includes(code)) throw thrown;
+    await pause(BUSY_PAUSE_MS);
+    return unlessRaced(work, retries - 1);
+  }
+}
+
+/** Rejects with ENOTEMPTY if `to` has a file. Windows renames onto no directory, so an empty one is removed first. */
+async function moveUnlessFilled(from: string, to: string): Promise<void> {
+  await rmdir(to).catch((thrown: unknown) => {
+    if (systemCode(thrown) !== 'ENOENT') throw thrown;
   });
+  await rename(from, to);
+}
 
 const isOld = async (path: string): Promise<boolean> =>
-  ((await unlessRaced(stat(path)))?.mtimeMs ?? Infinity) < Date.now() - KEEP_MS;
+  ((await unlessRaced(() => stat(path)))?.mtimeMs ?? Infinity) < Date.now() - KEEP_MS;
 
 /**
  * A record is the file `calls/<name>/<nonce>`, and a note is `<name>.last`. Processes need no lock: a directory can be
@@ -38,17 +58,17 @@ export class DirectoryStore implements ProxyStore {
 
   /** Opens or creates a store. An existing store keeps its secret, which version 0.3.0 chose at random. */
   static async open(folder: string, secret: Uint8Array): Promise<DirectoryStore> {
-    const results = await fileStore(folder);
+    const results = await writableStore(folder, 'choose another directory with --store');
     await mkdir(join(folder, 'calls'), { recursive: true, mode: 0o700 });
     const file = join(folder, 'secret');
-    if ((await unlessRaced(stat(file))) === undefined) makeFile(file, secret);
+    if ((await unlessRaced(() => stat(file))) === undefined) makeFile(file, secret);
     return new DirectoryStore(folder, results, await readFile(file));
   }
 
   async read(name: string): ReturnType<ProxyStore['read']> {
-    const nonce = (await unlessRaced(readdir(join(this.calls, name))))?.[0];
+    const nonce = (await unlessRaced(() => readdir(join(this.calls, name))))?.[0];
     if (nonce === undefined) return undefined;
-    const state = await unlessRaced(readFile(join(this.calls, name, nonce), 'utf8'));
+    const state = await unlessRaced(() => readFile(join(this.calls, name, nonce), 'utf8'));
     return state === undefined ? undefined : { nonce, isSent: state === SENT };
   }
 
@@ -63,7 +83,7 @@ export class DirectoryStore implements ProxyStore {
     const draft = await mkdtemp(join(this.calls, '.draft-'));
     try {
       makeFile(join(draft, nonce), NOT_SENT);
-      await unlessRaced(rename(draft, join(this.calls, name)));
+      await unlessRaced(() => moveUnlessFilled(draft, join(this.calls, name)));
       nodeFileSystem.syncFolder(this.calls);
     } finally {
       await rm(draft, { recursive: true, force: true });
@@ -71,17 +91,17 @@ export class DirectoryStore implements ProxyStore {
   }
 
   async markSent({ name, nonce }: RecordId, isSent: boolean): Promise<void> {
-    await unlessRaced(writeFile(join(this.calls, name, nonce), isSent ? SENT : NOT_SENT, { flag: 'r+' }));
+    await unlessRaced(() => writeFile(join(this.calls, name, nonce), isSent ? SENT : NOT_SENT, { flag: 'r+' }));
   }
 
   async remove({ name, nonce }: RecordId): Promise<void> {
-    await rm(join(this.calls, name, nonce), { force: true });
-    await unlessRaced(rmdir(join(this.calls, name)));
+    await unlessRaced(() => rm(join(this.calls, name, nonce), { force: true }));
+    await unlessRaced(() => rmdir(join(this.calls, name)));
     nodeFileSystem.syncFolder(this.calls);
   }
 
   async note(name: string): Promise<string> {
-    return (await unlessRaced(readFile(join(this.folder, `${name}.last`), 'utf8'))) ?? '';
+    return (await unlessRaced(() => readFile(join(this.folder, `${name}.last`), 'utf8'))) ?? '';
   }
 
   async setNote(name: string, text: string): Promise<void> {
@@ -92,7 +112,7 @@ export class DirectoryStore implements ProxyStore {
 
   async prune(): Promise<void> {
     for (const name of (await readdir(this.calls)).filter((each) => /^([0-9a-f]{32}$|\.draft-)/.test(each)))
-      for (const nonce of (await unlessRaced(readdir(join(this.calls, name)))) ?? [])
+      for (const nonce of (await unlessRaced(() => readdir(join(this.calls, name)))) ?? [])
         if (await isOld(join(this.calls, name, nonce))) await this.remove({ name, nonce });
     for (const name of await readdir(this.folder)) {
       const file = join(this.folder, name);
