@@ -26,7 +26,8 @@ export class SetupError extends Error {
 }
 
 const NODE_MIN = [20, 19];
-const TOOLS = join(ROOT, '.concordat', 'tools');
+/** The directory for the programs that the tests download. */
+export const TOOLS = join(ROOT, '.concordat', 'tools');
 
 function log(line) {
   process.stderr.write(`concordat: ${line}\n`);
@@ -37,10 +38,16 @@ function run(command, args, options = {}) {
   return result.status === 0;
 }
 
-function npm(args) {
+/** Runs npm with `runner`. On Windows, the command `npm` is a batch file, which only a shell can start. */
+export function npm(args, runner = run, options = {}) {
   const script = process.env.npm_execpath;
-  if (script && /npm-cli\.c?js$/.test(script)) return run(process.execPath, [script, ...args]);
-  return run('npm', args, { shell: process.platform === 'win32' });
+  if (script && /npm-cli\.c?js$/.test(script)) return runner(process.execPath, [script, ...args], options);
+  if (process.platform !== 'win32') return runner('npm', args, options);
+  return runner(
+    'npm',
+    args.map((each) => `"${each}"`),
+    { ...options, shell: true },
+  );
 }
 
 /** Throws a SetupError when this Node.js is older than the project needs. */
@@ -128,7 +135,8 @@ function isExecutable(path) {
   }
 }
 
-function findOnPath(name) {
+/** Returns the path of a program, or undefined if it is not installed. */
+export function findOnPath(name) {
   const folders = (process.env.PATH ?? '').split(delimiter).filter(Boolean);
   const more = ['/usr/sbin', '/usr/local/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
   const names = process.platform === 'win32' ? [`${name}.exe`] : [name];
@@ -136,7 +144,7 @@ function findOnPath(name) {
 }
 
 /** Runs a package manager, and shows its output only if it fails. */
-function quietly(command, args, options = {}) {
+export function quietly(command, args, options = {}) {
   const result = spawnSync(command, args, {
     cwd: ROOT,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -152,7 +160,7 @@ function quietly(command, args, options = {}) {
  * permission and starts no services. `get` contains the arguments for apt-get. The download first uses the system's
  * package lists. If that fails, the function downloads fresh lists into a temporary directory and retries.
  */
-function fromApt(target, get) {
+export function fromApt(target, get) {
   const work = `${target}.apt`;
   for (const folder of ['lists/partial', 'cache/archives/partial']) mkdirSync(join(work, folder), { recursive: true });
   const own = ['-o', `Dir::State::lists=${join(work, 'lists')}`, '-o', `Dir::Cache=${join(work, 'cache')}`];
@@ -174,10 +182,10 @@ function asRoot(command, args) {
 }
 
 /** Tries to install a Debian or Ubuntu package, which needs root permission. */
-function installWithApt(name) {
+export function installWithApt(name) {
   if (!findOnPath('apt-get')) return;
   log(`installing ${name} (apt-get)`);
-  const install = ['install', '-y', '--no-install-recommends', name];
+  const install = ['-o', 'DPkg::Lock::Timeout=600', 'install', '-y', '--no-install-recommends', name];
   if (!asRoot('apt-get', install)) asRoot('apt-get', ['-q', 'update']) && asRoot('apt-get', install);
 }
 
@@ -382,7 +390,7 @@ export function ensureFrameworks() {
     mkdirSync(target, { recursive: true });
     for (const name of ['.npmrc', 'package.json', 'package-lock.json'])
       copyFileSync(join(source, name), join(target, name));
-    if (!quietly('npm', ['ci', '--prefix', target, '--prefer-offline', '--no-audit', '--no-fund']))
+    if (!npm(['ci', '--prefix', target, '--prefer-offline', '--no-audit', '--no-fund'], quietly))
       throw new SetupError(`\`npm ci\` failed in ${target}: check the network, and try again.`);
   }
   return join(target, 'node_modules');
@@ -419,9 +427,10 @@ export function ensureChromium() {
  *
  * @param {string} name the directory's name
  * @param {readonly string[]} packages such as `etcd=3.4.16`
+ * @param {string} [platform] such as `win-64`; the default is this machine's
  * @returns {string | undefined}
  */
-export function ensureFromConda(name, packages) {
+export function ensureFromConda(name, packages, platform) {
   const target = join(TOOLS, name);
   const stamp = join(target, '.packages');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === packages.join(' ')) return target;
@@ -429,6 +438,7 @@ export function ensureFromConda(name, packages) {
   log(`fetching ${packages.join(', ')} (micromamba)`);
   rmSync(target, { recursive: true, force: true });
   const options = ['--yes', '--prefix', target, '--override-channels', '--channel', 'conda-forge'];
+  if (platform !== undefined) options.push('--platform', platform);
   if (!quietly('micromamba', ['create', ...options, ...packages])) return undefined;
   writeFileSync(stamp, packages.join(' '));
   return target;

@@ -30,8 +30,14 @@ export class ApprovalProject {
 
   static async create(env: NodeJS.ProcessEnv = {}): Promise<ApprovalProject> {
     const folder = await EmptyFolder.withPackages();
-    Object.assign(folder.env, { CONCORDAT_URL: '', XDG_CONFIG_HOME: folder.file('.config') }, env);
-    return new ApprovalProject(folder, await folder.up('--no-guards'));
+    Object.assign(folder.env, env);
+    return ApprovalProject.startIn(folder);
+  }
+
+  /** Runs `concordat up` with these arguments in a directory that has the packages. */
+  static async startIn(folder: EmptyFolder, ...args: readonly string[]): Promise<ApprovalProject> {
+    Object.assign(folder.env, { CONCORDAT_URL: '', XDG_CONFIG_HOME: folder.file('.config') });
+    return new ApprovalProject(folder, await folder.up('--no-guards', ...args));
   }
 
   start(command: string, file: string): Program {

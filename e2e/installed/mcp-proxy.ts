@@ -8,7 +8,7 @@ import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { Postgres } from '../src/testing/postgres';
 import { EmptyFolder } from './empty-folder';
 
-const PACKAGES = ['@modelcontextprotocol/server-filesystem@2026.8.31', '@modelcontextprotocol/sdk@1.32.3'];
+export const MCP_PACKAGES = ['@modelcontextprotocol/server-filesystem@2026.8.31', '@modelcontextprotocol/sdk@1.32.3'];
 
 /** The official client, connected to an installed proxy. */
 interface McpHost {
@@ -27,7 +27,7 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
     let swarm: string[];
 
     beforeAll(async () => {
-      home = await new EmptyFolder().install('--ignore-scripts', ...PACKAGES);
+      home = await new EmptyFolder().install('--ignore-scripts', ...MCP_PACKAGES);
       Object.assign(home.env, { PATH: installation().env['PATH'], HOME: home.path, XDG_CONFIG_HOME: '' });
       mkdirSync(home.file('files'));
       swarm = ['--swarm', installation().file('.concordat/local')];

@@ -11,18 +11,20 @@ import { imageRegistry, pack } from '../../scripts/packages/archives.mjs';
  */
 await withSetupErrors(async () => {
   const specs = process.argv.slice(2).filter((argument) => argument.endsWith('.spec.ts'));
-  // The gate's specs need only the two npm packages, and no Helm.
-  const isGate = specs.length > 0 && specs.every((path) => path.endsWith('.gate.spec.ts'));
-  await pack(isGate ? ['command', 'client'] : []);
+  // The specs of the gate and of other platforms need only the two npm packages, and no Helm.
+  const isNpmOnly = specs.length > 0 && specs.every((path) => /\.gate\.spec\.ts$|installed\/platforms\//.test(path));
+  await pack(isNpmOnly ? ['command', 'client'] : []);
   const env = {
     ...process.env,
     NATS_SERVER_BIN: ensureNatsServer(),
-    ...(isGate ? {} : { HELM_BIN: ensureHelm() }),
+    ...(isNpmOnly ? {} : { HELM_BIN: ensureHelm() }),
     CONCORDAT_REGISTRY: imageRegistry(),
     SHARED_INSTALLATION: mkdtempSync(join(tmpdir(), 'concordat-installed-')),
   };
   const jest = join(ROOT, 'node_modules/jest/bin/jest.js');
   const args = [jest, '--config', 'e2e/installed/jest.config.cjs', '--runInBand', ...process.argv.slice(2)];
+  // These specs need Debian, and run only if they are named.
+  if (specs.length === 0) args.push('--testPathIgnorePatterns=/installed/platforms/');
   process.exitCode = spawnSync(process.execPath, args, { cwd: ROOT, stdio: 'inherit', env }).status ?? 1;
   rmSync(env.SHARED_INSTALLATION, { recursive: true, force: true });
 });

@@ -1,6 +1,6 @@
 import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNode } from '../ensure.mjs';
+import { ensureBuilt, ensureDependencies, ensureNode, npm, ROOT, SetupError } from '../ensure.mjs';
 import { givenSetting } from '../given.mjs';
 import { checkFileList } from './file-lists.mjs';
 import { ARCHIVES, PACKED, readText, REGISTRY } from './manifest.mjs';
@@ -16,7 +16,7 @@ export function imageRegistry() {
   );
 }
 
-const npmPack = (cwd, target) => output('npm', ['pack', '--ignore-scripts', '--pack-destination', target], { cwd });
+const npmPack = (cwd, target) => npm(['pack', '--ignore-scripts', '--pack-destination', target], output, { cwd });
 
 function packDeployment(kind, stage, work) {
   const folder = join(work, 'concordat');

@@ -21,6 +21,7 @@ const RUNNERS = {
   browser: ['e2e/browser/run.mjs'],
   installed: ['e2e/installed/run.mjs'],
   acceptance: ['e2e/acceptance/run.mjs'],
+  platforms: ['e2e/installed/run.mjs'],
   chart: ['k8s/check/run.mjs'],
 };
 
@@ -90,6 +91,7 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
     ),
     releases: jest(select('full', 'released')),
     packages: [...jest(select('full', 'installed')), script('examples', 'scripts/examples.mjs')],
+    platforms: jest(select('full', 'platforms')),
     operations: [
       ...jest(select('full', 'browser', 'chart')),
       script('alerts and dashboards', 'observability/test.mjs'),

@@ -8,6 +8,7 @@ const KINDS = /** @type {const} */ ([
   ['browser', /^e2e\/browser\//],
   ['acceptance', /^e2e\/acceptance\//],
   ['released', /^e2e\/released\//],
+  ['platforms', /^e2e\/installed\/platforms\//],
   ['installed', /^e2e\/installed\//],
   ['chart', /^k8s\/check\/src\//],
   ['schedules', /^e2e\/src\/schedules\//],

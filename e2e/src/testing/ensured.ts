@@ -11,8 +11,8 @@ export interface Python {
   readonly path: string;
 }
 
-function ensured(name: string): unknown {
-  const script = pathToFileURL(join(ROOT, 'scripts/ensure.mjs')).href;
+function ensured(name: string, file = 'ensure.mjs'): unknown {
+  const script = pathToFileURL(join(ROOT, 'scripts', file)).href;
   const task = `import(${JSON.stringify(script)}).then((e) => console.log(JSON.stringify(e.${name}())))`;
   // The tests run Python without the user's PYTHONPATH, so packages on that path do not count as installed.
   const env = { ...USER_ENVIRONMENT, PYTHONPATH: undefined };
@@ -59,3 +59,16 @@ export type PostgresPython = Python & { readonly libraries: string };
 
 /** Finds or installs a Python with the PostgreSQL drivers. Throws if that fails. */
 export const ensuredPostgresPython = (): PostgresPython => ensured('ensurePostgresPython') as PostgresPython;
+
+/** Wine, `node.exe`, and the directories of npm and of Python for Windows. */
+export type WindowsPrograms = Readonly<Record<'wine' | 'wineserver' | 'node' | 'npm' | 'python', string>>;
+
+/** Finds or installs Wine and the programs for Windows. Throws if that fails. */
+export const ensuredWindows = (): WindowsPrograms =>
+  ensured('ensureWindows', 'ensure-platforms.mjs') as WindowsPrograms;
+
+/** QEMU, and Node.js for Linux on arm64 with the root directory of its libraries. */
+type ArmPrograms = Readonly<Record<'qemu' | 'libraries' | 'node', string>>;
+
+/** Finds or installs QEMU and Node.js for arm64. Throws if that fails. */
+export const ensuredArm = (): ArmPrograms => ensured('ensureArm', 'ensure-platforms.mjs') as ArmPrograms;
