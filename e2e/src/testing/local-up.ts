@@ -8,8 +8,8 @@ import { CLI } from './command-line';
 import { withFreePorts } from './free-port';
 import { natsServerBinary } from './swarm';
 
-/** `up` starts about ten processes. */
-const START_MS = 120_000;
+/** `up` starts about ten processes, in one suite on an emulated processor. */
+const START_MS = 300_000;
 
 interface Service {
   readonly node_id?: string;

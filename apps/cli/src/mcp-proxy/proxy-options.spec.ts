@@ -94,6 +94,6 @@ describe('the command line of the MCP proxy', () => {
     const platform = jest.replaceProperty(process, 'platform', 'win32');
     const found = argumentAbove([argument], '/user/work/.concordat/local', { USERPROFILE: '/user' });
     platform.restore();
-    expect(found).toMatch(/^\/user\/work$/i);
+    expect(found?.toLowerCase()).toBe('/user/work');
   });
 });
