@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { statSync } from 'node:fs';
 import { PROTOCOL_VERSION } from '@concordat/protocol';
 import { until } from '@concordat/until';
@@ -53,7 +54,7 @@ function dailyUse(deployment: Deployment): void {
   });
 
   it('enrols an approver in a browser', async () => {
-    const link = /\S+#invite=\S+/.exec(await deployment.inviteApprover())![0];
+    const link = /\S+#invite=\S+/.exec(await deployment.inviteApprover())?.[0] ?? '';
     origin = new URL(link).origin;
     browser = await startBrowser(BROWSER_FLAGS);
     phone = await Phone.create(browser);
@@ -82,7 +83,7 @@ function dailyUse(deployment: Deployment): void {
     await holder.prints(/fence/);
     const processes = processesOf(member);
     expect(processes).toHaveLength(1);
-    process.kill(processes[0]!, 'SIGKILL');
+    for (const pid of processes) process.kill(pid, 'SIGKILL');
     expect(await runAgent(deployment, `compete jobs/lock ${1.5 * LOCK_TTL_MS}`)).toMatchObject({
       error: 'LOCK_TIMEOUT',
     });
@@ -139,7 +140,8 @@ export function acceptNewSwarm(deployment: Deployment, ownTests?: () => void): v
 
 /** Defines the steps for a swarm that the newest release has founded. */
 export function acceptUpgrade(deployment: Deployment): void {
-  const release = RELEASES.at(-1)!;
+  const release = RELEASES.at(-1);
+  assert(release, 'there is no release');
   const protocols = async () => (await healthyMembers(deployment)).map(({ protocol }) => protocol);
 
   describe(`a swarm of release ${release.version}`, () => {

@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { servePage } from '../../browser/approver-swarm';
@@ -28,7 +29,9 @@ export class Parties extends Deployment {
   private stopProxy: (() => Promise<void>) | undefined;
 
   private get alpha(): Party {
-    return this.parties[0]!;
+    const [first] = this.parties;
+    assert(first, 'no swarm is installed');
+    return first;
   }
 
   async install(root: string): Promise<void> {
@@ -67,7 +70,8 @@ export class Parties extends Deployment {
     const { alpha, parties: old } = this;
     const snapshot = alpha.file('swarm.snapshot');
     await Promise.all(old.map((party) => party.stop()));
-    await this.found('successor', `--from-snapshot ${snapshot} --stopped-at ${new Date().toISOString()}`);
+    const stoppedAt = await this.terminal.run('date -u +%FT%T.%3NZ');
+    await this.found('successor', `--from-snapshot ${snapshot} --stopped-at ${stoppedAt}`);
     const sign = `concordat sign-succession --snapshot ${snapshot} --successor ${this.alpha.file('genesis.json')} --out ../succession.json`;
     for (const party of old.slice(2)) expect(await party.attempt(sign)).toMatchObject({ exitCode: PENDING });
     await alpha.run(sign);
@@ -92,8 +96,9 @@ export class Parties extends Deployment {
     const approve = /concordat change approve \w+/.exec(begun.out + begun.err)?.[0];
     if (begun.exitCode !== PENDING || approve === undefined) throw new Error(`${line}: ${JSON.stringify(begun)}`);
     const [second, third] = this.parties.filter((party) => party !== first);
-    expect(await second!.attempt(approve)).toMatchObject({ exitCode: PENDING });
-    await third!.run(approve);
+    assert(second && third, 'a change needs three parties');
+    expect(await second.attempt(approve)).toMatchObject({ exitCode: PENDING });
+    await third.run(approve);
   }
 
   private async found(directory: string, options: string): Promise<void> {
