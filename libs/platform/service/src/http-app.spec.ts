@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { type AddressInfo, connect, type Socket } from 'node:net';
+import { type AddressInfo, connect, Socket } from 'node:net';
 import { Controller, Get, Module, Post } from '@nestjs/common';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { type Access, byMethod } from './access/caller-check';
@@ -62,7 +62,8 @@ describe('an HTTP application', () => {
 
   it("serves only public routes on the approvers' port", async () => {
     const policy = {
-      permissionOf: (method: string) => ({ role: 'anybody', ...(method === 'GET' && { anyOrigin: true as const }) }) as const,
+      permissionOf: (method: string) =>
+        ({ role: 'anybody', ...(method === 'GET' && { anyOrigin: true as const }) }) as const,
     };
     const first = await open();
     await first.listen(0, '127.0.0.1');
@@ -84,7 +85,7 @@ describe('an HTTP application', () => {
       webSocketCaller(
         { ...OPEN_ACCESS, approverPort: 2 },
         { role: 'reader' },
-        { headers: {}, socket: { localPort } as Socket },
+        { headers: {}, socket: Object.defineProperty(new Socket(), 'localPort', { value: localPort }) },
       );
     await expect(callerAt(1)).resolves.toHaveProperty('role');
     for (const port of [2, undefined]) await expect(callerAt(port)).rejects.toThrow("only the approvers' page");
