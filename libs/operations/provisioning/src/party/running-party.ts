@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { CLIENT_CHANGES, type ServiceName } from '@concordat/local-swarm';
-import { CliError, EXIT, HttpApi } from '@concordat/tooling';
+import { CliError, EXIT, HttpApi, isSamePath } from '@concordat/tooling';
 import { announce, presentIn, withLock } from '../presence';
 import { VOTING_STATE } from './earlier-votes';
 import { probeBroker, probeFile } from './party-broker';
@@ -65,7 +65,7 @@ export async function confirmMember(folder: PartyFolder): Promise<void> {
     API_TOKENS_FILE: '../tokens.json',
     CLIENT_CHANGES_DIR: CLIENT_CHANGES,
   }))
-    if (resolve(folder.path('member'), local[setting] ?? own) !== resolve(folder.path('member', own)))
+    if (!isSamePath(resolve(folder.path('member'), local[setting] ?? own), folder.path('member', own)))
       throw notApplied(`the member does not read it: remove ${setting} from member/local.env, and restart the member`);
   if (!existsSync(folder.path(VOTING_STATE))) return;
   const api = new HttpApi(folder.memberUrl(), folder.adminToken(), { ca: folder.own().ca });

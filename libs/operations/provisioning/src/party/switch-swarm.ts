@@ -1,4 +1,4 @@
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { CLIENT_CHANGES, GUARDS, isListening } from '@concordat/local-swarm';
@@ -64,7 +64,7 @@ function move(folder: PartyFolder, id: string, from: string, to: string): void {
   for (const name of SWARM_FILES.filter((each) => existsSync(join(from, each)))) {
     folder.files.folder(dirname(join(to, name)));
     try {
-      renameSync(join(from, name), join(to, name));
+      nodeFileSystem.rename(join(from, name), join(to, name));
     } catch (thrown) {
       throw usageError(
         `${join(from, name)} cannot be moved to ${join(to, name)} (${systemCode(thrown) ?? messageOf(thrown)}): move it yourself, and repeat this command.`,
