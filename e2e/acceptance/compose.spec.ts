@@ -21,7 +21,7 @@ acceptNewSwarm(compose, () => {
     expect(await terminal.run(put, lock)).toMatch(/deployed$/);
     await terminal.run(policy.replaceAll('CLIENT', await terminal.run(identify)));
     const waiting = terminal.start(`${run} 2>&1`);
-    await compose.operator(`ticket vote ${await waiting.prints(/ticket vote (\d+)/)} approve`);
+    await compose.operator(`ticket vote ${await waiting.prints(/ticket=(\d+)/)} approve`);
     expect(await waiting.finish()).toMatch(/^deployed$/m);
   });
 
