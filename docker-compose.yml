@@ -50,6 +50,8 @@ x-member: &member
 
 x-member-environment: &member-environment
   <<: *environment
+  # This allows a key that the genesis does not list, which a member has after its replacement.
+  JOIN: 'true'
   DECISION_STREAM_BYTES: 268435456
   # All volumes share one disk. A member with a new volume deletes its oldest decisions once it uses this share of the
   # free space. A volume of an earlier release keeps all decisions. RETAIN_MEBIBYTES overrides both; 0 means no limit.

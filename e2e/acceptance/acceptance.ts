@@ -92,6 +92,17 @@ function dailyUse(deployment: Deployment): void {
     await deployment.reconnect();
   });
 
+  it("replaces the key of the agent's member, which then admits and revokes another client", async () => {
+    const before = Number((await json('status'))['epoch']);
+    await deployment.replaceMemberKey();
+    expect(await healthyMembers(deployment)).toHaveLength(4);
+    expect((await json('status'))['epoch']).toBeGreaterThan(before);
+    expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
+    await deployment.operator('party grant visitor --role restricted');
+    await deployment.operator('party revoke visitor');
+    expect(await deployment.operator(`client show ${member}/visitor`)).toContain('revoked');
+  });
+
   it('deploys an application, which the agent calls', async () => {
     terminal.write(`${files}/counter.mjs`, guideAt('docs/applications.md')('Deploy and call', 'js'));
     await deployment.change('app deploy counter counter.mjs --callers anybody');

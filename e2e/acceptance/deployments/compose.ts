@@ -42,6 +42,10 @@ export class Compose extends Deployment {
     return this.terminal.run(guide('Invite an approver'));
   }
 
+  async replaceMemberKey(): Promise<void> {
+    await this.terminal.run(guide('Replace a member'));
+  }
+
   async restore(): Promise<void> {
     await this.terminal.run(guide('Restore a backup'));
   }

@@ -34,6 +34,9 @@ export abstract class Deployment {
   /** Publishes the approvers' page, and returns the output of `party invite`. */
   abstract inviteApprover(): Promise<string>;
 
+  /** Gives `member` a new signing key. */
+  abstract replaceMemberKey(): Promise<void>;
+
   /** Replaces the swarm by a successor that starts from the backup, and moves the agent to it. */
   abstract restore(): Promise<void>;
 

@@ -68,6 +68,11 @@ export class Helm extends Deployment {
     return output;
   }
 
+  async replaceMemberKey(): Promise<void> {
+    await this.follow(guide('Replace a member'));
+    await this.reconnect();
+  }
+
   async restore(): Promise<void> {
     await this.follow(guide('Start from a snapshot'));
     await this.connect();

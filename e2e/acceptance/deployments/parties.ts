@@ -66,6 +66,22 @@ export class Parties extends Deployment {
     return this.operator(`party invite alice --url ${origin}`);
   }
 
+  async replaceMemberKey(): Promise<void> {
+    const { alpha } = this;
+    await this.operator('key member/next-key.json');
+    await this.change('rotate --node-id alpha --key member/next-key.json');
+    await serving(alpha);
+    await alpha.stop();
+    await alpha.run(
+      'cd member',
+      'mv next-key.json key.json',
+      'mv next-key.json.voting-state key.json.voting-state',
+      'echo JOIN=true >> local.env',
+    );
+    alpha.start(guide('3. Run'));
+    await serving(alpha);
+  }
+
   async restore(): Promise<void> {
     const { alpha, parties: old } = this;
     const snapshot = alpha.file('swarm.snapshot');

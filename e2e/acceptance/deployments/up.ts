@@ -37,6 +37,12 @@ export class Up extends Deployment {
     return this.operator('party invite alice');
   }
 
+  async replaceMemberKey(): Promise<void> {
+    const key = `.concordat/local/${this.member}/next-key.json`;
+    await this.operator(`key ${key}`);
+    await this.change(`rotate --node-id ${this.member} --key ${key}`);
+  }
+
   async restore(): Promise<void> {
     const [stop = '', start = '', ...rest] = guide('Restore a backup').split('\n');
     await this.terminal.run(stop);

@@ -61,6 +61,14 @@ describe("the provisioning Job's files", () => {
     const role = JSON.stringify(ofKind(chart.objects, 'Role'));
     expect(readdirSync(out).filter((name) => !role.includes(`"prod-concordat-${name}"`))).toEqual([]);
   });
+
+  it.each([
+    [{}, 'ca.pem'],
+    [{ NATS_TLS_CA_FILE: '' }, undefined],
+  ])('trust the same authority for an external broker as members with the settings %j', (settings, file) => {
+    const out = provisioned(render({ members: { settings }, nats: { externalUrl: 'tls://broker.example:4222' } }));
+    expect(JSON.parse(readFileSync(`${out}/client/context.json`, 'utf8')).nats_ca).toBe(file);
+  });
 });
 
 describe('the Ingresses', () => {

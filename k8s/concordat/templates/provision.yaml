@@ -93,6 +93,9 @@ spec:
             {{- end }}
             {{- with .Values.nats.externalUrl }}
             - {{ printf "--nats-url=%s" . | quote }}
+            {{- if eq (toString ($.Values.members.settings).NATS_TLS_CA_FILE) "" }}
+            - --nats-public-ca
+            {{- end }}
             {{- end }}
             {{- end }}
             {{- if .Values.identities.snapshotVolume }}

@@ -41,7 +41,18 @@ export const DEPLOYMENTS = [
     name: 'member-keys-return-to-cluster',
     section: '16',
     rule: "Secrets without offline keys contain no member's signing key.",
-    patches: [patch('provisioning/kubernetes/identity-secrets', "!file.includes('key.json')", "file !== 'key.json'")],
+    patches: [
+      patch('provisioning/kubernetes/identity-secrets', 'MOUNTED_FILES.includes(file)', "!file.includes('key.json')"),
+    ],
     killers: [test(SECRETS, "`print --omit-offline-keys` keeps the guards' signing keys, and no others")],
+  },
+  {
+    name: 'refresh-accepts-another-key',
+    section: '16',
+    rule: "A directory moves to a successor only if it has the key of the successor's client.",
+    patches: [patch('provisioning/clients/grant-client', '(record?.admission ?? found)?.key', 'record?.admission.key')],
+    killers: [
+      test('provisioning/clients/clients', "refreshes another swarm's directory only if it has the client's key"),
+    ],
   },
 ];

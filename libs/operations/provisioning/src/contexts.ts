@@ -13,6 +13,7 @@ interface ContextOptions {
   /** Host names of the broker's servers. */
   readonly natsServer: readonly string[];
   readonly natsUrl?: string;
+  readonly natsPublicCa?: boolean;
   readonly names: ServiceNames;
   readonly plainHttp?: boolean;
   readonly tokens?: boolean;
@@ -38,6 +39,7 @@ export function memberUrlsIn(out: string, members: readonly string[]): Record<st
 export function writeContexts(files: Files, out: string, genesis: Genesis, options: ContextOptions): void {
   const { members, clients, names } = options;
   const servers = options.natsServer.map((server) => names.ofService(server)[0]);
+  const needsNatsCa = options.natsPublicCa !== true && options.natsUrl?.startsWith('nats:') !== true;
   for (const identity of ['operator', ...clients]) {
     const own = (name: string): string => join(out, identity, name);
     const text = contextText(own(CONTEXT_FILE), {
@@ -54,7 +56,7 @@ export function writeContexts(files: Files, out: string, genesis: Genesis, optio
         options.natsUrl?.replace(/\/\/[^,]*@/g, '//') ??
         servers.map((host) => `tls://${host.includes(':') ? `[${host}]` : host}:4222`).join(),
       nkey: own('nats.nk'),
-      natsCa: options.natsUrl?.startsWith('nats:') === true ? undefined : own('ca.pem'),
+      natsCa: needsNatsCa ? own('ca.pem') : undefined,
     });
     files.keep(own(CONTEXT_FILE), text);
   }

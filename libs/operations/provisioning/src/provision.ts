@@ -30,6 +30,8 @@ export interface ProvisionOptions extends Founding {
   readonly kubernetes?: string;
   /** The broker's URLs for the contexts, if they are not those of `natsServer`. */
   readonly natsUrl?: string;
+  /** True if the broker's certificate is from an authority that clients already trust. */
+  readonly natsPublicCa?: boolean;
   /** True if the operator and the clients get API tokens. */
   readonly tokens?: boolean;
   /** Members that will join later. */

@@ -53,6 +53,7 @@ export function registerProvision(program: Command, session: Session): void {
       'URLs of an external broker for the contexts, separated by commas; pass it in every run',
       natsUrl,
     )
+    .option('--nats-public-ca', "the external broker's certificate is publicly trusted; pass it in every run")
     .option(
       '--tokens',
       'give the operator and each client an API token, and each member and guard a tokens.json for API_TOKENS_FILE, also in later runs',

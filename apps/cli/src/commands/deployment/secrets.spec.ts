@@ -107,7 +107,8 @@ describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
   });
 
   it("`print --omit-offline-keys` keeps the guards' signing keys, and no others", async () => {
-    make('used', { ...files, ...offline, 'node-0/next-key.json': '', 'orchestrator/key.json': '', '.lock/1': '' });
+    const later = { 'node-0/next-key.json': '', 'node-0/key-2.json': '', 'node-0/new.json': '' };
+    make('used', { ...files, ...offline, ...later, 'orchestrator/key.json': '', '.lock/1': '' });
     const { out } = await run(['secrets', 'print', '--from', path('used'), '--prefix', 's', '--omit-offline-keys']);
     const { items } = JSON.parse(out) as { readonly items: readonly Kept[] };
     expect(items.map(({ metadata, data }) => `${metadata.name}: ${Object.keys(data).join()}`)).toEqual([

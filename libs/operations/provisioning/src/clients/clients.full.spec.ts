@@ -18,6 +18,7 @@ import { ClientStore } from './client-store';
 import { poolWarning } from './client-warnings';
 import { type Grant, grantClient, refreshClient } from './grant-client';
 import { type ClientResult, type Sponsor } from './sponsor';
+import { memberKeyFiles } from './swarm-access';
 import { withdrawCredentials } from './withdraw-credentials';
 
 const clients = { admit: jest.fn(), revoke: jest.fn(), free: jest.fn(), get: jest.fn(), quotas: jest.fn() };
@@ -313,5 +314,33 @@ describe('a party that follows the replicated state', () => {
       return { withdrawing: started };
     });
     expect([await withdrawing, filesThatName('payer').length]).toEqual([[], 3]);
+  });
+});
+
+describe('a provisioned directory, which has no records', () => {
+  const refresh = (out: string) =>
+    refreshClient({ ...sponsor(), folder: undefined, store: undefined }, { name: 'payer', out: at(out) });
+
+  it("refreshes another swarm's directory only if it has the client's key", async () => {
+    await grant('payer');
+    await grant('other');
+    clients.get.mockResolvedValue(executed('payer'));
+    await foundParty(folder, [fileOf(folder)], { swarm: 'successor' });
+    await expect(refresh('other')).rejects.toThrow('is not the key');
+    await refresh('payer');
+    expect(contextOf('payer').swarmId).not.toBe(contextOf('other').swarmId);
+  });
+
+  it('refreshes a client without a quorum, but not one that the swarm has revoked', async () => {
+    await grant('payer');
+    await refresh('payer');
+    clients.get.mockResolvedValue({ ...executed('payer'), state: 'revoked' });
+    await expect(refresh('payer')).rejects.toThrow('alpha/payer is revoked');
+  });
+
+  it("has a replaced member's keys, of which the commands try the newest first", () => {
+    const later = ['next-key.json', 'key-10.json', 'key-2.json'].map((name) => folder.path('member', name));
+    for (const file of [...later, folder.path('member', 'key-2.json.voting-state')]) writeFileSync(file, '');
+    expect(memberKeyFiles(folder.path('member'))).toEqual([...later, folder.path('member', 'key.json')]);
   });
 });

@@ -124,6 +124,13 @@ async function lookUp(sponsor: Sponsor, name: string): Promise<{ readonly key: s
   return client?.state === 'admitted' && client.passkey === undefined ? client : undefined;
 }
 
+/** A provisioned directory has no record of a revocation. A refresh must also work while the swarm is down. */
+async function checkNotRevoked(sponsor: Sponsor, name: string): Promise<void> {
+  const client = await currentClient(sponsor, name).catch(() => null);
+  if (client !== null && client.state !== 'admitted')
+    throw usageError(`${sponsor.party}/${name} is ${client.state}: admit a new key with \`concordat party grant\`.`);
+}
+
 /** Throws a CliError unless the directory can be that of an active client with this name. */
 async function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDirectory): Promise<void> {
   const { party, genesis, store, folder } = sponsor;
@@ -136,6 +143,7 @@ async function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDir
   const isInherited =
     context?.swarmId === swarmId(nativeHash, genesis) && (folder === undefined || context.tokenFile === undefined);
   const isKnown = record === undefined ? hasCredentials(folder, name) || isInherited : record.revoked !== true;
+  if (isKnown && store === undefined) await checkNotRevoked(sponsor, name);
   const needsLookup = !isKnown && record === undefined && folder === undefined;
   const found = needsLookup ? await lookUp(sponsor, name) : undefined;
   if (!isKnown && found === undefined)

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, RefusedRequest, StateError, type SwarmClient, SwarmError } from '@concordat/client';
 import { isListening } from '@concordat/local-swarm';
@@ -53,10 +53,12 @@ export function isUndecided(thrown: unknown): boolean {
   return thrown instanceof SwarmError || thrown instanceof RefusedRequest;
 }
 
-/** After a rotation, the member has two keys, of which the member table lists one. */
+/** Returns a member's keys, newest first. After a rotation or a replacement, the member table lists one of several. */
 export function memberKeyFiles(memberDir: string): string[] {
-  const next = join(memberDir, 'next-key.json');
-  return [...(existsSync(next) ? [next] : []), join(memberDir, 'key.json')];
+  const names = existsSync(memberDir) ? readdirSync(memberDir) : [];
+  const later = names.filter((name) => /^(next-key|key-\d+)\.json$/.test(name));
+  later.sort((a, b) => b.localeCompare(a, 'en', { numeric: true }));
+  return [...later, 'key.json'].map((name) => join(memberDir, name));
 }
 
 export const isAnyListening = async (urls: readonly string[]): Promise<boolean> =>

@@ -63,12 +63,16 @@ const identityOf = ({ metadata }: IdentitySecret): string => metadata.labels[IDE
 /** Returns true for the Secrets that no pod needs, and that operators delete once they have a copy. */
 export const isOffline = (secret: IdentitySecret): boolean => ['authority', 'operator'].includes(identityOf(secret));
 
+/** The files of a member that the chart mounts besides its key. Any other file could be a later signing key. */
+const MOUNTED_FILES = ['genesis.json', 'nats.nk', 'ca.pem', 'tls.pem', 'tls-key.pem'];
+
 /** Returns what the cluster needs once each member has copied its signing key to its volume. */
 export const withoutOfflineKeys = (secrets: readonly IdentitySecret[]): readonly IdentitySecret[] =>
   secrets.flatMap((secret) => {
     if (isOffline(secret)) return [];
-    if (GUARDS.some((guard) => guard === identityOf(secret))) return secret;
-    const kept = Object.entries(secret.data).filter(([file]) => !file.includes('key.json'));
+    const isGuard = GUARDS.some((guard) => guard === identityOf(secret));
+    if (isGuard || !Object.keys(secret.data).some((file) => /key.*\.json/.test(file))) return secret;
+    const kept = Object.entries(secret.data).filter(([file]) => MOUNTED_FILES.includes(file));
     return { ...secret, data: Object.fromEntries(kept) };
   });
 
