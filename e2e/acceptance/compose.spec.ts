@@ -46,6 +46,7 @@ acceptNewSwarm(compose, () => {
       };
       await until('data for every panel', hasData, 120_000);
     });
+    expect(await terminal.run('docker compose logs nats-0 nats-1 nats-2')).not.toContain('bad certificate');
   });
 });
 

@@ -23,7 +23,11 @@ export class Compose extends Deployment {
 
   async upgrade(): Promise<void> {
     await this.copyFiles(ROOT);
+    const stops = this.terminal.start("docker events --filter event=die --format '{{.Actor.Attributes.name}}'");
     await this.terminal.run(guide('Upgrade'), guide('Switch the protocol'));
+    await stops.stop();
+    // A second restart of the services would stop them all together.
+    expect(stops.out.match(/(nats|node)-\d/g)?.join(' ')).toBe('nats-0 nats-1 nats-2 node-0 node-1 node-2 node-3');
   }
 
   async loadContext(): Promise<string> {

@@ -22,7 +22,8 @@ async function call(caller) {
     const { proposalId, sequence } = await swarm.decide({ caller, count }, { timeoutMs: 60_000 });
     if (decided.size === 0) report({ sequence });
     decided.set(proposalId, { sequence, times: 0 });
-    found.slowestMs = Math.max(found.slowestMs, Math.round(performance.now() - began));
+    const tookMs = Math.round(performance.now() - began);
+    if (tookMs > found.slowestMs) Object.assign(found, { slowestMs: tookMs, slowestEndedAt: new Date() });
     await pause(PAUSE_MS);
   }
 }

@@ -99,11 +99,15 @@ const importsText = (swarm: string, domain: string | undefined): string =>
     .map((entry) => `      { ${entry} }`)
     .join('\n');
 
-const clusterText = ({ genesis, servers }: BrokerConfigOptions): string => `
+const routeAddress = (host: string): string => `${isIPv6(host) ? `[${host}]` : host}:6222`;
+
+const clusterText = ({ genesis, server, servers }: BrokerConfigOptions): string => `
 cluster {
   name: ${JSON.stringify(genesis.swarm)}
   listen: "0.0.0.0:6222"
-  # Do not advertise the servers: clients get all addresses from their own settings.
+  # Otherwise the other servers also connect to this one's IP address, which its certificate lacks, and retry forever.
+  advertise: "${routeAddress(server)}"
+  # Do not advertise the servers to clients, which get all addresses from their own settings.
   no_advertise: true
   tls {
     cert_file: "tls.pem"
@@ -114,7 +118,7 @@ cluster {
     timeout: 5
   }
   routes: [
-${servers.map((name) => `    "nats-route://${isIPv6(name) ? `[${name}]` : name}:6222"`).join('\n')}
+${servers.map((name) => `    "nats-route://${routeAddress(name)}"`).join('\n')}
   ]
 }
 `;
