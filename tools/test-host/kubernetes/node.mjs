@@ -64,12 +64,15 @@ const proxy = (kubeconfig) => ({
   mode: 'iptables',
 });
 
+/** As in many clusters, the name of a replaced pod resolves to its old address for up to 30 s. */
 const dns = (kubeconfig) => `.:53 {
   bind ${ADDRESS}
   errors
   kubernetes ${DOMAIN} in-addr.arpa {
     kubeconfig ${kubeconfig}
+    ttl 30
   }
+  cache 30
 }
 `;
 
