@@ -70,6 +70,7 @@ export class Helm extends Deployment {
 
   async replaceMemberKey(): Promise<void> {
     await this.follow(guide('Replace a member'));
+    await this.kubectl('wait --for=condition=Ready pod/prod-concordat-0 --timeout=3m');
     await this.reconnect();
   }
 
