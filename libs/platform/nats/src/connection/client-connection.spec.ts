@@ -27,6 +27,23 @@ it('connects and reconnects to a broker at localhost without querying a DNS serv
   await second.stop();
 });
 
+it('fails over to a configured server that was down at the first connection', async () => {
+  const down = await startBroker();
+  const other = await startBroker();
+  await down.stop();
+  const url = [down, other].map(({ port }) => `nats://127.0.0.1:${port}`).join();
+  const bus = await connectBus({ url, name: 'test', inOrder: true });
+  const restarted = await startBroker({ port: down.port });
+  try {
+    await other.stop('SIGKILL');
+    await until('the reconnect', () => bus.stats().reconnects === 1);
+    expect(bus.server).toBe(`127.0.0.1:${down.port}`);
+  } finally {
+    await bus.close();
+    await restarted.stop();
+  }
+});
+
 it('the NATS client creates no Error object for a successful request, and stops tracking requests once they succeed or fail', async () => {
   const broker = await startBroker();
   const connection = await connectClient({ servers: `nats://127.0.0.1:${broker.port}`, noAsyncTraces: true });

@@ -1,7 +1,7 @@
 import { type NatsConnection } from 'nats';
 import { NatsConnectionImpl } from 'nats/lib/nats-base-client/nats';
 import { setTransportFactory } from 'nats/lib/nats-base-client/transport';
-import { poolOutgoingBuffers, skipUnusedRequestErrors } from './client-internals';
+import { keepConfiguredServers, poolOutgoingBuffers, skipUnusedRequestErrors } from './client-internals';
 import { HostAddresses } from './host-addresses';
 import { LeanTransport, type TransportOptions } from './lean-transport';
 
@@ -17,6 +17,7 @@ const addresses = new HostAddresses();
 export async function connectClient(options: TransportOptions): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new LeanTransport(), dnsResolveFn: (host) => addresses.of(host) });
   const connection = await NatsConnectionImpl.connect(options);
+  keepConfiguredServers(connection);
   skipUnusedRequestErrors(connection);
   poolOutgoingBuffers(connection);
   return connection;

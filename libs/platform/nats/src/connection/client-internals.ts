@@ -2,6 +2,7 @@ import { type Socket } from 'node:net';
 import { type Deferred, type Msg, type NatsConnection, type Subscription } from 'nats';
 import { type ProtocolHandler } from 'nats/lib/nats-base-client/protocol';
 import { RequestOne } from 'nats/lib/nats-base-client/request';
+import { ServerImpl } from 'nats/lib/nats-base-client/servers';
 import { toError } from '../deadline';
 import { LeanTransport } from './lean-transport';
 
@@ -89,6 +90,21 @@ export const knownServers = (connection: NatsConnection): string[] =>
   protocolOf(connection)
     .servers.getServers()
     .map(({ listen }) => listen);
+
+/**
+ * Restores the configured servers that did not respond at the first connection. The NATS client forgets them, so a
+ * process that starts during a rolling restart of the broker could never fail over or return to them.
+ */
+export function keepConfiguredServers(connection: NatsConnection): void {
+  const { servers, options } = protocolOf(connection);
+  for (const url of [options.servers ?? []].flat()) {
+    const server = new ServerImpl(url);
+    const known = servers.getServers().find(({ listen }) => listen === server.listen);
+    // The client also forgets an advertised server once it leaves the cluster.
+    if (known === undefined) servers.getServers().push(server);
+    else known.gossiped = false;
+  }
+}
 
 /**
  * Drops the connection and reconnects, trying `server` first. If that fails, the client continues with its other
