@@ -99,7 +99,8 @@ const importsText = (swarm: string, domain: string | undefined): string =>
     .map((entry) => `      { ${entry} }`)
     .join('\n');
 
-const routeAddress = (host: string): string => `${isIPv6(host) ? `[${host}]` : host}:6222`;
+/** Returns the address at which the other servers of a cluster reach a server. */
+export const routeAddress = (host: string): string => `${isIPv6(host) ? `[${host}]` : host}:6222`;
 
 const clusterText = ({ genesis, server, servers }: BrokerConfigOptions): string => `
 cluster {

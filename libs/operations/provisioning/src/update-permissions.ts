@@ -1,5 +1,5 @@
 import { GUARDS } from '@concordat/local-swarm';
-import { userText } from './broker-config';
+import { routeAddress, userText } from './broker-config';
 import { type BrokerRole } from './identities';
 
 const ROLES: readonly BrokerRole[] = ['member', ...GUARDS, 'operator', 'client'];
@@ -15,6 +15,13 @@ interface UpdatedConfig {
   readonly users: readonly string[];
   /** The permissions that users have lost, as `NAME "SUBJECT"`. */
   readonly removed: readonly string[];
+}
+
+/** Adds the line that release 0.4.0 and earlier omit, unless an administrator has changed the server's route. */
+function withAdvertisedRoute(config: string): string {
+  const address = routeAddress(/^server_name: "(.+)"/m.exec(config)?.[1] ?? '');
+  if (/^\s*(cluster_)?advertise\b/m.test(config) || !config.includes(`"nats-route://${address}"`)) return config;
+  return config.replace(/^ {2}listen: "0\.0\.0\.0:6222"$/m, (line) => `${line}\n  advertise: "${address}"`);
 }
 
 /**
@@ -34,5 +41,5 @@ export function updatePermissions(config: string): UpdatedConfig {
       if (!updated.includes(subject)) removed.push(`${name} ${subject}`);
     return updated;
   });
-  return { text, users, removed };
+  return { text: users.length === 0 ? text : withAdvertisedRoute(text), users, removed };
 }

@@ -49,6 +49,16 @@ describe('concordat nats-config', () => {
     expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([current, 0o644]);
   });
 
+  it.each([
+    ['a:6222', ['a:6222']],
+    ['edited:6333', []],
+  ])('adds a missing advertised address to a server whose route is %s: %j', async (route, expected) => {
+    const current = readFileSync(at('all', 'a', 'nats-server.conf'), 'utf8');
+    writeFileSync(at('routes.conf'), current.replace(/ advertise: .*/, '').replace('//a:6222', `//${route}`));
+    const { out } = await run(['nats-config', '--update', at('routes.conf')]);
+    expect([...out.matchAll(/ advertise: "(.*)"/g)].map(([, address]) => address)).toEqual(expected);
+  });
+
   it('warns if a configuration has no user to update', async () => {
     writeFileSync(at('own.conf'), 'port: 4222\n');
     const { exitCode, out, err } = await run(['nats-config', '--update', at('own.conf')]);
