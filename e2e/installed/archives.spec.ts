@@ -50,7 +50,9 @@ it('the packaged compose file builds no image, and mounts only files from its ar
   const mounted = services.flatMap(({ volumes = [] }) => volumes.flatMap((volume) => /^\.[^:]+/.exec(volume) ?? []));
   expect(new Set(services.map(({ image }) => image).filter(isOurs))).toEqual(imagesAt(PACKED_REGISTRY));
   expect(services.filter((service) => 'build' in service || 'pull_policy' in service)).toEqual([]);
-  expect(mounted.map((path) => existsSync(folder.file(`concordat/${path}`)))).toEqual([true, true, true]);
+  // Docker creates the directories for the commands' files.
+  const absent = mounted.filter((path) => !existsSync(folder.file(`concordat/${path}`)));
+  expect(absent).toEqual(['./client-files', './operator-files']);
 });
 
 it("the check of a release archive's contents reports missing and unexpected files", async () => {
