@@ -22,8 +22,7 @@ async function call(caller) {
     const { proposalId, sequence } = await swarm.decide({ caller, count }, { timeoutMs: 60_000 });
     if (decided.size === 0) report({ sequence });
     decided.set(proposalId, { sequence, times: 0 });
-    const tookMs = Math.round(performance.now() - began);
-    if (tookMs > found.slowestMs) Object.assign(found, { slowestMs: tookMs, slowestEndedAt: new Date() });
+    found.slowestMs = Math.max(found.slowestMs, Math.round(performance.now() - began));
     await pause(PAUSE_MS);
   }
 }

@@ -67,7 +67,8 @@ describe("the provisioning Job's files", () => {
     [{ NATS_TLS_CA_FILE: '' }, undefined],
   ])('trust the same authority for an external broker as members with the settings %j', (settings, file) => {
     const out = provisioned(render({ members: { settings }, nats: { externalUrl: 'tls://broker.example:4222' } }));
-    expect(JSON.parse(readFileSync(`${out}/client/context.json`, 'utf8')).nats_ca).toBe(file);
+    const context = JSON.parse(readFileSync(`${out}/client/context.json`, 'utf8')) as { nats_ca?: string };
+    expect(context.nats_ca).toBe(file);
   });
 });
 
