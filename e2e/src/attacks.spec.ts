@@ -14,7 +14,7 @@ const DURATION_MAX = '120';
 const NODES = Number(process.env['ATTACKED_NODES'] ?? '4');
 /** A swarm of four tolerates only one Byzantine member, so collusion needs at least seven members. */
 const [LIE, LIARS] = NODES < 7 ? ['equivocate', [`node-${String(NODES - 1)}`]] : ['collude', ['node-5', 'node-6']];
-const ATTACKS = ['flood', 'malformed', 'replay', 'withhold', 'delay', 'partition', LIE];
+const ATTACKS = ['flood', 'malformed', 'replay', 'withhold', 'delay', 'partition'];
 
 interface Remark {
   readonly after_ms: number;
@@ -50,13 +50,44 @@ describe('a swarm under attack', () => {
     });
   });
 
-  it.each(ATTACKS)('detects the %s attack, takes a countermeasure, and keeps deciding', async (kind) => {
+  async function expectAnswered(kind: string): Promise<void> {
     const until = ['--duration', DURATION_MAX, '--until-answered'];
     const { exitCode, body } = await concordat('attack', kind, '--data', up.folder, ...until);
     expect([exitCode, body]).toMatchObject([0, { attack: kind, decisions: { failed: 0 } }]);
     const [detected, answered] = [body['detected'], body['answered']] as readonly [Remark | null, Remark | null];
     if (detected === null || answered === null) throw new Error(`nothing is done about it: ${JSON.stringify(body)}`);
+  }
+
+  it.each(ATTACKS)('detects the %s attack, takes a countermeasure, and keeps deciding', (kind) => expectAnswered(kind));
+
+  it('keeps deciding while a member is partitioned, and the member votes again after the attack', async () => {
+    const args = [CLI, 'attack', 'partition', '--data', up.folder, '--member', 'node-1', '--json'];
+    const attack = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    const ended = once(attack, 'exit');
+    // The first output shows that the attack has started.
+    await once(attack.stderr, 'data');
+    const [witness, victim] = [up.urlOf('node-0'), up.urlOf('node-1')];
+    await until('the others miss it', async () => {
+      const { out_of_reach: missed } = await healthOf(witness);
+      return JSON.stringify(missed) === '["node-1"]';
+    });
+    expect(await concordat('propose', '1', '--wait', '--server', witness)).toMatchObject({ exitCode: 0 });
+    const earlier = up.events.length;
+    attack.kill('SIGKILL');
+    await ended;
+    const isBack = JSON.stringify({ event: 'detour', node_id: 'node-1', nats_url: null });
+    await until('its restart without the proxy', () =>
+      up.events.slice(earlier).some((event) => JSON.stringify(event) === isBack),
+    );
+    await until('it is healthy, and votes', async () => {
+      const { status, votes } = await healthOf(victim);
+      return status === 'healthy' && votes === true;
+    });
   });
+
+  // This attack is the last. A proof from its final moments can isolate the released member again, and another fault
+  // would then exceed f.
+  it(`detects the ${LIE} attack, takes a countermeasure, and keeps deciding`, () => expectAnswered(LIE));
 
   it('revokes the voting rights of only the members that are proven Byzantine', async () => {
     const isolated = await until('they are isolated', async () => {
@@ -81,28 +112,6 @@ describe('a swarm under attack', () => {
       exitCode: 0,
       body: { holds: true },
     });
-  });
-
-  it('keeps deciding while a member is partitioned, and the member votes again after the attack', async () => {
-    const args = [CLI, 'attack', 'partition', '--data', up.folder, '--member', 'node-1', '--json'];
-    const attack = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
-    const ended = once(attack, 'exit');
-    // The first output shows that the attack has started.
-    await once(attack.stderr, 'data');
-    const [witness, victim] = [up.urlOf('node-0'), up.urlOf('node-1')];
-    await until('the others miss it', async () => {
-      const { out_of_reach: missed } = await healthOf(witness);
-      return JSON.stringify(missed) === '["node-1"]';
-    });
-    expect(await concordat('propose', '1', '--wait', '--server', witness)).toMatchObject({ exitCode: 0 });
-    attack.kill('SIGKILL');
-    await ended;
-    const isBack = JSON.stringify({ event: 'detour', node_id: 'node-1', nats_url: null });
-    await until('it takes its usual way, and votes', async () =>
-      up.events.some((event) => JSON.stringify(event) === isBack) && (await healthOf(victim))['votes'] === true
-        ? true
-        : undefined,
-    );
   });
 });
 

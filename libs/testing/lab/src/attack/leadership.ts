@@ -2,17 +2,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type NodeId } from '@concordat/protocol';
 import { CliError, EXIT } from '@concordat/tooling';
 import { type AttackedSwarm } from './attacked-swarm';
+import { healthOf } from './member-health';
 
 const STEP_MS = 50;
 
 /** Returns the leader according to a member other than the attacked one, or undefined if that member does not say. */
-async function leaderOf({ bus, subjects, committee }: AttackedSwarm, attacked: NodeId): Promise<NodeId | undefined> {
-  const witness = committee.table.members.find(({ nodeId, isolated }) => nodeId !== attacked && !isolated);
-  const reply = await bus
-    .request(subjects.api('health', witness?.nodeId), Buffer.from('{}'), { timeoutMs: 1_000 })
-    .catch(() => undefined);
-  if (reply === undefined || reply.error !== undefined) return undefined;
-  return (JSON.parse(Buffer.from(reply.bytes).toString()) as { readonly leader_node?: NodeId }).leader_node;
+async function leaderOf(swarm: AttackedSwarm, attacked: NodeId): Promise<NodeId | undefined> {
+  const witness = swarm.committee.table.members.find(({ nodeId, isolated }) => nodeId !== attacked && !isolated);
+  return (await healthOf(swarm, witness?.nodeId))?.leader_node;
 }
 
 /** Makes a member the PBFT leader, by restarting the leaders before it. Rejects with a CliError if that fails. */

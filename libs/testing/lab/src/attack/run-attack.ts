@@ -10,6 +10,7 @@ import { FilteringLink, type MessageFilter } from './filtering-link';
 import { type ForgeryAttack } from './forgeries';
 import { makeLeader, nextLeader } from './leadership';
 import { LivenessProbe, type ProbeReport } from './liveness-probe';
+import { healthOf } from './member-health';
 import { type NetworkFault } from './network-faults';
 import { StolenKey } from './stolen-key';
 
@@ -159,13 +160,12 @@ async function prepareNetworkFault(
   };
 }
 
-async function untilHealthy({ bus, subjects }: AttackedSwarm, nodeId: NodeId, signal: AbortSignal): Promise<void> {
+/** A restarted member responds before it has heard from a quorum, and refuses proposals until then. */
+async function untilHealthy(swarm: AttackedSwarm, nodeId: NodeId, signal: AbortSignal): Promise<void> {
   const deadlineMs = performance.now() + HEALTHY_WITHIN_MS;
   while (!signal.aborted) {
-    const reply = await bus
-      .request(subjects.api('health', nodeId), Buffer.from('{}'), { timeoutMs: 1_000 })
-      .catch(() => undefined);
-    if (reply !== undefined && reply.error === undefined) return;
+    const health = await healthOf(swarm, nodeId);
+    if (health !== undefined && health.status !== 'partitioned') return;
     if (performance.now() > deadlineMs)
       throw new CliError(EXIT.no, 'NOT_HEALTHY', `${nodeId} was restarted and did not become healthy.`);
     await pause(STEP_MS, undefined, { signal }).catch(() => undefined);
