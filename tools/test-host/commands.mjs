@@ -43,5 +43,5 @@ export async function ensurePackages(...names) {
   if (states.split(' ').every((state) => state === 'installed')) return;
   say(`installing ${names.join(', ')} (apt-get)`);
   await run('apt-get', ['update']);
-  await run('apt-get', ['install', '-y', '--no-install-recommends', ...names]);
+  await run('apt-get', ['-o', 'DPkg::Lock::Timeout=600', 'install', '-y', '--no-install-recommends', ...names]);
 }
