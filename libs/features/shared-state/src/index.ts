@@ -51,7 +51,7 @@ export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
 export { type ReadOperation, SharedState, type StateView, type Usage } from './shared-state';
 export { hasAppData, hasClientData, type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
-export { COST_RULE, TICKET_BOUNDS } from './tickets/bounds';
+export { COST_RULE, POLICY_DEFAULTS, TICKET_BOUNDS } from './tickets/bounds';
 export { amountText, ruleFor } from './tickets/cost-terms';
 export { fullestBudgets } from './tickets/fullest';
 export { splitArguments } from './tickets/split-arguments';
@@ -74,6 +74,7 @@ export {
   HALT_SCOPES,
   type HaltScope,
   isFinal,
+  type KeyTerms,
   type Policy,
   type PolicyTerms,
   RULES,
@@ -151,7 +152,7 @@ export {
 } from './clients/types';
 export { TicketsOfKey } from './tickets/tickets-of-key';
 export { shareUse, sharesOfMembers } from './clients/share-use';
-export { policyWithDefaults } from './tickets/policy-defaults';
+export { policyWithDefaults, rememberMsOf } from './tickets/policy-defaults';
 export { assertionProblem, type AssertionProblem } from './passkeys/assertion';
 export { voteChallenge } from './passkeys/challenge';
 export { passkeyScheme } from './passkeys/signatures';

@@ -170,7 +170,10 @@ export const TICKET_OPERATIONS = {
         halt_after: count,
       },
     ],
-    added: { 4: { if_version: count, approvers: distinct(BOUNDS.approvers, approverWithKeys, 'id'), ...costTerms } },
+    added: {
+      4: { if_version: count, approvers: distinct(BOUNDS.approvers, approverWithKeys, 'id'), ...costTerms },
+      5: { remember_ms: integer(0, BOUNDS.longMsMax), shrink_early: flag },
+    },
     permission: 'operator',
     affects: 'other',
     repeat: 'never',

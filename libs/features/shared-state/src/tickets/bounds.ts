@@ -54,7 +54,7 @@ export const TICKET_BOUNDS = {
   timeMsMin: 500,
   timeMsMax: 30 * DAY_MS,
   receiptMsMax: 15 * 60 * 1000,
-  /** The maximum length of a budget's window, and the maximum retention time of ended tickets. */
+  /** The maximum length of a budget's window, and the maximum retention time of ended tickets and their keys. */
   longMsMax: 3660 * DAY_MS,
 } as const;
 
@@ -73,4 +73,5 @@ export const POLICY_DEFAULTS = {
   settle_ms: 10 * 60 * 1000,
   receipt_ms: 60 * 1000,
   keep_ms: 30 * DAY_MS,
+  remember_ms: 400 * DAY_MS,
 } as const;

@@ -22,9 +22,18 @@ export function policyWithDefaults(terms: PolicyTerms, version: number): Policy 
     receipt_ms: terms.receipt_ms ?? Math.min(POLICY_DEFAULTS.receipt_ms, settleMs),
     keep_ms: terms.keep_ms ?? POLICY_DEFAULTS.keep_ms,
     halt_after: terms.halt_after ?? 0,
-    // A policy without cost terms must have the same bytes as in protocols 2 and 3.
+    // A policy without the newer terms must have the same bytes as in protocols 2 and 3.
     ...(terms.cost_from !== undefined && { cost_from: terms.cost_from }),
     ...(terms.tiers !== undefined && terms.tiers.length > 0 && { tiers: terms.tiers }),
     ...(terms.unit !== undefined && { unit: terms.unit }),
+    ...(terms.remember_ms !== undefined && { remember_ms: terms.remember_ms }),
+    ...(terms.shrink_early === true && { shrink_early: true }),
   };
 }
+
+/**
+ * Returns how long a policy's ticket keys are remembered, or 0 if they may be reused when their tickets are deleted. A
+ * `keep_ms` below the default was the only way to allow reuse before protocol 5, so it keeps that meaning.
+ */
+export const rememberMsOf = (policy: Pick<Policy, 'keep_ms' | 'remember_ms'>): number =>
+  policy.remember_ms ?? (policy.keep_ms < POLICY_DEFAULTS.keep_ms ? 0 : POLICY_DEFAULTS.remember_ms);

@@ -58,8 +58,22 @@ export interface CostTerms {
   readonly unit?: CostUnit;
 }
 
+/** A policy's optional terms for ticket keys. They require protocol 5, and are absent from a policy that does not set them. */
+export interface KeyTerms {
+  /**
+   * How long the key of a `done` or `failed` ticket is remembered after its end, in milliseconds. With 0, the key is
+   * deleted with its ticket, and can then run again. Default: 400 days, or 0 if `keep_ms` is below 30 days.
+   */
+  readonly remember_ms?: number;
+  /**
+   * If true, the oldest `done` and `failed` tickets shrink to their records before `keep_ms` has passed, when their
+   * requester needs the room. Default: false.
+   */
+  readonly shrink_early?: boolean;
+}
+
 /** The rules that an operator sets for one or more kinds of tickets. */
-export interface PolicyTerms extends CostTerms {
+export interface PolicyTerms extends CostTerms, KeyTerms {
   /** The policy's name: 1 to 64 letters, digits or `_ . : -`. */
   readonly name: string;
   /**
@@ -103,7 +117,7 @@ export interface PolicyTerms extends CostTerms {
    * `settle_ms`. Default: 1 minute, or `settle_ms` if that is shorter.
    */
   readonly receipt_ms?: number;
-  /** How long an ended ticket and its ticket key are retained, in milliseconds. Default: 30 days. */
+  /** How long an ended ticket is kept whole, in milliseconds. Default: 30 days. */
   readonly keep_ms?: number;
   /**
    * Halts a kind automatically when this many of its tickets in a row fail or become `unsure`. Default: 0, which
@@ -113,7 +127,7 @@ export interface PolicyTerms extends CostTerms {
 }
 
 /** One version of a policy, with all defaults filled in. */
-export interface Policy extends Required<Omit<PolicyTerms, keyof CostTerms>>, CostTerms {
+export interface Policy extends Required<Omit<PolicyTerms, keyof CostTerms | keyof KeyTerms>>, CostTerms, KeyTerms {
   /** The version number. It starts at 1 and increases with each change of the policy. */
   readonly version: number;
 }
