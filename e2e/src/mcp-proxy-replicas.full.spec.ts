@@ -2,16 +2,13 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { connect, type SwarmClient, type Ticket } from '@concordat/client';
-import { createKeyFile } from '@concordat/crypto';
-import { genesisToJson } from '@concordat/protocol';
+import { type SwarmClient, type Ticket } from '@concordat/client';
 import { Random } from '@concordat/simulator';
 import { Pool } from 'pg';
 import { Postgres } from './testing/postgres';
-import { ProxyReplica } from './testing/proxy-replica';
+import { permitProxy, ProxyReplica } from './testing/proxy-replica';
 import { SEED } from './testing/seed';
 import { sharedSwarm, type SwarmAccess } from './testing/shared-swarm';
 
@@ -64,14 +61,7 @@ beforeAll(async () => {
   pool = new Pool({ connectionString: postgres.url }).on('error', () => undefined);
   await once(bank.listen(0, '127.0.0.1'), 'listening');
   swarm = await sharedSwarm();
-  const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
-  const { privateKey } = createKeyFile(join(swarm.folder, 'proxy.json'), 'ed25519');
-  executor = await connect({ ...reach, privateKey });
-  const operator = await connect({ ...reach, privateKey: swarm.operator.privateKey });
-  // Without votes, any wrong second ticket becomes a second payment.
-  const terms = { requesters: 'anybody', rule: 0, executors: [executor.tickets.id!] } as const;
-  await operator.tickets.setPolicy({ name: 'mcp.pay', kinds: ['mcp.pay'], ...terms });
-  await operator.close();
+  executor = await permitProxy(swarm, 'pay');
 });
 beforeEach(() => {
   paid = [];

@@ -183,9 +183,11 @@ describe('`concordat ticket run`, which runs a shell command after approval', ()
     killed.child.kill('SIGKILL');
     await once(killed.child, 'exit');
     process.kill(orphan, 'SIGKILL');
-    await asked.finish();
+    const stopped = await asked.finish();
     expect([asked.child.signalCode, runs(child)]).toEqual(['SIGTERM', false]);
-    expect(await ticketOf('cut', 'a')).toMatchObject({ state: 'failed', reason: 'exit code 143' });
+    expect(stopped.err).toMatch(/is unsure: the command was stopped with exit code 143.*ticket settle/);
+    expect(await ticketOf('cut', 'a')).toMatchObject({ state: 'unsure' });
+    expect(await run('cut', ['--once', 'a'], script).finish()).toMatchObject({ exitCode: 78, out: '' });
 
     const id = (await ticketOf('cut', 'b'))?.id ?? 0;
     const early = await ticket('settle', String(id), 'no_effect');

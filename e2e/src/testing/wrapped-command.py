@@ -89,7 +89,7 @@ def deliveries(target, signals):
 
 def ending(target, name):
     """Returns the wrapper's wait(2) status after a signal."""
-    process = start([*WRAPPER, "sh", "-c", "echo $$; exec cat"])
+    process = start([*WRAPPER, "sh", "-c", "echo $$; exec cat", name])  # An equal command may have left an unsure ticket.
     command = int(line(process))
     os.kill({"group": -process.pid, "wrapper": process.pid, "command": command}[target], getattr(signal, name))
     status = process.wait()

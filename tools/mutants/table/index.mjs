@@ -85,6 +85,7 @@ import { TICKET_RULES } from './ticket-rules.mjs';
 import { DERIVED_COSTS } from './derived-costs.mjs';
 import { TICKET_TERMS } from './ticket-terms.mjs';
 import { TICKET_LOG } from './ticket-log.mjs';
+import { UNKNOWN_OUTCOMES } from './unknown-outcomes.mjs';
 import { VALIDITY } from './validity.mjs';
 import { VIEWS } from './views.mjs';
 import { WITNESS } from './witness.mjs';
@@ -136,6 +137,7 @@ export const MUTANTS = [
   ...SLOW_LEADERS,
   ...MCP_AND_HOOK,
   ...MCP_PROXY,
+  ...UNKNOWN_OUTCOMES,
   ...AGENT_HOSTS,
   ...FRAMEWORKS,
   ...STATE_COMMANDS,

@@ -135,7 +135,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-new-session-runs-again',
     section: '15',
     rule: 'A call that may have run is not sent in a new session.',
-    patches: [patch('agent-tools/proxy/http-upstream', 'thrown.mayHaveRun && !post.isRepeatable', 'false')],
+    patches: [patch('agent-tools/proxy/http-upstream', 'mayHaveRun && !post.isRepeatable', 'false')],
     killers: [
       test('agent-tools/proxy/http-session', 'does not send a call again after HTTP 500 if the session is lost'),
     ],
@@ -220,7 +220,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-timeout-without-effect',
     section: '15',
     rule: 'A call that the server may have processed is unsure.',
-    patches: [patch('agent-tools/proxy/http-errors', '!isRefusal(response)', 'false')],
+    patches: [patch('agent-tools/proxy/http-errors', '!isRefused', 'false')],
     killers: [
       test(
         'agent-tools/proxy/http-upstream',
@@ -239,7 +239,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-resend-in-doubt',
     section: '15',
     rule: 'A call that may have run is not sent again.',
-    patches: [patch('agent-tools/proxy/call-sender', ' || thrown.mayHaveRun', '')],
+    patches: [patch('agent-tools/proxy/call-sender', 'if (thrown.mayHaveRun)', 'if (false)')],
     killers: [test('agent-tools/proxy/call-sender', 'is unsure if the connection breaks during the second attempt')],
   },
   {

@@ -17,6 +17,11 @@ describe('the command line of the MCP proxy', () => {
     expect(plan({}, ['/bin/bank', 'hunter2']).server.shown).toEqual({ name: 'bank', cwd: process.cwd() });
   });
 
+  it('reads the refusal codes, which do not make the server another one', () => {
+    expect(plan({ url, refusalCodes: '429, -32002' })).toEqual({ ...plan({ url }), refusalCodes: [429, -32_002] });
+    expect(plan({ refusalCodes: '-32002' }, ['bank']).refusalCodes).toEqual([-32_002]);
+  });
+
   it('identifies a server by the absolute path of its credentials file', () => {
     const flags = { requireApproval: ['pay'], wait: 0, url: 'https://bank.example/' };
     expect(planProxy(flags, [], {}).server.identity).toBe('{"url":"https://bank.example/","headers":{}}');
@@ -61,6 +66,10 @@ describe('the command line of the MCP proxy', () => {
     [{ url, header: ['A: hunter2${UNSET}'] }, [], 'UNSET is not set'],
     [{ header: ['A: hunter2'] }, ['bank'], 'requires --url'],
     [{ authFile: 'hunter2' }, ['bank'], 'requires --url'],
+    [{ url, refusalCodes: '429,200' }, [], "contains '200'"],
+    [{ url, refusalCodes: '4xx' }, [], "contains '4xx'"],
+    [{ url, refusalCodes: '' }, [], "contains ''"],
+    [{ refusalCodes: '429' }, ['bank'], 'requires --url'],
     [{ name: 'n'.repeat(101) }, ['bank'], '1 to 100'],
   ])(
     'rejects the invalid combination of options %j and server command %j, without revealing a secret',

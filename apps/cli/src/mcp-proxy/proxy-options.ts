@@ -16,6 +16,7 @@ export interface ProxyFlags {
   readonly url?: string;
   readonly header?: readonly string[];
   readonly authFile?: string;
+  readonly refusalCodes?: string;
   readonly name?: string;
   readonly store?: string;
   readonly wait: number;
@@ -25,6 +26,7 @@ export interface ProxyPlan {
   readonly rules: readonly Rule[];
   readonly requiredTools: readonly string[];
   readonly server: ServerDescription;
+  readonly refusalCodes: readonly number[];
   readonly http?: { readonly url: URL; readonly headers: Readonly<Record<string, string>>; readonly authFile?: string };
 }
 
@@ -38,6 +40,7 @@ const FLAGS: readonly (keyof ProxyFlags)[] = [
   'url',
   'header',
   'authFile',
+  'refusalCodes',
   'name',
   'store',
   'wait',
@@ -54,6 +57,10 @@ export const proxyOptions = (command: Command): Command =>
     .option('--url <url>', 'Streamable HTTP address of the MCP server behind the proxy, instead of a command')
     .option('--header <header...>', "HTTP headers for --url, as 'Name: value'; ${NAME} inserts an environment variable")
     .option('--auth-file <file>', "file with a bearer token or 'Name: value' headers for --url, read for each request")
+    .option(
+      '--refusal-codes <list>',
+      'HTTP statuses and JSON-RPC error codes that the server returns only before it runs a tool, such as 429,-32002; the call may then be sent again',
+    )
     .option('--name <name>', "the server's name in tickets (default: the name of its program or host)")
     .option(
       '--store <place>',
@@ -124,9 +131,25 @@ function rulesOf({ requireApproval, rules: file }: ProxyFlags): readonly Rule[] 
   return rules;
 }
 
+function refusalCodesOf({ refusalCodes: list, url }: ProxyFlags): readonly number[] {
+  const codes = list?.split(',').map((code) => code.trim()) ?? [];
+  const invalid = codes.find((code) => !/^([45]\d\d|-[1-9]\d{0,9})$/.test(code));
+  if (invalid !== undefined)
+    throw usageError(
+      `--refusal-codes contains '${cellText(invalid)}': list HTTP statuses from 400 to 599 and negative JSON-RPC error codes, as in 429,-32002.`,
+    );
+  if (url === undefined && codes.some((code) => Number(code) > 0))
+    throw usageError('an HTTP status in --refusal-codes requires --url.');
+  return codes.map(Number);
+}
+
 /** Validates the proxy's command line. Throws a CliError if it is invalid. */
 export function planProxy(flags: ProxyFlags, argv: readonly string[], env: Surroundings['env']): ProxyPlan {
-  const selection = { rules: rulesOf(flags), requiredTools: flags.requireApproval ?? [] };
+  const selection = {
+    rules: rulesOf(flags),
+    requiredTools: flags.requireApproval ?? [],
+    refusalCodes: refusalCodesOf(flags),
+  };
   const [program = ''] = argv;
   if ((program === '') === (flags.url === undefined))
     throw usageError(

@@ -34,7 +34,13 @@ export async function serveProxy(
   const { upstream, status } =
     http === undefined
       ? await startServer(command.args, session.env)
-      : { upstream: new HttpUpstream(http.url, http.headers, http.authFile), status: () => 'closed' };
+      : {
+          upstream: new HttpUpstream(http.url, http.headers, {
+            authFile: http.authFile,
+            refusalCodes: plan.refusalCodes,
+          }),
+          status: () => 'closed',
+        };
   const lifetime = processLifetime(process);
   try {
     const endedBy = await runProxy({

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TicketState } from '@concordat/client';
+import { EffectError, type TicketState } from '@concordat/client';
 import { temporaryFolder, ticketOf } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
 import { newProcessMarks } from '../lock/child';
@@ -41,8 +41,6 @@ describe('a command run under an approval ticket', () => {
   it.each([
     ['fails', ['sh', '-c', 'exit 3'], 'failed', 3],
     ['runs and exits with code 127', ['sh', '-c', 'exit 127'], 'failed', 127],
-    ['is killed', ['sh', '-c', 'kill -9 $$'], 'failed', 137],
-    ['is killed by a signal without a name', ['sh', '-c', 'kill -40 $$'], 'failed', 168],
     ['was not found', [at('secret')], 'no_effect', 127],
     ['cannot be run', [folder.path], 'no_effect', 126],
   ] as const)(
@@ -54,6 +52,28 @@ describe('a command run under an approval ticket', () => {
       expect(exitCodeIn(ticketOf({ state: outcome, reason: thrown.message }))).toBe(exitCode);
     },
   );
+
+  it.each([
+    ['is killed', 'kill -9 $$', 137],
+    ['is killed by a signal without a name', 'kill -40 $$', 168],
+    ['reports that its child was killed', 'sh -c "kill -9 \\$\\$" & wait $! 2>&-', 137],
+    ['reports a timeout', 'exit 124', 124],
+  ])('has no known outcome when the command %s', async (_, script, exitCode) => {
+    const effect = new Effect({ PATH: process.env['PATH'] }, new AbortController().signal);
+    const thrown = await effect.run(['sh', '-c', script], started).catch((error: unknown) => error);
+    expect([thrown instanceof Error, thrown instanceof EffectError, effect.end]).toEqual([true, false, exitCode]);
+  });
+
+  it.each([
+    [1, 'Error: the command was stopped with exit code 1'],
+    [0, undefined],
+  ])('has a known outcome after a forwarded SIGTERM only if it succeeds (exit code %i)', async (code, error) => {
+    const ready = at(`trapping-${code}`);
+    const ended = run(['sh', '-c', `trap 'exit ${code}' TERM; sleep 600 & touch "$0"; wait`, ready]).catch(String);
+    await until('the trap is set', () => existsSync(ready));
+    process.listeners('SIGTERM').at(-1)?.('SIGTERM');
+    expect(await ended).toBe(error);
+  });
 
   it('does not start after an abort signal', async () => {
     await expect(run(['touch', at('late')], AbortSignal.abort())).rejects.toMatchObject({ outcome: 'no_effect' });

@@ -1,6 +1,6 @@
 import { EffectError, type Ticket } from '@concordat/client';
-import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
-import { newProcessMarks, startCommand } from '../lock/child';
+import { CliError, EXIT, type ExitCode, isAbnormalExit } from '@concordat/tooling';
+import { newProcessMarks, type RunningCommand, startCommand } from '../lock/child';
 import { machineMs } from '../lock/process-tree';
 import { type Surroundings } from '../output/output';
 
@@ -33,22 +33,25 @@ export class Effect {
   ) {}
 
   /**
-   * Runs the command, and rejects with an EffectError unless it exits with 0. The error's message becomes public in the
-   * ticket, so it never quotes the command line.
+   * Runs the command, and rejects unless it exits with 0. An EffectError means that the outcome is known. Its message
+   * becomes public in the ticket, so it never quotes the command line.
    */
   async run(argv: readonly string[], ticket: Ticket): Promise<void> {
     if (this.interrupted.aborted) throw new EffectError('no_effect', 'interrupted before the command began');
-    try {
-      this.end = await this.spawn(argv, ticket);
-    } catch (thrown) {
+    const { exitCode, wasInterrupted } = await this.spawn(argv, ticket).catch((thrown: unknown) => {
       if (!(thrown instanceof CliError)) throw thrown;
       this.end = thrown;
       throw new EffectError('no_effect', `exit code ${thrown.exitCode}, the command could not begin`);
-    }
-    if (this.end !== EXIT.done) throw new EffectError('failed', `exit code ${this.end}`);
+    });
+    this.end = exitCode;
+    if (exitCode === EXIT.done) return;
+    // A request that the command had sent may still succeed.
+    if (wasInterrupted || isAbnormalExit(exitCode))
+      throw new Error(`the command was stopped with exit code ${exitCode}`);
+    throw new EffectError('failed', `exit code ${exitCode}`);
   }
 
-  private async spawn(argv: readonly string[], { id, fence }: Ticket): Promise<ExitCode> {
+  private async spawn(argv: readonly string[], { id, fence }: Ticket): RunningCommand['exit'] {
     const env = { ...this.inherited, CONCORDAT_TICKET: String(id), FENCE: String(fence) };
     const { family: tree, exit, stopForwarding } = await startCommand(argv, env, newProcessMarks());
     try {
@@ -57,7 +60,7 @@ export class Effect {
       // Stop the children of an interrupted command. Finishing the ticket releases the resource, and they must not run
       // concurrently with the next ticket's command.
       if (wasInterrupted) await tree.end(() => killAtMs);
-      return exitCode;
+      return { exitCode, wasInterrupted };
     } finally {
       stopForwarding();
     }

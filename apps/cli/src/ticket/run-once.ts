@@ -97,7 +97,8 @@ export class Run {
         const error = thrown instanceof StateError ? thrown : undefined;
         this.ticket = error?.ticket ?? ticket;
         const advice = `To report the stored outcome, repeat this \`ticket run\` with ${onceOption(ticket)}; it will not run the command again`;
-        if (effect.end !== undefined && error?.code !== 'FAILED' && error?.code !== 'NO_EFFECT')
+        if (effect.end !== undefined && error?.code === 'UNSURE') this.printUnsure(this.ticket, error.cause);
+        else if (effect.end !== undefined && error?.code !== 'FAILED' && error?.code !== 'NO_EFFECT')
           this.print('unreported', this.ticket, `${visible(messageOf(thrown))}. ${advice}`);
         throw thrown;
       });
@@ -179,6 +180,11 @@ export class Run {
     }
     this.print('repeated', ticket, `${stateText(ticket)}; the command is not run again${again}`);
     return exitCode;
+  }
+
+  private printUnsure(ticket: Ticket, cause: unknown): void {
+    const advice = settleAdvice(ticket, this.parts.command, this.parts.swarm.tickets.id);
+    this.print('unsure', ticket, `ticket ${ticket.id} is unsure: ${visible(messageOf(cause))}. ${advice}`);
   }
 
   /** Says what became of a ticket that has not started. With `--once` it stays open, so that the next run can use it. */

@@ -66,6 +66,13 @@ export const systemCode = (thrown: unknown): string | undefined => {
   return typeof code === 'string' ? code : undefined;
 };
 
+/**
+ * Returns true if an exit code means that a command was stopped before it could report its outcome: 124 from
+ * timeout(1), 128 + n from a shell after signal n, or an NTSTATUS error on Windows, which may be shown as negative.
+ */
+export const isAbnormalExit = (code: ExitCode): boolean =>
+  code === 124 || (code > 128 && code <= 192) || code >>> 28 === 0xc;
+
 /** Returns the exit code for an HTTP error status from a member. */
 export function exitCodeOfStatus(status: number): ExitCode {
   // 404, 409, and errors about capacity or quorum mean "not decided". Other 4xx statuses mean that the request is

@@ -22,7 +22,16 @@ export {
 } from './context-file';
 export { checkDecision, checkDecisionText, epochsIn, fetchChain, primitivesOf } from './decision-check';
 export { inSignedOrder, withoutControls } from './displayed-text';
-export { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError, type ExitCode } from './errors';
+export {
+  CliError,
+  EXIT,
+  exitCodeOfStatus,
+  isAbnormalExit,
+  messageOf,
+  systemCode,
+  usageError,
+  type ExitCode,
+} from './errors';
 export { createGenesis, genesisText, readGenesisFile, UNNAMED_GENESIS, writeGenesisFile } from './genesis-file';
 export { HttpApi, type ChangeState, type HttpCallOptions, type ProposalState } from './http-api';
 export { hasFormat, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';

@@ -1,4 +1,6 @@
 import { type TicketEnd } from '@concordat/client';
+import { isAbnormalExit } from '@concordat/tooling';
+import { showsUnknownOutcome } from '../tool-errors';
 import { textOf } from './rules';
 import { type ToolCall } from './tool-call';
 
@@ -17,12 +19,8 @@ const BACKGROUND_FIELDS = ['backgroundTaskId', 'backgroundedByUser', 'timedOutAf
  */
 const BACKGROUND_NOTICE = /moved to (the )?background|running in (the )?background/i;
 /** Matches the exit code line in the error of a shell tool. Older versions of Claude Code use the second form. */
-const EXIT_LINE = /^(Exit code|Command exited with non-zero status code) -?\d+/;
+const EXIT_LINE = /^(?:Exit code|Command exited with non-zero status code) (-?\d+)/;
 const SHELL_TIMEOUT_LINE = /^Command timed out/m;
-/**
- * Matches errors which mean that the agent stopped waiting for a tool. The tool's server may still be running the call.
- */
-const NO_RESPONSE = /timed? ?out|connection (closed|lost)|disconnected|aborted/i;
 
 /** Returns true if the tool would return before its work ends. The Monitor tool always does so. */
 export const startsInBackground = ({ tool_name: tool, tool_input: input }: ToolCall): boolean =>
@@ -39,10 +37,11 @@ const wasInterrupted = ({ is_interrupt: isInterrupt, tool_response: response }: 
   isInterrupt === true || (Object(response) as { readonly interrupted?: unknown }).interrupted === true;
 
 function errorProvesEnd({ tool_name: tool, error }: ToolCall): boolean {
-  if (error === undefined) return true;
-  const text = textOf(error);
+  const text = textOf(error ?? '');
+  if (!SHELL_TOOLS.includes(tool)) return !showsUnknownOutcome(text);
+  const code = EXIT_LINE.exec(text)?.[1];
   // On a timeout the shell receives a signal and reports an exit code, but its child processes may still be running.
-  return SHELL_TOOLS.includes(tool) ? EXIT_LINE.test(text) && !SHELL_TIMEOUT_LINE.test(text) : !NO_RESPONSE.test(text);
+  return code !== undefined && !isAbnormalExit(Number(code)) && !SHELL_TIMEOUT_LINE.test(text);
 }
 
 const unsure = (reason: string): TicketEnd => ({ outcome: 'unsure', reason });

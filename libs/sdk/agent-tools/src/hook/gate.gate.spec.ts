@@ -127,7 +127,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     await setPolicy({ rule: 0 });
     const run = async (call: ToolCall): Promise<string> => {
       const { decision } = await before(call);
-      if (decision === 'allow') await gateOf().after(call, 'PostToolUseFailure');
+      if (decision === 'allow') await gateOf().after({ ...call, error: 'Exit code 1' }, 'PostToolUseFailure');
       return decision;
     };
     expect([await run(callOf('Pay')), await run(callOf('Pay'))]).toEqual(['allow', 'deny']);

@@ -1,5 +1,7 @@
 import { type Ticket } from '@concordat/client';
+import { shortened } from '@concordat/tooling';
 import { fieldsOf, isFields, itemsOf, type Reply, resultReply, textAt, withFields } from './json-rpc';
+import { ReplyError } from './reply-outcome';
 
 /** The key in `_meta` under which programs find the status of an answer. */
 export const STATUS_KEY = 'concordat/approval';
@@ -8,6 +10,14 @@ export type Status =
   'waiting' | 'running' | 'stored' | 'rejected' | 'unsure' | 'settled' | 'blocked' | 'denied' | 'error';
 
 export const REPEAT = 'Repeat exactly this call';
+
+const QUOTE_LENGTH_MAX = 2000;
+
+/** Returns the server's own words about a failure, if it has sent any, as the end of a notice. */
+export const serverQuote = (failure: unknown): string =>
+  failure instanceof ReplyError && failure.serverText !== ''
+    ? ` The server's message: ${JSON.stringify(shortened(failure.serverText, QUOTE_LENGTH_MAX))}`
+    : '';
 
 const textBlock = (text: string): object => ({ type: 'text', text: `Concordat: ${text}` });
 

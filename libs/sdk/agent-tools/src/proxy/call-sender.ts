@@ -4,6 +4,7 @@ import { messageOf } from '@concordat/tooling';
 import { Backoff } from './backoff';
 import { type HostCall } from './host-call';
 import { type Reply } from './json-rpc';
+import { checkRefusal } from './reply-outcome';
 import { TOOL_CALL } from './screening';
 import { notSent } from './server-check';
 import { type OwnRequests, UpstreamError } from './upstream';
@@ -13,7 +14,7 @@ export interface Permit {
   readonly ticket: Ticket;
   /** Repeats the start. Members reject that during a halt, and when the ticket has ended or its time has passed. */
   readonly confirm: () => Promise<unknown>;
-  readonly onRefusal: (failure: UpstreamError) => void;
+  readonly onFailure: (failure: UpstreamError) => void;
 }
 
 const CLOCK_ERROR_MS = 250;
@@ -47,10 +48,13 @@ export class CallSender {
     for (let isResend = false; ; isResend = true) {
       try {
         if (isResend) await this.prepareResend();
-        return await this.own.request(TOOL_CALL, params, { isWanted });
+        const reply = await this.own.request(TOOL_CALL, params, { isWanted });
+        checkRefusal(reply, this.own.refusalCodes);
+        return reply;
       } catch (thrown) {
-        if (!(thrown instanceof UpstreamError) || thrown.mayHaveRun) throw thrown;
-        this.permit.onRefusal(thrown);
+        if (!(thrown instanceof UpstreamError)) throw thrown;
+        this.permit.onFailure(thrown);
+        if (thrown.mayHaveRun) throw thrown;
         await this.awaitResend(thrown);
       }
     }

@@ -1,7 +1,8 @@
 import { StateError, type Ticket } from '@concordat/client';
 import { isOverBudget } from '@concordat/client/internal';
-import { notice, REPEAT, stillRunning } from './answers';
+import { notice, REPEAT, serverQuote, stillRunning } from './answers';
 import { EqualRunError } from './call-history';
+import { StatusError } from './http-errors';
 import { type Reply } from './json-rpc';
 import { UpstreamError } from './upstream';
 
@@ -24,6 +25,14 @@ const NO_BYPASS = 'Do not try to do this in another way.';
 const OTHER_CALLER =
   'It ran with other credentials, settings or optional arguments, so its result is not shown. This call may be its retry, and did not run. ' +
   'Check with your user, and repeat the call only if the tool should run again, which needs a new approval.';
+
+const RATE_LIMIT =
+  ' If this server applies its rate limit only before it runs a tool, the user can add --refusal-codes 429.';
+
+function causeText(cause: unknown): string {
+  if (!(cause instanceof UpstreamError)) return '';
+  return ` The cause: ${cause.message}.${cause instanceof StatusError && cause.status === 429 ? RATE_LIMIT : ''}`;
+}
 
 const interim = (reply: Reply): Answer => ({ reply, isFinal: false });
 
@@ -52,9 +61,10 @@ export async function answerToError(thrown: unknown, { howToVote, log }: AnswerO
     case 'NO_EFFECT':
       return interim(notice('error', `${message}. The tool did not run. ${REPEAT} to request a new ticket.`, id));
     case 'UNSURE': {
-      const text = cause instanceof UpstreamError ? `${message} The cause: ${cause.message}.` : message;
+      const text = message + causeText(cause);
       log(text);
-      return interim(notice('unsure', `${text} Leave the check and the commands to your user. ${NO_BYPASS}`, id));
+      const advice = `Leave the check and the commands to your user. ${NO_BYPASS}`;
+      return interim(notice('unsure', `${text} ${advice}${serverQuote(cause)}`, id));
     }
     default:
       throw thrown;

@@ -56,7 +56,29 @@ describe('the MCP proxy while an approved tool runs', () => {
   });
 
   it.each([
-    [429, 'done', ['ask']],
+    ['a timeout', 'unsure', { status: 'failed', error: { code: -32_001, message: 'Request timed out' } }],
+    ['a rejection', 'failed', { status: 'failed', error: { code: -32_602, message: 'no such lamp' } }],
+    ['a failure without an error', 'unsure', { status: 'failed', result: DONE }],
+    ['no result', 'unsure', { status: 'completed' }],
+  ])('reports a task that ends with %s as %s', async (_, state, result) => {
+    const { proxy } = await scene.connected();
+    scene.script('tools/call', CREATED);
+    scene.script('tasks/get', message({ result }));
+    await proxy.call();
+    expect(await scene.states()).toEqual([state]);
+  });
+
+  it('reports a task as unsure if its result is an internal error', async () => {
+    const { proxy } = await scene.connected();
+    scene.script('tools/call', message({ result: { task: { taskId: 't' } } }));
+    scene.script('tasks/result', message({ error: { code: -32_603, message: 'the worker died' } }));
+    scene.script('tasks/get', task('failed'));
+    expect((await proxy.call()).text).toMatch(/is unsure.*the worker died/);
+  });
+
+  it.each([
+    [401, 'done', ['ask']],
+    [429, 'unsure', []],
     [502, 'unsure', []],
   ])("sends the user's input again only after a refusal (HTTP %i)", async (code, state, effects) => {
     const { client } = await scene.connected({ version: CURRENT });

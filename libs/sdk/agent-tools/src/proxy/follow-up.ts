@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Backoff, OUTAGE_MS } from './backoff';
 import {
+  errorOf,
   type Fields,
-  fieldsOf,
   INVALID_PARAMS,
   INVALID_REQUEST,
   METHOD_NOT_FOUND,
@@ -28,7 +28,7 @@ function asFailure(thrown: unknown): UpstreamError {
 /** Returns the failure to retry after a request about a task. Throws if the server does not know the task. */
 function taskFailure(outcome: Reply | UpstreamError): UpstreamError {
   if (outcome instanceof UpstreamError) return outcome;
-  const { code, message } = fieldsOf(JSON.parse(outcome.text));
+  const { code, message } = errorOf(outcome);
   if (FINAL_CODES.includes(code) || /task.*(not found|expired)|(unknown|no such) task/i.test(String(message)))
     throw lostTask();
   return new UpstreamError(`the MCP server cannot report on the tool's task (error ${Number(code)})`, true);
@@ -55,6 +55,12 @@ export async function sendInput(own: OwnRequests, method: string, params: string
     if (outcome.mayHaveRun) throw outcome;
     await backoff.wait(outcome, own.ended);
   }
+}
+
+/** The result of a failed task must not count as a success. */
+function endOfTask(status: 'completed' | 'failed', reply: Reply): Reply {
+  if (status === 'completed' || reply.field === 'error' || resultOf(reply)['isError'] === true) return reply;
+  throw new UpstreamError("the tool's task has failed without an error", true);
 }
 
 /** Follows a task of MCP 2025-11-25. An error is the tool's outcome only if the task has failed. */
@@ -85,7 +91,7 @@ export async function pollTask(
     const reply = await readTask(own, params);
     const task = resultOf(reply);
     const { status, pollIntervalMs = TASK_POLL_MS } = task;
-    if (status === 'completed' || status === 'failed') return replyIn(reply.text);
+    if (status === 'completed' || status === 'failed') return endOfTask(status, replyIn(reply.text));
     // After a failed update, the next poll shows whether the input has arrived.
     if (status === 'input_required')
       await sendInput(own, 'tasks/update', withFields(params, { inputResponses: await askHost(task) })).catch(

@@ -9,6 +9,12 @@ export interface EndpointRequest extends Exchange {
   readonly isRepeatable: boolean;
 }
 
+export interface EndpointOptions {
+  readonly authFile?: string | undefined;
+  /** The statuses and JSON-RPC error codes that the server returns only before it runs a tool. */
+  readonly refusalCodes?: readonly number[] | undefined;
+}
+
 const REDIRECTS = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 5;
 const ERROR_BODY_MS = 2000;
@@ -32,6 +38,7 @@ async function errorTexts(response: IncomingMessage): Promise<readonly string[]>
 
 /** The server's address and credentials. No request leaves the origin of that address. */
 export class HttpEndpoint {
+  readonly refusalCodes: readonly number[];
   private readonly authFile: AuthFile | undefined;
   /**
    * Status 302 or 303 may also follow a processed request, so only a repeatable request follows it. Other requests go
@@ -42,8 +49,9 @@ export class HttpEndpoint {
   constructor(
     private readonly url: URL,
     private readonly headers: HeaderValues,
-    authFile?: string,
+    { authFile, refusalCodes = [] }: EndpointOptions,
   ) {
+    this.refusalCodes = refusalCodes;
     this.authFile = authFile === undefined ? undefined : new AuthFile(authFile);
   }
 
@@ -84,10 +92,11 @@ export class HttpEndpoint {
   }
 
   private async errorOf(response: IncomingMessage): Promise<StatusError> {
-    const { authFile } = this;
+    const { authFile, refusalCodes } = this;
     const texts = await errorTexts(response);
     response.destroy();
-    if (authFile === undefined || response.statusCode !== 401) return new StatusError(response, { texts });
+    if (authFile === undefined || response.statusCode !== 401)
+      return new StatusError(response, { texts, refusalCodes });
     const advice = authFile.problem ?? 'refresh the credentials in --auth-file';
     return new StatusError(response, { texts, advice, isTransient: true });
   }

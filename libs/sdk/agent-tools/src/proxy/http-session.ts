@@ -1,15 +1,50 @@
 import { randomUUID } from 'node:crypto';
-import { connectionError, StatusError } from './http-errors';
+import { connectionError, errorIn, StatusError } from './http-errors';
 import { type HeaderValues } from './http-headers';
-import { fieldsOf, idOf, type Message, messagesIn, METHOD_NOT_FOUND } from './json-rpc';
+import { idOf, type Message, messagesIn, METHOD_NOT_FOUND } from './json-rpc';
 import { UpstreamError } from './upstream';
 
 export const INITIALIZED = 'notifications/initialized';
 
-const messagesOf = ({ texts }: StatusError): readonly Message[] => texts.flatMap((text) => messagesIn(text) ?? []);
+/** MCP specifies status 404 for a lost session. Many servers send the other statuses instead. */
+const LOSS_STATUSES = [400, 404, 410];
+/** These statuses may show a lost session if their text mentions it. */
+const WORDED_LOSS_STATUSES = [401, 403, 422, 500, 503];
+/** The Python and Java SDKs call a request in an uninitialized session invalid. */
+const LOSS_HINT = /session|initiali[sz]|not connected|invalid request/i;
+/** A tool may have sessions of its own, so this matches only a whole message that names none. */
+const LOSS_MESSAGE =
+  /^(bad request: )?((mcp )?session (not found|expired)|(invalid|unknown) session( id)?|(server|session) not initialized)\.?$/i;
+
+/** Returns true if a message in a successful HTTP response is an error for `request` that may concern the session. */
+export const hintsAtLoss = (message: Message, request: Message): boolean =>
+  message.method === undefined &&
+  [request.id, 'null', undefined].includes(message.id) &&
+  LOSS_HINT.test(JSON.stringify(errorIn(message)));
 
 const maySignalLoss = ({ status, texts }: StatusError): boolean =>
-  [400, 404, 410].includes(status) || ([401, 403, 422, 500, 503].includes(status) && /session/i.test(texts.join()));
+  status < 300 ||
+  LOSS_STATUSES.includes(status) ||
+  (WORDED_LOSS_STATUSES.includes(status) && /session/i.test(texts.join()));
+
+/** Returns true if a response states the loss so clearly that no check is needed. */
+function statesLoss(used: HeaderValues, request: Message, { status, texts, messages }: StatusError): boolean {
+  if (status === 404)
+    return 'mcp-session-id' in used && /session/i.test(texts.join()) && !messages.some(({ id }) => id === request.id);
+  // Some servers list their tools without a session. The codes from -32099 to -32000 belong to the server.
+  const isOfServer = (code: number): boolean => code >= -32_099 && code <= -32_000;
+  return (
+    status < 300 &&
+    messages.map(errorIn).some(({ code, message }) => isOfServer(Number(code)) && LOSS_MESSAGE.test(String(message)))
+  );
+}
+
+/**
+ * Returns true if the response that showed a lost session also shows that the server did not process the request.
+ * After a success status or a server error, the session may have been lost during the run.
+ */
+export const isRefusedForSession = (used: HeaderValues, { status }: StatusError): boolean =>
+  'mcp-session-id' in used && LOSS_STATUSES.includes(status);
 
 /** The session with an HTTP server. The host's transport has no sessions, so the proxy renews it for the host. */
 export class HttpSession {
@@ -21,8 +56,8 @@ export class HttpSession {
   private unsent: Message[] = [];
   private renewal: Promise<void> | undefined;
 
-  /** `post` sends a message whose response is not for the host. */
-  constructor(private readonly post: (message: Message) => Promise<void>) {}
+  /** `post` sends a message whose response is not for the host, by default in the current session. */
+  constructor(private readonly post: (message: Message, session?: HeaderValues) => Promise<void>) {}
 
   get isInitialized(): boolean {
     return this.setup.has('initialize');
@@ -47,22 +82,23 @@ export class HttpSession {
   }
 
   /**
-   * Resolves with true if the server refused a request because it does not know the session. MCP specifies status 404,
-   * but many servers send 400, as for an invalid request. The session is then lost only if they also refuse a ping.
+   * Resolves with true if the server does not know the session with the headers `used`. A response that may concern
+   * only the request shows that if the server responds to a harmless request in the same way.
    */
-  async isLost(used: HeaderValues, request: Message, refusal: StatusError): Promise<boolean> {
-    if (!this.isInitialized || !maySignalLoss(refusal)) return false;
-    const isAnswered = messagesOf(refusal).some(({ id }) => id === request.id);
-    if (used !== this.headers || (refusal.status === 404 && 'mcp-session-id' in used && !isAnswered)) return true;
+  async isLost(used: HeaderValues, request: Message, failure: StatusError): Promise<boolean> {
+    if (!this.isInitialized || !maySignalLoss(failure)) return false;
+    if (statesLoss(used, request, failure)) return true;
+    // A server that has put an uninitialized session in place of the lost one still responds to a ping.
+    const method = failure.status < 300 ? 'tools/list' : 'ping';
     try {
-      for (const ping of messagesIn(`{"jsonrpc":"2.0","id":"${randomUUID()}","method":"ping"}`) ?? [])
-        await this.post(ping);
+      for (const check of messagesIn(`{"jsonrpc":"2.0","id":"${randomUUID()}","method":"${method}"}`) ?? [])
+        await this.post(check, used);
       return false;
     } catch (thrown) {
-      if (thrown instanceof StatusError && thrown.status === refusal.status)
-        return !messagesOf(thrown).some(({ fields }) => fieldsOf(fields['error'])['code'] === METHOD_NOT_FOUND);
-      const failure = connectionError(thrown);
-      if (failure.isTransient) throw new UpstreamError(failure.message, refusal.mayHaveRun, failure);
+      if (thrown instanceof StatusError && thrown.status === failure.status)
+        return !thrown.messages.some((message) => errorIn(message)['code'] === METHOD_NOT_FOUND);
+      const cause = connectionError(thrown);
+      if (cause.isTransient && failure.status >= 300) throw new UpstreamError(cause.message, failure.mayHaveRun, cause);
       return false;
     }
   }

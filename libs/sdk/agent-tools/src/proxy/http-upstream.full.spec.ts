@@ -95,7 +95,7 @@ describe('MCP proxy between the official MCP client and an HTTP server', () => {
   it('does not send a tool call again if the server refuses to resume its event stream', async () => {
     const { proxy } = await scene.connected();
     scene.override = ({ headers }, body) => {
-      if (headers.has('last-event-id')) return new Response(null, { status: 404 });
+      if (headers.has('last-event-id')) return new Response(null, { status: 405 });
       return body.includes('tools/call') ? events('id: 7\nretry: 1\ndata: \n\n') : undefined;
     };
     expect((await proxy.call()).status).toBe('unsure');

@@ -2,43 +2,19 @@ import { type IncomingMessage } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { aborted } from '@concordat/tooling';
 import { Backoff, OUTAGE_MS } from './backoff';
-import { HttpEndpoint } from './http-endpoint';
-import { connectionError, StatusError } from './http-errors';
+import { type EndpointOptions, HttpEndpoint } from './http-endpoint';
+import { connectionError, SessionError, StatusError } from './http-errors';
 import { isEventStream, type StreamPosition, textsOf } from './http-exchange';
 import { type HeaderValues, RequestHeaders } from './http-headers';
-import { HttpSession, INITIALIZED } from './http-session';
+import { carriesResponse, createPost, type Post } from './http-post';
+import { hintsAtLoss, HttpSession, INITIALIZED, isRefusedForSession } from './http-session';
 import { CANCELLED, fieldsOf, idOf, isRequest, type Message, messagesIn, statedVersion } from './json-rpc';
 import { type Attempt, RESPONSE_MS, type Upstream, UpstreamError, type UpstreamListener } from './upstream';
 
-/** One POST request, until all JSON-RPC requests in it have a response. */
-interface Post {
-  readonly line: string;
-  readonly first: Message;
-  readonly unanswered: Map<string | undefined, Message>;
-  readonly stop: AbortController;
-  readonly isRepeatable: boolean;
-  readonly attempt: Attempt | undefined;
-  /** True if the message checks or renews the session, so that the listener expects no response. */
-  readonly isInternal: boolean;
-}
-
-/** The methods that do no harm if the server processes them twice. */
-const REPEATABLE =
-  /^(initialize|notifications\/initialized|ping|server\/discover|(tools|prompts|resources(\/templates)?|tasks)\/list|resources\/read|prompts\/get|tasks\/(get|result))$/;
 const RETRIES_MS = 10_000;
 const RETRY_MS = 1000;
 const RESUME_FAILURES_MAX = 3;
 const CLOSE_MS = 1000;
-
-const createPost = (line: string, first: Message, messages: readonly Message[], attempt?: Attempt): Post => ({
-  line,
-  first,
-  attempt,
-  unanswered: new Map(messages.filter(isRequest).map((request) => [request.id, request])),
-  stop: new AbortController(),
-  isRepeatable: messages.every(({ method }) => typeof method === 'string' && REPEATABLE.test(method)),
-  isInternal: false,
-});
 
 /** The Streamable HTTP transport. */
 export class HttpUpstream implements Upstream {
@@ -46,15 +22,15 @@ export class HttpUpstream implements Upstream {
   private listener: UpstreamListener | undefined;
   private readonly requestHeaders = new RequestHeaders();
   private readonly endpoint: HttpEndpoint;
-  private readonly session = new HttpSession((message) => this.postInternal(message));
+  private readonly session = new HttpSession((message, session) => this.postInternal(message, session));
   /** Later messages wait for the handshake, because separate HTTP requests can overtake each other. */
   private handshake: Promise<void> | undefined;
   private readonly posts = new Set<Post>();
   private notifications = new AbortController();
   private readonly closed = new AbortController();
 
-  constructor(url: URL, headers: HeaderValues, authFile?: string) {
-    this.endpoint = new HttpEndpoint(url, headers, authFile);
+  constructor(url: URL, headers: HeaderValues, options: EndpointOptions = {}) {
+    this.endpoint = new HttpEndpoint(url, headers, options);
   }
 
   listen(listener: UpstreamListener): Promise<void> {
@@ -128,15 +104,13 @@ export class HttpUpstream implements Upstream {
         await backoff.wait(failure, stop.signal);
       }
     } catch (thrown) {
-      // A refusal may contain the JSON-RPC error. If it denies access, it must not become the outcome of a ticket.
-      if (!(thrown instanceof StatusError) || thrown.mayHaveRun || (thrown.deniesAccess && attempt !== undefined))
-        throw thrown;
-      for (const text of thrown.texts) await this.relayText(text, post, false);
+      if (thrown instanceof StatusError && carriesResponse(thrown, post))
+        for (const text of thrown.texts) await this.relayText(text, messagesIn(text) ?? [], post, false);
       throw thrown;
     }
   }
 
-  /** Sends a request once more in a new session, if the server refuses it because it does not know the old one. */
+  /** Opens a new session if the server has lost the old one, and then sends the request once more if that is safe. */
   private async postInSession(post: Post): Promise<void> {
     const { session } = this;
     const { first } = post;
@@ -144,28 +118,33 @@ export class HttpUpstream implements Upstream {
       if (first.method !== undefined) await session.ready();
       const used = session.headers;
       try {
-        await this.post(post);
+        await this.post(post, used);
         return;
       } catch (thrown) {
         const mayBeLost = thrown instanceof StatusError && isRequest(first) && first.method !== 'initialize';
-        if (!mayBeLost || !(await session.isLost(used, first, thrown))) throw thrown;
-        if (isRenewed) throw new UpstreamError(thrown.message, thrown.mayHaveRun, thrown);
-        session.expire(used);
-        // The server may have lost the session during the run.
-        if (thrown.mayHaveRun && !post.isRepeatable) throw thrown;
+        const isOutdated = post.isRepeatable && used !== session.headers;
+        if (!mayBeLost || !(isOutdated || (await session.isLost(used, first, thrown)))) throw thrown;
+        const mayHaveRun = thrown.mayHaveRun && !isRefusedForSession(used, thrown);
+        if (!isRenewed) session.expire(used);
+        if (isRenewed || (mayHaveRun && !post.isRepeatable))
+          throw new UpstreamError(
+            `the MCP server has lost the session (HTTP status ${thrown.status})`,
+            mayHaveRun,
+            thrown,
+          );
       }
     }
   }
 
-  private postInternal(message: Message): Promise<void> {
+  private postInternal(message: Message, session = this.session.headers): Promise<void> {
     const post = { ...createPost(message.text, message, [message], { timeoutMs: RESPONSE_MS }), isInternal: true };
-    return this.track(post, this.post(post));
+    return this.track(post, this.post(post, session));
   }
 
-  private async post(post: Post): Promise<void> {
+  private async post(post: Post, sessionHeaders: HeaderValues): Promise<void> {
     const { session, endpoint } = this;
     const { line: body, first, stop, attempt, isRepeatable } = post;
-    const used = first.method === 'initialize' ? {} : session.headers;
+    const used = first.method === 'initialize' ? {} : sessionHeaders;
     const headers = { ...used, ...this.requestHeaders.of(first), 'content-type': 'application/json' };
     const response = await endpoint.request({
       method: 'POST',
@@ -191,10 +170,12 @@ export class HttpUpstream implements Upstream {
     let failure = new UpstreamError('the MCP server ended its HTTP response without a result', true);
     for (let next = Promise.resolve(first), failures = 0; ; next = this.openStream(session, position, signal)) {
       try {
-        if (await this.relay(await next, position, post)) return;
+        const response = await next;
+        if (await this.relay(response, position, post, response === first ? this.endpoint.refusalCodes : [])) return;
         failures = 0;
         denials = new Backoff(OUTAGE_MS);
       } catch (thrown) {
+        if (thrown instanceof SessionError) throw thrown;
         // The server has accepted the request, so a refusal of the resumed stream proves nothing.
         const cause = connectionError(thrown);
         failure = new UpstreamError(cause.message, true, cause);
@@ -242,11 +223,21 @@ export class HttpUpstream implements Upstream {
     }
   }
 
-  /** Passes a response's messages to the listener. Resolves with true when all requests of `post` have a response. */
-  private async relay(response: IncomingMessage, position: StreamPosition, post?: Post): Promise<boolean> {
+  /**
+   * Passes a response's messages to the listener. Resolves with true when all requests of `post` have a response.
+   * A resumed stream has no `refusalCodes`, because the server has accepted its request.
+   */
+  private async relay(
+    response: IncomingMessage,
+    position: StreamPosition,
+    post?: Post,
+    refusalCodes: readonly number[] = [],
+  ): Promise<boolean> {
     let timer: NodeJS.Timeout | undefined;
     for await (const text of textsOf(response, position)) {
-      await this.relayText(text, post, true);
+      const messages = messagesIn(text) ?? [];
+      if (post !== undefined && this.mayShowLoss(messages, post)) throw new SessionError(response, text, refusalCodes);
+      await this.relayText(text, messages, post, true);
       // The connection can be reused if the server ends the stream now, which it does not have to do.
       if (post?.unanswered.size === 0) timer ??= setTimeout(() => response.destroy(), CLOSE_MS).unref();
     }
@@ -254,8 +245,17 @@ export class HttpUpstream implements Upstream {
     return post?.unanswered.size === 0;
   }
 
-  private async relayText(text: string, post: Post | undefined, isSuccess: boolean): Promise<void> {
-    const messages = messagesIn(text) ?? [];
+  private mayShowLoss(messages: readonly Message[], { first, unanswered }: Post): boolean {
+    const isInSession = this.session.isInitialized && first.method !== 'initialize' && unanswered.has(first.id);
+    return isInSession && messages.some((message) => hintsAtLoss(message, first));
+  }
+
+  private async relayText(
+    text: string,
+    messages: readonly Message[],
+    post: Post | undefined,
+    isSuccess: boolean,
+  ): Promise<void> {
     const hasResponse = messages.filter((message) => post && this.takeResponse(post, message)).length > 0;
     const isForListener = hasResponse ? post?.isInternal === false : isSuccess && messages.length > 0;
     if (isForListener) await this.listener?.onLine(text, messages);

@@ -85,11 +85,16 @@ export const errorReply = (code: number, message: string): Reply => ({
 export function replyIn(text: string): Reply {
   const members = memberTexts(text);
   const error = members.get('error') ?? 'null';
-  return error === 'null' ? { field: 'result', text: members.get('result') ?? '{}' } : { field: 'error', text: error };
+  return error === 'null'
+    ? { field: 'result', text: members.get('result') ?? 'null' }
+    : { field: 'error', text: error };
 }
 
 /** Returns the fields of a result. An error has none. */
 export const resultOf = ({ field, text }: Reply): Fields => (field === 'result' ? fieldsOf(JSON.parse(text)) : {});
+
+/** Returns the fields of an error. A result has none. */
+export const errorOf = ({ field, text }: Reply): Fields => (field === 'error' ? fieldsOf(JSON.parse(text)) : {});
 
 export const responseTo = (request: Message | undefined, { field, text }: Reply): string =>
   `{"jsonrpc":"2.0","id":${(request && textAt(request.text, 'id')) ?? 'null'},"${field}":${text}}`;

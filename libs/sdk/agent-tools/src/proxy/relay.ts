@@ -27,6 +27,8 @@ export interface ProxyOptions extends ProtectionOptions, ToolCheckOptions {
   readonly input: Readable;
   readonly output: Writable;
   readonly upstream: Upstream;
+  /** The HTTP statuses and JSON-RPC error codes that the server returns only before it runs a tool. */
+  readonly refusalCodes?: readonly number[] | undefined;
   /** Receives each directory that the host offers to the server as a root. */
   readonly onRoot?: (path: string) => void;
   /** Stops the proxy without waiting for running tools. */
@@ -54,7 +56,7 @@ class Relay {
 
   constructor(private readonly options: ProxyOptions) {
     this.host = new Host(options.output, options.log);
-    this.own = new OwnRequests(options.upstream);
+    this.own = new OwnRequests(options.upstream, options.refusalCodes);
     this.screen = new Screen(options.rules);
     this.toolCheck = new ToolCheck(this.own, options);
     this.protectedCalls = new ProtectedCalls(this.own, options, this.toolCheck.outputSchemas);

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { notice, REPEAT } from './answers';
+import { notice, REPEAT, serverQuote } from './answers';
 import { Backoff } from './backoff';
 import { type HostCall } from './host-call';
 import { paramsLike, type Reply } from './json-rpc';
@@ -9,10 +9,10 @@ import { type OwnRequests, UpstreamError } from './upstream';
 const LONG_PAUSE_MS = 30_000;
 
 /** The answer to an approved call that has not reached its tool. `when` completes the advice to repeat it. */
-export const notSent = (ticket: number, { message }: UpstreamError, when: string): Reply =>
+export const notSent = (ticket: number, failure: UpstreamError, when: string): Reply =>
   notice(
     'error',
-    `ticket ${ticket} is approved, but ${message}. The tool has not run. ${REPEAT} ${when}, and it needs no new approval.`,
+    `ticket ${ticket} is approved, but ${failure.message}. The tool has not run. ${REPEAT} ${when}, and it needs no new approval.${serverQuote(failure)}`,
     ticket,
   );
 
@@ -29,7 +29,7 @@ export class ServerCheck {
     private readonly listedTools: ReadonlyMap<string, unknown>,
   ) {}
 
-  /** Notes that the server has refused a call of the tool. */
+  /** Notes the pause that the server has asked for after a call of the tool. */
   noteFailure(tool: string, failure: UpstreamError): void {
     this.notePause(tool, failure);
     if (failure.retryAfterMs >= LONG_PAUSE_MS) this.unchecked.add(tool);

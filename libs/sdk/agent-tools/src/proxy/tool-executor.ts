@@ -11,7 +11,8 @@ import { systemCode } from '@concordat/tooling';
 import { type CallHistory } from './call-history';
 import { type Permit } from './call-sender';
 import { type HostCall } from './host-call';
-import { type Reply, resultOf } from './json-rpc';
+import { type Reply } from './json-rpc';
+import { outcomeOfReply } from './reply-outcome';
 import { type ProtectedCall } from './screening';
 import { type ServerCheck } from './server-check';
 import { type ToolRun } from './tool-run';
@@ -28,9 +29,7 @@ export interface ExecutorParts {
 
 type Run = Executor<Reply | null>['run'];
 
-const isFailure = (reply: Reply): boolean => reply.field === 'error' || resultOf(reply)['isError'] === true;
-
-/** Runs the tool of one call for the approval loop. A tool's error ends the ticket as `failed`, and is stored too. */
+/** Runs the tool of one call for the approval loop. An error that ends the ticket as `failed` is stored too. */
 export class ToolExecutor implements Executor<Reply | null> {
   readonly store: TicketStore;
   toolRun: ToolRun | undefined;
@@ -40,6 +39,7 @@ export class ToolExecutor implements Executor<Reply | null> {
   /** Aborts if the host's request ends before the tool starts. A running tool also serves the retries that join it. */
   readonly signal = this.unwanted.signal;
   private ownReply: Reply | undefined;
+  private hasFailed = false;
 
   constructor(private readonly parts: ExecutorParts) {
     const { results } = parts.history.store;
@@ -75,9 +75,8 @@ export class ToolExecutor implements Executor<Reply | null> {
   }
 
   private classify(outcome: StoredOutcome): StoredOutcome {
-    return this.ownReply !== undefined && isFailure(this.ownReply)
-      ? { ...outcome, outcome: 'failed', reason: 'the tool returned an error' }
-      : outcome;
+    const reason = 'the tool returned an error, and may have had an effect';
+    return this.hasFailed ? { ...outcome, outcome: 'failed', reason } : outcome;
   }
 
   private async runTool(ticket: Ticket, timeoutMs: number | undefined): Promise<Reply> {
@@ -91,9 +90,11 @@ export class ToolExecutor implements Executor<Reply | null> {
     this.toolRun = createRun({
       ticket,
       confirm: () => tickets.start(ticket.id, { ...request, store: this.store.id }, { timeoutMs }).then(markRun),
-      onRefusal: (refusal) => serverCheck.noteFailure(wanted.tool, refusal),
+      onFailure: (failure) => serverCheck.noteFailure(wanted.tool, failure),
     });
-    this.ownReply = await this.toolRun.run(call, wanted);
-    return this.ownReply;
+    const reply = await this.toolRun.run(call, wanted);
+    this.hasFailed = outcomeOfReply(reply) === 'failed';
+    this.ownReply = reply;
+    return reply;
   }
 }

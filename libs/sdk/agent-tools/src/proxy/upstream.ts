@@ -77,7 +77,10 @@ export class OwnRequests {
   /** Aborts when no more responses can arrive. */
   readonly ended = this.ending.signal;
 
-  constructor(private readonly upstream: Upstream) {
+  constructor(
+    private readonly upstream: Upstream,
+    readonly refusalCodes: readonly number[] = [],
+  ) {
     setMaxListeners(0, this.ended);
   }
 

@@ -33,12 +33,17 @@ interface ConnectOptions {
   readonly timeoutMs?: number;
   readonly terms?: Partial<PolicyTerms>;
   readonly authFile?: string;
+  readonly refusalCodes?: readonly number[];
 }
 
 export const status =
   (code: number, headers: Record<string, string> = {}): Responder =>
   () =>
     new Response(null, { status: code, headers });
+
+/** The response of the official SDK to a session that it does not know. */
+export const sessionNotFound: Responder = () =>
+  Response.json({ jsonrpc: '2.0', id: null, error: { code: -32_001, message: 'Session not found' } }, { status: 404 });
 
 /** Responds with a JSON-RPC message that has the request's id, unless `fields` has another. */
 export const message =
@@ -87,10 +92,11 @@ export class HttpScene extends ProxyScene {
 
   /** Connects the official client through a new proxy. */
   async connected(options: ConnectOptions = {}): Promise<{ client: Client; proxy: TestProxy }> {
-    const { version = '2025-11-25', terms, authFile, ...times } = options;
+    const { version = '2025-11-25', terms, authFile, refusalCodes, ...times } = options;
     const url = new URL(`http://127.0.0.1:${this.port}/mcp?key=hunter2`);
-    const upstream = new HttpUpstream(url, authFile === undefined ? { authorization: 'Bearer hunter2' } : {}, authFile);
-    const proxy = await this.proxy({ upstream, waitMs: 0, ...times }, terms);
+    const headers: Record<string, string> = authFile === undefined ? { authorization: 'Bearer hunter2' } : {};
+    const upstream = new HttpUpstream(url, headers, { authFile, refusalCodes });
+    const proxy = await this.proxy({ upstream, refusalCodes, waitMs: 0, ...times }, terms);
     const negotiation =
       version === CURRENT
         ? { versionNegotiation: { mode: { pin: version } } }
