@@ -60,6 +60,7 @@ OPERATIONS = {
     "get_ticket": Route("GET /api/v1/tickets/ticket", waits=True),
     "get_arguments": Route("GET /api/v1/tickets/arguments", waits=True),
     "find_ticket": Route("GET /api/v1/tickets/find"),
+    "equal_tickets": Route("POST /api/v1/tickets/equal", idempotent=True),
     "list_tickets": Route("GET /api/v1/tickets"),
     "get_receipt": Route("GET /api/v1/tickets/receipt", waits=True),
     "get_policy": Route("GET /api/v1/tickets/policy"),

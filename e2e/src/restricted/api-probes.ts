@@ -64,6 +64,7 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   get_ticket: STATE.get_ticket,
   get_arguments: STATE.get_arguments,
   find_ticket: STATE.find_ticket,
+  equal_tickets: STATE.equal_tickets,
   list_tickets: STATE.list_tickets,
   get_receipt: STATE.get_ticket,
   get_policy: STATE.get_policy,

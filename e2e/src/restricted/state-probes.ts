@@ -70,6 +70,10 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
   get_ticket: revealing(({ ticket }) => [{ ticket: ticket.id }]),
   get_arguments: revealing(({ ticket, largeTicket }) => [{ ticket: ticket.id }, { ticket: largeTicket.id }]),
   find_ticket: revealing(({ ticket: { kind, key } }) => [{ kind, key }]),
+  equal_tickets: revealing(({ ticket: { id, kind, resource, digest } }) => [
+    { kind, resource, digest },
+    { kind, resource, digest, ticket: id },
+  ]),
   list_tickets: revealing(({ ticket }) => [{}, { state: 'open', party: ticket.requester }]),
   get_policy: revealing(() => [{ name: 'private' }, { name: 'private', version: 1 }]),
   list_policies: revealing(),
@@ -90,6 +94,7 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
   get_quotas: revealing(({ client }) => [{ client }]),
   set_share: plain(() => [{ party: 'node-0' }]),
   set_access: plain(),
+  replace_client_key: plain(({ ticket }) => [{ id: ticket.requester, key: 'AAAA', proof: 'AAAA' }]),
 
   deploy_app: plain(() => [{ app: 'vault', code: '', callers: 'anybody', readers: 'anybody' }]),
   remove_app: plain(() => [{ app: 'vault' }]),

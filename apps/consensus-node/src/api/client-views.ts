@@ -6,7 +6,7 @@ import { checkedRequest, checkProtocol4 } from './state-refusals';
 
 /** Reports the admitted clients and their quotas from this member's local state. All methods throw ApiErrors. */
 export class ClientViews {
-  constructor(private readonly member: Pick<MemberPort, 'shared' | 'committee'>) {}
+  constructor(private readonly member: Pick<MemberPort, 'shared' | 'committee' | 'now'>) {}
 
   list(question: InputOf<'list_clients'>): AnswerOf<'list_clients'> {
     const { revision, clients } = this.view;
@@ -25,7 +25,7 @@ export class ClientViews {
     const client = id === undefined ? undefined : clients.get(id);
     if (id !== undefined && client === undefined)
       throw new ApiError(404, 'UNKNOWN_CLIENT', `no party has admitted the client ${id}`, { revision });
-    return { revision, ...clients.rules, quotas: clients.quotas(client) };
+    return { revision, ...clients.rules, quotas: clients.quotas(client, this.member.now()) };
   }
 
   private get view(): StateView {

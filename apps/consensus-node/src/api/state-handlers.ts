@@ -56,6 +56,7 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     get_ticket: (request, call) => tickets.get(request, readerOf(call)),
     get_arguments: (request, call) => tickets.arguments(request, readerOf(call)),
     find_ticket: (request, call) => readLocally(member, readerOf(call), 'find_ticket', request),
+    equal_tickets: (request, call) => readLocally(member, readerOf(call), 'equal_tickets', request),
     list_tickets: (request, call) => readLocally(member, readerOf(call), 'list_tickets', request),
     get_receipt: (request, call) => tickets.receipt(request, readerOf(call)),
     get_policy: (request, call) => readLocally(member, readerOf(call), 'get_policy', request),

@@ -117,6 +117,7 @@ export {
   hasFailureReasons,
   hasFastPath,
   hasKeepAlive,
+  hasKeyRecords,
   hasLockRequest,
   hasOperatorThreshold,
   hasQuietMode,

@@ -52,5 +52,8 @@ export const hasKeepAlive = (table: Pick<EpochTable, 'members'>): boolean => pro
 /** Returns true if execution limits the signatures that it verifies (Spec §9.13). */
 export const hasSignatureLimits = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
 
+/** Returns true if members remember ticket keys, and find equal actions (Spec §15.11, §15.12). */
+export const hasKeyRecords = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
+
 /** Returns true if an epoch has admitted clients, quotas and read permissions (Spec §17). */
 export const hasAdmittedClients = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;

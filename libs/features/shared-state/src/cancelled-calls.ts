@@ -2,6 +2,7 @@ import { Reader, Writer } from '@concordat/protocol';
 import { inSpace } from './layout';
 import { BOUNDS } from './limits';
 import type { Caller } from './namespaces';
+import { ownerName, ownerOf } from './ownership';
 import { WRITE_STEPS, type Store } from './store';
 
 const countKey = (party: string | undefined): Uint8Array =>
@@ -10,8 +11,12 @@ const slotKey = (party: string | undefined, count: number): Uint8Array =>
   (party === undefined ? inSpace('cancelledCall').u8(1) : inSpace('cancelledCall').u8(4).text(party))
     .u16(count % BOUNDS.cancelledCalls)
     .bytes();
-const callKey = ({ id }: Caller, callId: string): Uint8Array =>
-  inSpace('cancelledCall').u8(2).text(id).text(callId).bytes();
+const callKey = (caller: Caller, callId: string): Uint8Array =>
+  inSpace('cancelledCall')
+    .u8(2)
+    .text(ownerName(ownerOf(caller)))
+    .text(callId)
+    .bytes();
 
 /**
  * Ring buffers of the most recently cancelled `lock` requests (Spec §14.5). A cancellation can be ordered before its

@@ -7,7 +7,7 @@ export { failureMessage, withoutUnsignedMessage, withUnsignedMessage } from './f
 export { type Changes, type Scan, SCAN_BYTES_MAX, WATCHED, type WatchQuestion } from './history';
 export { LeaseClock, type Elapsed } from './lease-clock';
 export { type Lease } from './leases';
-export { BOUNDS, DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
+export { BOUNDS, DEFAULT_LIMITS, foundingLimits, LIMIT_NAMES, type Limits } from './limits';
 export { type Namespace } from './namespaces';
 export {
   isMemberOperation,
@@ -49,14 +49,22 @@ export {
 export { type Scope } from './scopes/scope';
 export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
 export { type ReadOperation, SharedState, type StateView, type Usage } from './shared-state';
-export { hasAppData, hasClientData, type InitialState, revisionAfter, successorState } from './successor-state';
+export {
+  hasAppData,
+  hasClientData,
+  hasProtocol5Data,
+  type InitialState,
+  revisionAfter,
+  successorState,
+} from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
-export { COST_RULE, POLICY_DEFAULTS, TICKET_BOUNDS } from './tickets/bounds';
+export { COST_RULE, POLICY_DEFAULTS, REMEMBER_MS, TICKET_BOUNDS } from './tickets/bounds';
 export { amountText, ruleFor } from './tickets/cost-terms';
 export { fullestBudgets } from './tickets/fullest';
 export { splitArguments } from './tickets/split-arguments';
 export {
   type Ask,
+  type EqualTickets,
   type TicketFilter,
   type TicketOperation,
   type TicketOutcomes,
@@ -127,7 +135,14 @@ export {
 } from './keep-alive/keep-alive';
 export { LeaseVoter, type VoterInput } from './keep-alive/lease-voter';
 export { electorateFor, suffice, tally } from './tickets/tally';
-export { admissionBytes, admittedId, clientStatus, fullName } from './clients/client-record';
+export {
+  admissionBytes,
+  admittedId,
+  clientStatus,
+  currentKeyId,
+  fullName,
+  replacementBytes,
+} from './clients/client-record';
 export {
   type AccessRules,
   type AdmitClient,
@@ -145,11 +160,17 @@ export {
   type Quota,
   QUOTA_NAMES,
   type QuotaReport,
+  type ReplaceClientKey,
   type Resource,
+  type SetAccess,
   type SetShare,
   type Share,
   SHARE_NAMES,
+  type TicketForecast,
 } from './clients/types';
+export { callerIdOf, NO_DIGEST, partialTicket } from './tickets/partial';
+export { similarTo, type Tolerance } from './tickets/similar-arguments';
+export { RECORD_BYTES } from './retention/key-records';
 export { TicketsOfKey } from './tickets/tickets-of-key';
 export { shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults, rememberMsOf } from './tickets/policy-defaults';

@@ -5,6 +5,7 @@ import { hasEnoughExpiryVotes, hasExpiryQuorum, withExpiryVote, type Renewal } f
 import { inSpace } from './layout';
 import { BOUNDS } from './limits';
 import type { Caller } from './namespaces';
+import { isOwner, ownerName, ownerOf, partyField } from './ownership';
 import type { LeaseTerms } from './requests';
 import { fail, full, type Failure, type Outcomes } from './results';
 import type { Store } from './store';
@@ -15,6 +16,8 @@ export interface Lease {
   readonly id: number;
   /** The owner's client id; empty for a caller without a key. */
   readonly owner: string;
+  /** Present if the owner has no key, and ownership ends at its party (Spec §17.9). */
+  readonly party?: string;
   readonly ttlMs: number;
   readonly renewals: number;
   /** The number of keys and locks attached to the lease. */
@@ -36,6 +39,8 @@ const NOTHING = new Uint8Array(0);
 const UNORDERED_BIT = 2 ** 31;
 /** Added to the stored ttl of a lease that has an account. */
 const ACCOUNT_BIT = 2 ** 30;
+/** Added to the stored ttl of a lease that has a party. */
+const PARTY_BIT = 2 ** 29;
 const leaseKey = (id: number): Uint8Array => inSpace('lease', 8).u64(id).bytes();
 const attachmentKey = (id: number, item: Attached): Uint8Array =>
   inSpace('attachment', 8 + item.length)
@@ -50,11 +55,18 @@ export const attachmentBytes = (item: Attached): number => 9 + item.length;
 export const grantedOf = ({ id, renewer }: Lease): Outcomes['grant'] =>
   renewer === undefined ? { lease: id } : { lease: id, unordered: true };
 
-function encodeLease({ owner, ttlMs, renewals, attached, epoch, expiredBy, renewer, account }: Lease): Uint8Array {
-  const storedTtl = ttlMs + (renewer === undefined ? 0 : UNORDERED_BIT) + (account === undefined ? 0 : ACCOUNT_BIT);
+/** Returns true if the lease exists and belongs to the caller. */
+export const ownsLease = (caller: Caller, lease: Lease | undefined): lease is Lease =>
+  lease !== undefined && isOwner(caller, { id: lease.owner, party: lease.party });
+
+function encodeLease(lease: Lease): Uint8Array {
+  const { owner, ttlMs, renewals, attached, epoch, expiredBy, renewer, account, party } = lease;
+  const bitFor = (field: string | undefined, bit: number): number => (field === undefined ? 0 : bit);
+  const storedTtl = ttlMs + bitFor(renewer, UNORDERED_BIT) + bitFor(account, ACCOUNT_BIT) + bitFor(party, PARTY_BIT);
   const writer = new Writer(128).text(owner).u32(storedTtl).u64(renewals).u16(attached).u64(epoch);
   if (renewer !== undefined) writer.text(renewer);
   if (account !== undefined) writer.text(account);
+  if (party !== undefined) writer.text(party);
   for (const node of expiredBy) writer.text(node);
   return writer.bytes();
 }
@@ -70,9 +82,11 @@ function decodeLease(id: number, stored: Uint8Array): Lease {
   ];
   const renewer = storedTtl >= UNORDERED_BIT && { renewer: reader.text() };
   const account = storedTtl % UNORDERED_BIT >= ACCOUNT_BIT && { account: reader.text() };
+  const party = storedTtl % ACCOUNT_BIT >= PARTY_BIT && { party: reader.text() };
   const expiredBy: string[] = [];
   while (reader.left > 0) expiredBy.push(reader.text());
-  return { id, owner, ttlMs: storedTtl % ACCOUNT_BIT, renewals, attached, expiredBy, epoch, ...renewer, ...account };
+  const ttlMs = storedTtl % PARTY_BIT;
+  return { id, owner, ttlMs, renewals, attached, expiredBy, epoch, ...renewer, ...account, ...party };
 }
 
 /**
@@ -92,7 +106,7 @@ export class Leases {
     for (const [storageKey, stored] of store.below(inSpace('lease').bytes())) {
       const lease = decodeLease(new Reader(storageKey.subarray(1)).u64(), stored);
       this.byId.set(lease.id, lease);
-      this.count(lease.owner, 1);
+      this.count(lease, 1);
     }
   }
 
@@ -105,7 +119,11 @@ export class Leases {
   own(caller: Caller, id: number): Lease | Failure {
     const lease = this.byId.get(id);
     if (lease === undefined) return fail('LEASE_ENDED', 'no_such_lease', { lease: id });
-    return lease.owner === caller.id ? lease : fail('NOT_PERMITTED', 'not_lease_owner', { lease: id });
+    const { owner, party } = lease;
+    if (isOwner(caller, { id: owner, party })) return lease;
+    return owner === caller.id && party !== undefined
+      ? fail('NOT_PERMITTED', 'lease_of_other_party', { lease: id, party })
+      : fail('NOT_PERMITTED', 'not_lease_owner', { lease: id });
   }
 
   /** Creates a lease, if the state has room for it and for `moreBytes` that the same request will add. */
@@ -117,17 +135,17 @@ export class Leases {
       return fail('INVALID_FIELD', 'unordered_not_allowed', { field: 'unordered', max: BOUNDS.unorderedTtlMsMax });
     const { leases, owner_leases: ofOne } = store.limits;
     if (this.byId.size >= leases) return full('leases', leases);
-    const held = this.quotas.heldWithoutKey(caller)?.leases ?? this.ofOwner.get(owner) ?? 0;
+    const held = this.quotas.heldWithoutKey(caller)?.leases ?? this.ofOwner.get(ownerName(ownerOf(caller))) ?? 0;
     if (held >= ofOne) return full('owner_leases', ofOne);
     const ordered = { id: store.revision + 1, owner, ttlMs, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
     const renewer = unordered && signer !== undefined && { renewer: signer };
-    const lease = { ...ordered, ...renewer, ...(account !== undefined && { account }) };
+    const lease = { ...ordered, ...renewer, ...(account !== undefined && { account }), ...partyField(caller) };
     const bytes = leaseKey(lease.id).length + encodeLease(lease).length + moreBytes;
     const lack = store.lackOfRoom(bytes) ?? this.quotas.refusal(caller, { bytes, leases: 1 });
     if (lack !== undefined) return lack;
     store.revision++;
     store.accounts.add(accountOf(lease), 'leases', 1);
-    this.count(owner, 1);
+    this.count(lease, 1);
     this.keep(lease);
     return grantedOf(lease);
   }
@@ -141,7 +159,7 @@ export class Leases {
     const ended: number[] = [];
     for (const id of ids) {
       const lease = this.byId.get(id);
-      if (lease?.owner !== caller.id) ended.push(id);
+      if (!ownsLease(caller, lease)) ended.push(id);
       else if (!this.renewed.has(id)) {
         this.renewed.add(id);
         this.keep({ ...lease, renewals: lease.renewals + 1, expiredBy: [] });
@@ -194,9 +212,10 @@ export class Leases {
   }
 
   /** Removes a lease. The caller must already have detached its keys and locks. */
-  remove({ id, owner, account }: Lease): void {
+  remove(lease: Lease): void {
+    const { id, account } = lease;
     this.byId.delete(id);
-    this.count(owner, -1);
+    this.count(lease, -1);
     this.store.remove(leaseKey(id), account);
     this.store.accounts.add(accountOf({ account }), 'leases', -1);
   }
@@ -211,7 +230,8 @@ export class Leases {
     if (lease !== undefined) this.keep({ ...lease, attached: lease.attached + more });
   }
 
-  private count(owner: string, more: number): void {
+  private count({ owner: id, party }: Lease, more: number): void {
+    const owner = ownerName({ id, party });
     const count = (this.ofOwner.get(owner) ?? 0) + more;
     if (count === 0) this.ofOwner.delete(owner);
     else this.ofOwner.set(owner, count);

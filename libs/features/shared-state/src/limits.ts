@@ -1,4 +1,4 @@
-import { DAY_MS } from '@concordat/protocol';
+import { DAY_MS, hasKeyRecords, type EpochTable } from '@concordat/protocol';
 
 /** Fixed limits that are part of the protocol (Spec §14.4). */
 export const BOUNDS = {
@@ -45,7 +45,7 @@ export const BOUNDS = {
 
 /** The limits of the shared state that operators can change. */
 export interface Limits {
-  /** The maximum stored size of the shared state in bytes, excluding the change history. Default: 256 MiB. */
+  /** The maximum stored size of the shared state in bytes, excluding the change history. Default: 1 GiB, or 256 MiB in a swarm that was founded before protocol 5. */
   readonly bytes: number;
   /** The maximum number of keys. Default: 2,000,000. */
   readonly keys: number;
@@ -62,7 +62,7 @@ export interface Limits {
   readonly history_bytes: number;
 }
 
-/** The limits of a new swarm. The order of the fields determines the serialized layout of the state. */
+/** The limits of a swarm that was founded before protocol 5. The order of the fields determines the serialized layout of the state. */
 export const DEFAULT_LIMITS: Limits = {
   bytes: 256 * 1024 * 1024,
   keys: 2_000_000,
@@ -71,5 +71,9 @@ export const DEFAULT_LIMITS: Limits = {
   owner_leases: 5000,
   history_bytes: 16 * 1024 * 1024,
 };
+
+/** Returns the limits with which a swarm starts. From protocol 5 on, they leave room for a year of key records. */
+export const foundingLimits = (genesis: Pick<EpochTable, 'members'>): Limits =>
+  hasKeyRecords(genesis) ? { ...DEFAULT_LIMITS, bytes: 1024 * 1024 * 1024 } : DEFAULT_LIMITS;
 
 export const LIMIT_NAMES = Object.keys(DEFAULT_LIMITS) as readonly (keyof Limits)[];

@@ -3,7 +3,7 @@ import { invariant, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
 import { CancelledCalls } from './cancelled-calls';
 import { encodeHolder } from './history';
 import { inSpace, later, storageKeyOf } from './layout';
-import { grantedOf, type Lease } from './leases';
+import { grantedOf, ownsLease, type Lease } from './leases';
 import { BOUNDS } from './limits';
 import type { Caller } from './namespaces';
 import type { Parts } from './parts';
@@ -187,7 +187,7 @@ export class Locks {
   /** Call ids are visible in the log, so they identify a claim only together with its owner. */
   private claimOfCall(claims: readonly StoredClaim[], caller: Caller, callId: string): StoredClaim | undefined {
     const { all } = this.parts.leases;
-    return claims.find((claim) => claim.callId === callId && all.get(claim.lease)?.owner === caller.id);
+    return claims.find((claim) => claim.callId === callId && ownsLease(caller, all.get(claim.lease)));
   }
 
   private grantTo(lock: Uint8Array, claim: StoredClaim): void {

@@ -15,6 +15,8 @@ export interface Caller {
   readonly signer?: string;
   /** The member whose gateway or key made the request. It may manage that party's clients. */
   readonly party?: string;
+  /** The party of a caller without a key, while ownership ends at the party's border (Spec §17.9). */
+  readonly ownerParty?: string;
   /** The account against which the caller's items count (Spec §17.3). Absent for the pool. */
   readonly account?: string | undefined;
   /** True for an admitted client with the role `restricted`. */

@@ -15,7 +15,7 @@ import {
 import { answerBytes, BatchLimits, RoundWork, WorkLimit, type Limiter } from './work-limit';
 import { AppHandler } from './applications/app-handler';
 import { AppRegistry } from './applications/app-registry';
-import type { RunObserver } from './applications/run-observer';
+import { runsCode, type RunObserver } from './applications/run-observer';
 import { Callers, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
@@ -33,7 +33,7 @@ import { VoteGenerations, type VoteGeneration } from './keep-alive/vote-generati
 import { Keys } from './keys';
 import { SPACES } from './layout';
 import { Leases, type Lease } from './leases';
-import { LIMIT_NAMES, type Limits } from './limits';
+import { foundingLimits, LIMIT_NAMES, type Limits } from './limits';
 import { Locks } from './locks';
 import { Namespaces, type Caller, type Namespace } from './namespaces';
 import { permissionRefusal } from './operations/permission';
@@ -151,8 +151,9 @@ export class SharedState implements StateView {
   ) {
     const store = new Store(basis.hash, from);
     const signers = (): Signers => this.callers.signers;
-    const isNew = from === undefined && hasAdmittedClients((basis.epochs?.all[0] ?? basis.committee).table);
-    this.clients = new ClientHandler({ store, signers, basis: () => this.basis }, isNew, () => holders);
+    const genesis = from === undefined ? (basis.epochs?.all[0] ?? basis.committee).table : undefined;
+    if (genesis !== undefined) store.limits = foundingLimits(genesis);
+    this.clients = new ClientHandler({ store, signers, basis: () => this.basis }, genesis, () => holders);
     const { quotas } = this.clients.parts;
     const leases = new Leases(store, quotas);
     const apps = new AppRegistry(store);
@@ -223,7 +224,10 @@ export class SharedState implements StateView {
 
   resultFor(reader: string | undefined, read: ReadOperation, time: number): Result {
     invariant(isRead(read), "a write outside the log would change only this member's state");
-    return { revision: this.revision, ...this.run(this.scopes.callerOf(reader), read, time) };
+    return {
+      revision: this.revision,
+      ...this.run(this.scopes.callerOf(reader), this.clients.withClientIds(read), time),
+    };
   }
 
   actsOnlyFor(client: string, envelope: Envelope): boolean {
@@ -272,7 +276,8 @@ export class SharedState implements StateView {
       const nextKey = (prefix: string, after: string): number =>
         this.keys.list({ prefix, after, limit: 1, keys_only: true }, scope).entries[0]?.revision ?? this.revision;
       const appWrite = (app: string | undefined): number => this.applications.lastWrite(app);
-      const last = { nextKey, appWrite, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
+      const other = Math.max(this.lastOtherChange, this.tickets.lastDeletion);
+      const last = { nextKey, appWrite, keyDeleted: this.keys.lastDeletion, other };
       const workLimit = new WorkLimit('envelope');
       let since = this.scopes.unchangedSince(reader);
       const results = reads.map((read) => {
@@ -292,8 +297,9 @@ export class SharedState implements StateView {
       ? new EnvelopeSignatures(this.signatureMeter, (as) => this.callers.of(envelope, as))
       : undefined;
     return (value) => {
-      const request = readStateRequest(value, protocol);
-      if (isFailure(request)) return { revision: this.revision, ...this.signedForm(request) };
+      const decoded = readStateRequest(value, protocol);
+      if (isFailure(decoded)) return { revision: this.revision, ...this.signedForm(decoded) };
+      const request = this.clients.withClientIds(decoded);
       if (!this.batchHasWrite && !isRead(request)) this.beforeFirstWrite(time);
       const caller = signatures?.refusal(request) ?? this.callerOf(envelope, request, time);
       const payer = isFailure(caller) ? undefined : this.clients.access.workAccount(caller);
@@ -327,6 +333,7 @@ export class SharedState implements StateView {
     this.history.flush();
     this.leaseTable.endBatch();
     this.operatorChanges.endBatch();
+    this.tickets.endBatch();
     this.clients.endBatch();
     this.batchLimits = new BatchLimits();
     this.signatureMeter = new SignatureMeter();
@@ -357,7 +364,7 @@ export class SharedState implements StateView {
   private beforeFirstWrite(time: number): void {
     this.batchHasWrite = true;
     if (!hasAdmittedClients(this.basis.committee.table)) return;
-    if (this.tickets.dropExpired(time)) this.lastOtherChange = this.revision;
+    this.tickets.dropExpired(time);
     if (this.applications.continueRemoval()) this.lastOtherChange = this.scopes.lastRuleChange = this.revision;
   }
 
@@ -378,7 +385,9 @@ export class SharedState implements StateView {
     if (failure !== undefined) return failure;
     // The read comes from the network. Executing a write here would change only this member's state.
     if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'not_unordered_read', { field: 'op' });
-    return this.within([...limits, ...roundLimits.of(read)], read, () => this.run(caller, read, 0));
+    return this.within([...limits, ...roundLimits.of(read)], read, () =>
+      this.run(caller, this.clients.withClientIds(read), 0),
+    );
   }
 
   private within(workLimits: readonly Limiter[], request: StateRequest, execute: () => object): object {
@@ -417,7 +426,8 @@ export class SharedState implements StateView {
     return refusal ?? access.describe(caller, signer.kind === 'gateway' ? signer.nodeId : undefined);
   }
 
-  private runApproved(request: OperatorRequest, time: number): object {
+  private runApproved(approved: OperatorRequest, time: number): object {
+    const request = this.clients.withClientIds(approved);
     const halt = request.op === 'resume' ? this.tickets.halts.get(request) : undefined;
     const outcome = this.run(THE_OPERATORS, request, time);
     if (halt !== undefined && !isFailure(outcome)) this.loneOperators.onResumed(halt.by, time);
@@ -428,7 +438,9 @@ export class SharedState implements StateView {
     const scope = this.scopes.of(caller);
     const refusal = permissionRefusal(caller, request.op) ?? scopeRefusal(scope, request);
     if (refusal !== undefined) return refusal;
-    const outcome = this.dispatch(caller, request, time, scope);
+    const execute = (): object => this.dispatch(caller, request, time, scope);
+    // A second run of an application's code would double the work that the limits allow for one call.
+    const outcome = runsCode(request) ? execute() : this.tickets.withRoom(caller, time, execute);
     if (RULE_CHANGES.has(request.op)) this.scopes.lastRuleChange = this.revision;
     return outcome;
   }
@@ -487,6 +499,7 @@ export class SharedState implements StateView {
         return this.operatorChanges.run(request, time);
       case 'admit_client':
       case 'revoke_client':
+      case 'replace_client_key':
       case 'free_client':
       case 'get_clients':
       case 'list_clients':

@@ -1,4 +1,4 @@
-import { Bench, idOf, upgradedBasis } from './testing/bench';
+import { basisIn, Bench, idOf } from './testing/bench';
 import { outcomeOf, TicketBench } from './testing/ticket-bench';
 
 function resumed(bench: TicketBench): void {
@@ -106,7 +106,7 @@ describe("a new cluster restored from an old cluster's snapshot", () => {
   });
 
   it('starts with a state whose hash equals a recorded test vector', () => {
-    const bench = new TicketBench({}, upgradedBasis());
+    const bench = new TicketBench({}, basisIn(3));
     for (const state of ['asked', 'granted', 'started', 'done'] as const) bench.ticketIn(state, { cost_max: 10 });
     bench.succeed();
     expect(bench.state.commit()?.digest).toBe('645927ef1f2754277db1224934da9790060b40f20f18c56f4ae442bc42d0826e');

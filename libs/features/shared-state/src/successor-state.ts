@@ -1,5 +1,6 @@
 import type { Version } from '@concordat/page-tree';
 import { Writer, type Hash } from '@concordat/protocol';
+import { Rules } from './clients/rules';
 import { History } from './history';
 import { keyBytes } from './keys';
 import { accountOfEntry, decodeEntryHead, SPACES, type Space } from './layout';
@@ -35,6 +36,13 @@ const INHERITED: readonly Space[] = [
   'client',
   'clientName',
   'clientList',
+  'clientKey',
+  'earlierPeriods',
+  'ticketGroup',
+  'ranAction',
+  'shrinkable',
+  'keyRecord',
+  'recordExpiry',
 ];
 /** The inherited key spaces that count towards no limit. */
 const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
@@ -42,6 +50,7 @@ const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
   SPACES.accessRules,
   SPACES.application,
   SPACES.applicationUsage,
+  SPACES.retention,
 ]);
 
 function hasEntries(pages: Version | undefined, space: number): boolean {
@@ -55,6 +64,13 @@ export const hasClientData = (pages: Version | undefined): boolean =>
 
 /** Returns true if a state has applications, which need protocol 4. */
 export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pages, SPACES.application);
+
+/** Returns true if a state has key records, replaced keys or rules that need protocol 5. */
+export function hasProtocol5Data(hash: Hash, pages: Version | undefined): boolean {
+  if ([SPACES.retention, SPACES.clientKey].some((space) => hasEntries(pages, space))) return true;
+  const { large_quotas: hasLargeQuotas, owners_by_party: isByParty } = new Rules(new Store(hash, pages)).terms;
+  return (hasLargeQuotas ?? isByParty) !== undefined;
+}
 
 /**
  * Returns the revision after which a successor continues: the time at which the old swarm had stopped, in microseconds.

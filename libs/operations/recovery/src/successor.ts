@@ -1,7 +1,14 @@
 import { must } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { originId, type Predecessor } from '@concordat/protocol';
-import { hasAppData, hasClientData, type InitialState, revisionAfter, successorState } from '@concordat/shared-state';
+import {
+  hasAppData,
+  hasClientData,
+  hasProtocol5Data,
+  type InitialState,
+  revisionAfter,
+  successorState,
+} from '@concordat/shared-state';
 import { encodeInitialState, initialStateDigest } from './ledgers';
 import { type Snapshot } from './snapshot-verifier';
 
@@ -14,12 +21,16 @@ function derive({ state, pages, logTime, genesis }: Snapshot, stoppedAt: number)
   return successorState(nativeHash, { pages, limits: state.limits }, stoppedAt);
 }
 
-/** Throws a CertificateError if a successor with this protocol would ignore the snapshot's applications or client rules. */
+/** Throws a CertificateError if a successor with this protocol would ignore the snapshot's applications, rules or records. */
 export function checkSuccessorProtocol({ pages }: Snapshot, protocol: number): void {
   must(protocol >= 4 || !hasAppData(pages), `it has applications, so the successor needs protocol 4, not ${protocol}`);
   must(
     protocol >= 4 || !hasClientData(pages),
     `it has admitted clients or rules for them, so the successor needs protocol 4, not ${protocol}`,
+  );
+  must(
+    protocol >= 5 || !hasProtocol5Data(nativeHash, pages),
+    `it has records of ticket keys or rules for clients that older protocols ignore, so the successor needs protocol 5, not ${protocol}`,
   );
 }
 

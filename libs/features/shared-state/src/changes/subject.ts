@@ -25,6 +25,8 @@ function subjectOfRequest(id: string, request: OperatorRequest): string | string
       return `share/${request.party}`;
     case 'set_access':
       return 'access';
+    case 'replace_client_key':
+      return `client/${request.id}`;
     case 'deploy_app':
     case 'remove_app':
       return `app/${request.app}`;

@@ -40,6 +40,7 @@ export type OperationInChange =
   | 'finish'
   | 'revoke_client'
   | 'free_client'
+  | 'replace_client_key'
   | 'set_share'
   | 'set_access'
   | 'deploy_app'

@@ -5,12 +5,12 @@ import { passkeyScheme } from '../passkeys/signatures';
 import { fail, isFailure, type Failure } from '../results';
 import { admissionsAccount } from './accounts';
 import type { ClientParts } from './client-parts';
-import { admissionBytes, admittedId, fullName } from './client-record';
+import { admissionBytes, admittedId, currentKeyId, fullName } from './client-record';
 import { recordBytes } from './client-registry';
 import type { AdmitClient, AdmittedClient } from './types';
 
 /** The work that verifying a signature counts toward the work limits, in tree steps. */
-const VERIFY_STEPS = 500;
+export const VERIFY_STEPS = 500;
 
 type Outcome = { readonly client: AdmittedClient } | Failure;
 
@@ -27,17 +27,21 @@ export class Admissions {
     const publicKey = bytesOf(request.key);
     if (publicKey === undefined) return fail('INVALID_FIELD', 'not_base64url', { field: 'key' });
     if (passkey !== undefined && role !== 'restricted') return fail('INVALID_FIELD', 'passkey_role', { field: 'role' });
-    const id = admittedId(basis().hash, request);
-    if (signers().operatorIds.has(id) || signers().memberNames.has(id))
+    const keyId = admittedId(basis().hash, request);
+    if (signers().operatorIds.has(keyId) || signers().memberNames.has(keyId))
       return fail('INVALID_FIELD', 'key_in_member_table', { field: 'key' });
+    const before = registry.byKey(keyId);
+    if (before !== undefined && currentKeyId(before) !== keyId)
+      return fail('CONFLICT', 'key_revoked', { client: fullName(before) });
+    const id = before?.id ?? keyId;
     const terms = { id, party, name, key: toBase64Url(publicKey), role, quota, expires_at: expiresAt };
     const client: AdmittedClient = {
       ...terms,
+      ...(before?.replaced_at !== undefined && { key_id: keyId, replaced_at: before.replaced_at }),
       ...(passkey && { passkey }),
       state: 'admitted',
       revision: store.revision + 1,
     };
-    const before = registry.byId(id);
     if (before !== undefined && canonicalJson(before) === canonicalJson({ ...client, revision: before.revision }))
       return { client: before };
     const refusal =

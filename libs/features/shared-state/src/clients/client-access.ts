@@ -4,7 +4,7 @@ import { fail, type Failure } from '../results';
 import type { WorkAccount } from '../work-limit';
 import { keylessAccount } from './accounts';
 import type { ClientParts } from './client-parts';
-import { clientStatus, fullName } from './client-record';
+import { clientStatus, currentKeyId, fullName } from './client-record';
 import { RESERVED_RECORDS } from './shares';
 import { POOL, type AdmittedClient, type ClientStatus } from './types';
 
@@ -16,16 +16,24 @@ export class ClientAccess {
     return clientStatus(client, time, this.parts.shares.isParty(client.party));
   }
 
-  /** Adds the party, account and role to a caller. `gateway` is the member that signed for a caller without a key. */
+  /**
+   * Adds the party, account and role to a caller, and replaces the id of its key with that of its client. `gateway` is
+   * the member that signed for a caller without a key.
+   */
   describe(caller: Caller, gateway: string | undefined): Caller {
-    const { registry, shares, signers } = this.parts;
+    const { registry, rules, shares, signers } = this.parts;
     const party = gateway ?? signers().memberNames.get(caller.id);
     if (party !== undefined)
-      return shares.isLimited(party) ? { ...caller, party, account: keylessAccount(party) } : { ...caller, party };
-    const client = caller.isOperator ? undefined : registry.byId(caller.id);
+      return {
+        ...caller,
+        party,
+        ...(shares.isLimited(party) && { account: keylessAccount(party) }),
+        ...(gateway !== undefined && rules.terms.owners_by_party === true && { ownerParty: gateway }),
+      };
+    const client = caller.isOperator ? undefined : registry.byKey(caller.id);
     return client === undefined
       ? caller
-      : { ...caller, account: client.id, isRestricted: client.role === 'restricted' };
+      : { ...caller, id: client.id, account: client.id, isRestricted: client.role === 'restricted' };
   }
 
   /** Returns the account against which a caller's work in a batch counts, or undefined if only the batch limits it. */
@@ -40,9 +48,10 @@ export class ClientAccess {
   /** Returns a failure if execution does not accept this request of the key with the given id. */
   refusal(id: string, isWrite: boolean, time: number): Failure | undefined {
     if (id === '' || this.isInMemberTable(id)) return undefined;
-    const client = this.parts.registry.byId(id);
+    const client = this.parts.registry.byKey(id);
     if (client === undefined)
       return this.parts.rules.terms.closed ? fail('NOT_ADMITTED', 'swarm_closed', { id }) : undefined;
+    if (currentKeyId(client) !== id) return fail('NOT_ADMITTED', 'key_replaced', { client: fullName(client) });
     const status = this.status(client, time);
     if (status !== 'active') return fail('NOT_ADMITTED', `client_${status}`, { client: fullName(client) });
     if (isWrite && client.role === 'reader')
@@ -59,12 +68,12 @@ export class ClientAccess {
     const lack = (holder: string, max: number | undefined, group?: string): Refusal | undefined =>
       max !== undefined && sizeOf(group) >= max ? refuse(`${holder} may hold at most ${max} records`) : undefined;
     const isPrivileged = this.isInMemberTable(owner);
-    const client = isPrivileged ? undefined : registry.byId(owner);
-    if (client !== undefined && this.status(client, 0) === 'active') {
-      const { party } = client;
+    const client = isPrivileged ? undefined : registry.byKey(owner);
+    if (client !== undefined && currentKeyId(client) === owner && this.status(client, 0) === 'active') {
+      const { id, party } = client;
       const ofParty = keylessAccount(party);
-      const refusal = lack(fullName(client), quotas.maxOf(client, 'records'), owner);
-      return refusal ?? lack(`the party ${party}`, shares.of(party, 'records'), ofParty) ?? [owner, ofParty];
+      const refusal = lack(fullName(client), quotas.maxOf(client, 'records'), id);
+      return refusal ?? lack(`the party ${party}`, shares.of(party, 'records'), ofParty) ?? [id, ofParty];
     }
     const refusal = lack('the keys that no party admitted', shares.of(POOL, 'records'));
     if (refusal === undefined || !isPrivileged) return refusal ?? [];

@@ -1,13 +1,17 @@
+import type { EpochTable } from '@concordat/protocol';
 import { bytesOf } from '../callers';
 import type { Caller } from '../namespaces';
 import type { StateOperation } from '../requests';
 import { fail, isFailure, type Failure } from '../results';
 import { Admissions, unknownClient } from './admissions';
 import { ClientAccess } from './client-access';
+import { withClientIds } from './client-ids';
 import type { ClientParts } from './client-parts';
-import { fullName } from './client-record';
+import { currentKeyId, fullName } from './client-record';
 import { ClientRegistry, RECORD_STEPS } from './client-registry';
+import { Forecasts } from './forecasts';
 import { ClientCleanup, type HoldingParts } from './free-client';
+import { replaceClientKey } from './key-replacement';
 import { Quotas } from './quotas';
 import { Rules } from './rules';
 import { Shares } from './shares';
@@ -31,14 +35,14 @@ export class ClientHandler implements ClientsView {
   readonly access: ClientAccess;
   private readonly admissions: Admissions;
 
-  /** `holders` is a function, because those components are created later: they need the quotas. */
+  /** `genesis` is passed only for an empty state. `holders` is a function, because those components are created later: they need the quotas. */
   constructor(
     base: Pick<ClientParts, 'store' | 'basis' | 'signers'>,
-    isNew: boolean,
+    genesis: EpochTable | undefined,
     private readonly holders: () => HoldingParts,
   ) {
     const { store, basis } = base;
-    const [registry, rules] = [new ClientRegistry(store), new Rules(store, isNew)];
+    const [registry, rules] = [new ClientRegistry(store), new Rules(store, genesis)];
     const shares = new Shares(store, rules, () => basis().committee.table);
     const quotas = new Quotas(store, shares, registry, (resource) => this.totalOf(resource));
     this.parts = { ...base, registry, rules, shares, quotas };
@@ -47,8 +51,8 @@ export class ClientHandler implements ClientsView {
   }
 
   get rules(): AccessRules {
-    const { closed, default_shares: defaults } = this.parts.rules.terms;
-    return { closed, default_shares: defaults };
+    const { closed, default_shares: defaults, owners_by_party: byParty } = this.parts.rules.terms;
+    return { closed, default_shares: defaults, ...(byParty !== undefined && { owners_by_party: byParty }) };
   }
 
   get hasRestricted(): boolean {
@@ -57,11 +61,18 @@ export class ClientHandler implements ClientsView {
 
   get(client: string): AdmittedClient | undefined {
     const { registry } = this.parts;
-    return client.includes('/') ? registry.byName(client) : registry.byId(client);
+    return client.includes('/') ? registry.byName(client) : registry.byKey(client);
   }
 
-  mayWrite(id: string, time: number): boolean {
-    return this.access.refusal(id, true, time) === undefined;
+  mayRenew({ id, owner }: { readonly id: number; readonly owner: string }, time: number): boolean {
+    const client = this.parts.registry.byId(owner);
+    if (id < (client?.replaced_at ?? 0)) return false;
+    return this.access.refusal(client === undefined ? owner : currentKeyId(client), true, time) === undefined;
+  }
+
+  withClientIds<Request extends StateOperation>(request: Request): Request {
+    const { registry } = this.parts;
+    return registry.hasReplacedKeys ? withClientIds(request, (keyId) => registry.byKey(keyId)?.id ?? keyId) : request;
   }
 
   status(client: AdmittedClient, time: number): ClientStatus {
@@ -72,11 +83,17 @@ export class ClientHandler implements ClientsView {
     return this.parts.registry.list(question);
   }
 
-  quotas(client?: AdmittedClient): QuotaReport[] {
+  quotas(client?: AdmittedClient, time?: number): QuotaReport[] {
     const { quotas, basis, store } = this.parts;
-    if (client !== undefined) return [quotas.reportOfClient(client)];
+    const forecasts = time === undefined ? undefined : new Forecasts(this.parts, this.holders().tickets, time);
+    if (client !== undefined) {
+      const report = quotas.reportOfClient(client);
+      return [forecasts?.ofClient(report, client) ?? report];
+    }
     const members = basis().committee.table.members.map(({ nodeId }) => nodeId);
-    return [...new Set([...members, ...store.accounts.parties, POOL])].map((holder) => quotas.reportOfShare(holder));
+    const holders = [...new Set([...members, ...store.accounts.parties, POOL])];
+    const reports = holders.map((holder) => quotas.reportOfShare(holder));
+    return forecasts?.ofShares(reports) ?? reports;
   }
 
   /** Returns true if the request continues one that the operators have approved. */
@@ -95,6 +112,8 @@ export class ClientHandler implements ClientsView {
         return this.admissions.admit(caller, request);
       case 'revoke_client':
         return this.admissions.revoke(caller, request.id);
+      case 'replace_client_key':
+        return replaceClientKey(this.parts, this.holders().tickets, request);
       case 'free_client':
         return this.free(caller, request, time);
       case 'get_clients':
@@ -103,7 +122,7 @@ export class ClientHandler implements ClientsView {
       case 'list_clients':
         return this.list(request);
       case 'get_quotas':
-        return this.getQuotas(request.client);
+        return this.getQuotas(request.client, time);
       case 'set_share':
         return this.setShare(request);
       case 'set_access':
@@ -111,11 +130,11 @@ export class ClientHandler implements ClientsView {
     }
   }
 
-  private getQuotas(id: string | undefined): ClientOutcomes['get_quotas'] | Failure {
+  private getQuotas(id: string | undefined, time: number): ClientOutcomes['get_quotas'] | Failure {
     const client = id === undefined ? undefined : this.get(id);
     return id !== undefined && client === undefined
       ? unknownClient(id)
-      : { ...this.rules, quotas: this.quotas(client) };
+      : { ...this.rules, quotas: this.quotas(client, time) };
   }
 
   private setShare(request: RequestOf<'set_share'>): ClientOutcomes['set_share'] | Failure {
@@ -125,9 +144,14 @@ export class ClientHandler implements ClientsView {
     return { quotas: this.quotas() };
   }
 
-  private setAccess({ closed = this.rules.closed, default_shares: defaults }: RequestOf<'set_access'>): AccessRules {
+  private setAccess(request: RequestOf<'set_access'>): AccessRules {
+    const { closed = this.rules.closed, default_shares: defaults, owners_by_party: byParty } = request;
     const { rules, store } = this.parts;
-    rules.set(defaults === undefined ? { closed } : { closed, default_shares: defaults ? 'on' : 'off' });
+    rules.set({
+      closed,
+      ...(defaults !== undefined && { default_shares: defaults ? 'on' : 'off' }),
+      ...(byParty !== undefined && { owners_by_party: byParty }),
+    });
     store.revision++;
     return this.rules;
   }

@@ -26,8 +26,13 @@ export class ClientRegistry {
   private readonly cache = new Map<string, AdmittedClient>();
   /** The number of restricted clients that are not revoked. They are counted when the number is first needed. */
   private restricted: number | undefined;
+  /** False while no key was ever replaced. Most swarms then need no second lookup for each request. */
+  hasReplacedKeys: boolean;
 
-  constructor(private readonly store: Store) {}
+  constructor(private readonly store: Store) {
+    const [first] = store.below(inSpace('clientKey').bytes());
+    this.hasReplacedKeys = first !== undefined;
+  }
 
   get hasRestricted(): boolean {
     if (this.restricted === undefined) {
@@ -46,6 +51,22 @@ export class ClientRegistry {
     this.cache.set(id, client);
     dropOldest(this.cache, CACHED_MAX);
     return client;
+  }
+
+  /** Returns the client that has or had the key with this id. */
+  byKey(keyId: string): AdmittedClient | undefined {
+    const client = this.byId(keyId);
+    if (client !== undefined || !this.hasReplacedKeys) return client;
+    const id = this.store.tree.get(storageKeyOf('clientKey', keyId));
+    return id && this.byId(utf8Text(id));
+  }
+
+  /** Stores a client's record with a new key. The entry for that key is never deleted, so no key is used twice. */
+  replaceKey(client: AdmittedClient, key: string, keyId: string): AdmittedClient {
+    const { store } = this;
+    store.set(storageKeyOf('clientKey', keyId), utf8Bytes(client.id), admissionsAccount(client.party));
+    this.hasReplacedKeys = true;
+    return this.write({ ...client, key, key_id: keyId, replaced_at: store.revision + 1, state: 'admitted' });
   }
 
   /** Returns the client that took this full name last. */

@@ -2,7 +2,7 @@ import { portableHash } from '@concordat/protocol';
 import { BOUNDS } from '../limits';
 import { provenEntry, proveKey } from '../proven';
 import type { StateRequest } from '../requests';
-import { delegation, idOf, upgradedBasis } from '../testing/bench';
+import { basisIn, delegation, idOf, upgradedBasis } from '../testing/bench';
 import { ClientBench } from '../testing/client-bench';
 import { ASK } from '../testing/ticket-bench';
 import { TICKET_BOUNDS } from '../tickets/bounds';
@@ -49,6 +49,7 @@ describe.each(RESOURCES)('the quota of %s', (limit) => {
   });
 
   it("divides a party's share, and stops all its callers at that share", () => {
+    bench = new ClientBench({ budget: null }, upgradedBasis());
     bench.run('operator', { op: 'set_share', party: 'n0', ...roomFor(4, limit) });
     bench.admit('n0', 'dan');
     bench.admit('n0', 'eve', { quota: roomFor(100, limit) });
@@ -76,17 +77,17 @@ describe('the shares', () => {
   });
 
   it('of a new swarm divide the limits from the first admission on', () => {
-    expect(bench.share(POOL)?.max).toEqual({ bytes: 2 ** 28 });
+    expect(bench.share(POOL)?.max).toEqual({ bytes: 2 ** 30 });
     bench.admit('n0', 'ann');
     expect(bench.share(POOL)?.max).toEqual({
-      bytes: 60 * 2 ** 20,
+      bytes: 240 * 2 ** 20,
       keys: 500_000,
       leases: 5000,
       tickets: 5000,
       records: 4687,
     });
     expect(bench.share('n3')?.max).toEqual({
-      bytes: 45 * 2 ** 20,
+      bytes: 180 * 2 ** 20,
       keys: 375_000,
       leases: 3750,
       tickets: 3750,
@@ -94,6 +95,20 @@ describe('the shares', () => {
       clients: 25_000,
     });
   });
+
+  it.each([
+    [4, 11.25],
+    [5, 120],
+  ])(
+    'of a swarm that was founded with protocol %i give a client %d MiB, also after an upgrade',
+    (protocol, mebibytes) => {
+      bench = new ClientBench({}, basisIn(protocol));
+      bench.admit('n0', 'ann');
+      bench.upgrade();
+      const { clients } = bench.state;
+      expect(clients.quotas(clients.get('n0/ann'))[0]?.max).toMatchObject({ bytes: mebibytes * 2 ** 20, keys: 93_750 });
+    },
+  );
 
   it('of an upgraded swarm are unlimited until the operators turn them on', () => {
     bench = new ClientBench({}, upgradedBasis());

@@ -7,8 +7,8 @@ import type { ClientRegistry } from './client-registry';
 import type { Shares } from './shares';
 import { POOL, SHARE_NAMES, type AdmittedClient, type Holdings, type QuotaReport, type Resource } from './types';
 
-/** The parts of a party's share that one client may hold by default, and that its callers without a key may hold. */
-const PART_OF = { client: 1 / 4, keyless: 1 / 2 } as const;
+/** The part of a party's share that its callers without a key may hold. */
+const KEYLESS_PART = 1 / 2;
 /** The part of the pool's bytes that only tickets may use. */
 const FOR_TICKETS = 1 / 8;
 const HELD = ['keys', 'leases', 'tickets', 'clients', 'bytes'] as const;
@@ -74,7 +74,7 @@ export class Quotas {
   /** Returns the most that a client may hold, or undefined if only the swarm's limit applies. */
   maxOf({ party, quota }: AdmittedClient, resource: Resource): number | undefined {
     if (resource === 'clients') return undefined;
-    return quota[resource] ?? partOf(this.shares.of(party, resource), PART_OF.client);
+    return quota[resource] ?? partOf(this.shares.of(party, resource), this.shares.partOfClient(resource));
   }
 
   reportOfClient(client: AdmittedClient): QuotaReport {
@@ -112,7 +112,7 @@ export class Quotas {
     const share = this.shares.of(party, resource);
     const wanted = accounts.of(account)[resource] + more;
     if (account === keylessAccount(party)) {
-      const max = partOf(share, PART_OF.keyless) ?? Infinity;
+      const max = partOf(share, KEYLESS_PART) ?? Infinity;
       if (wanted > max) return exceeded('keyless_share', party, resource, max);
     } else {
       const client = this.registry.byId(account);

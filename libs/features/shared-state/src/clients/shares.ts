@@ -8,6 +8,8 @@ import { CLIENT_BOUNDS, POOL, SHARE_NAMES, type Resource, type SetShare } from '
 
 /** The pool's part of what the default shares divide. */
 const POOL_PART = 1 / 4;
+/** With four parties, the large part holds the tickets and records of 1,000 actions a day for 400 days. */
+const CLIENT_PART = { usual: 1 / 4, large: 2 / 3 } as const;
 /** The part of the client table for the sessions of operators' and members' keys. */
 export const RESERVED_RECORDS = 1 / 16;
 /** The parts of the limits that default shares leave out. The bytes are for the large arguments of ended tickets. */
@@ -20,6 +22,11 @@ export class Shares {
     private readonly rules: Rules,
     private readonly table: () => EpochTable,
   ) {}
+
+  /** Returns the part of its party's share that one client may hold by default. */
+  partOfClient(resource: Resource): number {
+    return resource === 'bytes' && this.rules.terms.large_quotas === true ? CLIENT_PART.large : CLIENT_PART.usual;
+  }
 
   isParty(name: string): boolean {
     return this.table().members.some(({ nodeId }) => nodeId === name);

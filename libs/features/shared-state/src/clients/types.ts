@@ -33,7 +33,7 @@ export const POOL = '~pool';
 
 /** A client that a party has admitted. Its full name is `party/name`. */
 export interface AdmittedClient {
-  /** The client id, which is the hash of `key`. */
+  /** The client id, which is the hash of its first key. It stays the same when the key is replaced. */
   readonly id: string;
   /** The node id of the member that admitted the client. */
   readonly party: string;
@@ -41,15 +41,19 @@ export interface AdmittedClient {
   readonly name: string;
   /** The public key in base64url. */
   readonly key: string;
+  /** Present if the operators have replaced the first key: the hash of `key`. */
+  readonly key_id?: string;
+  /** The revision at which the key was last replaced, if it was. */
+  readonly replaced_at?: number;
   /** Present if the key is a WebAuthn credential, which only votes on tickets. `id` then also covers these fields. */
   readonly passkey?: Passkey;
   /** What the client may read and write. */
   readonly role: ClientRole;
-  /** The limits that the party has set. The others are a quarter of the party's share. */
+  /** The limits that the party has set. The others are a part of the party's share. */
   readonly quota: Quota;
   /** The log time from which members refuse the client, in milliseconds since 1970, or null for never. */
   readonly expires_at: number | null;
-  /** `revoked` and `freed` are final: the key is never accepted again. */
+  /** The key of a `revoked` or `freed` client is never accepted again. A revoked client can continue with a new key. */
   readonly state: 'admitted' | 'revoked' | 'freed';
   /** Present if the operators have begun to free the client. One operator can then continue alone. */
   readonly freeing?: true;
@@ -73,6 +77,16 @@ export interface AdmitClient extends Pick<AdmittedClient, 'party' | 'name' | 'ke
   readonly invited_at?: number;
 }
 
+/** Gives a client a new key, and revokes its old one. The client keeps its id, and therefore all its rights and items. */
+export interface ReplaceClientKey {
+  readonly op: 'replace_client_key';
+  readonly id: string;
+  /** The new public key in base64url. */
+  readonly key: string;
+  /** The new key's signature over `replacementBytes`, in base64url. */
+  readonly proof: string;
+}
+
 /** Changes the listed limits of a party's share, or of `POOL`. Null restores the default. */
 export type SetShare = { readonly op: 'set_share'; readonly party: string } & Readonly<
   Partial<Record<Resource, number | null>>
@@ -84,11 +98,25 @@ export interface AccessRules {
   readonly closed: boolean;
   /** Whether shares that the operators have not set are limited. An upgraded swarm starts with `off`. */
   readonly default_shares: 'off' | 'on' | 'after_first_client';
+  /**
+   * If true, a lease, lock or ticket of a caller without a key belongs to the party whose member signed for the caller.
+   * Absent until it is set, which requires protocol 5. A new swarm of parties starts with true.
+   */
+  readonly owners_by_party?: boolean;
+}
+
+/** Changes the listed access rules. */
+export interface SetAccess {
+  readonly op: 'set_access';
+  readonly closed?: boolean;
+  readonly default_shares?: boolean;
+  readonly owners_by_party?: boolean;
 }
 
 /** The operations on admitted clients and quotas. They require protocol 4. */
 export type ClientOperation =
   | AdmitClient
+  | ReplaceClientKey
   | { readonly op: 'revoke_client'; readonly id: string }
   /** `after` is the `next` of the previous result. */
   | { readonly op: 'free_client'; readonly id: string; readonly after?: string }
@@ -99,7 +127,19 @@ export type ClientOperation =
   /** Reports the quota of the client with the id `client`, or else the shares of all parties and the pool. */
   | { readonly op: 'get_quotas'; readonly client?: string }
   | SetShare
-  | { readonly op: 'set_access'; readonly closed?: boolean; readonly default_shares?: boolean };
+  | SetAccess;
+
+/** An estimate of how long the bytes of a quota or share last for tickets. */
+export interface TicketForecast {
+  /** The `done` and `failed` tickets per day, over about the last two weeks and at least one day. */
+  readonly tickets_per_day: number;
+  /** The number of such tickets that are stored, whole or as a record. */
+  readonly remembered_keys: number;
+  /** The part of the used bytes that becomes free when it is needed, because tickets may shrink early. */
+  readonly reclaimable_bytes: number;
+  /** The days until new tickets are refused at this rate, or null if the room lasts. */
+  readonly days_left: number | null;
+}
 
 /** The limits and holdings of a client, a party or the pool. */
 export interface QuotaReport {
@@ -109,6 +149,8 @@ export interface QuotaReport {
   readonly max: Share;
   /** The current holdings. */
   readonly used: Holdings;
+  /** Present from protocol 5 on, if the holder has `done` or `failed` tickets. */
+  readonly forecast?: TicketForecast;
 }
 
 /** The number of items that `free_client` removed, and of those that it had to keep. */
@@ -118,6 +160,7 @@ export type Freed = Readonly<Record<'keys' | 'leases' | 'tickets' | 'kept_keys' 
 export interface ClientOutcomes {
   admit_client: { readonly client: AdmittedClient };
   revoke_client: { readonly client: AdmittedClient };
+  replace_client_key: { readonly client: AdmittedClient };
   /** `next` is null when nothing is left to do. */
   free_client: Freed & { readonly next: string | null };
   get_clients: { readonly clients: readonly (AdmittedClient | null)[] };
@@ -132,12 +175,12 @@ export interface ClientsView {
   readonly rules: AccessRules;
   /** True while a client that is not revoked has the role `restricted`. */
   readonly hasRestricted: boolean;
-  /** Looks up a client by its id or full name. A name refers to the client that took it last. */
+  /** Looks up a client by its id, the id of any key that it has had, or its full name. A name refers to the client that took it last. */
   get(client: string): AdmittedClient | undefined;
   status(client: AdmittedClient, time: number): ClientStatus;
-  /** Returns whether execution would accept a write of the key with this id. */
-  mayWrite(id: string, time: number): boolean;
+  /** Returns whether the session that took a lease may still renew it. A replaced key's session may not. */
+  mayRenew(lease: { readonly id: number; readonly owner: string }, time: number): boolean;
   list(question: { readonly party?: string; readonly after?: string }): ClientOutcomes['list_clients'];
-  /** Returns the quota of one client, or else the shares of all parties and the pool. */
-  quotas(client?: AdmittedClient): QuotaReport[];
+  /** Returns the quota of one client, or else the shares of all parties and the pool. With `time`, they have forecasts. */
+  quotas(client?: AdmittedClient, time?: number): QuotaReport[];
 }

@@ -71,6 +71,8 @@ export const FAILURE_MESSAGES = {
       "the ticket kind '{kind}' already belongs to the policy '{policy}': remove the kind from that policy first",
     key_revoked: 'the key was revoked as {client}: admit a new key',
     key_admitted: 'the key is already admitted as {client}',
+    key_in_policy: "the policy '{policy}' lists the new key under its own id: use a key that was never used",
+    key_in_ticket: 'the new key takes part in the open ticket {ticket} under its own id: use a key that was never used',
     name_taken: '{client} has another key: revoke that client first, or choose another name',
     invitation_used: 'the invitation for {client} has already been used: ask for a new one',
     client_changed: 'the record of {client} has changed: read it again',
@@ -159,6 +161,7 @@ export const FAILURE_MESSAGES = {
     no_such_part: '{field}: the arguments of ticket {ticket} have no part {part}',
     key_in_member_table: "{field}: must not be an operator's or a member's key",
     invalid_admission_proof: "{field}: must be the client's signature over this swarm, party and name",
+    invalid_replacement_proof: "{field}: must be the new key's signature over this swarm and the client's id",
     not_passkey_origin:
       '{field}: must be an origin with a host name, such as https://approve.example.com or http://localhost:8002',
     invalid_passkey: '{field}: must be a public key for {algorithm}',
@@ -181,6 +184,7 @@ export const FAILURE_MESSAGES = {
   },
   NOT_ADMITTED: {
     client_revoked: 'the client {client} was revoked',
+    key_replaced: 'the operators have replaced this key of {client}: use its new key',
     client_expired: 'the client {client} has expired: ask its party to extend it',
     client_departed:
       'the client {client} belongs to a party that has left the swarm: ask another party to admit its key',
@@ -197,6 +201,8 @@ export const FAILURE_MESSAGES = {
     not_change_signer: 'the key does not belong to an operator or a voting member of this swarm',
     invalid_change_signature: 'the signature is not valid for this change and this swarm',
     not_lease_owner: 'lease {lease} belongs to another client: use the signing key that created the lease',
+    lease_of_other_party:
+      'lease {lease} belongs to a caller without a key at {party}: send the request to that member, or use a signing key',
     not_operator: "this request must be signed with an operator's key",
     reserved_name:
       "the name '{name}' is not allowed, because names that start with ~ are reserved: a client may use only names that start with ~<its client id>/, and must sign the request",
@@ -212,6 +218,8 @@ export const FAILURE_MESSAGES = {
       'operators settled ticket {ticket} before its receipt expired, so its ticket key cannot be used again yet: make sure that no resource accepts that receipt, and use another ticket key',
     ticket_key_hidden:
       "the ticket key '{key}' belongs to a ticket in which this restricted client takes no part: if this is a different action, choose another ticket key",
+    hidden_ticket_open:
+      'the ticket key belongs to ticket {ticket}, which is {state}, and in which this restricted client takes no part: wait until that ticket ends, or ask an operator to revoke or settle it',
     not_gateway: 'only members may report that a lease or a ticket has expired',
     own_ticket: 'a requester may not vote on its own ticket: use the signing key of another approver',
     not_approver:
@@ -311,6 +319,9 @@ export const FAILURE_MESSAGES = {
     receipt_still_valid:
       'the receipt of ticket {ticket} is valid for another {left_ms} ms, so the action may still run: settle the ticket after that time',
     client_in_member_table: 'the key of {client} now belongs to an operator or a member, so its items cannot be freed',
+    client_freed: 'the items of {client} were freed, so its key cannot be replaced: admit a new client',
+    passkey_not_replaceable:
+      '{client} is a passkey, which cannot be replaced: invite its approver again, and add the new passkey to the policy',
     client_not_revoked: '{client} is not revoked: revoke it first',
   },
 } as const;

@@ -61,7 +61,7 @@ export class LeaseVoter {
       const lease = view.leases.get(id);
       if (lease?.renewer !== signer) return false;
       // Keep-alives are not executed, and any member can relay them, so each member checks the owner here.
-      if (!view.clients.mayWrite(lease.owner, clockMs)) return false;
+      if (!view.clients.mayRenew(lease, clockMs)) return false;
       // A vote of an earlier run counts if it was ordered before this run's generation began.
       if (lease.epoch === committee.epoch && lease.expiredBy.includes(this.nodeId)) return false;
       // Otherwise, a Byzantine member could use withheld keep-alives to keep one honest member from voting.

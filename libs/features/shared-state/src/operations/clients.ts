@@ -82,5 +82,19 @@ export const CLIENT_OPERATIONS = {
       Object.fromEntries(SHARE_NAMES.map((resource) => [resource, countOrNull])),
     ],
   },
-  set_access: { ...BY_OPERATORS, shape: [{}, { closed: flag, default_shares: flag }] },
+  set_access: {
+    ...BY_OPERATORS,
+    shape: [{}, { closed: flag, default_shares: flag }],
+    added: { 5: { owners_by_party: flag } },
+  },
+  // A full disk must not keep a stolen key's client from continuing.
+  replace_client_key: {
+    ...BY_OPERATORS,
+    since: 5,
+    inChangeSince: 5,
+    shape: [{ id: clientIdText, key: base64Url, proof: base64Url }],
+    affects: 'all',
+    repeat: 'idempotent',
+    onFullDisk: 'accept',
+  },
 } as const satisfies Partial<OperationTable>;

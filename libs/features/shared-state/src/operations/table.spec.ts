@@ -24,6 +24,7 @@ const PRIVILEGED: Record<NameWith<{ permission: 'operator' | 'member' }>, object
   resume: { scope: 'all' },
   set_share: { party: 'n0', keys: 5 },
   set_access: { closed: true },
+  replace_client_key: { id: 'a'.repeat(43), key: 'AAAA', proof: 'AAAA' },
   deploy_app: { app: 'a', code: 'x', callers: [] },
   remove_app: { app: 'a' },
   expire: { leases: [] },

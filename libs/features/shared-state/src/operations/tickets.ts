@@ -229,10 +229,30 @@ export const TICKET_OPERATIONS = {
   find_ticket: {
     since: 2,
     shape: [{ kind: name, key }],
+    added: { 5: { resource: prefix, digest } },
     permission: 'anybody',
     restricted: 'filtered',
     read: 'unordered',
     view: 'find_ticket',
+  },
+  equal_tickets: {
+    since: 5,
+    shape: [
+      { kind: name, digest },
+      {
+        resource: prefix,
+        arguments: argumentsText,
+        ticket,
+        ignore: list(BOUNDS.ignored, (input) => prefix(input) ?? pointerSyntax(input)),
+        by_position: flag,
+        before: ticket,
+      },
+    ],
+    permission: 'anybody',
+    restricted: 'filtered',
+    read: 'unordered',
+    view: 'equal_tickets',
+    bulk: true,
   },
   list_tickets: {
     since: 2,

@@ -62,6 +62,11 @@ export class RestrictedScope implements Scope {
     return mayAct;
   }
 
+  hasRecord(kind: string, account: string): boolean {
+    const policy = this.parts.policies.of(kind);
+    return account === this.client || (policy !== undefined && approverWithKey(policy, this.client) !== undefined);
+  }
+
   hasPolicy(policy: Policy): boolean {
     if (this.currentFor(policy).some((current) => this.actsUnder(policy, current))) return true;
     // A passkey cannot request tickets, and anybody who obtains an invitation can create one.

@@ -12,6 +12,8 @@ export interface Scope {
   /** Returns the readable names that start with the prefix, in ascending order. */
   ranges(prefix: string): readonly KeyRange[];
   hasTicket(ticket: Ticket): boolean;
+  /** Returns true if the caller may read the key records of this kind and account. */
+  hasRecord(kind: string, account: string): boolean;
   hasPolicy(policy: Policy): boolean;
   hasBudget(name: string): boolean;
   hasHalt(halt: Pick<Halt, 'scope' | 'name'>): boolean;
@@ -26,6 +28,7 @@ export const UNRESTRICTED: Scope = {
   hasName: always,
   ranges: (prefix) => [rangeOf(prefix)],
   hasTicket: always,
+  hasRecord: always,
   hasPolicy: always,
   hasBudget: always,
   hasHalt: always,

@@ -19,7 +19,7 @@ export class Scopes {
   /** Returns the caller for which a question is answered. */
   callerOf(reader: string | undefined): Caller {
     const client = reader === undefined ? undefined : this.parts.clients.get(reader);
-    const caller = reader === undefined ? WITHOUT_KEY : { id: reader, isOperator: false };
+    const caller = reader === undefined ? WITHOUT_KEY : { id: client?.id ?? reader, isOperator: false };
     return client?.role === 'restricted' ? { ...caller, isRestricted: true } : caller;
   }
 

@@ -1,5 +1,5 @@
 import type { StateRequest } from '../requests';
-import { idOf } from '../testing/bench';
+import { basisIn, idOf } from '../testing/bench';
 import { ClientBench } from '../testing/client-bench';
 
 const NAMES = ['agent', 'ann', 'cat', 'payer', 'spare', 'eve'];
@@ -45,14 +45,16 @@ describe('a ticket', () => {
         reason: 'no_such_ticket',
         params: { ticket },
       });
-    expect(bench.run('eve', { op: 'find_ticket', kind: 'pay', key: 'theirs' }).ticket).toBeNull();
     const own = bench.ask({}, 'eve').revision;
     expect(bench.run('eve', { op: 'list_tickets' })).toMatchObject({ tickets: [{ id: own }] });
     expect(watched()).toEqual(['~budget/money', '~policy/payments', `pay/${own}`]);
   });
 
-  it('keeps its key while it is hidden, and does not confirm guessed arguments', () => {
+  it('keeps its key while it is hidden in protocol 4, and does not confirm guessed arguments', () => {
+    bench = new ClientBench({}, basisIn(4));
+    bench.admit('n1', 'eve', { role: 'restricted' });
     const again = bench.ticketIn('done', { key: 'theirs' });
+    expect(bench.run('eve', { op: 'find_ticket', kind: 'pay', key: 'theirs' }).ticket).toBeNull();
     const failure = {
       revision: bench.state.revision,
       error: 'NOT_PERMITTED',

@@ -81,7 +81,7 @@ export class Bench {
   state: SharedState;
   /** The current log time. */
   time = 0;
-  private readonly protocol: number;
+  private protocol: number;
 
   constructor(basis = basisOf()) {
     this.state = new SharedState(basis);
@@ -125,6 +125,12 @@ export class Bench {
     const loaded = versionLoader(hash, (digest) => pages.get(digest))(version.digest);
     this.state = SharedState.read(basisIn(this.protocol), new Reader(this.bytes()), loaded, this.state.revision);
     if (epoch > 0) this.state.beginEpoch(basisOf(epoch, members));
+  }
+
+  /** Continues in the next epoch, with the newest protocol. */
+  upgrade(): void {
+    this.protocol = PROTOCOL_VERSION;
+    this.state.beginEpoch(basisOf(1));
   }
 
   /** Replaces the state with that of a successor. */

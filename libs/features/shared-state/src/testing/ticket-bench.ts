@@ -44,8 +44,8 @@ export class TicketBench {
   /** The current log time. */
   time = 1_000_000;
   /**
-   * Whether a rejected request may change the state. When the state is full, a ticket request first deletes old tickets
-   * to make room, and may then still be rejected.
+   * Whether a rejected request may change the state. After time has passed, a write first advances the age clock and
+   * deletes old tickets, and may then still be rejected.
    */
   refusalsMayDrop = false;
   private epoch = 0;
@@ -89,6 +89,11 @@ export class TicketBench {
     this.members = members;
     this.epoch++;
     for (const bench of [this.steady, this.restarting]) bench.restart(this.epoch, this.members);
+  }
+
+  upgrade(): void {
+    this.epoch = 1;
+    for (const bench of [this.steady, this.restarting]) bench.upgrade();
   }
 
   /** Continues as a successor that starts now. */

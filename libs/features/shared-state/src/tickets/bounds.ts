@@ -33,6 +33,12 @@ export const TICKET_BOUNDS = {
    */
   listed: 200,
   scanSteps: 20_000,
+  /** The maximum number of equal tickets that have run, and of those that wait, in one result. */
+  equalListed: 3,
+  /** The maximum number of values that a search for equal actions ignores. */
+  ignored: 256,
+  /** The most by which the size of large arguments may differ from that of equal ones. */
+  surroundingsBytes: 4096,
   /** The maximum number of tickets in one expiry vote. */
   expiredAtOnce: 128,
   policies: 256,
@@ -73,5 +79,7 @@ export const POLICY_DEFAULTS = {
   settle_ms: 10 * 60 * 1000,
   receipt_ms: 60 * 1000,
   keep_ms: 30 * DAY_MS,
-  remember_ms: 400 * DAY_MS,
 } as const;
+
+/** How long a ticket key is remembered by default. A stored policy omits this default. */
+export const REMEMBER_MS = 400 * DAY_MS;

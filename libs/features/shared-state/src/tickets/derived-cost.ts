@@ -1,6 +1,7 @@
 import { eachItem, eachMember, endOfValue } from '@concordat/protocol';
 import { fail, type Failure } from '../results';
 import { TICKET_BOUNDS } from './bounds';
+import { pointerTokens } from './json-pointer';
 
 /** The fields of a ticket whose cost the members took from its arguments. */
 export interface DerivedCost {
@@ -14,9 +15,6 @@ interface Lookup {
   isAmbiguous: boolean;
 }
 
-/** RFC 6901, section 4: in this order, `~01` becomes `~1` and not `/`. */
-const unescaped = (token: string): string => token.replaceAll('~1', '/').replaceAll('~0', '~');
-
 /**
  * Folds the case of ASCII letters, including the Kelvin sign and the long s, which Unicode folds to `k` and `s`. The
  * case of other letters depends on the Unicode version of a member's Node.js.
@@ -26,7 +24,7 @@ const folded = (name: string): string =>
 
 /** Evaluates a JSON pointer in one pass over canonical JSON. Building 1 MiB of small objects would take much longer. */
 function lookUp(text: string, pointer: string): Lookup {
-  const tokens = pointer.split('/').slice(1).map(unescaped);
+  const tokens = pointerTokens(pointer);
   const lookup: Lookup = { isAmbiguous: false };
   const visit = (at: number, depth: number): number => {
     const token = tokens[depth];

@@ -170,6 +170,7 @@ describe('an upload of ticket arguments', () => {
   it('is deleted after a timeout if no ticket request uses it', () => {
     limitState();
     for (const key of ['a', 'b']) upload(split(key));
+    bench.refusalsMayDrop = true;
     bench.time += TICKET_BOUNDS.uploadMs - 1;
     expect(upload(split('c'))?.error).toBe('STATE_FULL');
     bench.time++;

@@ -1,5 +1,6 @@
 import { concatBytes, utf8Text, type Hash } from '@concordat/protocol';
 import type { Account } from '../clients/accounts';
+import { isClientId } from '../clients/display-names';
 import { accountOf, type Payer, type Quotas } from '../clients/quotas';
 import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
@@ -7,6 +8,7 @@ import { argumentsDigest } from './arguments';
 import { ARGUMENT_SHARES, TICKET_BOUNDS } from './bounds';
 import { areCanonical } from './canonical-form';
 import { StoredArguments } from './stored-arguments';
+import { requesterName } from './ticket-registry';
 import type { Ticket } from './types';
 import { chargeOf, partHash, Uploads, type UploadName } from './uploads';
 
@@ -42,7 +44,7 @@ export class LargeArguments {
   ) {
     this.stored = new StoredArguments(store);
     this.uploads = new Uploads(store, hash, (requester, bytes) => this.charge(requester, bytes));
-    for (const ticket of open) this.charge(ticket.requester, ticket.arguments_bytes ?? 0);
+    for (const ticket of open) this.charge(requesterName(ticket), ticket.arguments_bytes ?? 0);
   }
 
   /** Stores one part, unless it is already stored. */
@@ -76,29 +78,30 @@ export class LargeArguments {
     hashes: readonly string[],
     { isVerified }: { isVerified: boolean },
   ): Ticket | Failure {
-    const found = this.partsOf(ticket, hashes);
+    const name = { ...ticket, requester: requesterName(ticket) };
+    const found = this.partsOf(name, hashes);
     if (isFailure(found)) return found;
     const { parts, size } = found;
     // A part that occurs several times was uploaded once, so the arguments can need more room than their parts.
     const distinct = [...new Set(parts)];
     const noRoom =
-      this.lackOfRoom(payer, ticket.requester, size - sum(distinct.map(chargeOf))) ??
+      this.lackOfRoom(payer, name.requester, size - sum(distinct.map(chargeOf))) ??
       this.quotas.refusal(payer, { bytes: size - sum(distinct.map(({ length }) => length)), tickets: 0 });
     if (noRoom !== undefined) return noRoom;
     const bytes = concatBytes(...parts);
     const verified = isVerified ? undefined : this.verify(ticket, bytes);
     if (typeof verified === 'object') return verified;
-    for (const part of new Set(hashes)) this.uploads.remove(ticket, part);
+    for (const part of new Set(hashes)) this.uploads.remove(name, part);
     this.stored.write(ticket.id, bytes);
     this.store.accounts.add(accountOf(payer), 'bytes', size);
-    this.charge(ticket.requester, size);
+    this.charge(name.requester, size);
     return { ...ticket, arguments_bytes: size };
   }
 
   /** Stops counting the arguments of a ticket that has just ended towards its requester's limit. */
   onEnded(ticket: Ticket, account: Account): void {
     if (ticket.arguments_bytes === undefined) return;
-    this.charge(ticket.requester, -ticket.arguments_bytes);
+    this.charge(requesterName(ticket), -ticket.arguments_bytes);
     this.store.accounts.add(account, 'bytes', -ticket.arguments_bytes);
     this.stored.retain(ticket, ticket.arguments_bytes);
   }
@@ -137,7 +140,7 @@ export class LargeArguments {
     ] as const;
     for (const [limit, share, used] of limits) {
       // A share replaces the limits that callers of other parties can use up.
-      if ((limit === 'open_arguments' || requester === '') && this.quotas.hasByteShare(payer)) continue;
+      if ((limit === 'open_arguments' || !isClientId(requester)) && this.quotas.hasByteShare(payer)) continue;
       const max = Math.floor(this.store.limits.bytes * share);
       if (used + growth > max) return { ...fail('STATE_FULL', `${limit}_full`, { max }), limit, max };
     }

@@ -5,7 +5,10 @@ import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from '../expiry';
 import { fixedSentence } from '../failures/fixed-sentences';
 import { encodeJson } from '../layout';
 import type { Caller } from '../namespaces';
+import { isOwner, ownerName, ownerOf, partyField } from '../ownership';
 import { fail, isFailure, type Failure } from '../results';
+import type { Retention } from '../retention/retention';
+import { UNRESTRICTED, type Scope } from '../scopes/scope';
 import type { Store } from '../store';
 import { belongsTo } from './approver-keys';
 import { argumentsDigest } from './arguments';
@@ -16,6 +19,7 @@ import type { LargeArguments } from './large-arguments';
 import type { Policies } from './policies';
 import type { Ask, Finish, Start, TicketOutcomes, UploadArguments, Vote } from './requests';
 import { electorateFor, keptReason, tally } from './tally';
+import { isFor, type TicketLookup } from './ticket-lookup';
 import { ticketBytes, type TicketRegistry } from './ticket-registry';
 import { isFinal, type Policy, type Ticket, type TicketState } from './types';
 import { approverOf } from './voter';
@@ -29,6 +33,9 @@ export interface LifecycleParts extends Pick<Basis, 'hash' | 'committee'> {
   readonly halts: Halts;
   readonly large: LargeArguments;
   readonly quotas: Quotas;
+  /** Both are undefined before protocol 5. */
+  readonly retention: Pick<Retention, 'onEnded'> | undefined;
+  readonly lookup: TicketLookup | undefined;
 }
 
 type Step = { readonly ticket: Ticket } | Failure;
@@ -53,7 +60,7 @@ export const isReplaceable = (ticket: Ticket, time: number): boolean =>
   WITHOUT_EFFECT.includes(ticket.state) && time >= keyHeldUntil(ticket);
 
 const refuse = (ticket: Ticket, failure: Failure): Failure => ({ ...failure, ticket });
-const wrongState = (ticket: Ticket): Failure =>
+export const wrongState = (ticket: Ticket): Failure =>
   refuse(ticket, fail('WRONG_STATE', 'ticket_in_other_state', { ticket: ticket.id, state: ticket.state }));
 
 /**
@@ -63,6 +70,22 @@ const wrongState = (ticket: Ticket): Failure =>
 const tooLate = (ticket: Ticket, until: number, time: number): Failure | undefined =>
   time < until ? undefined : refuse(ticket, fail('WRONG_STATE', 'ticket_too_late', { ticket: ticket.id }));
 
+const isVotedDown = (ticket: Ticket | undefined): boolean =>
+  ticket?.state === 'refused' && ticket.votes.at(-1)?.approve === false;
+
+/** Returns the result of a request whose ticket key keeps its ticket. */
+function repeatOf(ticket: Ticket, { again }: Ask, isSame: boolean): TicketOutcomes['ask'] | Failure {
+  const { id, state } = ticket;
+  if (id === again && state === 'no_effect')
+    return refuse(ticket, fail('NOT_PERMITTED', 'ticket_key_held', { ticket: id }));
+  if (id === again) return wrongState(ticket);
+  if (!isSame) return refuse(ticket, fail('KEY_REUSED', 'ticket_key_used', { ticket: id }));
+  // The caller could neither watch nor start this ticket.
+  if (ticket.partial !== undefined && !isFinal(state))
+    return refuse(ticket, fail('NOT_PERMITTED', 'hidden_ticket_open', { ticket: id, state }));
+  return { ticket, repeated: true };
+}
+
 /**
  * The state machine of a ticket (Spec §15.4). `time` is the log time. Every operation is idempotent: repeating an
  * executed request changes nothing.
@@ -70,8 +93,8 @@ const tooLate = (ticket: Ticket, until: number, time: number): Failure | undefin
 export class Lifecycle {
   constructor(private readonly parts: LifecycleParts) {}
 
-  ask(caller: Caller, request: Ask, time: number): TicketOutcomes['ask'] | Failure {
-    const { registry, hash } = this.parts;
+  ask(caller: Caller, request: Ask, time: number, scope: Scope): TicketOutcomes['ask'] | Failure {
+    const { registry, lookup, hash } = this.parts;
     const { kind, key, resource = '', arguments: text, cost_max: costMax = 0 } = request;
     const digest =
       text === undefined ? request.digest : argumentsDigest(hash, { kind, resource, arguments: text, salt: '' });
@@ -82,28 +105,26 @@ export class Lifecycle {
     const policy = this.policyFor(caller, kind);
     if (isFailure(policy)) return policy;
     const known = registry.find(kind, key);
-    if (known === undefined || (known.id === request.again && isReplaceable(known, time)))
+    const shown = lookup === undefined ? known : lookup.byKey({ kind, key, resource, digest }, scope);
+    if (shown === undefined) return this.open(caller, request, { policy, digest }, time);
+    const ignoresClaim = (shown.partial ?? shown.cost_from ?? policy.cost_from) !== undefined;
+    const isSame = isFor(shown, { resource, digest }) && (ignoresClaim || shown.cost_max === costMax);
+    // A caller cannot see why a hidden ticket ended, so only the approvers' rejection of its action needs `again`.
+    const isAgain = shown.id === request.again || (shown.partial === 'hidden' && !(isSame && isVotedDown(known)));
+    if (known !== undefined && isAgain && isReplaceable(known, time))
       return this.open(caller, request, { policy, digest }, time);
-    if (known.state === 'no_effect' && known.id === request.again)
-      return refuse(known, fail('NOT_PERMITTED', 'ticket_key_held', { ticket: known.id }));
-    if (known.id === request.again) return wrongState(known);
-    const ignoresClaim = known.cost_from !== undefined || policy.cost_from !== undefined;
-    const isSameCost = ignoresClaim || known.cost_max === costMax;
-    const isSame = known.digest === digest && known.resource === resource && isSameCost;
-    return isSame
-      ? { ticket: known, repeated: true }
-      : refuse(known, fail('KEY_REUSED', 'ticket_key_used', { ticket: known.id }));
+    return repeatOf(shown, request, isSame);
   }
 
   upload(caller: Caller, { kind, key, data }: UploadArguments, time: number): Failure | undefined {
-    const { registry, halts, large } = this.parts;
+    const { registry, lookup, halts, large } = this.parts;
     const permitted = this.policyFor(caller, kind);
     if (isFailure(permitted)) return permitted;
     // A concurrent request has created the ticket, so nothing would use this part.
-    const existing = registry.find(kind, key);
+    const existing = registry.find(kind, key) ?? lookup?.byKey({ kind, key }, UNRESTRICTED);
     if (existing !== undefined && !isReplaceable(existing, time)) return undefined;
-    const name = { requester: caller.id, kind, key };
-    const halted = halts.refusal(kind, [name.requester]);
+    const name = { requester: ownerName(ownerOf(caller)), kind, key };
+    const halted = halts.refusal(kind, [caller.id]);
     if (halted !== undefined) return halted;
     large.uploads.dropExpired(time);
     return large.upload(caller, name, fromBase64Url(data), time);
@@ -132,7 +153,7 @@ export class Lifecycle {
   }
 
   revoke(caller: Caller, ticket: Ticket, reason: string, time: number): Step {
-    if (!caller.isOperator && caller.id !== ticket.requester)
+    if (!caller.isOperator && !isOwner(caller, { id: ticket.requester, party: ticket.party }))
       return refuse(ticket, fail('NOT_PERMITTED', 'may_not_revoke'));
     if (ticket.state === 'revoked') return { ticket };
     if (ticket.state !== 'asked' && ticket.state !== 'granted') return wrongState(ticket);
@@ -228,7 +249,8 @@ export class Lifecycle {
     if (policy.cost_from === undefined) return undefined;
     const { kind, key, resource = '', parts } = request;
     if (parts === undefined) return derivedCost(request.arguments, policy.cost_from);
-    const text = this.parts.large.read({ requester: caller.id, kind, key, resource, digest }, parts);
+    const requester = ownerName(ownerOf(caller));
+    const text = this.parts.large.read({ requester, kind, key, resource, digest }, parts);
     return typeof text === 'string' ? derivedCost(text, policy.cost_from) : text;
   }
 
@@ -253,6 +275,7 @@ export class Lifecycle {
         arguments: request.arguments ?? null,
         cost_max: costMax,
         ...derived,
+        ...partyField(caller),
         budget: policy.budget,
         exclusive: policy.exclusive,
       },
@@ -273,7 +296,7 @@ export class Lifecycle {
     if (refusal !== undefined) return refusal;
     // Drop old tickets before checking the limits. Otherwise a full state would reject every request and never free any
     // space.
-    registry.drop(time, (old) => large.stored.drop(old));
+    if (this.parts.retention === undefined) registry.drop(time, (old) => large.stored.drop(old));
     large.uploads.dropExpired(time);
     const bytes = ticketBytes(ticket);
     const held = this.parts.quotas.heldWithoutKey(caller)?.tickets;
@@ -312,11 +335,13 @@ export class Lifecycle {
     const { registry, policies, budgets, halts } = this.parts;
     const policy = policies.recordedIn(from);
     if (isFinal(change.state) && RESERVING.includes(from.state)) budgets.release(from, change.cost ?? 0, time);
-    const ticket = registry.write(
-      { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change },
-      Math.max(time + policy.keep_ms, keyHeldUntil(from)),
-    );
-    if (isFinal(ticket.state)) this.parts.large.onEnded(ticket, registry.accountOf(ticket.id));
+    const keepUntil = Math.max(time + policy.keep_ms, keyHeldUntil(from));
+    const changed = { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change };
+    const ticket = registry.write(changed, keepUntil);
+    if (isFinal(ticket.state)) {
+      this.parts.large.onEnded(ticket, registry.accountOf(ticket.id));
+      this.parts.retention?.onEnded(ticket, keepUntil, time);
+    }
     if (from.state === 'started') halts.count(ticket.kind, ticket.state, policy.halt_after);
     return { ticket };
   }

@@ -75,6 +75,10 @@ export class Policies {
     for (const policy of this.newest.all) for (const kind of policy.kinds) this.byKind.set(kind, policy);
   }
 
+  get size(): number {
+    return this.newest.size;
+  }
+
   /** The newest version of each policy, sorted by name. */
   get all(): Policy[] {
     return this.newest.all;

@@ -1,4 +1,4 @@
-import { POLICY_DEFAULTS } from './bounds';
+import { POLICY_DEFAULTS, REMEMBER_MS } from './bounds';
 import type { Policy, PolicyTerms } from './types';
 
 /** Returns the policy that members store for these terms. */
@@ -36,4 +36,4 @@ export function policyWithDefaults(terms: PolicyTerms, version: number): Policy 
  * `keep_ms` below the default was the only way to allow reuse before protocol 5, so it keeps that meaning.
  */
 export const rememberMsOf = (policy: Pick<Policy, 'keep_ms' | 'remember_ms'>): number =>
-  policy.remember_ms ?? (policy.keep_ms < POLICY_DEFAULTS.keep_ms ? 0 : POLICY_DEFAULTS.remember_ms);
+  policy.remember_ms ?? (policy.keep_ms < POLICY_DEFAULTS.keep_ms ? 0 : REMEMBER_MS);

@@ -1,4 +1,5 @@
 import type { Renewal } from '../expiry';
+import type { Tolerance } from './similar-arguments';
 import type { End, Halt, HaltScope, Policy, PolicyTerms, Ticket, TicketBudget, TicketState } from './types';
 
 // The ticket requests, exactly as they are encoded in JSON (Spec §15.3).
@@ -92,6 +93,29 @@ export interface TicketFilter {
   readonly limit?: number;
 }
 
+/** Finds the tickets of an action, and the started and unsure tickets of similar ones. Requires protocol 5. */
+export interface EqualTickets extends Tolerance {
+  readonly op: 'equal_tickets';
+  readonly kind: string;
+  readonly resource?: string;
+  readonly digest: string;
+  /** The arguments as canonical JSON. Without them or `ticket`, only the digest is compared. */
+  readonly arguments?: string;
+  /** The id of the action's own ticket. Its arguments are compared, whatever their size, and it is not listed. */
+  readonly ticket?: number;
+  /** The `next` value of the previous result page. */
+  readonly before?: number;
+}
+
+/** Finds the ticket of a key. From protocol 5 on, a partial ticket repeats `resource` and `digest` if they match. */
+export interface FindTicket {
+  readonly op: 'find_ticket';
+  readonly kind: string;
+  readonly key: string;
+  readonly resource?: string;
+  readonly digest?: string;
+}
+
 export interface HaltName {
   readonly scope: HaltScope;
   readonly name?: string;
@@ -115,7 +139,8 @@ export type TicketOperation =
   | ({ readonly op: 'halt'; readonly reason?: string } & HaltName)
   | ({ readonly op: 'resume' } & HaltName)
   | { readonly op: 'get_ticket'; readonly ticket: number }
-  | { readonly op: 'find_ticket'; readonly kind: string; readonly key: string }
+  | FindTicket
+  | EqualTickets
   | ({ readonly op: 'list_tickets' } & TicketFilter)
   | { readonly op: 'get_policy'; readonly name: string; readonly version?: number }
   | { readonly op: 'list_policies'; readonly after?: string }
@@ -145,6 +170,17 @@ export interface TicketOutcomes {
   resume: { readonly resumed: boolean };
   get_ticket: OneTicket;
   find_ticket: { readonly ticket: Ticket | null };
+  /**
+   * The pages together have all equal tickets that are started or unsure. The last page, whose `next` is null, adds the
+   * three newest that have run and the three newest that wait; `more` is true if there are older ones. `indexed` is
+   * false for a short time after the upgrade to protocol 5, while tickets that ran before it may be missing.
+   */
+  equal_tickets: {
+    readonly tickets: readonly Ticket[];
+    readonly next: number | null;
+    readonly more: boolean;
+    readonly indexed: boolean;
+  };
   /**
    * `next` is the value to pass as `before` to get the next result page, or null on the last page. A page may be empty
    * even if more pages follow.

@@ -44,6 +44,15 @@ export class StoredArguments {
       : fail('ARGUMENTS_DROPPED', 'arguments_dropped', { ticket: id });
   }
 
+  /** Returns all of a ticket's arguments, or null if they are private or were deleted. */
+  textOf(ticket: Ticket): string | null {
+    if (ticket.arguments_bytes === undefined) return ticket.arguments;
+    const parts = Array.from(this.store.below(inSpace('arguments').u64(ticket.id).bytes()), ([, part]) =>
+      utf8Text(part),
+    );
+    return parts.length === 0 ? null : parts.join('');
+  }
+
   /** Keeps the arguments of a ticket that has just ended, and deletes the oldest ones beyond the limit. */
   retain(ticket: Ticket, bytes: number): void {
     const { store } = this;

@@ -1,19 +1,25 @@
+import { hasKeyRecords } from '@concordat/protocol';
 import type { Basis } from '../callers';
+import { POOL_ACCOUNT } from '../clients/accounts';
 import type { Caller } from '../namespaces';
 import type { Renewal } from '../expiry';
-import { fail, type Failure } from '../results';
+import { fail, isFailure, type Failure } from '../results';
+import { Retention } from '../retention/retention';
 import type { Scope } from '../scopes/scope';
 import type { Parts } from '../parts';
 import { answerBytes } from '../work-limit';
 import { Budgets } from './budgets';
+import { EqualSearch } from './equal-search';
 import { Halts } from './halts';
 import { LargeArguments } from './large-arguments';
-import { isReplaceable, Lifecycle } from './lifecycle';
+import { isReplaceable, Lifecycle, wrongState } from './lifecycle';
 import { Policies } from './policies';
-import type { Ask, TicketOperation } from './requests';
+import type { Ask, EqualTickets, FindTicket, TicketOperation } from './requests';
 import type { TicketParts } from './named-store';
 import type { StoredArguments } from './stored-arguments';
+import { TicketLookup } from './ticket-lookup';
 import { BYTES_PER_STEP, TicketRegistry } from './ticket-registry';
+import type { Ticket } from './types';
 
 /** Read-only access to one member's current tickets, policies, budgets and halts. */
 export interface TicketView {
@@ -28,6 +34,10 @@ export interface TicketView {
 const LOOK_UP_STEPS = 8;
 /** The maximum number of old tickets that are deleted before the first write of a batch. */
 const DROPPED_PER_BATCH = 256;
+/** From protocol 5 on, that is repeated after this many ticket requests, so that a large batch frees more than it adds. */
+const ASKS_PER_DROP = 128;
+/** The numbers of tickets that shrink before each further attempt at a request for which there was no room. */
+const SHRUNK_PER_ATTEMPT = [2, 8, 32, 128, 512] as const;
 
 type Request = Exclude<TicketOperation, { op: 'expire_tickets' }>;
 
@@ -38,7 +48,13 @@ export class TicketHandler implements TicketView {
   readonly budgets: Budgets;
   readonly halts: Halts;
   readonly large: LargeArguments;
+  readonly retention: Retention;
+  /** The revision at which an ended ticket or a record was last deleted. It is not part of the agreed state. */
+  lastDeletion = 0;
+  private readonly lookup: TicketLookup;
   private lifecycle: Lifecycle;
+  private hasRecords: boolean;
+  private asksInBatch = 0;
 
   constructor(
     private readonly parts: TicketParts & Pick<Parts, 'quotas'>,
@@ -48,12 +64,22 @@ export class TicketHandler implements TicketView {
     const policies = new Policies(parts, budgets);
     [this.registry, this.policies, this.budgets, this.halts] = [registry, policies, budgets, halts];
     this.large = new LargeArguments(parts.store, basis.hash, registry.open.values(), parts.quotas);
+    const storedArguments = this.large.stored;
+    this.retention = new Retention({ store: parts.store, hash: basis.hash, registry, policies, storedArguments });
+    this.lookup = new TicketLookup(registry, this.retention.records);
+    this.hasRecords = hasKeyRecords(basis.committee.table);
     this.lifecycle = this.lifecycleOf(basis);
   }
 
   /** Continues in the next epoch, whose members vote on expiry. */
   beginEpoch(basis: Pick<Basis, 'hash' | 'committee'>): void {
+    this.hasRecords = hasKeyRecords(basis.committee.table);
     this.lifecycle = this.lifecycleOf(basis);
+  }
+
+  endBatch(): void {
+    this.asksInBatch = 0;
+    this.retention.groups.flush();
   }
 
   /** Records a member's expiry vote for each of the tickets. */
@@ -64,16 +90,23 @@ export class TicketHandler implements TicketView {
 
   /**
    * Deletes old tickets and expired uploads, which would otherwise use their clients' quotas until the next ticket
-   * request (Spec §15.6). Returns true if it deleted a ticket. Readers can observe that, so it takes a new revision.
+   * request (Spec §15.6). Readers can observe that a ticket was deleted, so that takes a new revision.
    */
-  dropExpired(time: number): boolean {
-    const { registry, large, parts } = this;
-    const { bytes } = parts.store;
-    registry.drop(time, (old) => large.stored.drop(old), DROPPED_PER_BATCH);
-    const hasDropped = parts.store.bytes < bytes;
-    if (hasDropped) parts.store.revision++;
-    large.uploads.dropExpired(time);
-    return hasDropped;
+  dropExpired(time: number): void {
+    if (this.dropTickets(time)) this.lastDeletion = ++this.parts.store.revision;
+    this.large.uploads.dropExpired(time);
+  }
+
+  /** Executes a write. If it fails for lack of bytes, shrinks the account's oldest tickets and repeats it (Spec §15.11). */
+  withRoom({ account = POOL_ACCOUNT }: Caller, time: number, execute: () => object): object {
+    let outcome = execute();
+    for (const count of SHRUNK_PER_ATTEMPT) {
+      const lacksBytes = isFailure(outcome) && outcome.limit === 'bytes';
+      if (!lacksBytes || !this.retention.shrinkEarly(account, time, count)) break;
+      this.lastDeletion = ++this.parts.store.revision;
+      outcome = execute();
+    }
+    return outcome;
   }
 
   /**
@@ -107,7 +140,7 @@ export class TicketHandler implements TicketView {
       case 'upload_arguments':
         return this.kindRefusal(scope, request.kind) ?? this.lifecycle.upload(caller, request, time) ?? {};
       case 'set_policy':
-        return policies.set(request);
+        return this.setPolicy(request, time);
       case 'set_budget':
         return budgets.set(request.name, request.limit, request.window_ms, time);
       case 'restart_budget':
@@ -116,10 +149,10 @@ export class TicketHandler implements TicketView {
         return halts.set(request, request.reason ?? '', caller.id);
       case 'resume':
         return halts.resume(request);
-      case 'find_ticket': {
-        const found = registry.find(request.kind, request.key);
-        return { ticket: found !== undefined && scope.hasTicket(found) ? found : null };
-      }
+      case 'find_ticket':
+        return { ticket: this.find(request, scope) ?? null };
+      case 'equal_tickets':
+        return this.kindRefusal(scope, request.kind) ?? this.findEqual(request, scope);
       case 'list_tickets':
         return registry.list(request, scope);
       case 'get_policy': {
@@ -147,21 +180,60 @@ export class TicketHandler implements TicketView {
     return fail('NO_POLICY', 'kind_outside_scope', { kind, client });
   }
 
-  /** A hidden ticket still keeps its action from running twice. The failure does not depend on its arguments. */
+  private dropTickets(time: number): boolean {
+    const { registry, policies, large, parts } = this;
+    if (this.hasRecords) return policies.size > 0 && this.retention.maintain(time, DROPPED_PER_BATCH);
+    const { bytes } = parts.store;
+    registry.drop(time, (old) => large.stored.drop(old), DROPPED_PER_BATCH);
+    return parts.store.bytes < bytes;
+  }
+
+  private setPolicy(request: Extract<Request, { op: 'set_policy' }>, time: number): object {
+    const before = this.policies.get(request.name);
+    const outcome = this.policies.set(request);
+    if (isFailure(outcome) || !this.hasRecords) return outcome;
+    if (before !== undefined) this.retention.periods.onReplaced(before);
+    // A ticket of the first policy can end in this batch, and needs the clock.
+    else if (this.policies.size === 1) this.retention.maintain(time, 0);
+    return outcome;
+  }
+
+  private find(request: FindTicket, scope: Scope): Ticket | undefined {
+    if (this.hasRecords && this.kindRefusal(scope, request.kind) === undefined)
+      return this.lookup.byKey(request, scope);
+    const found = this.registry.find(request.kind, request.key);
+    return found !== undefined && scope.hasTicket(found) ? found : undefined;
+  }
+
+  private findEqual(request: EqualTickets, scope: Scope): object {
+    const { registry, lookup, large, retention, parts } = this;
+    const own = request.ticket === undefined ? undefined : registry.get(request.ticket);
+    if (request.ticket !== undefined && (own === undefined || !scope.hasTicket(own)))
+      return fail('UNKNOWN_TICKET', 'no_such_ticket', { ticket: request.ticket });
+    const searched = { store: parts.store, registry, lookup, storedArguments: large.stored };
+    return { ...new EqualSearch(searched, request, own, scope).run(), indexed: retention.isIndexed };
+  }
+
   private ask(caller: Caller, request: Ask, time: number, scope: Scope): object {
+    if (!this.hasRecords) return this.askWithoutLookup(caller, request, time, scope);
+    if (++this.asksInBatch % ASKS_PER_DROP === 0) this.dropExpired(time);
+    return this.lifecycle.ask(caller, request, time, scope);
+  }
+
+  /** Before protocol 5, a hidden ticket keeps its action from running twice by a failure that tells nothing about it. */
+  private askWithoutLookup(caller: Caller, request: Ask, time: number, scope: Scope): object {
     const { kind, key } = request;
     const known = scope.client === undefined ? undefined : this.registry.find(kind, key);
-    if (known === undefined || scope.hasTicket(known)) return this.lifecycle.ask(caller, request, time);
+    if (known === undefined || scope.hasTicket(known)) return this.lifecycle.ask(caller, request, time, scope);
     if (!isReplaceable(known, time)) return fail('NOT_PERMITTED', 'ticket_key_hidden', { key });
     // The client cannot learn the id with which any other requester would replace this ticket.
-    return this.lifecycle.ask(caller, { ...request, again: known.id }, time);
+    return this.lifecycle.ask(caller, { ...request, again: known.id }, time, scope);
   }
 
   private runOn(caller: Caller, request: Extract<Request, { ticket: number }>, time: number, scope: Scope): object {
     const { lifecycle } = this;
     const ticket = this.registry.get(request.ticket);
-    if (ticket === undefined || !scope.hasTicket(ticket))
-      return fail('UNKNOWN_TICKET', 'no_such_ticket', { ticket: request.ticket });
+    if (ticket === undefined || !scope.hasTicket(ticket)) return this.unknown(request, scope);
     switch (request.op) {
       case 'get_ticket':
         return { ticket };
@@ -178,9 +250,20 @@ export class TicketHandler implements TicketView {
     }
   }
 
+  /** An executor that presents the action of a ticket that has run learns the outcome, also if that ticket has shrunk. */
+  private unknown(request: Extract<Request, { ticket: number }>, scope: Scope): Failure {
+    const isPresented =
+      this.hasRecords && request.op === 'start' && this.kindRefusal(scope, request.kind) === undefined;
+    const ran = isPresented ? this.lookup.byRun(request, request.ticket, scope) : undefined;
+    return ran === undefined ? fail('UNKNOWN_TICKET', 'no_such_ticket', { ticket: request.ticket }) : wrongState(ran);
+  }
+
   private lifecycleOf({ hash, committee }: Pick<Basis, 'hash' | 'committee'>): Lifecycle {
     const { registry, policies, budgets, halts, large } = this;
     const { store, quotas } = this.parts;
-    return new Lifecycle({ store, quotas, hash, committee, registry, policies, budgets, halts, large });
+    const retention = this.hasRecords ? this.retention : undefined;
+    const lookup = this.hasRecords ? this.lookup : undefined;
+    const parts = { store, quotas, registry, policies, budgets, halts, large, retention, lookup };
+    return new Lifecycle({ ...parts, hash, committee });
   }
 }

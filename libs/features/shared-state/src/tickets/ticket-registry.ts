@@ -4,6 +4,7 @@ import { POOL_ACCOUNT, type Account } from '../clients/accounts';
 import type { Timed, ExpiryVotes } from '../expiry';
 import { decodeJson, encodeJson, inSpace, SPACES, storageKeyOf } from '../layout';
 import { BOUNDS } from '../limits';
+import { ownerName } from '../ownership';
 import { full, type Failure } from '../results';
 import { UNRESTRICTED } from '../scopes/scope';
 import { TICKET_BOUNDS } from './bounds';
@@ -21,6 +22,11 @@ const storageKeyIn = (space: 'ticket' | 'open' | 'ticketAccount', id: number): U
     .bytes();
 const idAt = (storageKey: Uint8Array): number => Number.MAX_SAFE_INTEGER - new Reader(storageKey.subarray(1)).u64();
 const keyIndexKey = (kind: string, key: string): Uint8Array => storageKeyOf('ticketKey', `${kind}/${key}`);
+
+/** Returns the storage key of the entry that schedules an ended ticket's deletion. */
+export const droppingKey = (time: number, id: number): Uint8Array => inSpace('dropping').u64(time).u64(id).bytes();
+
+export const requesterName = ({ requester: id, party }: Ticket): string => ownerName({ id, party });
 
 const NO_VOTES: ExpiryVotes = { expiredBy: [], epoch: 0 };
 /**
@@ -69,6 +75,8 @@ export class TicketRegistry {
   private readonly running = new Map<string, Set<number>>();
   /** The exclusive ones among them. In a successor, they can share their resource with other unsure tickets. */
   private readonly runningExclusive = new Map<string, Set<number>>();
+  /** The ids of the asked and granted tickets, by digest. */
+  private readonly waiting = new Map<string, Set<number>>();
 
   constructor(private readonly parts: TicketParts) {
     for (const [storageKey, votes] of parts.store.below(inSpace('open').bytes()))
@@ -115,6 +123,24 @@ export class TicketRegistry {
     return oldest;
   }
 
+  /** Returns the started and unsure tickets of a resource, in no particular order. */
+  runningOn(resource: string): Ticket[] {
+    return Array.from(this.running.get(resource) ?? [], (id) => this.stored(id));
+  }
+
+  /** Returns the asked and granted tickets with a digest, in no particular order. */
+  waitingWith(digest: string): Ticket[] {
+    return Array.from(this.waiting.get(digest) ?? [], (id) => this.stored(id));
+  }
+
+  /** Returns the size of a stored ticket, with the entries for its key and its account. */
+  storedBytes({ id, kind, key }: Ticket, account: Account): number {
+    const storageKey = storageKeyIn('ticket', id);
+    const ofAccount = account === POOL_ACCOUNT ? 0 : storageKey.length + account.length;
+    const ofKey = keyIndexKey(kind, key).length + 8;
+    return storageKey.length + (this.parts.store.tree.get(storageKey)?.length ?? 0) + ofKey + ofAccount;
+  }
+
   list(filter: TicketFilter, scope = UNRESTRICTED): TicketOutcomes['list_tickets'] {
     const { store } = this.parts;
     const { state, before = Number.MAX_SAFE_INTEGER, limit = TICKET_BOUNDS.listed } = filter;
@@ -138,7 +164,11 @@ export class TicketRegistry {
    * Returns a failure if a new ticket would exceed a limit. Existing tickets may still grow and end when limits are
    * exceeded. `held` is the number of the requester's open tickets.
    */
-  lackOfRoom(ticket: Ticket, bytes: number, held = this.ofRequester.get(ticket.requester) ?? 0): Failure | undefined {
+  lackOfRoom(
+    ticket: Ticket,
+    bytes: number,
+    held = this.ofRequester.get(requesterName(ticket)) ?? 0,
+  ): Failure | undefined {
     if (this.openById.size >= TICKET_BOUNDS.open) return full('open_tickets', TICKET_BOUNDS.open);
     if (held >= TICKET_BOUNDS.openOfOne) return full('requester_tickets', TICKET_BOUNDS.openOfOne);
     return this.parts.store.lackOfRoom(bytes);
@@ -185,7 +215,7 @@ export class TicketRegistry {
       this.endedByState.set(ticket.state, (this.endedByState.get(ticket.state) ?? 0) + 1);
       store.remove(storageKeyIn('open', id), account);
       store.accounts.add(account, 'tickets', -1);
-      store.set(inSpace('dropping').u64(keepUntil).u64(id).bytes(), new Uint8Array(0), account);
+      store.set(droppingKey(keepUntil, id), new Uint8Array(0), account);
     }
     return ticket;
   }
@@ -197,7 +227,7 @@ export class TicketRegistry {
     this.remember(ticket, { expiredBy, epoch });
   }
 
-  /** Deletes the oldest ended tickets whose retention time has passed, and frees their ticket keys. */
+  /** Before protocol 5: deletes the oldest ended tickets whose retention time has passed, and frees their ticket keys. */
   drop(time: number, onDropped: (ticket: Ticket) => void, max = DROPPED_AT_ONCE): void {
     const { store } = this.parts;
     for (let dropped = 0; dropped < max; dropped++) {
@@ -221,19 +251,19 @@ export class TicketRegistry {
     store.remove(storageKeyIn('ticketAccount', id), account);
   }
 
-  private stored(id: number): Ticket {
+  /** Returns a ticket that must exist. */
+  stored(id: number): Ticket {
     const ticket = this.get(id);
     invariant(ticket !== undefined, 'a ticket that an index refers to must exist');
     return ticket;
   }
 
   private remember(ticket: Ticket, votes: ExpiryVotes): void {
-    const { id, requester, resource, state } = ticket;
+    const { id, state } = ticket;
+    const requester = requesterName(ticket);
     this.openById.set(id, ticket);
     this.ofRequester.set(requester, (this.ofRequester.get(requester) ?? 0) + 1);
-    if (isRunning(ticket))
-      for (const index of this.indexesOf(ticket))
-        index.set(resource, (index.get(resource) ?? new Set<number>()).add(id));
+    for (const [index, name] of this.indexesOf(ticket)) index.set(name, (index.get(name) ?? new Set<number>()).add(id));
     if (state === 'unsure') return;
     const endsAt = ticket.settle_by ?? ticket.expires_at;
     const ttlMs = endsAt - (ticket.started_at ?? ticket.asked_at);
@@ -243,19 +273,22 @@ export class TicketRegistry {
   private forget(id: number): void {
     const ticket = this.openById.get(id);
     if (ticket === undefined) return;
-    const { requester, resource } = ticket;
+    const requester = requesterName(ticket);
     this.openById.delete(id);
     this.timedById.delete(id);
     const left = (this.ofRequester.get(requester) ?? 0) - 1;
     if (left === 0) this.ofRequester.delete(requester);
     else this.ofRequester.set(requester, left);
-    for (const index of this.indexesOf(ticket)) {
-      index.get(resource)?.delete(id);
-      if (index.get(resource)?.size === 0) index.delete(resource);
+    for (const [index, name] of this.indexesOf(ticket)) {
+      index.get(name)?.delete(id);
+      if (index.get(name)?.size === 0) index.delete(name);
     }
   }
 
-  private indexesOf({ exclusive }: Ticket): Map<string, Set<number>>[] {
-    return exclusive ? [this.running, this.runningExclusive] : [this.running];
+  /** Returns the indexes that list an open ticket, each with the name under which it does. */
+  private indexesOf(ticket: Ticket): (readonly [Map<string, Set<number>>, string])[] {
+    if (!isRunning(ticket)) return [[this.waiting, ticket.digest]];
+    const indexes = ticket.exclusive ? [this.running, this.runningExclusive] : [this.running];
+    return indexes.map((index) => [index, ticket.resource]);
   }
 }

@@ -197,6 +197,9 @@ export type TicketState = (typeof TICKET_STATES)[number];
 /** Returns true if a ticket in this state can never change state again. */
 export const isFinal = (state: TicketState): boolean => !OPEN_STATES.some((open) => open === state);
 
+/** Returns true if a ticket has ended, and its action had or may have had an effect. */
+export const hasRun = ({ state }: { readonly state: TicketState }): boolean => state === 'done' || state === 'failed';
+
 /** One approver's vote on a ticket. */
 export interface TicketVote {
   /** The approver's client id. */
@@ -220,6 +223,14 @@ export interface Ticket {
   readonly id: number;
   /** The revision of the ticket's last change. */
   readonly revision: number;
+  /**
+   * Present if only a part of the ticket is known: `id`, `state`, `kind`, and the `key`, `resource` and `digest` of the
+   * request if they match. The other fields are empty, 0 or null. Requires protocol 5.
+   *
+   * - `shrunk`: members keep only a record. It also has `started_at`, and `requester` if that is an admitted client.
+   * - `hidden`: the ticket is outside the scope of the restricted client that presented its key or action.
+   */
+  readonly partial?: 'shrunk' | 'hidden';
   /** The ticket's current state. */
   readonly state: TicketState;
   /** The kind of action, such as `pay`. The kind determines the policy. */
@@ -230,6 +241,8 @@ export interface Ticket {
   readonly resource: string;
   /** The requester's client id; empty for a caller without a key. */
   readonly requester: string;
+  /** Present if the requester has no key, and ownership ends at its party: the member that signed the request. */
+  readonly party?: string;
   /** The hex digest of the action: its kind, resource and arguments. */
   readonly digest: string;
   /** The action's arguments as canonical JSON; null if they are private or larger than 16 KiB. */

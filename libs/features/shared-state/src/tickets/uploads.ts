@@ -5,7 +5,7 @@ import type { Store } from '../store';
 import { TICKET_BOUNDS } from './bounds';
 import type { Ticket } from './types';
 
-/** The future ticket to which uploaded parts belong. */
+/** The future ticket to which uploaded parts belong. `requester` is the result of `ownerName`. */
 export type UploadName = Pick<Ticket, 'requester' | 'kind' | 'key'>;
 
 /** The bytes that a part counts towards its requester's limit, and its account unless that is the pool. */

@@ -69,8 +69,9 @@ describe('settling a ticket early', () => {
     settle(bench, bench.ticketIn('unsure', { key: 'once' }));
     bench.revokeClient('n1', 'agent');
     expect(bench.run('operator', { op: 'free_client', id: idOf('agent') }).error).toBeUndefined();
-    const refusal = bench.ask({ key: 'once' }, 'eve');
-    expect([refusal.reason, refusal.ticket]).toEqual(['ticket_key_hidden', undefined]);
+    const { ticket } = bench.ask({ key: 'once' }, 'eve');
+    expect(ticket).toMatchObject({ state: 'no_effect', partial: 'hidden' });
+    expect(bench.ask({ key: 'once', again: ticket!.id }, 'eve').reason).toBe('ticket_key_held');
   });
 });
 

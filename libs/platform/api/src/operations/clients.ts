@@ -24,6 +24,8 @@ const client = named(
     party: text.describe('The node id of the member that admitted the client.'),
     name: text.describe('A new client of the party can take the name of a revoked one.'),
     key: base64url,
+    key_id: text.exactOptional().describe('The hash of `key`, present if the operators replaced the first key.'),
+    replaced_at: whole.exactOptional().describe('The revision at which the key was last replaced.'),
     passkey: z
       .object({ origin: text, algorithm: openEnum(PASSKEY_ALGORITHMS) })
       .exactOptional()
@@ -43,6 +45,15 @@ const quotaReport = named(
     holder: text.describe(`A client as \`party/name\`, a party, or \`${POOL}\` for the keys that no party admitted.`),
     max: limits(SHARE_NAMES).describe("Only the swarm's own limit applies to a resource that is absent."),
     used: counts(SHARE_NAMES.filter((name) => name !== 'records')),
+    forecast: z
+      .object({
+        tickets_per_day: whole.describe('The `done` and `failed` tickets per day, over about the last two weeks.'),
+        remembered_keys: whole.describe('The number of such tickets that are stored, whole or as a record.'),
+        reclaimable_bytes: whole.describe('The used bytes that tickets free by shrinking early.'),
+        days_left: whole.nullable().describe('The days until new tickets are refused, or null if the room lasts.'),
+      })
+      .exactOptional()
+      .describe('Present from protocol 5 on, if the holder has `done` or `failed` tickets.'),
   }),
 );
 
@@ -82,6 +93,9 @@ export const CLIENTS = topic('Clients', ['member'], {
     answer: atRevision({
       closed: yesNo.describe('True if members refuse keys that no party admitted.'),
       default_shares: openEnum(['off', 'on', 'after_first_client']),
+      owners_by_party: yesNo
+        .exactOptional()
+        .describe("True if the items of callers without a key belong to their member's party."),
       quotas: z.array(quotaReport),
     }),
     errors: ['NOT_PERMITTED', 'NOT_SUPPORTED', 'UNKNOWN_CLIENT'],

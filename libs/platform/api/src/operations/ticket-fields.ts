@@ -15,11 +15,19 @@ export const ticket = named(
   z.object({
     id: whole.describe("The ticket's id: the revision at which the ticket was requested."),
     revision: whole.describe("The revision of the ticket's last change."),
+    partial: openEnum(['shrunk', 'hidden'])
+      .exactOptional()
+      .describe(
+        'Present if the ticket has shrunk to a record, or is hidden from a restricted caller. Only `id`, `state`, `kind` and the matching fields of the request are then known (specification, 15.12). Since 0.5.0.',
+      ),
     state: openEnum(TICKET_STATES),
     kind: text,
     key: text,
     resource: text,
     requester: text.describe("The requester's client id. Empty if the requester has no signing key."),
+    party: text
+      .exactOptional()
+      .describe('The party that owns the ticket of a requester without a key, under `owners_by_party`. Since 0.5.0.'),
     digest: digest.describe('The digest of the action: its kind, resource and arguments (specification, 15.2).'),
     arguments: text
       .nullable()

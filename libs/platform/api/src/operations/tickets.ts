@@ -157,10 +157,52 @@ export const TICKETS = topic('Tickets', ['member'], {
     restricted: 'filtered',
     http: 'GET /api/v1/tickets/find',
     verb: 'tickets.find',
-    request: fields({ kind, key }),
+    request: fields({
+      kind,
+      key,
+      resource: anyText.optional(),
+      digest: hexDigest
+        .optional()
+        .describe('A partial ticket repeats `digest` and `resource` if they are its own. Requires protocol 5.'),
+    }),
     example: { kind: 'pay', key: 'invoice-17' },
     answer: atRevision({ ticket: ticket.nullable() }),
     errors: ['NOT_SUPPORTED'],
+  },
+  equal_tickets: {
+    ...read,
+    since: '0.5.0',
+    summary:
+      "Finds the tickets of an action, and the started and unsure tickets of similar actions, in this member's local state. Requires protocol 5.",
+    restricted: 'filtered',
+    http: 'POST /api/v1/tickets/equal',
+    verb: 'tickets.equal',
+    request: fields({
+      kind,
+      resource: anyText.optional(),
+      digest: hexDigest.describe('The digest of the action.'),
+      arguments: anyText
+        .optional()
+        .describe(`The arguments as canonical JSON, of at most ${TICKET_BOUNDS.argumentBytes} bytes.`),
+      ticket: id.optional().describe("The action's own ticket, in place of `arguments`. The result does not list it."),
+      ignore: listOf(anyText, TICKET_BOUNDS.ignored)
+        .optional()
+        .describe('JSON pointers to values that may differ in a similar action.'),
+      by_position: z
+        .boolean()
+        .optional()
+        .describe("If true, the arguments are a function's parameters, of which a similar action may have more."),
+      before: id.optional().describe('The value of `next` in the previous page of results.'),
+    }),
+    example: { kind: 'pay', digest: '0'.repeat(64) },
+    answer: atRevision({
+      tickets: z.array(ticket),
+      next: whole.nullable().describe('Pass this as `before` to get the next page. Null on the last page.'),
+      more: yesNo.describe('True if more than three equal tickets have run, or more than three wait.'),
+      indexed: yesNo.describe('False while tickets that ran before the upgrade to protocol 5 may still be missing.'),
+    }),
+    errors: ['NO_POLICY', 'UNKNOWN_TICKET', 'NOT_SUPPORTED'],
+    idempotent: true,
   },
   list_tickets: {
     ...read,

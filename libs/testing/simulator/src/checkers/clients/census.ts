@@ -7,8 +7,8 @@ export const HELD = ['keys', 'leases', 'tickets', 'clients', 'bytes'] as const;
 export type Held = (typeof HELD)[number];
 
 export const ENTRY_HEAD_BYTES = 32;
-/** The entries that always belong to the pool: namespaces, the terms of tickets, and the index of ended arguments. */
-const OF_POOL = 'nrpvbxfR';
+/** The entries that always belong to the pool: namespaces, the terms and periods of tickets, and the index of ended arguments. */
+const OF_POOL = 'nrpvbxfRm';
 const CANCELLED_CALLS = 'X'.charCodeAt(0);
 
 const numberAt = (bytes: Uint8Array, offset: number): number => new Reader(bytes.subarray(offset)).u64();
@@ -49,6 +49,7 @@ export class Census {
   /** The requester of each uploaded part. */
   readonly uploads = new Map<string, string>();
   private readonly ticketAccounts = new Map<number, string>();
+  private readonly groupAccounts = new Map<number, string>();
   private readonly uploadAccounts = new Map<string, string>();
   private readonly balances = new Map<string, Record<Held, number>>();
 
@@ -105,6 +106,7 @@ export class Census {
       const account = hasAccount ? new Reader(value.subarray(18)).text() : POOL;
       this.claims.set(claimOf(value, name.subarray(0, -9)), { account });
     } else if (space === 'l') this.leases.set(numberAt(name, 0), readLease(value));
+    else if (space === 'g') this.groupAccounts.set(numberAt(name, 0), new Reader(value).text() || POOL);
     else if (space === 'T') this.ticketAccounts.set(ticketIdIn(name), asciiText(value));
     else if (space === 'E') {
       const [requester, , account = POOL] = jsonOf(value) as [string, number, string?];
@@ -132,6 +134,11 @@ export class Census {
       case 'i':
       case 'd':
         return tickets.get(space === 'i' ? numberAt(value, 0) : numberAt(name, 8))?.account;
+      case 'g':
+      case 'S':
+        return this.groupAccounts.get(numberAt(name, 0));
+      case 'Q':
+        return this.groupAccounts.get(numberAt(value, 9));
       case 'L': {
         const ticket = tickets.get(numberAt(name, 0));
         return ticket !== undefined && isOpen(ticket.state) ? ticket.account : undefined;

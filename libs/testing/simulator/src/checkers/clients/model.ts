@@ -52,7 +52,9 @@ export class ClientModel {
   /** All versions of each policy. */
   readonly policies = new Map<string, Policy[]>();
   rules: AccessRules;
-  limits: Limits = DEFAULT_LIMITS;
+  limits: Limits;
+  /** The part of its party's bytes that a client may hold by default. */
+  readonly clientBytesPart: number;
   time = 0;
   /** The client ids of the operators and members in the newest decided table. */
   reserved: ReadonlySet<string> = new Set();
@@ -60,6 +62,9 @@ export class ClientModel {
   /** `table` is that of the current epoch. */
   constructor(public table: EpochTable) {
     this.rules = { closed: false, default_shares: this.isActive ? 'after_first_client' : 'off' };
+    const isLarge = table.members.every(({ protocol }) => protocol >= 5);
+    this.limits = isLarge ? { ...DEFAULT_LIMITS, bytes: 2 ** 30 } : DEFAULT_LIMITS;
+    this.clientBytesPart = isLarge ? 2 / 3 : 1 / 4;
   }
 
   /** Whether the swarm's protocol has admitted clients. */

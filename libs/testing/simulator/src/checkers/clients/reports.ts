@@ -44,7 +44,7 @@ export function checkReports(model: ClientModel, findings: Findings, { clients }
     findings.expect(
       'client-access',
       `whether ${id} may send keep-alives`,
-      clients.mayWrite(id, model.time),
+      clients.mayRenew({ id: Infinity, owner: id }, model.time),
       model.refusalOf(id, false) === undefined,
     );
     const [report] = clients.quotas(client);

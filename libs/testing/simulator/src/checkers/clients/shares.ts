@@ -41,7 +41,8 @@ export function quotaOf(model: ClientModel, census: Census, account: string, res
   if (resource === 'clients') return Infinity;
   const client = model.clients.get(account);
   const share = shareOf(model, census, model.partyOf(account) ?? POOL, resource);
-  return client === undefined ? Math.ceil(share / 2) : (client.quota[resource] ?? Math.ceil(share / 4));
+  const part = resource === 'bytes' ? model.clientBytesPart : 1 / 4;
+  return client === undefined ? Math.ceil(share / 2) : (client.quota[resource] ?? Math.ceil(share * part));
 }
 
 /** Checks a request that changes the operators' rules, and applies it to the model. */
