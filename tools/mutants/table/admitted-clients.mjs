@@ -35,12 +35,12 @@ export const ADMITTED_CLIENTS = [
   }),
   ...killedBy(ADMISSIONS, "needs the client's signature over this swarm, party and name", {
     'proof-unchecked': [ADMISSIONS, ' && verify(publicKey, admissionBytes(swarmId, party, name), signature)', ''],
-    'proof-for-any-swarm': [RECORD, 'digestBytes(swarmId), ', ''],
+    'proof-for-any-swarm': [RECORD, 'ADMISSION_DOMAIN, digestBytes(swarmId)', 'ADMISSION_DOMAIN'],
     'proof-for-any-party': [RECORD, 'asciiBytes(fullName({ party, name }))', 'asciiBytes(name)'],
     'proof-for-any-name': [RECORD, 'asciiBytes(fullName({ party, name }))', 'asciiBytes(party)'],
   }),
   ...killedBy(ADMISSIONS, "rejects an operator's or a member's key", {
-    'operator-admitted': [ADMISSIONS, 'signers().operatorIds.has(id)', 'false'],
+    'operator-admitted': [ADMISSIONS, 'signers().operatorIds.has(keyId)', 'false'],
   }),
   ...killedBy(ADMISSIONS, 'gives a key one name, and a name one key', {
     'key-taken-over': [ADMISSIONS, 'shares.isParty(before.party)', 'false'],

@@ -75,7 +75,7 @@ export const DERIVED_COSTS = [
     name: 'cost-retry-compares-claim',
     section: '15',
     rule: "A retry's claimed cost is ignored.",
-    patches: [patch(LIFECYCLE, 'ignoresClaim || known', 'known')],
+    patches: [patch(LIFECYCLE, 'ignoresClaim || shown', 'shown')],
     killers: [
       test(DERIVED, 'is returned to a retry with another claimed cost, and keeps its terms after a policy change'),
       simulated('ticket-cost'),

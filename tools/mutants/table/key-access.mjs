@@ -77,7 +77,7 @@ const ROWS = [
   [
     'revoked-client-keeps-lease',
     'A member acknowledges a keep-alive only if the owner of the lease may write.',
-    ['shared-state/keep-alive/lease-voter', '!view.clients.mayWrite(lease.owner, clockMs)', 'false'],
+    ['shared-state/keep-alive/lease-voter', '!view.clients.mayRenew(lease, clockMs)', 'false'],
     ['shared-state/keep-alive/lease-voter', 'is not renewed once its owner is revoked'],
   ],
   [

@@ -30,7 +30,7 @@ export const LOCK_REQUESTS = [
   mutant(
     'lock-call-of-other-client',
     'A call id identifies a lease only for its owner.',
-    [LOCKS, ' && all.get(claim.lease)?.owner === caller.id', ''],
+    [LOCKS, ' && ownsLease(caller, all.get(claim.lease))', ''],
     [LOCKS, "cannot take over or cancel another client's lock request by reusing that request's id"],
   ),
   mutant(

@@ -75,7 +75,7 @@ export const STATE_RULES = [
     section: '14',
     rule: "Only a lease's owner may use the lease.",
     patches: [
-      patch('shared-state/leases', 'return lease.owner === caller.id ? lease', "return caller.id !== '' ? lease"),
+      patch('shared-state/leases', 'if (isOwner(caller, { id: owner, party })) return', "if (caller.id !== '') return"),
     ],
     killers: [test('shared-state/permissions', "rejects the revocation of another client's lease")],
   },

@@ -136,7 +136,7 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'Repeating a request with `again` does not create another ticket.',
     patches: [
-      patch('shared-state/tickets/lifecycle', '(known.id === request.again && ', '(request.again !== undefined && '),
+      patch('shared-state/tickets/lifecycle', 'shown.id === request.again || ', 'request.again !== undefined || '),
     ],
     killers: [
       test(
@@ -149,7 +149,9 @@ export const TICKET_RULES = [
     name: 'ticket-key-with-other-arguments',
     section: '15',
     rule: 'A request that reuses a ticket key with different arguments is rejected.',
-    patches: [patch('shared-state/tickets/lifecycle', 'known.digest === digest && ', '')],
+    patches: [
+      patch('shared-state/tickets/ticket-lookup', 'ticket.digest === digest && ticket.resource', 'ticket.resource'),
+    ],
     killers: [test('shared-state/tickets/lifecycle', 'is rejected with a used idempotency key and other arguments')],
   },
   {
@@ -254,7 +256,13 @@ export const TICKET_RULES = [
     name: 'ticket-revoked-by-anybody',
     section: '15',
     rule: "Only the ticket's requester or an operator may revoke a ticket.",
-    patches: [patch('shared-state/tickets/lifecycle', '!caller.isOperator && caller.id !== ticket.requester', 'false')],
+    patches: [
+      patch(
+        'shared-state/tickets/lifecycle',
+        '!caller.isOperator && !isOwner(caller, { id: ticket.requester, party: ticket.party })',
+        'false',
+      ),
+    ],
     killers: [
       test('shared-state/tickets/lifecycle', 'is allowed for an operator, but not for approvers, executors or members'),
     ],

@@ -175,8 +175,9 @@ describe('a snapshot with an application', () => {
     expect(state.get('~app/counter/n')).toMatchObject({ value: '3' });
   });
 
-  it('cannot start a successor below protocol 4', () => {
+  it('cannot start a successor whose protocol would ignore a part of it', () => {
     expect(() => checkSuccessorProtocol(saved, 3)).toThrow('it has applications');
-    expect(() => checkSuccessorProtocol(saved, 4)).not.toThrow();
+    expect(() => checkSuccessorProtocol(saved, 4)).toThrow('needs protocol 5');
+    expect(() => checkSuccessorProtocol(saved, 5)).not.toThrow();
   });
 });

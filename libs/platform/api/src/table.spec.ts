@@ -84,6 +84,7 @@ describe('the table of API operations', () => {
       'read_state',
       'attest_reads',
       'attest_renewals',
+      'equal_tickets',
       'query_app',
       'get_clients',
       'override_protection',
