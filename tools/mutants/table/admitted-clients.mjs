@@ -164,7 +164,7 @@ export const ADMITTED_CLIENTS = [
     'arguments-shared': [`${STATE}/tickets/large-arguments`, "limit === 'open_arguments' || ", ''],
   }),
   ...killedBy(ISOLATION, "remains for callers without a key when another party's have used theirs", {
-    'keyless-arguments-shared': [`${STATE}/tickets/large-arguments`, " || requester === ''", ''],
+    'keyless-arguments-shared': [`${STATE}/tickets/large-arguments`, ' || !isClientId(requester)', ''],
   }),
   ...killedBy(ISOLATION, 'a requester cannot exceed its quota with the reasons for revoking its tickets', {
     'reason-beyond-quota': [`${STATE}/tickets/lifecycle`, "fits ? reason : ''", 'reason'],
@@ -196,8 +196,8 @@ export const ADMITTED_CLIENTS = [
     'every-write-drops': [MACHINE, 'this.batchHasWrite = true;', ''],
   }),
   ...killedBy(RETENTION, 'drops tickets at a new revision, from which unordered reads report them as absent', {
-    'drop-without-revision': [TICKETS, 'if (hasDropped) parts.store.revision++;', ''],
-    'drop-hidden-from-reads': [TICKETS, 'return hasDropped;', 'return false;'],
+    'drop-without-revision': [TICKETS, '(time)) this.lastDeletion = ++this', '(time)) this.lastDeletion = this'],
+    'drop-hidden-from-reads': [MACHINE, 'this.lastOtherChange, this.tickets.lastDeletion', 'this.lastOtherChange'],
   }),
   ...killedBy(RETENTION, 'drops no ticket in protocol 3', {
     'drop-in-protocol-3': [MACHINE, 'if (!hasAdmittedClients(this.basis.committee.table)) return;', ''],
