@@ -135,10 +135,12 @@ export class Census {
       case 'd':
         return tickets.get(space === 'i' ? numberAt(value, 0) : numberAt(name, 8))?.account;
       case 'g':
-      case 'S':
         return this.groupAccounts.get(numberAt(name, 0));
+      // Members store a new group only after the batch.
+      case 'S':
+        return tickets.get(numberAt(name, 8))?.account;
       case 'Q':
-        return this.groupAccounts.get(numberAt(value, 9));
+        return tickets.get(ticketIdIn(name.subarray(-8)))?.account ?? this.groupAccounts.get(numberAt(value, 9));
       case 'L': {
         const ticket = tickets.get(numberAt(name, 0));
         return ticket !== undefined && isOpen(ticket.state) ? ticket.account : undefined;

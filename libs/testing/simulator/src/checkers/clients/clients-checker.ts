@@ -95,7 +95,7 @@ export class ClientsChecker implements Findings {
       if (executed === undefined) {
         const next = this.log.blocks.find((block) => block.sequence > sequence)?.sequence ?? Infinity;
         const interval = model.table.checkpointInterval;
-        requests.endBatch(Math.ceil(sequence / interval) * interval < next);
+        requests.endBatch(Math.ceil(sequence / interval) * interval < next, state);
         this.checkBatch(state, sequence);
         if (sequence % SUCCESSOR_INTERVAL === 0 || next === Infinity)
           checkSuccessors(

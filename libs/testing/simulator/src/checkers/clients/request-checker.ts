@@ -55,8 +55,11 @@ export class RequestChecker {
     this.cancellations = new CancellationChecker(model, findings);
   }
 
-  /** `hasCheckpoint` tells whether a checkpoint precedes the next batch. */
-  endBatch(hasCheckpoint: boolean): void {
+  /** `hasCheckpoint` tells whether a checkpoint precedes the next batch. `state` is the state after this batch. */
+  endBatch(hasCheckpoint: boolean, state: SharedState): void {
+    // Members store the groups of ended tickets after the batch's last request (Spec §15.11).
+    const version = state.commit();
+    if (version?.digest !== this.census.version?.digest) this.census = new Census(version);
     this.records.endBatch(hasCheckpoint, this.census);
     this.work.endBatch();
   }
