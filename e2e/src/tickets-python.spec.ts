@@ -98,6 +98,15 @@ describe('tickets in the Python client', () => {
     },
   );
 
+  it.each(['signed', 'unsigned'])('are found by their action (client requests are %s)', async (manner) => {
+    const kind = `equal-${manner}`;
+    await allow(kind);
+    expect(await seen('equal', { kind }, manner)).toEqual([['granted'], [], ['started']]);
+    const unsigned = await connect({ servers: swarm.members.map(({ url }) => url) });
+    const found = unsigned.tickets.equal({ kind, arguments: { invoice: 17 } }).finally(() => unsigned.close());
+    expect(await found).toMatchObject({ tickets: [{ key: 'started' }], more: false, indexed: true });
+  });
+
   it.each(['signed', 'unsigned'])(
     'go from request through approval to completion, subject to policies, budgets and emergency stops (client requests are %s)',
     async (kind) => {

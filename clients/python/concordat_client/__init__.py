@@ -47,7 +47,17 @@ from .state.key_proof import verify_key
 from .state.leases import Lease
 from .state.locks import Held
 from .swarm import Swarm
-from .tickets.answers import Budget, Halt, Policy, Ticket, TicketChange, TicketPage, TicketReceipt
+from .tickets.answers import (
+    Budget,
+    EqualTickets,
+    Halt,
+    Policy,
+    Ticket,
+    TicketAction,
+    TicketChange,
+    TicketPage,
+    TicketReceipt,
+)
 from .tickets.arguments import action_digest
 from .tickets.client import Tickets
 from .tickets.executor import (
@@ -108,6 +118,7 @@ __all__ = [
     "EffectError",
     "Entry",
     "EpochPin",
+    "EqualTickets",
     "Found",
     "FoundChange",
     "Halt",
@@ -132,6 +143,7 @@ __all__ = [
     "Swarm",
     "SwarmError",
     "Ticket",
+    "TicketAction",
     "TicketChange",
     "TicketPage",
     "TicketReceipt",

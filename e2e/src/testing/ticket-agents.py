@@ -63,6 +63,17 @@ def large(kind):
     return {**seen, "larger": refusal(tickets.request, kind, "larger", content + ".")[0]}
 
 
+def equal(kind):
+    """Returns the keys that each search finds. The first ticket is started, and the second one waits."""
+    tickets = agent.tickets
+    payment = {"invoice": 17, "note": "first"}
+    first, _ = (tickets.request(kind, key, payment) for key in ("started", "granted"))
+    party("payer").tickets.start(first, kind, payment, store="disk")
+    changed = {"kind": kind, "arguments": {**payment, "note": "second"}}
+    searches = tickets.equal(first), tickets.equal(changed), tickets.equal(changed, ignore=["/note"])
+    return [[ticket["key"] for ticket in each["tickets"]] for each in searches]
+
+
 def verify(kind, text, receipt):
     grant = {"executor": party("payer").tickets.id, "kind": kind, "arguments": json.loads(text)}
     return [verify_receipt(genesis, receipt), verify_grant(genesis, receipt, **grant)]
@@ -162,5 +173,5 @@ def adapters():
     return {"paid": paid, "told": told, "cached": crew.cache_function({}, told[0][0])}
 
 
-SCENES = {each.__name__: each for each in (digests, ask, large, verify, execute, walk, adapters)}
+SCENES = {each.__name__: each for each in (digests, ask, large, equal, verify, execute, walk, adapters)}
 print(json.dumps(SCENES[scene](**json.loads(given))))

@@ -31,6 +31,7 @@ class AsyncTickets:
     get = awaitable(Tickets.get)
     arguments_of = awaitable(Tickets.arguments_of)
     find = awaitable(Tickets.find)
+    equal = awaitable(Tickets.equal)
     list = awaitable(Tickets.list)
     vote = awaitable(Tickets.vote)
     revoke = awaitable(Tickets.revoke)

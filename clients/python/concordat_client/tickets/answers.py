@@ -31,6 +31,8 @@ class _OptionalTicketFields(TypedDict, total=False):
     arguments_bytes: int
     settled_early: bool
     cost_from: str
+    partial: Literal["shrunk", "hidden"]
+    party: str
 
 
 class Ticket(_OptionalTicketFields):
@@ -40,7 +42,12 @@ class Ticket(_OptionalTicketFields):
     `revision` that of its last change. `arguments` is canonical JSON, or None if the requester kept the arguments
     out of the log with a salt. It is also None above 16 KiB: `arguments_bytes` then has the size, and
     `tickets.arguments_of` returns the text. `result` is the digest of the result. `cost_from` is present if the
-    members took `cost_max` from the arguments, and is the JSON pointer to it.
+    members took `cost_max` from the arguments, and is the JSON pointer to it. `party` is present if the requester has
+    no key, and ownership ends at its party: it names the member that signed the request.
+
+    A ticket with `partial` has `shrunk` to a record, or is `hidden` from a restricted client. It has only `id`,
+    `state` and `kind`, and the `key`, `resource` and `digest` that the request presented, if they match. A `shrunk`
+    one also has `started_at`, and `requester` if that is an admitted client. The other fields are empty, 0 or None.
     """
 
     id: int
@@ -97,6 +104,30 @@ class TicketPage(TypedDict):
     next: int | None
 
 
+class EqualTickets(TypedDict):
+    """The result of `Tickets.equal`, newest first. A partial ticket among them has no key.
+
+    `more` is True if the action has more tickets that have run or wait. `indexed` is False while the members still
+    index the tickets that ended before the upgrade to protocol 5.
+    """
+
+    tickets: list[Ticket]
+    more: bool
+    indexed: bool
+
+
+class _ActionOptions(TypedDict, total=False):
+    resource: str
+    salt: str | None
+
+
+class TicketAction(_ActionOptions):
+    """The action that a ticket approves, with the fields of `Tickets.request`."""
+
+    kind: str
+    arguments: object
+
+
 class TicketReceipt(TypedDict):
     """A ticket's state after one of its changes, signed by f + 1 members. `verify_receipt` verifies it offline."""
 
@@ -108,13 +139,15 @@ class TicketReceipt(TypedDict):
     attestations: list[dict[str, str]]
 
 
-class _CostTerms(TypedDict, total=False):
+class _OptionalTerms(TypedDict, total=False):
     cost_from: str
     tiers: list[dict[str, Any]]
     unit: dict[str, Any]
+    remember_ms: int
+    shrink_early: bool
 
 
-class Policy(_CostTerms):
+class Policy(_OptionalTerms):
     """One version of the rules for some kinds of tickets, with defaults filled in."""
 
     name: str

@@ -6,7 +6,7 @@ import builtins
 import functools
 import json
 import threading
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, cast
 
 from ..access import CLIENTS_PROTOCOL
@@ -19,10 +19,12 @@ from .answers import (
     TICKET_STATES,
     Budget,
     End,
+    EqualTickets,
     Halt,
     Policy,
     RequestTerms,
     Ticket,
+    TicketAction,
     TicketChange,
     TicketPage,
     TicketReceipt,
@@ -40,7 +42,7 @@ from .arguments import (
     result_digest,
 )
 from .changes import changes_after
-from .large_arguments import ask_with_arguments, read_arguments
+from .large_arguments import INLINE_BYTES_MAX, ask_with_arguments, read_arguments
 from .ticket_wait import TicketWait
 
 if TYPE_CHECKING:
@@ -49,6 +51,8 @@ if TYPE_CHECKING:
 LISTED_MAX = 200
 # The first protocol with `restart_budget` and `early`.
 WRONG_DATE_PROTOCOL = 5
+# The first protocol that remembers ticket keys, and finds equal actions.
+KEY_RECORDS_PROTOCOL = 5
 
 
 def _feature_of_protocol_4(terms: Mapping[str, Any]) -> str | None:
@@ -59,6 +63,27 @@ def _feature_of_protocol_4(terms: Mapping[str, Any]) -> str | None:
     if isinstance(approvers, (list, tuple)) and any(isinstance(each, Mapping) and "keys" in each for each in approvers):
         return "approvers with other keys"
     return None if terms.get("if_version") is None else "policy changes with if_version"
+
+
+def _action_fields(kind: str, action: TicketAction) -> dict[str, object]:
+    if not isinstance(action, Mapping) or "arguments" not in action:
+        raise refusal("INVALID_FIELD", "action: must be a dictionary with `kind` and `arguments`")
+    resource = action.get("resource", "")
+    digest = action_digest(kind, resource, action["arguments"], action.get("salt"))
+    return {"kind": kind, "resource": resource, "digest": digest}
+
+
+def _equal_question(subject: TicketAction | Ticket) -> dict[str, object]:
+    """Returns the fields of `equal_tickets` that describe a ticket or an action."""
+    given: Any = subject if isinstance(subject, Mapping) else {}
+    if "digest" in given:
+        number = id_of(given, "kind", "resource")
+        named = {name: given[name] for name in ("kind", "resource", "digest")}
+        return {**named, "ticket": None if "partial" in given else number}
+    fields = _action_fields(given.get("kind"), given)
+    text = arguments_text(given["arguments"])
+    is_sent = given.get("salt") is None and len(text.encode()) <= INLINE_BYTES_MAX
+    return {**fields, "arguments": text if is_sent else None}
 
 
 class Tickets:
@@ -151,11 +176,57 @@ class Tickets:
         whole = ticket if isinstance(ticket, Mapping) else self.get(number, timeout=timeout)
         return read_arguments(self._session(), whole, timeout)
 
-    def find(self, kind: str, key: str, *, timeout: float = TIMEOUT_SECONDS) -> Ticket | None:
-        """Returns the ticket that has this kind and idempotency key, or None."""
+    def find(
+        self, kind: str, key: str, *, action: TicketAction | None = None, timeout: float = TIMEOUT_SECONDS
+    ) -> Ticket | None:
+        """Returns the ticket that has this kind and idempotency key, or None.
+
+        From protocol 5 on, the ticket is `partial` if it has shrunk, or is hidden from this client. It then has the
+        `digest` and `resource` of `action` if they match.
+        """
         check_identifier("kind", kind)
         check_name("key", key)
-        return self._ticket("find_ticket", timeout, kind=kind, key=key)
+        ticket: Ticket | None = self._ticket("find_ticket", timeout, kind=kind, key=key)
+        # Older protocols reject the fields of an action. A partial ticket shows that the swarm accepts them.
+        if ticket is None or "partial" not in ticket or action is None:
+            return ticket
+        return self._ticket("find_ticket", timeout, key=key, **_action_fields(kind, action))
+
+    def equal(
+        self,
+        subject: TicketAction | Ticket,
+        *,
+        ignore: Sequence[str] | None = None,
+        by_position: bool | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+    ) -> EqualTickets:
+        """Finds the tickets of an action under any key. Requires protocol 5. `timeout` applies to each page.
+
+        These are its three newest runs, its three newest waiting tickets, and all `started` and `unsure` tickets whose
+        arguments are the same or differ only by additional fields.
+
+        Args:
+            subject: An action, or a ticket, which the result then omits. Arguments above 16 KiB must be the same,
+                unless you pass their ticket.
+            ignore: Up to 256 JSON pointers to values that may differ in a `started` or `unsure` ticket.
+            by_position: If True, the arguments are a list of parameters, or the only one. A list may be longer.
+
+        Example:
+            has_run_before = any(each["state"] == "done" for each in approver.tickets.equal(ticket)["tickets"])
+        """
+        if isinstance(ignore, str):
+            raise refusal("INVALID_FIELD", "ignore: must be a list of JSON pointers, not one string")
+        question = {**_equal_question(subject), "ignore": [*ignore] if ignore else None, "by_position": by_position}
+        self._session().require_protocol(KEY_RECORDS_PROTOCOL, "searches for equal actions", timeout)
+        # A ticket that ends between two pages can be on both.
+        by_id: dict[int, Ticket] = {}
+        before = None
+        while True:
+            page = self._run("equal_tickets", timeout, before=before, **question)
+            by_id.update((ticket["id"], ticket) for ticket in page["tickets"])
+            if (before := page["next"]) is None:
+                tickets = [by_id[number] for number in sorted(by_id, reverse=True)]
+                return {"tickets": tickets, "more": page["more"], "indexed": page["indexed"]}
 
     def list(
         self,
@@ -352,6 +423,8 @@ class Tickets:
         """
         if not isinstance(terms, Mapping) or "op" in terms or not all(isinstance(name, str) for name in terms):
             raise refusal("INVALID_FIELD", "terms: must be a dictionary with the fields of a policy")
+        if any(terms.get(field) is not None for field in ("remember_ms", "shrink_early")):
+            self._session().require_protocol(KEY_RECORDS_PROTOCOL, "policies with remember_ms or shrink_early", timeout)
         if feature := _feature_of_protocol_4(terms):
             self._session().require_protocol(CLIENTS_PROTOCOL, feature, timeout)
         return cast(Policy, self._run("set_policy", timeout, **{**terms, "version": None})["policy"])

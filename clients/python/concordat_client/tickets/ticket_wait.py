@@ -82,6 +82,9 @@ class TicketWait:
         for state in self._states:
             check_choice("until", state, *TICKET_STATES)
         self._ticket, self._after = (ticket, ticket["revision"]) if isinstance(ticket, Mapping) else self._read(number)
+        # A watch omits the changes of a hidden ticket. This read fails instead.
+        if "partial" in self._ticket and not self._is_over():
+            self._ticket, self._after = self._read(number)
         self._checked = self._ticket["revision"]
         self._checked_ticket = self._ticket
         self._key = f"{self._ticket['kind']}/{number}"

@@ -53,6 +53,9 @@ export type {
   TicketAction,
   TicketEnd,
   TicketStart,
+  EqualTickets,
+  EqualTicketsOptions,
+  FindTicketOptions,
   TicketWaitOptions,
   TicketWatchOptions,
 } from './tickets/types';

@@ -53,7 +53,8 @@ export class EpochHistory {
   readonly tables: readonly EpochTable[];
   private readonly privateKeys = new Map<string, KeyPair['privateKey']>();
 
-  constructor(seed = 'a', protocol = 1) {
+  /** The swarm is founded with `protocol`, and has `laterProtocol` from epoch 1 on. */
+  constructor(seed = 'a', protocol = 1, laterProtocol = protocol) {
     const first = createEpochTable({
       protocol,
       checkpointInterval: 8,
@@ -76,7 +77,7 @@ export class EpochHistory {
     grown.push((grown[2] ?? []).map((member, index) => ({ ...member, isolated: index === 3 })));
     this.tables = grown.map((members, index) => ({
       ...first,
-      members,
+      members: index === 0 ? members : members.map((member) => ({ ...member, protocol: laterProtocol })),
       epoch: epoch(index),
       baseSequence: sequence(BOUNDARIES[index] ?? 0),
     }));

@@ -10,6 +10,7 @@ import {
   memberIndex,
   nodeId,
   proposalId,
+  protocolOf,
   sequence,
   stateDigest,
   toBase64Url,
@@ -19,10 +20,13 @@ import {
 } from '@concordat/protocol';
 import {
   acknowledgementBytes,
+  admissionBytes,
+  type AdmitClient,
   attestedBytes,
   type Attestation,
   confirmationBytes,
   encodeStateRequest,
+  isFailure,
   type KeepAlive,
   keepAliveDigest,
   proveKey,
@@ -115,16 +119,25 @@ export class StateLink implements SwarmLink {
   constructor(
     protocol = 2,
     private readonly history = HISTORY,
-    sandbox?: Sandbox,
+    private readonly sandbox?: Sandbox,
   ) {
-    const members = this.history.genesis.table.members.map((member) => ({ ...member, protocol }));
-    this.state = new SharedState({
-      hash: nativeHash,
-      swarmId: this.history.swarmId,
-      committee: new Committee({ ...this.history.genesis.table, members, operators: [OPERATOR.publicKey] }, nativeHash),
-      verify: (...signed) => suite.verify(...signed),
-      ...(sandbox && { sandbox }),
-    });
+    this.state = new SharedState(this.basisOf(protocol));
+  }
+
+  /** Begins epoch 1, with the protocol that `history` has from then on. */
+  upgrade(): void {
+    this.epoch = 1;
+    this.state.beginEpoch(this.basisOf(protocolOf(this.history.committee(1).table)));
+  }
+
+  /** Returns a new client that the party `n0` has admitted. */
+  admit(name: string, role: AdmitClient['role']): SwarmClient {
+    const { publicKey, privateKey } = suite.generate();
+    const proof = toBase64Url(suite.sign(privateKey, admissionBytes(this.history.swarmId, 'n0', name)));
+    const request = { op: 'admit_client', party: 'n0', name, role, key: toBase64Url(publicKey), proof } as const;
+    const result = this.operate(request, this.history.genesis.table.members[0]?.publicKey);
+    if (isFailure(result)) throw new Error(`cannot admit ${name}: ${JSON.stringify(result)}`);
+    return this.client(privateKey);
   }
 
   /** Returns a client on this link that trusts the genesis. */
@@ -216,6 +229,18 @@ export class StateLink implements SwarmLink {
     return { epoch, acknowledgements };
   }
 
+  private basisOf(protocol: number): Parameters<SharedState['beginEpoch']>[0] {
+    const { history, sandbox } = this;
+    const members = history.genesis.table.members.map((member) => ({ ...member, protocol }));
+    return {
+      hash: nativeHash,
+      swarmId: history.swarmId,
+      committee: new Committee({ ...history.genesis.table, members, operators: [OPERATOR.publicKey] }, nativeHash),
+      verify: (...signed) => suite.verify(...signed),
+      ...(sandbox && { sandbox }),
+    };
+  }
+
   private async behave(
     conduct: MemberBehavior | undefined,
     { verb: endpoint, question, member }: Pick<Asked, 'verb' | 'question' | 'member'>,
@@ -257,9 +282,8 @@ export class StateLink implements SwarmLink {
       this.run({ op: 'expire', leases: [[id, this.state.leases.get(id)?.renewals ?? 0]] }, node);
   }
 
-  /** Executes a request that the operator has signed. */
-  operate(request: StateOperation): Result {
-    const { publicKey } = OPERATOR;
+  /** Executes a request that the operator has signed, or another key. */
+  operate(request: StateOperation, publicKey = OPERATOR.publicKey): Result {
     const signed = {
       signer: { kind: 'client', publicKey },
       signerKey: `c:${clientId(nativeHash, publicKey)}`,
@@ -420,5 +444,6 @@ export class StateLink implements SwarmLink {
 export const compacted = (least: number): RefusedRequest =>
   new RefusedRequest(410, 'COMPACTED', 'state.watch: too late', 'too late', { compacted: least });
 
-/** Returns a link to a swarm whose genesis has the given protocol. */
-export const linkOfProtocol = (protocol: number): StateLink => new StateLink(protocol, new EpochHistory('a', protocol));
+/** Returns a link to a swarm whose genesis has the given protocol. `upgrade` takes it to `laterProtocol`. */
+export const linkOfProtocol = (protocol: number, laterProtocol = protocol): StateLink =>
+  new StateLink(protocol, new EpochHistory('a', protocol, laterProtocol));

@@ -1,7 +1,9 @@
-import { PROTOCOL_VERSION } from '@concordat/protocol';
+import { DAY_MS, PROTOCOL_VERSION } from '@concordat/protocol';
 import type { PolicyTerms, Ticket } from '@concordat/shared-state';
+import type { SwarmClient } from '../swarm/swarm-client';
 import type { TicketRequest } from '../tickets/types';
 import type { TicketTable } from '../tickets/transaction-store';
+import { EpochHistory } from './epoch-history';
 import { StateLink } from './state-link';
 
 export interface Payment {
@@ -11,13 +13,16 @@ export interface Payment {
 
 export const PAYMENT: Payment = { invoice: 17, amount: 90 };
 
+const CURRENT = new EpochHistory('a', PROTOCOL_VERSION);
+
 /** A swarm with an agent and an executor (`payer`). Tickets need no votes, and are granted if the budget allows. */
 export class TicketScene {
-  readonly link = new StateLink(PROTOCOL_VERSION);
-  readonly agent = this.link.client();
-  readonly payer = this.link.client();
+  readonly agent: SwarmClient;
+  readonly payer: SwarmClient;
 
-  constructor() {
+  constructor(readonly link = new StateLink(PROTOCOL_VERSION, CURRENT)) {
+    this.agent = link.client();
+    this.payer = link.client();
     this.link.operate({ op: 'set_budget', name: 'money', limit: 1000 });
     this.policy();
   }
@@ -32,6 +37,13 @@ export class TicketScene {
 
   ask(fields: Partial<TicketRequest> = {}): Promise<Ticket> {
     return this.agent.tickets.request({ kind: 'pay', key: 'invoice-17', arguments: PAYMENT, costMax: 100, ...fields });
+  }
+
+  /** Moves log time beyond the default `keep_ms` for one batch, so that the ended tickets shrink or are deleted. */
+  shrink(): void {
+    this.link.aheadMs += 31 * DAY_MS;
+    this.link.operate({ op: 'put', key: 'month', value: '' });
+    this.link.aheadMs -= 31 * DAY_MS;
   }
 
   /** Returns the ticket's current value in the swarm's state. */

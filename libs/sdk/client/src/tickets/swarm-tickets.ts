@@ -1,4 +1,4 @@
-import { originId, portableHash, swarmId, protocolOf } from '@concordat/protocol';
+import { originId, portableHash, swarmId, protocolOf, utf8Length } from '@concordat/protocol';
 import {
   argumentsDigest,
   type Ask,
@@ -11,6 +11,7 @@ import {
   type PolicyTerms,
   resultDigest,
   type Ticket,
+  TICKET_BOUNDS,
   type TicketBudget,
   type TicketFilter,
   type TicketOutcomes,
@@ -34,6 +35,9 @@ import { type ArgumentsSender, askWithArguments, createSenders, readArguments } 
 import { type TicketReceipt, verifyReceipt } from './ticket-receipt';
 import type {
   AwaitApprovalOptions,
+  EqualTickets,
+  EqualTicketsOptions,
+  FindTicketOptions,
   HaltTarget,
   SetPolicyOptions,
   TicketRequest,
@@ -76,6 +80,16 @@ export function actionDigest({ kind, resource = '', arguments: args, salt }: Tic
     throw invalid('salt', `must be text of ${SALT_LENGTH_MIN} characters or more`);
   checkedRequest({ op: 'ask', kind, key: '-', resource });
   return argumentsDigest(portableHash, { kind, resource, arguments: argumentsText(args), salt: salt ?? '' });
+}
+
+/** Returns the fields of `equal_tickets` that describe a ticket or an action. */
+function equalQuestion(subject: TicketAction | Ticket): Readonly<Record<string, unknown>> {
+  const { kind, resource } = subject;
+  if ('digest' in subject)
+    return { kind, resource, digest: subject.digest, ticket: subject.partial === undefined ? subject.id : undefined };
+  const text = argumentsText(subject.arguments);
+  const isSent = subject.salt === undefined && utf8Length(text) <= TICKET_BOUNDS.argumentBytes;
+  return { kind, resource, digest: actionDigest(subject), arguments: isSent ? text : undefined };
 }
 
 function haltName(target: HaltTarget): { readonly scope: HaltScope; readonly name?: string } {
@@ -197,9 +211,47 @@ export class SwarmTickets {
     return (await order(this.channel, { op: 'get_ticket', ticket: ticketIdOf(id) }, options)).ticket;
   }
 
-  /** Resolves with the ticket that has this kind and idempotency key, or with null if there is none. */
-  async find(kind: string, key: string, options: CallOptions = {}): Promise<Ticket | null> {
-    return (await order(this.channel, { op: 'find_ticket', kind, key }, options)).ticket;
+  /**
+   * Resolves with the ticket that has this kind and idempotency key, or with null if there is none. From protocol 5 on,
+   * the ticket is `partial` if it has shrunk, or is hidden from this client.
+   */
+  async find(kind: string, key: string, options: FindTicketOptions = {}): Promise<Ticket | null> {
+    const question = { op: 'find_ticket', kind, key } as const;
+    const { ticket } = await order(this.channel, question, options);
+    const { action } = options;
+    // Older protocols reject the fields of an action. A partial ticket shows that the swarm accepts them.
+    if (ticket?.partial === undefined || action === undefined) return ticket;
+    const digest = actionDigest({ ...action, kind });
+    return (await order(this.channel, { ...question, resource: action.resource, digest }, options)).ticket;
+  }
+
+  /**
+   * Finds the tickets of an action under any key: its three newest runs, its three newest waiting tickets, and all
+   * `started` and `unsure` tickets whose arguments are the same or differ only by additional fields. Requires protocol 5.
+   *
+   * If you pass a ticket, the result omits it. Arguments above 16 KiB must be the same, unless you pass their ticket.
+   *
+   * @example
+   * ```ts
+   * const { tickets } = await approver.tickets.equal(ticket);
+   * const hasRunBefore = tickets.some(({ state }) => state === 'done');
+   * ```
+   */
+  async equal(subject: TicketAction | Ticket, options: EqualTicketsOptions = {}): Promise<EqualTickets> {
+    const question = { ...equalQuestion(subject), ignore: options.ignore, by_position: options.byPosition };
+    await this.requireProtocol(5, 'finding equal actions', options);
+    // A ticket that ends between two pages can be on both.
+    const byId = new Map<number, Ticket>();
+    for (let before: number | undefined; ;) {
+      const { tickets, next, more, indexed } = await order(
+        this.channel,
+        { ...question, op: 'equal_tickets', before },
+        options,
+      );
+      for (const ticket of tickets) byId.set(ticket.id, ticket);
+      if (next === null) return { tickets: [...byId.values()].sort((a, b) => b.id - a.id), more, indexed };
+      before = next;
+    }
   }
 
   /**
@@ -244,6 +296,8 @@ export class SwarmTickets {
       typeof ticketOrId !== 'object'
         ? await this.read(ticketOrId, options)
         : { ticket: ticketOrId, revision: ticketOrId.revision };
+    // A watch omits the changes of a hidden ticket. This read fails instead.
+    if (ticket.partial !== undefined && !isOver(ticket)) ({ ticket, revision } = await this.read(ticket.id, options));
     while (!isOver(ticket) && !waitTimeout.aborted) {
       const key = `${ticket.kind}/${ticket.id}`;
       try {
@@ -404,6 +458,8 @@ export class SwarmTickets {
    */
   async setPolicy(terms: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
+    if ((terms.remember_ms ?? terms.shrink_early) !== undefined)
+      await this.requireProtocol(5, 'a policy with remember_ms or shrink_early', options);
     const feature = featureOfProtocol4(terms, condition !== undefined);
     if (feature !== undefined) await this.requireProtocol(4, feature, options);
     return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))

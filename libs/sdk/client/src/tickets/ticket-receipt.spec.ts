@@ -2,12 +2,12 @@ import { verifierPrimitives } from '@concordat/crypto';
 import { swarmId as idOfSwarm } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import { EpochHistory } from '../testing/epoch-history';
-import { HISTORY } from '../testing/state-link';
+import { HISTORY, StateLink } from '../testing/state-link';
 import { PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { type IntendedAction, type TicketReceipt, verifyGrant, verifyReceipt } from './ticket-receipt';
 
 const primitives = verifierPrimitives('ed25519');
-const scene = new TicketScene();
+const scene = new TicketScene(new StateLink());
 const { link } = scene;
 const CHAIN = { chain: HISTORY.chain() };
 let started: Ticket;

@@ -64,6 +64,30 @@ export interface TicketEnd {
   readonly early?: boolean | undefined;
 }
 
+/** The options of `tickets.find`. */
+export interface FindTicketOptions extends CallOptions {
+  /** The action for which you use the key. A partial ticket has its `digest` and `resource` if they match. */
+  readonly action?: Omit<TicketAction, 'kind'> | undefined;
+}
+
+/** The options of `tickets.equal`. They apply only to the comparison with `started` and `unsure` tickets. */
+export interface EqualTicketsOptions extends CallOptions {
+  /** Up to 256 JSON pointers to values in the arguments that may differ. */
+  readonly ignore?: readonly string[] | undefined;
+  /** If true, the arguments are a function's parameters: a list of them, or the only one. A list may be longer. */
+  readonly byPosition?: boolean | undefined;
+}
+
+/** The result of `tickets.equal`. */
+export interface EqualTickets {
+  /** Newest first. A ticket that has shrunk, or is hidden from this client, is partial and has no key. */
+  readonly tickets: readonly Ticket[];
+  /** True if the action has more tickets that have run or wait. */
+  readonly more: boolean;
+  /** False while the members still index the tickets that ended before the upgrade to protocol 5. */
+  readonly indexed: boolean;
+}
+
 /** The options of `tickets.wait`. */
 export interface TicketWaitOptions extends CallOptions {
   /** The states that end the wait. Default: every state except `asked`. A final state always ends the wait. */
