@@ -213,13 +213,12 @@ class ExecutorWithFileStore(Executor):
         self.ticket.update(id=5, fence=7)
         self.assertIn("later ticket", self.assert_ends("NO_EFFECT", mock.Mock()).message)
 
-    def test_a_generator_action_is_never_reported_as_done(self) -> None:
+    def test_a_generator_function_is_rejected(self) -> None:
         async def later(*_: object) -> Any:
             yield
 
         with self.assertRaisesRegex(TypeError, "cannot be a generator"):
             self.pay(later)
-        self.assert_ends("UNSURE", lambda *_: (each for each in PAYMENT))
 
     def test_requires_a_genesis_and_an_integer_cost(self) -> None:
         with self.assertRaisesRegex(ValueError, "requires `genesis`"):

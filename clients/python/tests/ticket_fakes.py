@@ -25,7 +25,13 @@ PAYMENT = {"invoice": 17, "amount": 90}
 
 def started(**changed: Any) -> Any:
     now = int(time.time() * 1000)
-    action = {"kind": "pay", "resource": "", "digest": action_digest("pay", "", PAYMENT, None), "cost_max": 100}
+    action = {
+        "kind": "pay",
+        "key": "invoice-17",
+        "resource": "",
+        "digest": action_digest("pay", "", PAYMENT, None),
+        "cost_max": 100,
+    }
     start = {"executor": client_name(PAYER.public), "store": "s", "fence": 7, "started_at": now, "use_by": now + 60_000}
     return {"id": 5, "revision": 7, "state": "started", "exclusive": False, **action, **start, **changed}
 

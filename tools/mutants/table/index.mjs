@@ -61,6 +61,7 @@ import { SIMULATED_READS } from './simulated-reads.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
+import { STORED_RESULTS } from './stored-results.mjs';
 import { SUSPENSION } from './suspension.mjs';
 import { LOCK_REQUESTS } from './lock-requests.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
@@ -163,6 +164,7 @@ export const MUTANTS = [
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
+  ...STORED_RESULTS,
   ...TICKET_PAGE,
   ...APPROVER_ROUTES,
   ...NOTIFICATIONS,

@@ -195,11 +195,7 @@ export const TICKET_EXECUTORS = [
     section: '15',
     rule: 'The first caller gets the value that the effect returned.',
     patches: [
-      patch(
-        'client/tickets/with-ticket',
-        'result: own.value as Result',
-        "result: JSON.parse(stored.result ?? 'null') as Result",
-      ),
+      patch('client/tickets/with-ticket', '(own.value as Result)', "(JSON.parse(stored.result ?? 'null') as Result)"),
     ],
     killers: [
       test(

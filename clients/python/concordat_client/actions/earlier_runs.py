@@ -9,11 +9,11 @@ from typing import Any, NamedTuple
 
 from ..state.errors import StateError
 from ..tickets.answers import Ticket
-from ..tickets.attempt import SETTLED, TicketedResult, result_of_ended
+from ..tickets.attempt import DAMAGED, SETTLED, TicketedResult, result_of_ended
 from ..tickets.client import Tickets
 from ..tickets.outcomes import no_effect
 from ..tickets.store_access import StoreAccess
-from ..tickets.stores import TicketRecord, TicketStore
+from ..tickets.stores import RunRecord, TicketStore
 from .action_call import ActionCall
 from .advice import Advice
 from .equal_tickets import equal_tickets
@@ -48,7 +48,7 @@ class EarlierRuns(NamedTuple):
     def is_started_here(self, ticket: Ticket) -> bool:
         return self.store is not None and (ticket["executor"], ticket["store"]) == (self.tickets.id, self.store.id)
 
-    def record_of(self, ticket: Ticket) -> TicketRecord:
+    def record_of(self, ticket: Ticket) -> RunRecord:
         if self.store is None or self.store.id != ticket["store"]:
             return None
         access = StoreAccess(self.store, self.tickets.origin_id, ticket["id"], self.timeout, 0)
@@ -92,7 +92,8 @@ class EarlierRuns(NamedTuple):
                 return ticket
             raise still_running(ticket)
         if record is not None and self.is_started_here(ticket):
-            ticket = self.report(ticket, INTERRUPTED if isinstance(record, str) else record)
+            unknown = {**INTERRUPTED, "reason": DAMAGED} if record == "damaged" else INTERRUPTED
+            ticket = self.report(ticket, unknown if isinstance(record, str) else record)
         if is_unfinished(ticket):
             raise self.unfinished(ticket)
         return ticket

@@ -10,6 +10,7 @@ from ..steps import Steps
 from ..tickets.answers import Ticket
 from ..tickets.attempt import Action, Attempt, TicketedResult
 from ..tickets.client import Tickets
+from ..tickets.lazy_results import completed
 from ..tickets.receipts import CLOCK_ERROR_SECONDS
 from ..tickets.store_access import StoreAccess
 from ..tickets.stores import TicketStore
@@ -53,5 +54,5 @@ class StoreExecutor:
 
     def _run_effect(self, *_: object) -> object:
         self._has_run = True
-        self._returned = [self._effect()]
+        self._returned = [completed(self._effect())]
         return self._returned[0]

@@ -19,6 +19,7 @@ from ..actions.ticket_states import ticket_error
 from ..aio.call import AsyncCall
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.local_swarm import notify
+from ..approvals.recent_calls import check_same_closure
 from ..encoding import sha256
 from ..pools import SETUP
 from ..scope import interruptible
@@ -123,6 +124,9 @@ class Invocation:
         call = ToolCall(self._id, self._input, self._conversation, paused)
         with interruptible():
             action = CallLookup(swarm, self._gate, call).action()
+        # A default key names the conversation.
+        if action.keyed_by == "user":
+            check_same_closure(swarm.tickets.swarm_id, action, self._gate.callee)
         self._waiting: WaitingCall = {
             "id": call.id,
             "input": action.arguments,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import functools
 from typing import Any
 
 from langchain_core.tools import BaseTool
@@ -13,6 +14,7 @@ from pydantic_core import to_jsonable_python
 from ..actions.equal_tickets import is_same_json
 from ..state.errors import refusal
 from ..tickets.argument_types import in_order
+from ..tickets.lazy_results import Replay, completed, completed_in_task
 from ..tickets.records import declared_fields, is_record
 from .generated_values import Path, generated_paths, value_at
 
@@ -69,6 +71,10 @@ def _replaced(value: Any, path: Path, plain: object) -> Any:
     return getattr(value, "_make", tuple)(copied) if isinstance(value, tuple) else copied
 
 
+def _items_or(output: object) -> object:
+    return output.items if isinstance(output, Replay) else output
+
+
 class ToolInput:
     """The constructor raises the tool's validation error for an invalid input.
 
@@ -106,8 +112,19 @@ class ToolInput:
     def bound_tool(self) -> BaseTool:
         """Returns the tool in a form that does not parse its input again."""
         bound = copy.copy(self._tool)
-        # The original's methods run, so that a tool which changes its own attributes keeps them.
-        vars(bound).update(_parse_input=lambda *_: self._parsed, _run=self._tool._run, _arun=self._tool._arun)
+        tool = self._tool
+
+        # The original's methods run, so that a tool which changes its own attributes keeps them. LangChain would turn
+        # a generator into text without running it.
+        @functools.wraps(tool._run)
+        def run(*args: Any, **kwargs: Any) -> object:
+            return _items_or(completed(tool._run(*args, **kwargs)))
+
+        @functools.wraps(tool._arun)
+        async def async_run(*args: Any, **kwargs: Any) -> object:
+            return _items_or(completed(await completed_in_task(tool._arun(*args, **kwargs))))
+
+        vars(bound).update(_parse_input=lambda *_: self._parsed, _run=run, _arun=async_run)
         return bound
 
     def _parse(self, given: Any) -> Any:

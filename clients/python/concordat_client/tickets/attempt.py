@@ -21,18 +21,20 @@ from .answers import Ticket, TicketReceipt
 from .arguments import action_digest
 from .client import Tickets
 from .database_errors import is_constraint_violation, is_transient, is_value_too_long, is_write_forbidden
-from .effects import check_finished, effect_turn
+from .effects import effect_turn
+from .lazy_results import completed
 from .outcomes import NOT_STORED, done, failed, no_effect, read_result, without_result
 from .own_failures import is_own_failure
 from .receipts import grant_error
 from .store_access import StoreAccess, store_failed
-from .stores import EffectError, StoredOutcome, TicketRecord
+from .stores import EffectError, EndRecord, RunRecord, StoredOutcome
 
 # The reason that the ticket records if the effect raises. A fixed text is used because the reason is public, and the
 # exception's message could contain a secret.
 THREW = "the effect threw an error"
 INTERRUPTED = "the call was cancelled during the effect"
 SETTLED = "the ticket was settled before its effect began"
+DAMAGED = "its record in the store is damaged, or belongs to another action"
 LEFT_TRANSACTION = "the effect ended its transaction itself"
 # The maximum number of attempts if the transaction fails with an unrecognized error after the effect has returned. The
 # commit may have succeeded with only its acknowledgement lost. In that case, the next attempt finds the stored outcome.
@@ -103,7 +105,7 @@ def _reason_of(raised: Exception) -> str:
     return INTERRUPTED if isinstance(raised, Interrupted) else THREW
 
 
-def result_of_ended(ticket: Ticket, record: TicketRecord) -> TicketedResult:
+def result_of_ended(ticket: Ticket, record: RunRecord) -> TicketedResult:
     """Returns the result of a ticket whose outcome the swarm has, or raises its error.
 
     The ticket may have been settled, so its state counts even if the store's record differs.
@@ -118,7 +120,9 @@ def result_of_ended(ticket: Ticket, record: TicketRecord) -> TicketedResult:
         error.result = result
         raise error
     answer = TicketedResult(result=result, ticket=ticket, repeated=True)
-    if stored is None:
+    if record == "damaged":
+        answer["warning"] = f"{summary}, but its result is not available: {DAMAGED}"
+    elif stored is None:
         missing = f"{summary}, but this store has no result: it was settled, or ran with another store"
         answer["warning"] = ticket["reason"] if ticket["reason"].startswith(NOT_STORED) else missing
     elif warning:
@@ -183,7 +187,7 @@ class Attempt:
 
     def _run_once(
         self, effect: Effect, ticket: Ticket, receipt: TicketReceipt, asked: moment.Moment, takes_turns: bool
-    ) -> StoredOutcome | None:
+    ) -> EndRecord:
         access = self._access
 
         def work(transaction: Any) -> StoredOutcome:
@@ -191,22 +195,24 @@ class Attempt:
                 return self._act(effect, receipt, transaction, asked)
 
         try:
-            return access.once(ticket, work, self._should_retry)
+            stored = access.once(ticket, work, self._should_retry)
         except Exception as raised:
             if not self._has_run or access.has_timed_out:
                 raise
             return self._recover(ticket, raised)
+        # A user's own store may change the record that this call has just passed to it.
+        return self._own.stored if stored == "damaged" and self._has_just_run and self._own else stored
 
     def _is_own(self, ticket: Ticket) -> bool:
         return (ticket["executor"], ticket["digest"]) == (self._tickets.id, self._digest)
 
-    def _record_of_ended(self, ticket: Ticket) -> TicketRecord:
+    def _record_of_ended(self, ticket: Ticket) -> RunRecord:
         if ticket["store"] != self._store.id or self._access.inspect(ticket) == "running":
             return None
         # If the store has no record, write one, so that a stalled call cannot run the effect of a settled ticket.
         return self._keep(ticket, no_effect(SETTLED))
 
-    def _keep(self, ticket: Ticket, stored: StoredOutcome) -> StoredOutcome | None:
+    def _keep(self, ticket: Ticket, stored: StoredOutcome) -> EndRecord:
         """Stores the outcome, unless the store already has a record of the ticket."""
         return self._access.once(ticket, lambda _: stored)
 
@@ -236,8 +242,7 @@ class Attempt:
         self._own = self._raised = None
         try:
             # Each run gets its own copy: a run that was rolled back may have changed its arguments.
-            value = effect(copy.deepcopy(action.arguments), context)
-            check_finished(value)
+            value = completed(effect(copy.deepcopy(action.arguments), context))
         except Exception as raised:
             self._raised = raised
             if self._store.rolls_back or not isinstance(raised, EffectError):
@@ -276,7 +281,7 @@ class Attempt:
         self._unknown_failures += 1
         return self._unknown_failures < UNKNOWN_FAILURES_MAX
 
-    def _recover(self, ticket: Ticket, raised: Exception) -> StoredOutcome | None:
+    def _recover(self, ticket: Ticket, raised: Exception) -> EndRecord:
         """Returns the ticket's outcome after the store's `once` failed and will not be retried.
 
         Raises if no outcome can be recorded. The ticket then stays open, and a later call can finish it.
@@ -308,9 +313,9 @@ class Attempt:
         field: Any = "run" if "run" in stored else "result"
         return own if stored.get(field) == own.stored.get(field) else None
 
-    def _report(self, known: Ticket, stored: StoredOutcome | None) -> TicketedResult:
-        if stored is None:
-            return self._report_begun(known)
+    def _report(self, known: Ticket, stored: EndRecord) -> TicketedResult:
+        if not isinstance(stored, dict):
+            return self._report_unknown(known, is_damaged=stored is not None)
         own = self._run_of(stored)
         ticket = self._finish(known, stored, None if own is None else own.value)
         reason = stored.get("reason") or ""
@@ -325,12 +330,12 @@ class Attempt:
                 _log.warning("ticket %s: %s", known["id"], reason)
         return answer
 
-    def _report_begun(self, known: Ticket) -> TicketedResult:
-        """Handles an effect that began and is no longer running, but has no stored outcome."""
+    def _report_unknown(self, known: Ticket, is_damaged: bool) -> TicketedResult:
+        """Handles an effect that began and is no longer running, but has no usable outcome in the store."""
         name = f"ticket {known['id']}"
-        if not self._has_run:
+        if not self._has_run and not is_damaged:
             raise _error("UNSURE", f"the effect of {name} has begun, but this store has no outcome for it", known)
-        why = LEFT_TRANSACTION if self._raised is None else _reason_of(self._raised)
+        why = DAMAGED if is_damaged else LEFT_TRANSACTION if self._raised is None else _reason_of(self._raised)
         ticket = self._finish(known, {"outcome": "unsure", "reason": why}, None)
         raise _error("UNSURE", f"{why}: inspect the resource, then settle {name}", ticket) from self._raised
 

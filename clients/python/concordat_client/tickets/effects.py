@@ -10,11 +10,11 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from ..aio.call import AsyncCall, NotStarted
+from .lazy_results import NOT_FINISHED, completed, completed_in_task, discard, needs_task
 from .stores import EffectError
 from .waiting import Calls
 
 CANCELLED = "the call was cancelled before the effect began"
-NOT_FINISHED = "the function must finish its work before it returns"
 
 _blocking_effects = Calls()
 # The effect within which the current task runs. The effects that it calls take turns only with each other.
@@ -34,19 +34,6 @@ def is_async(function: object) -> bool:
     return _is(inspect.iscoroutinefunction, function)
 
 
-def check_finished(value: object) -> None:
-    """Raises TypeError if an effect returned work that has not run yet."""
-    if inspect.isawaitable(value) or inspect.isgenerator(value) or inspect.isasyncgen(value):
-        _discard(value)
-        advice = "use an `async def` that awaits all of its work"
-        raise TypeError(f"{NOT_FINISHED}, but it returned an object of type {type(value).__name__}: {advice}")
-
-
-def _discard(value: object) -> None:
-    if inspect.iscoroutine(value) and inspect.getcoroutinestate(value) == inspect.CORO_CREATED:
-        value.close()
-
-
 def bridged(call: AsyncCall, effect: Callable[..., object]) -> Callable[..., object]:
     """Returns a blocking form of the effect, for a step of `call`.
 
@@ -57,7 +44,7 @@ def bridged(call: AsyncCall, effect: Callable[..., object]) -> Callable[..., obj
 
     def in_task(*args: object, **kwargs: object) -> object:
         try:
-            return call.in_task(lambda: effect(*args, **kwargs))
+            return call.in_task(lambda: completed_in_task(effect(*args, **kwargs)))
         except NotStarted:
             raise EffectError("no_effect", CANCELLED) from None
 
@@ -66,10 +53,12 @@ def bridged(call: AsyncCall, effect: Callable[..., object]) -> Callable[..., obj
             raise EffectError("no_effect", CANCELLED)
         value = context.run(effect, *args)
         try:
-            return call.in_task(lambda: value) if inspect.isawaitable(value) else value
+            if needs_task(value):
+                return call.in_task(lambda: completed_in_task(value))
         except NotStarted:
-            _discard(value)
+            discard(value)
             raise
+        return context.run(completed, value)
 
     return in_task if is_async(effect) else in_thread
 

@@ -16,6 +16,7 @@ from typing import cast
 
 from ..files import read_bytes
 from .outcomes import without_result
+from .record_check import parse_record
 from .run_marker import is_running, run_marker
 from .stores import (
     STALE_FENCE,
@@ -94,7 +95,7 @@ def _id_in(folder: Path) -> str:
 
 def _text_of(file: Path) -> str | None:
     try:
-        return read_bytes(file).decode()
+        return read_bytes(file).decode(errors="replace")
     except FileNotFoundError:
         return None
 
@@ -150,7 +151,8 @@ class _TicketFiles:
                 return "running"
             if self._marker() == marker:
                 return "begun"
-        return None
+        # An outcome forbids another run even if `<ticket>.begun` was lost.
+        return self._read_end()
 
     def _marker(self) -> str | None:
         text = _text_of(self._begun)
@@ -189,7 +191,7 @@ class _TicketFiles:
         if text is None:
             line = re.search(r"\n(.+)\n\.$", _text_of(self._begun) or "")
             text = line[1] if line else None
-        return None if text is None else cast(StoredOutcome, json.loads(text))
+        return None if text is None else cast(StoredOutcome, parse_record(text))
 
 
 class _FileStore:

@@ -17,6 +17,7 @@ from typing import Any, Protocol, cast
 
 from .database_errors import is_transient
 from .outcomes import without_result
+from .record_check import parse_record
 from .stores import BEGUN, STALE_FENCE, StoredGrant, StoredOutcome, TicketRecord, TicketRows, TicketTable
 from .waiting import Calls, next_pause
 
@@ -69,7 +70,7 @@ class _Run:
     def _read(self, transaction: Any) -> TicketRecord:
         text = self._table.get(transaction, self._rows.key)
         if text != BEGUN:
-            return None if text is None else cast(StoredOutcome, json.loads(text))
+            return None if text is None else cast(StoredOutcome, parse_record(text))
         now_ms, started_ms = self._table.clock(transaction)
         heartbeat = json.loads(self._table.get(transaction, self._heartbeat_key) or "{}")
         if heartbeat.get("run") in _unused_runs:

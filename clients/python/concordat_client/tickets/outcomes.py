@@ -8,11 +8,12 @@ import errno
 import json
 import math
 import numbers
-from typing import Any
+from typing import Any, cast
 
 from ..values import written
 from .answers import Ticket
 from .database_errors import sqlstate
+from .record_check import rechecked
 from .result_decoding import ResultDecoder
 from .result_encoding import ResultEncoder
 from .stores import StoredOutcome
@@ -58,8 +59,13 @@ def _add_result(stored: StoredOutcome, value: object) -> str | None:
         return f"the stored result is plain JSON: its types have more than {RESULT_BYTES_MAX} bytes"
     if shape:
         stored["python_types"] = types
-    changed = ", ".join(sorted(encoder.changed))
-    return changed and f"the stored result differs in values that JSON lacks: {changed}"
+    remarks = {
+        "omits objects that may hold credentials": encoder.omitted,
+        "differs in values that JSON lacks": encoder.changed,
+    }
+    return "; ".join(
+        f"the stored result {what}: {', '.join(sorted(names))}" for what, names in remarks.items() if names
+    )
 
 
 def read_result(stored: StoredOutcome) -> tuple[Any, str]:
@@ -121,4 +127,6 @@ def without_result(stored: StoredOutcome, error: BaseException) -> StoredOutcome
     rest.pop("python_types", None)
     code = errno.errorcode.get(error.errno or 0) if isinstance(error, OSError) else sqlstate(error)
     why = f" with {code}" if code else ""
-    return _with_remarks(rest, f"{NOT_STORED}: the store failed{why}", stored.get("reason"))
+    return cast(
+        StoredOutcome, rechecked(_with_remarks(rest, f"{NOT_STORED}: the store failed{why}", stored.get("reason")))
+    )

@@ -11,6 +11,7 @@ import inspect
 import ipaddress
 import pathlib
 import sys
+from collections.abc import Iterable
 from typing import Any
 
 
@@ -53,6 +54,19 @@ def fields_of(record: object) -> dict[str, Any]:
     if fields.keys() & extra.keys():
         raise ValueError("has an extra field with the name of a declared field")
     return {**fields, **extra}
+
+
+def hidden_fields(record: object, names: Iterable[str]) -> set[str]:
+    """Returns the fields that are private, or that the class keeps out of its `repr` or its serialized form."""
+    declared = declared_fields(type(record))
+    settings = {name: getattr(field, "field_info", field) for name, field in declared.items()}
+    return {
+        name
+        for name in names
+        if name.startswith("_") != (name == "__root__")
+        or not getattr(settings.get(name), "repr", True)
+        or getattr(settings.get(name), "exclude", None) is True
+    }
 
 
 def _is_data(cls: type, name: str) -> bool:

@@ -6,20 +6,26 @@ A shape is None for plain JSON. Otherwise, it has a `type`, and for a container 
 from __future__ import annotations
 
 import base64
+import collections
 import datetime
 import decimal
 import enum
 import math
 import numbers
+import types
 import uuid
 from collections.abc import Mapping
 from typing import Any, Optional
 
 from ..values import written
-from .records import fields_of, is_record, is_text_class, unset_fields
+from .lazy_results import Replay
+from .records import fields_of, hidden_fields, is_record, is_text_class, unset_fields
 
 Shape = Optional[dict[str, Any]]
 Encoded = tuple[Any, Shape]
+
+_SEQUENCES = (list, tuple, set, frozenset)
+_MAPPINGS = (dict, types.MappingProxyType, collections.UserDict, collections.ChainMap)
 
 
 def _class_shape(kind: str, value: object) -> dict[str, Any]:
@@ -45,12 +51,29 @@ def _scalar(value: object) -> Encoded | None:
     return (str(value), _class_shape("text", value)) if is_text_class(type(value)) else None
 
 
+def _has_fields(value: object) -> bool:
+    return isinstance(value, Mapping) or is_record(type(value))
+
+
+def _is_foreign(value: object) -> bool:
+    """Returns True for an object that is not data, such as a session, a function, or a library's class for headers."""
+    if isinstance(value, (_SEQUENCES, _MAPPINGS, enum.Enum, numbers.Number)) or is_record(type(value)):
+        return False
+    return not hasattr(type(value), "get_secret_value") and _scalar(value) is None
+
+
 class ResultEncoder:
-    """Encodes one result. `changed` collects the names of the types that it could not preserve."""
+    """Encodes one result. `changed` and `omitted` collect the names of the types that it could not preserve.
+
+    Objects with behaviour, such as clients and the settings of a request, hold credentials under any name. If the
+    effect has returned one, alone or in a list, it keeps its public fields that hold no other object. Anywhere else,
+    it may be a client, and is left out.
+    """
 
     def __init__(self) -> None:
         self.changed: set[str] = set()
-        self._ancestors: set[int] = set()
+        self.omitted: set[str] = set()
+        self._ancestors: dict[int, object] = {}
 
     def encode(self, value: object) -> Encoded:
         if isinstance(value, enum.Enum):
@@ -61,21 +84,42 @@ class ResultEncoder:
         if id(value) in self._ancestors:
             self.changed.add("cycle")
             return None, None
-        self._ancestors.add(id(value))
+        self._ancestors[id(value)] = value
         encoded = self._container(value)
-        self._ancestors.remove(id(value))
+        del self._ancestors[id(value)]
         return encoded
 
     def _container(self, value: object) -> Encoded:
-        if isinstance(value, (list, tuple, set, frozenset)):
+        if isinstance(value, Replay):
+            self.changed.add("iterator")
+            return self._sequence(value.items)
+        if isinstance(value, _SEQUENCES):
             return self._sequence(value)
-        if isinstance(value, Mapping):
+        if isinstance(value, _MAPPINGS) or (isinstance(value, Mapping) and self._is_outermost()):
             return self._mapping(value)
         if is_record(type(value)):
-            plain, shape = self._mapping(fields_of(value))
-            return plain, {**(shape or {}), **_class_shape("record", value), "unset": unset_fields(value)}
+            return self._record(value)
         self.changed.add(type(value).__name__)
         return str(value) if isinstance(value, numbers.Number) else None, None
+
+    def _is_outermost(self) -> bool:
+        parents = list(self._ancestors.values())[:-1]
+        return not parents or (len(parents) == 1 and isinstance(parents[0], (_SEQUENCES, Replay)))
+
+    def _record(self, record: object) -> Encoded:
+        fields = fields_of(record)
+        hidden = hidden_fields(record, fields)
+        if not any(map(_is_foreign, fields.values())):
+            omitted = {name for name in hidden if _has_fields(fields[name])}
+        elif self._is_outermost():
+            omitted = hidden | {name for name, each in fields.items() if _has_fields(each) or _is_foreign(each)}
+        else:
+            self.omitted.add(type(record).__name__)
+            return None, None
+        if omitted:
+            self.omitted.add(type(record).__name__)
+        plain, shape = self._mapping({**fields, **dict.fromkeys(omitted)})
+        return plain, {**(shape or {}), **_class_shape("record", record), "unset": unset_fields(record)}
 
     def _sequence(self, value: Any) -> Encoded:
         encoded = [self.encode(each) for each in value]

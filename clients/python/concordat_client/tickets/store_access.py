@@ -1,16 +1,17 @@
-"""Store access for one `with_ticket` call: waits for concurrent calls, and retries transactions."""
+"""Store access for one `with_ticket` call: waits for concurrent calls, retries transactions, and checks records."""
 
 from __future__ import annotations
 
 import random
 import time
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
 from ..state.errors import StateError
 from .answers import Ticket
 from .database_errors import is_transient
-from .stores import StoredOutcome, TicketRecord, TicketStore, stored_grant
+from .record_check import UnreadableRecordError, is_intact, with_check
+from .stores import EndRecord, RunRecord, StoredOutcome, TicketRecord, TicketStore, stored_grant
 from .waiting import Calls, StillRunning, wait_limit
 
 # The upper bound of the random pause before a retry. It starts at the first value and doubles up to the second.
@@ -53,13 +54,13 @@ class StoreAccess:
 
     def once(
         self, ticket: Ticket, work: Callable[[Any], StoredOutcome], should_retry: ShouldRetry = is_transient
-    ) -> StoredOutcome | None:
+    ) -> EndRecord:
         """Calls the store's `once`, and retries a failed transaction while `should_retry` returns True."""
         grant = stored_grant(self._swarm_id, ticket)
 
         def tracked() -> StoredOutcome | None:
             with _under_way.entered(self._key):
-                return self.store.once(grant, work)
+                return self.store.once(grant, lambda begun: with_check(work(begun), self._swarm_id, ticket))
 
         def call() -> StoredOutcome | None:
             try:
@@ -77,12 +78,20 @@ class StoreAccess:
                 message = f"another call is still running ticket {self.number}: {advice}"
                 raise StateError(409, "STILL_RUNNING", message, {"ticket": ticket}) from None
 
-        return self._retrying(call, should_retry, ticket)
+        return self._retrying(lambda: self._verified(ticket, call), should_retry, ticket)
 
-    def inspect(self, ticket: Ticket) -> TicketRecord:
+    def inspect(self, ticket: Ticket) -> RunRecord:
         """Reads the ticket's record without waiting. Returns None if there is none, or the store cannot do so."""
         inspect: Callable[[object], TicketRecord] = getattr(self.store, "inspect", lambda _: None)
-        return self._retrying(lambda: inspect(stored_grant(self._swarm_id, ticket)), is_transient, ticket)
+        grant = stored_grant(self._swarm_id, ticket)
+        return self._retrying(lambda: self._verified(ticket, lambda: inspect(grant)), is_transient, ticket)
+
+    def _verified(self, ticket: Ticket, read: Callable[[], T]) -> T | Literal["damaged"]:
+        try:
+            record = read()
+        except UnreadableRecordError:
+            return "damaged"
+        return "damaged" if isinstance(record, dict) and not is_intact(record, self._swarm_id, ticket) else record
 
     def _retrying(self, call: Callable[[], T], should_retry: ShouldRetry, ticket: Ticket | None) -> T:
         is_database = self.store.rolls_back or hasattr(self.store, "check")

@@ -11,6 +11,7 @@ from typing import Any, Literal, NamedTuple, Protocol, TypedDict, TypeVar, Union
 from ..encoding import sha256
 from .answers import End, Ticket
 from .own_failures import classify_failure
+from .record_check import parse_record
 from .shared_connection import kept_apart
 from .waiting import Calls
 
@@ -29,13 +30,15 @@ class _OptionalOutcomeFields(TypedDict, total=False):
     python_types: str
     reason: str
     run: str
+    check: str
 
 
 class StoredOutcome(_OptionalOutcomeFields):
     """The outcome of an effect, as a store records it. `result` is JSON text, and `python_types` has its types.
 
     `run` is a unique id for this run of the effect. If the database's acknowledgement of a commit is lost, the
-    caller uses the id to recognize the stored outcome as its own.
+    caller uses the id to recognize the stored outcome as its own. `check` is a hash of the ticket, its action and this
+    record, by which a later call detects a damaged or foreign record.
     """
 
     outcome: End
@@ -44,6 +47,10 @@ class StoredOutcome(_OptionalOutcomeFields):
 
 # What a store has of a ticket: its outcome, an interrupted run, a run in progress, or nothing.
 TicketRecord = Union[StoredOutcome, Literal["begun", "running"], None]
+# The same after its check, which a "damaged" record has failed.
+RunRecord = Union[TicketRecord, Literal["damaged"]]
+# The same for a ticket whose effect is not running. None stands for an interrupted run.
+EndRecord = Union[StoredOutcome, Literal["damaged"], None]
 
 
 class Fence(NamedTuple):
@@ -192,7 +199,7 @@ class TicketRows:
                 known = table.get(transaction, self.key)
             if known is None:
                 raise
-        return None if known == BEGUN else cast(StoredOutcome, json.loads(known))
+        return None if known == BEGUN else cast(StoredOutcome, parse_record(known))
 
     def lock(self, transaction: Any) -> None:
         """Locks the ticket and its resource by writing a row for each.

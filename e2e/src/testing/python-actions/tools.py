@@ -58,6 +58,19 @@ class Tools(Scene):
     def call(self, call_id="call_0", **arguments):
         return {"type": "tool_call", "id": call_id, "name": self.kind, "args": arguments}
 
+    def test_a_generator_that_a_tool_returns_runs_under_its_ticket(self):
+        def steps():
+            self.ran.append(self.tickets()[-1]["state"])
+            yield "paid"
+
+        async def later():
+            return steps()
+
+        self.policy(rule=0)
+        self.assertEqual(self.protect(lambda: steps()).invoke(self.call("call_1")).content, ["paid"])
+        self.assertEqual(asyncio.run(self.protect(later).ainvoke(self.call("call_2"))).content, ["paid"])
+        self.assertEqual(self.ran, ["started", "started"])
+
     def turn(self, call_id="call_0", **arguments):
         return {"messages": [AIMessage("", tool_calls=[self.call(call_id, **arguments)])]}
 

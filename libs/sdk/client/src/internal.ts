@@ -50,6 +50,7 @@ export {
 } from './contexts/resolve-context';
 export { parsePin } from './epochs/epoch-pin';
 export { type ArgumentsSender, askWithArguments, checkedArgumentsSize } from './tickets/large-arguments';
+export { rechecked } from './tickets/record-check';
 export { heartbeatStore } from './tickets/heartbeat-store';
 export { type PostgresTable, postgresTable } from './tickets/postgres-table';
 export type { ActionCall, ActionOptions, Caller, CommandOf, Executor } from './actions/action-call';

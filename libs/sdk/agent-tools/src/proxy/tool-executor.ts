@@ -6,7 +6,7 @@ import {
   type TicketRequest,
   type TicketStore,
 } from '@concordat/client';
-import { type Executor, storeExecutor } from '@concordat/client/internal';
+import { type Executor, rechecked, storeExecutor } from '@concordat/client/internal';
 import { systemCode } from '@concordat/tooling';
 import { type CallHistory } from './call-history';
 import { type Permit } from './call-sender';
@@ -56,9 +56,9 @@ export class ToolExecutor implements Executor<Reply | null> {
     parts.call.signal.addEventListener('abort', onEnd);
   }
 
-  /** Returns the tool's reply, if this executor has received it or has read it from the store. */
-  reply(): Reply | null {
-    return this.ownReply ?? (JSON.parse(this.stored?.result ?? 'null') as Reply | null);
+  /** Returns the tool's reply, if this executor has received it. */
+  reply(): Reply | undefined {
+    return this.ownReply;
   }
 
   beforeStart({ id }: Ticket): Promise<void> {
@@ -76,7 +76,7 @@ export class ToolExecutor implements Executor<Reply | null> {
 
   private classify(outcome: StoredOutcome): StoredOutcome {
     const reason = 'the tool returned an error, and may have had an effect';
-    return this.hasFailed ? { ...outcome, outcome: 'failed', reason } : outcome;
+    return this.hasFailed ? rechecked({ ...outcome, outcome: 'failed', reason }) : outcome;
   }
 
   private async runTool(ticket: Ticket, timeoutMs: number | undefined): Promise<Reply> {

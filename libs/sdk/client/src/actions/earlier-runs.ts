@@ -2,18 +2,17 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Ticket } from '@concordat/shared-state';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
+import { DAMAGED, resultOfEnded } from '../tickets/ended-ticket';
 import { noEffect } from '../tickets/outcomes';
-import { StoreAccess, storeFailed } from '../tickets/store-access';
+import { type RunRecord, StoreAccess, storeFailed } from '../tickets/store-access';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
-import type { StoredOutcome, TicketStore } from '../tickets/ticket-store';
+import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketEnd } from '../tickets/types';
 import type { TicketedResult } from '../tickets/with-ticket';
 import type { ActionCall, ActionOptions } from './action-call';
 import { settleAdvice } from './advice';
 import { defaultKey, equalTickets } from './equal-tickets';
 import { hasRun, isUnfinished, isUnused } from './ticket-states';
-
-type RunRecord = StoredOutcome | 'begun' | 'running' | undefined;
 
 export const INTERRUPTED: TicketEnd = { outcome: 'unsure', reason: 'the effect was interrupted' };
 
@@ -93,8 +92,8 @@ export class EarlierRuns {
       if (this.call.keyedBy === 'call') return known;
       throw stillRunning(known);
     }
-    const canReport = record !== undefined && this.isStartedHere(known);
-    const ticket = canReport ? await this.report(known, record === 'begun' ? INTERRUPTED : record, options) : known;
+    const end = record === 'begun' ? INTERRUPTED : record === 'damaged' ? { ...INTERRUPTED, reason: DAMAGED } : record;
+    const ticket = end !== undefined && this.isStartedHere(known) ? await this.report(known, end, options) : known;
     if (ticket.state === 'started') throw stillRunning(ticket);
     if (ticket.state === 'unsure') throw this.unsure(ticket);
     return ticket;
@@ -112,14 +111,9 @@ export class EarlierRuns {
     // Another client may be another tenant, unless the user's key says that this is the same action.
     const mayRead = ticket.executor === this.tickets.id || this.call.keyedBy === 'user';
     const record = mayRead ? await this.recordOf(ticket) : undefined;
-    const stored = typeof record === 'object' && record.outcome === ticket.state ? record : undefined;
-    const result = JSON.parse(stored?.result ?? 'null') as Result;
-    if (ticket.state === 'failed')
-      throw new StateError('FAILED', `ticket ${ticket.id} is failed: ${ticket.reason}`, { ticket, result });
     const why = this.isStartedHere(ticket) ? 'this store has none' : 'it ran with another store or key';
-    const warning =
-      stored === undefined ? `the action is done, but its result is not available: ${why}` : stored.reason;
-    return { result, ticket, repeated: true, ...(warning && { warning }) };
+    const stored = resultOfEnded(ticket, record, `the action is done, but its result is not available: ${why}`);
+    return { ...stored, ticket, repeated: true } as TicketedResult<Result>;
   }
 
   private async report(ticket: Ticket, end: TicketEnd, options: CallOptions): Promise<Ticket> {

@@ -1,5 +1,7 @@
 import { callerIdOf } from '../actions/purpose';
 import { hasRun, isUnfinished, isUnstarted, isUnused } from '../actions/ticket-states';
+import { completed, itemsOr } from '../tickets/lazy-results';
+import { resultJson } from '../tickets/result-json';
 import { withApprovalSwarm } from './approval-swarm';
 import { callingPath } from './function-identity';
 import { notifyOnce } from './recent-calls';
@@ -8,4 +10,5 @@ import { notifyOnce } from './recent-calls';
 export const ADAPTER_INTERNALS = {
   ...{ callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused },
   ...{ callingPath, notifyOnce, withApprovalSwarm },
+  ...{ completed, itemsOr, resultJson },
 };

@@ -6,16 +6,18 @@ import { approveAction, runAction } from '../actions/run-action';
 import { storeExecutor } from '../actions/store-executor';
 import { underAny } from '../swarm/waiting';
 import { fileStore } from '../tickets/file-store';
+import { completed } from '../tickets/lazy-results';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketedResult } from '../tickets/with-ticket';
 import { ADAPTER_INTERNALS } from './adapter-internals';
 import { checkOptions, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
+import type { Callee } from './captured-values';
 import { MOVE_STATE, writableStore } from './default-files';
 import { describeCall } from './describe-call';
 import { callingFile, functionCaller, isMinified } from './function-identity';
-import { checkSameCallee, notifyOnce } from './recent-calls';
+import { checkSameCallee, checkSameClosure, notifyOfClosure, notifyOnce } from './recent-calls';
 
 /** The function that {@link requireApproval} returns. */
 export interface ProtectedFunction<Arguments extends unknown[], Result> {
@@ -31,9 +33,12 @@ export interface ProtectedFunction<Arguments extends unknown[], Result> {
 
 /** The option with which an adapter replaces the wrapper's own choice of what identifies a call. */
 const IDENTITY = Symbol.for('concordat.identity');
+/** The option with which an adapter names the tool's own function, which the protected function only calls. */
+const TOOL = Symbol.for('concordat.tool');
 
 type Options<Arguments extends unknown[]> = RequireApprovalOptions<Arguments> & {
   readonly [IDENTITY]?: Partial<Omit<ActionCall, 'request'>>;
+  readonly [TOOL]?: Callee;
 };
 
 /** One call that is ready for the approval loop. */
@@ -108,6 +113,9 @@ function protect<Arguments extends unknown[], Result>(
     return withApprovalSwarm(options, (swarm) => {
       const { tickets } = swarm;
       checkSameCallee(tickets.swarmId, call.request, options, { source, receiver });
+      // An adapter's default key names the conversation.
+      if (call.keyedBy === 'user' || (call.keyedBy === 'default' && options[TOOL] === undefined))
+        checkSameClosure(tickets.swarmId, call, options[TOOL] ?? { fn, receiver });
       if (options.key === undefined && options.repeat === undefined) notifyOnce(tickets.swarmId, noKeyWarning(kind));
       if (caller !== undefined && isMinified()) notifyOnce(tickets.swarmId, minifiedWarning(kind));
       const openStore = (): Promise<TicketStore> => storeOf(options.store, swarm);
@@ -119,8 +127,13 @@ function protect<Arguments extends unknown[], Result>(
 
   const run = (receiver: unknown, args: Arguments): Promise<TicketedResult<Result>> =>
     prepare(receiver, args, async ({ tickets, call, copy, openStore, waiting }) => {
-      const effect = async (ticket: Ticket): Promise<Result> => insideTicket(ticket, () => fn.apply(receiver, copy()));
-      return runAction(tickets, call, storeExecutor(tickets, call.request, await openStore(), effect), waiting);
+      const effect = (ticket: Ticket): Promise<Result> =>
+        insideTicket(ticket, async () => completed(await fn.apply(receiver, copy())));
+      const executor = storeExecutor(tickets, call.request, await openStore(), effect);
+      const outcome = await runAction(tickets, call, executor, waiting);
+      if (outcome.repeated && options[TOOL] === undefined)
+        notifyOfClosure(tickets.swarmId, call.request, { fn, receiver });
+      return outcome;
     });
 
   async function protectedFunction(this: unknown, ...args: Arguments): Promise<Result> {

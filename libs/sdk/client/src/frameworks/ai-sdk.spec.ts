@@ -62,6 +62,29 @@ describe('the adapter for the AI SDK, with a model that reuses call ids', () => 
     expect(await close.execute({}, callBy('bob', pausedAs('b')))).toEqual({ closed: 'bob' });
   });
 
+  it('runs a generator that an asynchronous `execute` returns, and delivers its last value', async () => {
+    scene.policy({ rule: 0 });
+    async function* progress(): AsyncGenerator<string> {
+      yield await Promise.resolve('closing');
+      yield 'closed';
+    }
+    const options = { kind: 'pay', cost: 1, swarm: scene.payer, store: folder };
+    const close = requireApproval({ execute: (_: object, _call: Call) => Promise.resolve(progress()) }, options);
+    expect(await close.execute({}, callBy('ann'))).toBe('closed');
+  });
+
+  it("does not give a tenant the result of another tenant's tool with the same key", async () => {
+    scene.policy({ rule: 0 });
+    const options = { kind: 'pay', key: 'close', cost: 1, swarm: scene.payer, store: folder };
+    const closeFor = (tenant: string) =>
+      requireApproval({ execute: (_: object, _call: Call) => Promise.resolve(tenant) }, options).execute(
+        {},
+        callBy(''),
+      );
+    expect([await closeFor('ann'), await closeFor('ann')]).toEqual(['ann', 'ann']);
+    await expect(closeFor('bob')).rejects.toThrow('another value of `tenant`');
+  });
+
   it("reports an action without a stored result as done, without the tool's `toModelOutput`", async () => {
     scene.policy({ rule: 0 });
     const input = {};

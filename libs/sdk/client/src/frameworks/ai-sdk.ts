@@ -51,7 +51,8 @@ const callOf = (input: unknown, options: CallOptions): ToolCall =>
   callIn(options.messages ?? [], options.toolCallId, input, options.context ?? options.experimental_context);
 
 /** Runs a streaming tool to its end. Its body would otherwise run after the ticket has finished. */
-async function finalOutput(output: unknown): Promise<unknown> {
+async function finalOutput(returned: unknown): Promise<unknown> {
+  const output: unknown = await returned;
   if (!(Symbol.asyncIterator in Object(output))) return output;
   let last: unknown;
   for await (const each of output as AsyncIterable<unknown>) last = each;

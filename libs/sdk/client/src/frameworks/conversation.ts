@@ -1,22 +1,12 @@
 import { createHash, scrypt } from 'node:crypto';
 import { promisify } from 'node:util';
+import { idsIn, lastingPart, read, TENANT, USER } from '../approvals/lasting-data';
 import { fieldsOf, isObject } from './internals';
 
 // Tells the conversations of one program apart, because model providers reuse the ids of tool calls.
 
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/i;
-
-// These patterns match the names of a context's fields, in lower case and without separators.
-const PER_REQUEST =
-  /^x?((request|req|trace|span|correlation|run)id|traceparent|now|timestamp|startedat|deadline|attempt)$/;
-const CREDENTIAL = /(token|secret|password|apikey|authorization|cookie|jwt)$/;
-const USER = /^(user(id|name)?|(thread|chat|conversation)id)$/;
-const TENANT = /^((tenant|customer|account|org|organi[sz]ation|workspace)(id)?|(user)?email)$/;
 const LOGINS = ['session', 'auth'];
-const IDENTIFIER = /(id|name|email|user|tenant|account|customer)$/;
-const DEPTH_MAX = 8;
-
-const matches = (pattern: RegExp, name: string): boolean => pattern.test(name.toLowerCase().replace(/[_-]/g, ''));
 
 /** Returns a digest of JSON data. The order of fields does not count, because databases change it. */
 export function digestOf(value: unknown): string {
@@ -39,52 +29,6 @@ export function isRandomId(id = ''): boolean {
     return digitRuns >= 3 || (capitals >= word.length / 4 && /[a-z]/.test(word) && !/([A-Z][a-z]{3,}.*){3}/.test(word));
   };
   return new Set(UUID.exec(id)?.[0]).size > 8 || (id.match(/[a-z\d]{16,}/gi) ?? []).some(isRandom);
-}
-
-function read(instance: object, name: string): unknown {
-  try {
-    return fieldsOf(instance)[name];
-  } catch {
-    // A getter may throw if its value is not set.
-    return undefined;
-  }
-}
-
-/** An instance of a class may be a connection pool whose state changes, so only its identifiers count. */
-function entriesOf(value: object): [string, unknown][] {
-  if (value instanceof Map || value instanceof Set || value instanceof Headers)
-    return [...(value as Map<unknown, unknown>).entries()].map(([name, each]) => [String(name), each]);
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null)
-    return Object.entries(value);
-  return [...Object.keys(value), ...Object.getOwnPropertyNames(prototype)]
-    .filter((name) => matches(IDENTIFIER, name) || matches(CREDENTIAL, name))
-    .map((name) => [name, read(value, name)]);
-}
-
-function dataOf(value: unknown, isIgnored: (name: string) => boolean, parents: readonly object[] = []): unknown {
-  if (!isObject(value)) return typeof value === 'function' ? undefined : value;
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');
-  if (value instanceof URL) return value.href;
-  if (parents.includes(value) || parents.length === DEPTH_MAX) return undefined;
-  const entries = entriesOf(value)
-    .filter(([name]) => !isIgnored(name))
-    .map(([name, each]) => [name, dataOf(each, isIgnored, [...parents, value])] as const)
-    .filter(([, each]) => each !== undefined);
-  return entries.length === 0 ? undefined : Object.fromEntries(entries);
-}
-
-/** Returns the fields of a context that have such a name and hold an id, or an object with an `id`. */
-const idsIn = (context: unknown, pattern: RegExp): [string, unknown][] =>
-  (isObject(context) ? entriesOf(context) : [])
-    .filter(([name]) => matches(pattern, name))
-    .map(([name, each]): [string, unknown] => [name, isObject(each) ? each['id'] : each])
-    .filter(([, id]) => id !== '' && (typeof id === 'string' || typeof id === 'number'));
-
-/** Returns the part of a context that a later request repeats. A credential counts unless another field names the user. */
-function lastingPart(context: unknown): unknown {
-  const hasUser = idsIn(context, USER).length > 0;
-  return dataOf(context, (name) => matches(PER_REQUEST, name) || (hasUser && matches(CREDENTIAL, name)));
 }
 
 /** What a framework reveals about the place of a call. */

@@ -1,6 +1,6 @@
 import { coerceMessageLikeToMessage, ToolMessage } from '@langchain/core/messages';
 import type { TicketedResult } from '../index';
-import { fieldsOf } from './internals';
+import { fieldsOf, internals } from './internals';
 import { loadLangGraph } from './langgraph-module';
 import { asText, storedNote } from './tool-gate';
 
@@ -21,6 +21,9 @@ export function toStored(content: unknown, artifact: unknown, callId: string | u
   try {
     const messages = [fieldsOf(update)['messages']].flat().map(fieldsOf);
     const reply = messages.find((message) => message['tool_call_id'] === callId);
+    const omitted = new Set<string>();
+    internals.resultJson({ update, goto }, { changed: new Set(), omitted });
+    if (omitted.size > 0) return { content: update };
     return { content: reply?.['content'], command: { json: JSON.stringify({ graph, update, goto }), callId } };
   } catch {
     // The effect has happened, so it must be recorded as done. The store warns of the values that JSON lacks.

@@ -4,7 +4,7 @@ import { ToolMessage } from '@langchain/core/messages';
 import { StateError } from '../index';
 import { digestOf } from './conversation';
 import { findGenerated, parseWith } from './generated-values';
-import { fieldsOf } from './internals';
+import { fieldsOf, internals } from './internals';
 import { type CallConfig, conversationIn, pauseOf, type WaitingCall, waitingCallsIn } from './langchain-calls';
 import { fromStored, type StoredOutput, toStored } from './langchain-results';
 import { loadLangGraph } from './langgraph-module';
@@ -47,7 +47,7 @@ const hasArtifact = (tool: StructuredTool): boolean => tool.responseFormat === '
 /** Runs the original tool to its end. The body of a generator would otherwise run after the ticket has finished. */
 async function outputOf(tool: StructuredTool, ...[input, events, config]: CallArguments): Promise<unknown> {
   const output = await tool._call(input, events, config);
-  if (!isGeneratorObject(output)) return output;
+  if (!isGeneratorObject(output)) return internals.completed(output);
   for (;;) {
     const step = await (output as unknown as AsyncGenerator<unknown, unknown>).next();
     if (step.done === true) return step.value;
@@ -75,7 +75,7 @@ async function runCall(
   async function effect(input: unknown): Promise<StoredOutput> {
     output = await inEffect.run(true, () => outputOf(tool, input, events, config));
     const [content, artifact] = hasArtifact(tool) && Array.isArray(output) ? (output as unknown[]) : [output];
-    return toStored(content, artifact, call.id);
+    return toStored(internals.itemsOr(content), artifact, call.id);
   }
   try {
     const outcome = await gate.run(call, effect, config?.signal);

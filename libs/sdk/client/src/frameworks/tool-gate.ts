@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Callee } from '../approvals/captured-values';
 import {
   type ProtectedFunction,
   requireApproval,
@@ -7,7 +8,7 @@ import {
   type TicketedResult,
 } from '../index';
 import { CallLookup, type ProtectedTool, type ToolAction } from './call-lookup';
-import { internals } from './internals';
+import { fieldsOf, internals } from './internals';
 import type { ToolCall } from './tool-call';
 import { type ToolIdentity, toolIdentity } from './tool-identity';
 
@@ -72,6 +73,7 @@ export class ToolGate implements ProtectedTool {
   readonly pauses: boolean;
   readonly options: ProtectedTool['options'];
   readonly identity: ToolIdentity | undefined;
+  private readonly callee: Callee;
 
   /** `entry` is the adapter's function that the program called. */
   constructor(
@@ -83,6 +85,8 @@ export class ToolGate implements ProtectedTool {
     if (gateOf(tool) !== undefined) throw new TypeError('the tool already requires approval: wrap it only once');
     const { pause = true, kind = name, ...rest } = options as ToolApprovalOptions<unknown>;
     this.pauses = pause;
+    const { execute, func, _call: call, invoke } = fieldsOf(tool);
+    this.callee = { fn: Object(execute ?? func ?? call ?? invoke) as CallableFunction, receiver: tool };
     this.options = { ...rest, kind };
     // Report invalid options now, and not at the model's first call.
     requireApproval<[unknown], undefined>(() => undefined, this.options);
@@ -194,6 +198,7 @@ export class ToolGate implements ProtectedTool {
       ...this.options,
       ...{ key, repeat: keyedBy === 'call', waitMs, onWaiting, signal: anyOf(signal, this.options.signal) },
       [Symbol.for('concordat.identity')]: { keyedBy, caller, comparable },
+      [Symbol.for('concordat.tool')]: this.callee,
     });
   }
 }

@@ -65,7 +65,7 @@ export class StateError extends SwarmError {
   /** After `APPROVALS_PENDING`: the id of the pending change, its approvals, and the operators that are missing. */
   readonly progress: ChangeProgress | undefined;
   /**
-   * Set for the code `UNREPORTED`: the return value of the approved function, if the function ran in this call. The
+   * Set for the code `UNREPORTED`: the return value of the approved function, or its stored form. The
    * property is not enumerable, so that loggers omit it.
    */
   declare readonly result: unknown;

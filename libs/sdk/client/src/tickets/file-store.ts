@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { SwarmError } from '../swarm/errors';
 import { pause } from '../swarm/waiting';
 import { withoutResult } from './outcomes';
+import { parseRecord } from './record-check';
 import { createRunMarker, hasCode, isRunning } from './run-marker';
 import { type StoredOutcome, STALE_FENCE, type StoredGrant, type TicketStore } from './ticket-store';
 
@@ -109,7 +110,8 @@ class TicketFiles {
   async inspect(): Promise<StoredOutcome | 'begun' | 'running' | undefined> {
     for (;;) {
       const [marker] = (await textOf(this.begun))?.split('\n') ?? [];
-      if (marker === undefined) return undefined;
+      // An outcome forbids another run even if `<ticket>.begun` was lost.
+      if (marker === undefined) return this.readEnd();
       // Check whether the other call is still running before reading its outcome. That call writes the outcome and then
       // removes its marker, so the opposite order could miss both.
       const isLive = await isRunning(this.folder, marker);
@@ -155,11 +157,11 @@ class TicketFiles {
     }
   }
 
-  private async readEnd(): Promise<StoredOutcome | undefined> {
+  private async readEnd(): Promise<StoredOutcome | 'begun' | undefined> {
     // If `<ticket>.json` is missing, look for an outcome on the second line of `<ticket>.begun`. `writeEnd` appends a
     // dot after that line, so a line without the dot was not written completely.
     const text = (await textOf(this.ended)) ?? /\n(.+)\n\.$/s.exec((await textOf(this.begun)) ?? '')?.[1];
-    return text === undefined ? undefined : (JSON.parse(text) as StoredOutcome);
+    return text === undefined ? undefined : parseRecord(text);
   }
 }
 

@@ -1,5 +1,7 @@
-import { types } from 'node:util';
 import type { Ticket } from '@concordat/shared-state';
+import { itemsOr } from './lazy-results';
+import { rechecked } from './record-check';
+import { resultJson } from './result-json';
 import type { StoredOutcome } from './ticket-store';
 
 /** The maximum size of a stored result's JSON text. */
@@ -23,58 +25,27 @@ function remarks(...texts: readonly (string | undefined)[]): Pick<StoredOutcome,
   return reason === '' ? {} : { reason };
 }
 
-const typeOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
-
-/** Returns a JSON substitute for a value that has no JSON type. Returns any other value unchanged. */
-function substitute(value: unknown): unknown {
-  if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value))) return String(value);
-  if (typeof value === 'function' || typeof value === 'symbol') return undefined;
-  if (types.isUint8Array(value)) return Buffer.from(value).toString('base64');
-  if (types.isMap(value) || types.isSet(value)) return [...value];
-  return value;
-}
-
-/**
- * Returns the JSON text of a result. If the result contains a value that JSON cannot preserve, such as a Map, adds the
- * name of that value's type to `changed`.
- */
-function jsonOf(result: unknown, changed: Set<string>): string {
-  const ancestors: { readonly original: unknown; readonly written: unknown }[] = [];
-  function replace(this: Record<string, unknown>, key: string, afterToJson: unknown): unknown {
-    while (ancestors.length > 0 && ancestors.at(-1)?.written !== this) ancestors.pop();
-    const original = this[key];
-    if (ancestors.some((ancestor) => ancestor.original === original)) {
-      changed.add('cycle');
-      return null;
-    }
-    const isObject = typeof original === 'object' && original !== null;
-    const hasToJson = isObject && 'toJSON' in original;
-    // `toJSON` has already been applied, so a Buffer keeps its `toJSON` form like any other class that has one.
-    const written = substitute(afterToJson);
-    const isBuiltIn = isObject && !['Object', 'Array'].includes(typeOf(original));
-    if (hasToJson || isBuiltIn || !Object.is(written, afterToJson)) changed.add(typeOf(original));
-    if (typeof written === 'object' && written !== null) ancestors.push({ original, written });
-    return written;
-  }
-  return JSON.stringify([result], replace).slice(1, -1);
-}
-
 /**
  * Serializes the effect's return value for the store. Never throws: the effect has already happened, so its outcome
  * must be recorded even if the value cannot be serialized.
  */
 function storedResult(value: unknown): { readonly result?: string; readonly remark?: string } {
-  const changed = new Set<string>();
+  const data = itemsOr(value);
+  const changed = new Set(data === value ? [] : ['iterator']);
+  const omitted = new Set<string>();
   let result: string;
   try {
-    result = jsonOf(value, changed);
+    result = resultJson(data, { changed, omitted });
   } catch {
     return { remark: `${NOT_STORED}: it cannot be written as JSON` };
   }
   if (Buffer.byteLength(result) > RESULT_BYTES_MAX)
     return { remark: `${NOT_STORED}: it has more than ${RESULT_BYTES_MAX} bytes` };
-  if (changed.size === 0) return { result };
-  return { result, remark: `the stored result differs in values that JSON lacks: ${[...changed].join(', ')}` };
+  const remark = [
+    omitted.size > 0 && `the stored result omits objects that may hold credentials: ${[...omitted].join(', ')}`,
+    changed.size > 0 && `the stored result differs in values that JSON lacks: ${[...changed].join(', ')}`,
+  ];
+  return { result, remark: remark.filter(Boolean).join('; ') };
 }
 
 /**
@@ -124,5 +95,5 @@ export function withoutResult(stored: StoredOutcome, error: unknown): StoredOutc
   if (result === undefined) return stored;
   const code = (error as { readonly code?: unknown } | null | undefined)?.code;
   const why = typeof code === 'string' && /^\w{1,32}$/.test(code) ? ` with ${code}` : '';
-  return { ...rest, ...remarks(`${NOT_STORED}: the store failed${why}`, stored.reason) };
+  return rechecked({ ...rest, ...remarks(`${NOT_STORED}: the store failed${why}`, stored.reason) });
 }

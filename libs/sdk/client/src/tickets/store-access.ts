@@ -4,6 +4,7 @@ import { StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { onAbort, pause, TIMEOUT_MS, timerMs, unlessAborted } from '../swarm/waiting';
 import { isTransient } from './database-errors';
+import { isIntact, type RunName, UnreadableRecordError, withCheck } from './record-check';
 import type { StoredOutcome, StoredGrant, TicketStore } from './ticket-store';
 
 /**
@@ -18,6 +19,11 @@ export interface StoreWaitOptions extends CallOptions {
   readonly waitMs?: number | undefined;
 }
 
+/** What a store has of a ticket whose effect is not running. A `damaged` record has failed its check. */
+export type EndRecord = StoredOutcome | 'begun' | 'damaged';
+/** What a store has of a ticket. */
+export type RunRecord = EndRecord | 'running' | undefined;
+
 type Work<Transaction> = (transaction: Transaction) => Promise<StoredOutcome>;
 
 /**
@@ -29,7 +35,8 @@ const RETRY_PAUSE_MS = { first: 20, most: 1_000 };
 const underWay = new Map<string, Set<Promise<unknown>>>();
 
 /** Returns the storage key and the fence under which a ticket store records a started ticket. */
-export function storedGrant(swarmId: string, { id, exclusive, resource, fence }: Ticket): StoredGrant {
+export function storedGrant(swarmId: string, ticket: Pick<Ticket, 'id'> & Partial<Ticket>): StoredGrant {
+  const { id, exclusive = false, resource = '', fence } = ticket;
   const swarm = swarmId.slice(0, 32);
   const name = `${swarm}-${toHex(portableHash(utf8Bytes(resource))).slice(0, 32)}`;
   return { ticket: `${swarm}-${id}`, ...(exclusive && { fence: { resource: name, value: fence ?? 0 } }) };
@@ -41,7 +48,7 @@ export function storeFailed(id: number, cause: unknown, ticket?: Ticket): StateE
   return new StateError('STORE_FAILED', message, { cause, ...(ticket && { ticket }) });
 }
 
-/** Store access for one `withTicket` call: waits for concurrent calls, and retries transactions. */
+/** Store access for one `withTicket` call: waits for concurrent calls, retries transactions, and checks each record. */
 export class StoreAccess<Transaction> {
   /**
    * True once a timeout or the caller's signal has ended a wait. The resulting error does not show whether the effect
@@ -79,26 +86,39 @@ export class StoreAccess<Transaction> {
   /**
    * Calls the store's `once`. Retries a failed transaction while `shouldRetry` returns true, for at most `timeoutMs`.
    */
-  once(ticket: Ticket, work: Work<Transaction>, shouldRetry = isTransient): Promise<StoredOutcome | 'begun'> {
+  once(ticket: Ticket, work: Work<Transaction>, shouldRetry = isTransient): Promise<EndRecord> {
     const grant = storedGrant(this.swarmId, ticket);
+    const checkedWork: Work<Transaction> = async (begun) => withCheck(await work(begun), this.swarmId, ticket);
     const message = `another call is still running ticket ${ticket.id}: repeat this call to get its result, and do not settle the ticket`;
     const stillRunning = (): StateError => new StateError('STILL_RUNNING', message, { ticket });
     const call = async (signal: AbortSignal): Promise<StoredOutcome | 'begun'> => {
-      const stored = await this.tracked(this.store.once(grant, work, signal));
+      const stored = await this.tracked(this.store.once(grant, checkedWork, signal));
       if (stored !== 'begun') return stored;
       // A custom store may return `begun` while another call is still running. Wait for such calls in this process,
       // then check again.
       const others = underWay.get(this.key);
       if (others !== undefined) await unlessAborted(Promise.allSettled(others), signal);
-      return this.tracked(this.store.once(grant, work, signal));
+      return this.tracked(this.store.once(grant, checkedWork, signal));
     };
-    return this.retrying(() => this.within(this.waitMs, stillRunning, call), shouldRetry, ticket);
+    const read = (): Promise<EndRecord> => this.verified(ticket, this.within(this.waitMs, stillRunning, call));
+    return this.retrying(read, shouldRetry, ticket);
   }
 
   /** Reads the ticket's record without waiting. Resolves with undefined if there is none, or the store cannot do so. */
-  inspect(ticket: Ticket): Promise<StoredOutcome | 'begun' | 'running' | undefined> {
+  inspect(ticket: Ticket): Promise<RunRecord> {
     const grant = storedGrant(this.swarmId, ticket);
-    return this.retrying(() => Promise.resolve(this.store.inspect?.(grant)), isTransient, ticket);
+    const read = (): Promise<RunRecord> => this.verified(ticket, Promise.resolve(this.store.inspect?.(grant)));
+    return this.retrying(read, isTransient, ticket);
+  }
+
+  private async verified<Found extends RunRecord>(run: RunName, reading: Promise<Found>): Promise<Found | 'damaged'> {
+    try {
+      const record = await reading;
+      return typeof record !== 'object' || isIntact(record, this.swarmId, run) ? record : 'damaged';
+    } catch (thrown) {
+      if (thrown instanceof UnreadableRecordError) return 'damaged';
+      throw thrown;
+    }
   }
 
   private async tracked<T>(call: Promise<T>): Promise<T> {

@@ -16,6 +16,8 @@ export interface StoredOutcome {
    * id to recognize the stored outcome as its own.
    */
   readonly run?: string;
+  /** A hash of the ticket, its action and this record, by which a later call detects a damaged or foreign record. */
+  readonly check?: string;
 }
 
 /**

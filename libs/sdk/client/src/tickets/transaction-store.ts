@@ -1,5 +1,6 @@
 import { SwarmError } from '../swarm/errors';
 import { classifyingFailure } from './own-failures';
+import { parseRecord } from './record-check';
 import { keptApart } from './shared-connection';
 import { type StoredOutcome, STALE_FENCE, type StoredGrant, type TicketStore } from './ticket-store';
 import { Turns } from './turns';
@@ -103,7 +104,7 @@ export class TicketRows<Transaction> {
 
   async read(transaction: Transaction): Promise<StoredOutcome | 'begun' | undefined> {
     const known = await textAt(this.table, transaction, this.key);
-    return known === undefined ? undefined : (JSON.parse(known) as StoredOutcome | 'begun');
+    return known === undefined ? undefined : parseRecord(known);
   }
 
   private async run(transaction: Transaction, work: Work<Transaction>): Promise<StoredOutcome | 'begun'> {

@@ -5,10 +5,11 @@ import { StateError } from '../state/state-error';
 import { ageMs, type Moment, now } from '../swarm/moment';
 import { grantErrorOf, type TicketReceipt } from './ticket-receipt';
 import { isConstraintViolation, isTransient, isValueTooLong, isWriteForbidden } from './database-errors';
-import { CODES, hasOutcome, resultOfEnded } from './ended-ticket';
+import { CODES, DAMAGED, hasOutcome, resultOfEnded } from './ended-ticket';
+import { checkNoGenerator, completed } from './lazy-results';
 import { done, failed, noEffect, withoutResult } from './outcomes';
 import { isOwnFailure } from './own-failures';
-import { StoreAccess, storeFailed, type StoreWaitOptions } from './store-access';
+import { type EndRecord, StoreAccess, storeFailed, type StoreWaitOptions } from './store-access';
 import { argumentsText, actionDigest, type SwarmTickets } from './swarm-tickets';
 import { type TicketId, ticketIdOf } from './ticket-id';
 import { EffectError, type StoredOutcome, type TicketStore } from './ticket-store';
@@ -140,7 +141,8 @@ class Attempt<Arguments, Result, Transaction> {
     const stored = await access
       .once(ticket, work, (thrown) => this.shouldRetry(thrown))
       .catch((thrown: unknown) => this.recover(ticket, thrown));
-    return this.report(ticket, stored);
+    // A user's own store may change the record that this call has just passed to it.
+    return this.report(ticket, stored === 'damaged' && this.hasJustRun ? (this.own?.ended ?? stored) : stored);
   }
 
   /** Handles a ticket whose outcome the swarm already has. */
@@ -178,7 +180,8 @@ class Attempt<Arguments, Result, Transaction> {
     try {
       // Each run gets its own copy: a run that was rolled back may have changed its arguments.
       const args = JSON.parse(JSON.stringify(start.arguments)) as Arguments;
-      const value = await effect(args, { ticket, receipt, transaction, charge });
+      const value = await completed(await effect(args, { ticket, receipt, transaction, charge }));
+      checkNoGenerator(value);
       const stored = { ...done(value, cost, ticket), ...(config.store.rollsBack && { run: randomUUID() }) };
       this.own = { value, ended: this.tooLong === undefined ? stored : withoutResult(stored, this.tooLong) };
     } catch (thrown) {
@@ -211,7 +214,7 @@ class Attempt<Arguments, Result, Transaction> {
    * Determines the ticket's outcome after the store's `once` failed and will not be retried. Rejects if no outcome can
    * be recorded; the ticket then stays open, and a later call can finish it.
    */
-  private async recover(ticket: Ticket, thrown: unknown): Promise<StoredOutcome | 'begun'> {
+  private async recover(ticket: Ticket, thrown: unknown): Promise<EndRecord> {
     const { own } = this;
     if (!this.hasRun || this.access.hasStoppedWaiting) throw thrown;
     if (!this.config.store.rollsBack) return own === undefined ? 'begun' : withoutResult(own.ended, thrown);
@@ -227,38 +230,39 @@ class Attempt<Arguments, Result, Transaction> {
   }
 
   /** Stores the outcome, unless the store already has a record of the ticket. */
-  private keep(ticket: Ticket, stored: StoredOutcome): Promise<StoredOutcome | 'begun'> {
+  private keep(ticket: Ticket, stored: StoredOutcome): Promise<EndRecord> {
     return this.access.once(ticket, () => Promise.resolve(stored));
   }
 
-  private async report(known: Ticket, stored: StoredOutcome | 'begun'): Promise<TicketedResult<Result>> {
-    if (stored === 'begun') return this.reportBegun(known);
+  private async report(known: Ticket, stored: EndRecord): Promise<TicketedResult<Result>> {
+    if (typeof stored === 'string') return this.reportUnknown(known, stored);
     // If this call's transaction was rolled back, the stored outcome may come from another call. Compare the `run` ids
     // to find out. A custom store may not keep `run`, in which case compare the results.
     const { run, result } = this.own?.ended ?? {};
     const isOwn = stored.run === undefined ? stored.result === result : stored.run === run;
     const own = isOwn || !this.config.store.rollsBack ? this.own : undefined;
-    const ticket = await this.finish(known, stored, own?.value);
+    const value = own === undefined ? (JSON.parse(stored.result ?? 'null') as Result) : (own.value as Result);
+    const ticket = await this.finish(known, stored, value);
     if (stored.outcome !== 'done')
       throw new StateError(CODES[stored.outcome], `ticket ${known.id} is ${stored.outcome}: ${stored.reason ?? ''}`, {
         ticket,
         cause: this.threw?.error,
+        result: value ?? undefined,
       });
     const warning = stored.reason ? { warning: stored.reason } : {};
-    if (own === undefined)
-      return { result: JSON.parse(stored.result ?? 'null') as Result, ticket, repeated: true, ...warning };
+    if (own === undefined) return { result: value, ticket, repeated: true, ...warning };
     if (stored.reason) process.emitWarning(`ticket ${known.id}: ${stored.reason}`, 'ConcordatWarning');
-    return { result: own.value as Result, ticket, repeated: false, ...warning };
+    return { result: value, ticket, repeated: false, ...warning };
   }
 
-  /** Handles an effect that began and is no longer running, but has no stored outcome. */
-  private async reportBegun(known: Ticket): Promise<TicketedResult<Result>> {
+  /** Handles an effect that began and is no longer running, but has no usable outcome in the store. */
+  private async reportUnknown(known: Ticket, record: 'begun' | 'damaged'): Promise<TicketedResult<Result>> {
     const { id } = known;
-    if (!this.hasRun)
+    if (!this.hasRun && record === 'begun')
       throw new StateError('UNSURE', `the effect of ticket ${id} has begun, but this store has no outcome for it`, {
         ticket: known,
       });
-    const why = this.threw === undefined ? LEFT_TRANSACTION : THREW;
+    const why = record === 'damaged' ? DAMAGED : this.threw === undefined ? LEFT_TRANSACTION : THREW;
     const ticket = await this.finish(known, { outcome: 'unsure', reason: why });
     const cause = this.threw?.error;
     throw new StateError('UNSURE', `${why}: inspect the resource, then settle ticket ${id}`, { ticket, cause });

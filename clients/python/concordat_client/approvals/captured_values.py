@@ -1,0 +1,84 @@
+"""Compares closures, partials and bound methods of one function, which may act for different tenants."""
+
+from __future__ import annotations
+
+import contextlib
+import dis
+import functools
+import inspect
+import uuid
+from typing import Any, NamedTuple
+
+from .lasting_data import lasting_part, named_values
+
+
+class Callee(NamedTuple):
+    """What a call runs. `instance` is the `self` of an unbound method."""
+
+    function: Any
+    instance: object = None
+
+
+def _unpacked(function: Any) -> tuple[object, dict[str, object]]:
+    """Returns a function's code, and the values that it has captured."""
+    if isinstance(function, functools.partial):
+        code, values = _unpacked(function.func)
+        return code, {**values, **{f"bound argument {at}": each for at, each in enumerate(function.args)}}
+    if inspect.ismethod(function):
+        code, values = _unpacked(function.__func__)
+        return code, {**values, "self": function.__self__}
+    if hasattr(function, "__wrapped__"):
+        return _unpacked(function.__wrapped__)
+    if not inspect.isfunction(function):
+        return type(function), {"self": function}
+    # A variable that the function assigns is its own state, such as a counter.
+    assigned = {each.argval for each in dis.get_instructions(function) if each.opname == "STORE_DEREF"}
+    values = {}
+    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ()):
+        with contextlib.suppress(ValueError):  # The variable has no value yet.
+            values.update({} if name in assigned else {name: cell.cell_contents})
+    return function.__code__, values
+
+
+def _code_and_values(callee: Callee) -> tuple[object, dict[str, object]]:
+    code, values = _unpacked(callee.function)
+    return code, values if callee.instance is None else {**values, "self": callee.instance}
+
+
+def _is_id(value: object) -> bool:
+    return isinstance(value, (str, int, float, bytes, uuid.UUID)) and not isinstance(value, bool)
+
+
+def _conflict_in(first: object, second: object, path: tuple[str, ...]) -> str | None:
+    """Returns the path of a text or number that both values have, and in which they differ."""
+    if isinstance(first, dict) and isinstance(second, dict):
+        conflicts = (_conflict_in(each, second.get(name), (*path, name)) for name, each in first.items())
+        return next(filter(None, conflicts), None)
+    # `lasting_part` has turned all values into text.
+    is_conflict = isinstance(first, str) and isinstance(second, str) and first != second
+    return ".".join(path) if is_conflict and {first, second} != {"True", "False"} else None
+
+
+def _data_in(values: dict[str, object]) -> object:
+    # `lasting_part` would skip an instance that is callable.
+    return lasting_part({name: named_values(each) if callable(each) else each for name, each in values.items()})
+
+
+def compare_callees(first: Callee, second: Callee) -> tuple[bool, str | None]:
+    """Returns whether two functions have captured the same values, and the name of data in which they differ.
+
+    Functions that hold other objects or functions are not the same, although they may act alike. Functions with other
+    code count as the same, because their common `kind` declares that.
+    """
+    first_code, one = _code_and_values(first)
+    second_code, other = _code_and_values(second)
+    pairs = [(one.get(name), other.get(name)) for name in {*one, *other}]
+    if first_code != second_code or all(a is b or (_is_id(a) and _is_id(b) and a == b) for a, b in pairs):
+        return True, None
+    return False, _conflict_in(_data_in(one), _data_in(other), ())
+
+
+def uncovered_name(callee: Callee, covered: str) -> str | None:
+    """Returns the name of a captured text or number that `covered` does not contain."""
+    values = _code_and_values(callee)[1]
+    return next((name for name, each in values.items() if _is_id(each) and str(each) not in covered), None)

@@ -1,0 +1,102 @@
+"""Tests which closures, partials and bound methods of one function may share a ticket."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import io
+import unittest
+import uuid
+from collections.abc import Callable
+from types import SimpleNamespace
+from typing import Any
+from unittest import mock
+
+from concordat_client import Swarm, require_approval
+from concordat_client.approvals.approval_swarm import ApprovalSwarm
+
+from .fakes import GENESIS, Member
+from .ticket_fakes import PAYER
+
+Pay = Callable[[], object]
+
+
+class Bank:
+    def __init__(self, tenant: str) -> None:
+        self.tenant = tenant
+
+    def pay(self) -> str:
+        return self.tenant
+
+    __call__ = pay
+
+
+def by_name(tenant: object) -> Pay:
+    return lambda: tenant
+
+
+class Closures(unittest.TestCase):
+    def setUp(self) -> None:
+        self.swarm = Swarm(Member(self).url, genesis=GENESIS, key=PAYER)
+        self.kind = uuid.uuid4().hex
+        self.outcome = {"result": "paid", "ticket": {"id": 1}, "repeated": False}
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        stack.enter_context(mock.patch.object(ApprovalSwarm, "run", self.steps))
+        self.printed = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
+
+    def steps(self, *_: object) -> Any:
+        yield from ()
+        return self.outcome
+
+    def call(self, function: Pay, **options: Any) -> object:
+        return require_approval(function, kind=self.kind, swarm=self.swarm, **{"key": "invoice-17", **options})()
+
+    def test_another_tenant_gets_neither_the_approval_nor_the_result(self) -> None:
+        factories: list[tuple[str, Callable[[str], Pay]]] = [
+            ("tenant", by_name),
+            ("tenant.id", lambda tenant: by_name({"id": tenant})),
+            ("tenant.tenant", lambda tenant: by_name(SimpleNamespace(tenant=tenant))),
+            ("self.tenant", lambda tenant: Bank(tenant).pay),
+            ("self.tenant", Bank),
+            ("bound argument 0", lambda tenant: functools.partial(by_name, tenant)),
+        ]
+        for name, pay_for in factories:
+            self.kind += "x"
+            for _ in range(2):
+                self.call(pay_for("ada"))
+            with self.assertRaisesRegex(TypeError, f"another value of `{name}`", msg=name):
+                self.call(pay_for("bob"))
+            self.call(pay_for("bob"), key="bob/invoice-17")
+
+    def test_the_default_key_is_checked_too(self) -> None:
+        self.call(by_name("ada"), key=None)
+        self.assertRaisesRegex(TypeError, "name the tenant", self.call, by_name("bob"), key=None)
+
+    def test_a_function_that_is_created_again_is_the_same(self) -> None:
+        for _ in range(2):
+            self.call(by_name("ada"))
+        self.assertEqual(self.printed.getvalue(), "")
+
+    def test_the_id_of_a_request_and_own_state_do_not_count(self) -> None:
+        def handler(request_id: str, runs: int) -> Pay:
+            def pay() -> str:
+                nonlocal runs
+                runs += 1
+                return request_id
+
+            return pay
+
+        self.assertEqual([self.call(handler("first", 1)), self.call(handler("second", 0))], ["paid", "paid"])
+
+    def test_an_undecidable_difference_causes_a_warning(self) -> None:
+        for tenant in "ada", "bob":
+            self.call(by_name(by_name(tenant)))
+        self.assertIn("share its approval and its result", self.printed.getvalue())
+
+    def test_a_stored_result_names_the_variable_that_its_ticket_does_not_cover(self) -> None:
+        self.outcome["repeated"] = True
+        self.call(by_name("ada"), key="ada/17")
+        self.assertEqual(self.printed.getvalue(), "")
+        self.call(by_name("ada"))
+        self.assertIn("does not cover `tenant`", self.printed.getvalue())

@@ -1,0 +1,170 @@
+"""Tests what a store keeps of a result, and which records a repeated call trusts."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import sqlite3
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from typing import Any
+from unittest import TestCase, mock
+
+from concordat_client.tickets.arguments import result_digest
+from concordat_client.tickets.outcomes import done
+from concordat_client.tickets.record_check import with_check
+
+from .async_fakes import run
+from .test_ticket_executors import Executor
+from .ticket_fakes import started
+
+TOKEN = "hunter2"
+DAMAGES: list[Callable[[str], str]] = [
+    lambda text: text.replace("paid 17", "paid 99"),
+    lambda text: text.replace("done", "no_effect"),
+    lambda text: text.replace("tuple", "set"),
+    lambda text: text[:30],
+    lambda _: "",
+    lambda _: "null",
+    lambda _: "{}",
+]
+
+
+class CheckedRecords(Executor):
+    def setUp(self) -> None:
+        super().setUp()
+        self.effect = mock.Mock(return_value=("paid 17",))
+        self.pay(self.effect)
+        (self.file,) = self.folder.glob("*.json")
+        self.text = self.file.read_text()
+
+    def end(self) -> None:
+        self.refusals["start"] = "WRONG_STATE"
+        self.ticket.update(state="done", reason="", result=result_digest('["paid 17"]'))
+
+    def test_a_damaged_record_is_not_returned(self) -> None:
+        self.end()
+        for damage in DAMAGES:
+            self.file.write_text(damage(self.text))
+            answer = self.pay(self.effect)
+            self.assertEqual((answer["result"], "is damaged" in answer["warning"]), (None, True))
+        self.effect.assert_called_once()
+
+    def test_a_damaged_or_foreign_record_is_not_reported(self) -> None:
+        for damage in DAMAGES:
+            self.file.write_text(damage(self.text))
+            self.assertIn("is damaged", self.assert_ends("UNSURE", self.effect).message)
+        self.file.write_text(self.text)
+        self.ticket["key"] = "invoice-18"
+        self.assert_ends("UNSURE", self.effect)
+        self.effect.assert_called_once()
+
+    def test_a_record_without_a_check_must_match_the_digest_of_the_ticket(self) -> None:
+        self.end()
+        for result, expected in ("paid 17", ["paid 17"]), ("paid 99", None):
+            self.file.write_text(json.dumps({"outcome": "done", "cost": 0, "result": f'["{result}"]'}))
+            self.assertEqual(self.pay(self.effect)["result"], expected)
+
+    def test_the_check_is_the_same_as_in_typescript(self) -> None:
+        ticket = {"id": 5, "kind": "pay", "key": "Müller", "digest": "ab"}
+        self.assertEqual(
+            with_check({"outcome": "done", "cost": 7, "result": '"€"'}, "cd", ticket)["check"],
+            "9bdd638590277c7d9c3713d339590f11",
+        )
+
+
+class LazyResults(Executor):
+    def step(self, name: str) -> str:
+        self.assertEqual(self.finished, [])
+        return name
+
+    def assert_replays(self, answer: Any) -> None:
+        self.assertEqual(list(answer["result"]), ["a", "b"])
+        self.assertEqual(self.pay(mock.Mock())["result"], ["a", "b"])
+
+    def test_a_generator_runs_before_the_report(self) -> None:
+        with self.assertLogs("concordat_client"):
+            self.assert_replays(self.pay(lambda *_: (self.step(each) for each in "ab")))
+
+    def test_another_iterator_runs_before_the_report(self) -> None:
+        with self.assertLogs("concordat_client"):
+            self.assert_replays(self.pay(lambda *_: map(self.step, "ab")))
+
+    def test_an_asynchronous_generator_runs_before_the_report(self) -> None:
+        async def steps() -> AsyncIterator[str]:
+            for each in "ab":
+                yield self.step(each)
+
+        async def effect(*_: object) -> object:
+            return steps()
+
+        with self.assertLogs("concordat_client"):
+            self.assert_replays(run(self.pay(effect)))
+
+    def test_work_that_cannot_finish_is_not_done(self) -> None:
+        async def later() -> None: ...
+
+        async def steps() -> AsyncIterator[None]:
+            yield
+
+        with ThreadPoolExecutor() as threads:
+            failing = threads.submit(int, "x")
+        for result in later(), [later()], steps(), {"lines": (each for each in "ab")}, itertools.count(), failing:
+            self.ticket["id"] += 1
+            self.ticket["key"] += "x"
+            with mock.patch("concordat_client.tickets.executor.id_of", return_value=self.ticket["id"]):
+                self.assert_ends("UNSURE", mock.Mock(return_value=result))
+
+    def test_a_cursor_is_returned_unread(self) -> None:
+        database = sqlite3.connect(":memory:")
+        self.addCleanup(database.close)
+        with self.assertLogs("concordat_client"):
+            self.assertEqual(self.pay(lambda *_: database.execute("SELECT 1"))["result"].fetchone(), (1,))
+
+
+class Headers(Mapping[str, str]):
+    def __getitem__(self, name: str) -> str:
+        return TOKEN
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(["x-any-name"])
+
+    def __len__(self) -> int:
+        return 1
+
+
+@dataclass
+class Client:
+    token: str = TOKEN
+    session: object = None
+
+
+@dataclass
+class Payment:
+    id: str
+    held: object = None
+    settings: object = None
+    _private: object = None
+    quiet: object = field(default=None, repr=False)
+
+
+class Credentials(TestCase):
+    def test_objects_with_behaviour_are_not_stored(self) -> None:
+        results = [
+            {"id": "tr_1", "headers": Headers()},
+            Payment("tr_1", held=Client(session=object())),
+            Payment("tr_1", held=object(), settings={"token": TOKEN}, _private=TOKEN),
+            [Payment("tr_1", _private=Client())],
+            {"payment": Payment("tr_1", quiet={"token": TOKEN})},
+        ]
+        for result in results:
+            stored = done(result, 0, started())
+            self.assertEqual(
+                ("tr_1" in stored["result"], TOKEN in str(stored), "reason" in stored), (True, False, True)
+            )
+
+    def test_records_of_data_and_the_rows_of_a_query_are_stored_whole(self) -> None:
+        for result in Payment("tr_1", held=Client(), _private="note"), [Headers()]:
+            stored = done(result, 0, started())
+            self.assertEqual((TOKEN in stored["result"], "reason" in stored), (True, False))

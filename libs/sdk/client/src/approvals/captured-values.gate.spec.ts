@@ -1,0 +1,111 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ApprovalScene } from '../testing/approval-scene';
+import type { RequireApprovalOptions } from './approval-options';
+import { requireApproval } from './require-approval';
+
+let folder: string;
+let scene: ApprovalScene;
+let printed: jest.SpyInstance;
+/** The process remembers calls, so each test has its own kind. */
+let kind = 'pay';
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'concordat-closures-'));
+  scene = new ApprovalScene();
+  kind += 'x';
+  scene.policy({ kinds: [kind] });
+  printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(folder, { recursive: true });
+});
+
+type Pay = () => string;
+type Options = RequireApprovalOptions<[]>;
+
+const protect = (fn: Pay, options: Options = { key: 'invoice-17' }) =>
+  requireApproval(fn, { kind, cost: 0, swarm: scene.payer, store: folder, onWaiting: scene.approve, ...options });
+const output = (): string => printed.mock.calls.join();
+
+class Bank {
+  constructor(readonly tenant: string) {}
+  pay(): string {
+    return this.tenant;
+  }
+}
+
+const byName =
+  (tenant: string): Pay =>
+  () =>
+    tenant;
+const byBank =
+  (bank: Pick<Bank, 'tenant'>): Pay =>
+  () =>
+    bank.tenant;
+const byFunction =
+  (pay: Pay): Pay =>
+  () =>
+    pay();
+
+describe('two closures of one function with equal keys', () => {
+  it.each<[string, (tenant: string) => Pay]>([
+    ['tenant', byName],
+    ['bank.tenant', (tenant) => byBank({ tenant })],
+    ['bank.tenant', (tenant) => byBank(new Bank(tenant))],
+    ['this.tenant', (tenant) => Bank.prototype.pay.bind(new Bank(tenant))],
+    ['bound arguments.0', (tenant) => ((name: string) => name).bind(null, tenant)],
+  ])('share neither an approval nor a result if they differ in %s', async (name, payFor) => {
+    for (const options of [{ key: 'invoice-17' }, { repeat: false }]) {
+      await protect(payFor('ada'), options).request();
+      await expect(protect(payFor('bob'), options)()).rejects.toThrow(`another value of \`${name}\``);
+      expect(await protect(payFor('ada'), options)()).toBe('ada');
+      await expect(protect(payFor('bob'), options)()).rejects.toThrow('name the tenant');
+    }
+    expect(await protect(payFor('bob'), { key: 'bob/invoice-17' })()).toBe('bob');
+  });
+
+  it('are one action, without a warning, if they have captured the same values', async () => {
+    for (const _ of [1, 2]) expect(await protect(byName('ada'), { key: 'ada/17' })()).toBe('ada');
+    expect(output()).toBe('');
+  });
+
+  it('are one action if they differ only in the id of a request, or in their own state', async () => {
+    function handler(requestId: string): Pay {
+      let runs = 0;
+      return () => `${requestId} ${++runs}`;
+    }
+    for (const id of ['first', 'second']) expect(await protect(handler(id))()).toBe('first 1');
+  });
+
+  it('are one action if a variable that they share has changed', async () => {
+    let mode = 'first';
+    const handler = (): Pay => () => mode;
+    await protect(handler())();
+    mode = 'second';
+    expect(await protect(handler())()).toBe('first');
+  });
+
+  it.each<[string, (tenant: string) => Pay, Options]>([
+    ['they hold different functions', (tenant) => byFunction(byName(tenant)), { key: 'a' }],
+    ['they name the same resource', byName, { key: 'a', resource: 'account' }],
+  ])('are one action, with a warning, if %s', async (_, payFor, options) => {
+    for (const tenant of ['ada', 'bob']) expect(await protect(payFor(tenant), options)()).toBe('ada');
+    expect(output()).toContain('share its approval and its result');
+  });
+
+  it('are one action, with a warning, if the runtime has no inspector', async () => {
+    jest.spyOn(process, 'getBuiltinModule').mockReturnValue(undefined);
+    for (const tenant of ['ada', 'bob']) await protect(byName(tenant))();
+    expect(output()).toContain('share its approval and its result');
+  });
+
+  it('name the variable that a stored result does not cover, because the other may be in another process', async () => {
+    const pay = protect(byName('ada'));
+    await pay();
+    expect(output()).toBe('');
+    await pay();
+    expect(output()).toContain('does not cover `tenant`');
+  });
+});

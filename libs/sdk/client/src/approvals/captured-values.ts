@@ -1,0 +1,127 @@
+import type { Session } from 'node:inspector';
+import { runInThisContext } from 'node:vm';
+import { lastingPart } from './lasting-data';
+
+// Two closures of one function have the same source text, and may act for different tenants. Only V8's inspector shows
+// their variables. A session within the process opens no port.
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** What a call runs. */
+export interface Callee {
+  readonly fn: CallableFunction;
+  readonly receiver: unknown;
+}
+
+interface Scope {
+  readonly description: string;
+  readonly object: Values;
+}
+
+interface Internals {
+  readonly '[[Scopes]]'?: ArrayLike<Scope>;
+  readonly '[[TargetFunction]]'?: CallableFunction;
+  readonly '[[BoundThis]]'?: unknown;
+  readonly '[[BoundArgs]]'?: unknown;
+}
+
+interface Remote {
+  readonly objectId?: string;
+  readonly value?: unknown;
+}
+
+const SLOT = 'concordat.inspected';
+const SLOT_SOURCE = `globalThis[Symbol.for('${SLOT}')]`;
+
+/** A session on its own thread responds before `post` returns. */
+function post<Reply>(session: Session, method: string, parameters: object): Reply {
+  let reply: unknown;
+  session.post(method, parameters, (_, result) => (reply = result));
+  return reply as Reply;
+}
+
+/** Throws if the runtime has no inspector, or does not permit its use. */
+function internalsOf(fn: object): Internals {
+  const session = new (process.getBuiltinModule('node:inspector').Session)();
+  const global = runInThisContext('globalThis') as object;
+  const slot = { fn };
+  session.connect();
+  try {
+    Reflect.set(global, Symbol.for(SLOT), slot);
+    const { objectId } = post<{ result: Remote }>(session, 'Runtime.evaluate', {
+      expression: `${SLOT_SOURCE}.fn`,
+    }).result;
+    const { internalProperties } = post<{ internalProperties: { name: string; value: Remote }[] }>(
+      session,
+      'Runtime.getProperties',
+      { objectId, ownProperties: true },
+    );
+    const { result } = post<{ result: Remote }>(session, 'Runtime.evaluate', { expression: SLOT_SOURCE });
+    for (const { name, value } of internalProperties)
+      post(session, 'Runtime.callFunctionOn', {
+        objectId: result.objectId,
+        functionDeclaration: 'function (name, value) { this[name] = value; }',
+        arguments: [{ value: name }, { objectId: value.objectId, value: value.value }],
+      });
+    return slot as Internals;
+  } finally {
+    Reflect.deleteProperty(global, Symbol.for(SLOT));
+    session.disconnect();
+  }
+}
+
+/** A variable that the function assigns is its own state, such as a counter. */
+function isRead(source: string, name: string): boolean {
+  const word = `(?<![\\w$]|[^.]\\.)${name.replaceAll('$', '\\$')}(?![\\w$])`;
+  return new RegExp(word).test(source) && !new RegExp(`${word}\\s*(\\+\\+|[-+]?=(?![=>]))|\\+\\+${word}`).test(source);
+}
+
+function valuesOf({ fn, receiver }: Callee): Values {
+  const internals = internalsOf(fn);
+  const { '[[TargetFunction]]': target, '[[BoundThis]]': bound, '[[BoundArgs]]': args } = internals;
+  if (target !== undefined) return { ...valuesOf({ fn: target, receiver: bound }), 'bound arguments': args };
+  const source = String(fn);
+  const scopes = Array.from(internals['[[Scopes]]'] ?? []).filter(
+    ({ description }) => !/^(Global|Script|Module)/.test(description),
+  );
+  const variables = scopes.reverse().flatMap(({ object }) => Object.entries(object));
+  return Object.fromEntries([...variables, ['this', receiver] as const].filter(([name]) => isRead(source, name)));
+}
+
+/** Returns the variables of enclosing functions that a function reads, or undefined if the runtime hides them. */
+export function capturedValues(callee: Callee): Values | undefined {
+  try {
+    return valuesOf(callee);
+  } catch {
+    return undefined;
+  }
+}
+
+const isId = (value: unknown): boolean => ['string', 'number', 'bigint'].includes(typeof value);
+
+/** Returns the path of a text or number that both values have, and in which they differ. */
+function conflictIn(first: unknown, second: unknown, path: readonly string[]): string | undefined {
+  if (isId(first) && isId(second)) return Object.is(first, second) ? undefined : path.join('.');
+  if (typeof first !== 'object' || typeof second !== 'object' || first === null || second === null) return undefined;
+  return Object.entries(first)
+    .map(([name, each]) => conflictIn(each, (second as Values)[name], [...path, name]))
+    .find((each) => each !== undefined);
+}
+
+/**
+ * Compares what two functions have captured. `conflict` names data in which they differ. `isSame` is false also if they
+ * hold other objects or functions, which may or may not act alike.
+ */
+export function compareCallees(first: Callee, second: Callee): { isSame: boolean; conflict?: string | undefined } {
+  const one = capturedValues(first);
+  const other = capturedValues(second);
+  if (one === undefined || other === undefined) return { isSame: false };
+  const isSame = Object.keys({ ...one, ...other }).every((name) => Object.is(one[name], other[name]));
+  return isSame ? { isSame } : { isSame, conflict: conflictIn(lastingPart(one), lastingPart(other), []) };
+}
+
+/** Returns the name of a captured text or number that `covered` does not contain. */
+export function uncoveredName(callee: Callee, covered: string): string | undefined {
+  const values = Object.entries(capturedValues(callee) ?? { 'its variables': '\0' });
+  return values.find(([, value]) => isId(value) && !covered.includes(String(value)))?.[0];
+}
