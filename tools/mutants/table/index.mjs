@@ -85,6 +85,7 @@ import { TICKET_EXECUTORS } from './ticket-executors.mjs';
 import { TICKET_RULES } from './ticket-rules.mjs';
 import { DERIVED_COSTS } from './derived-costs.mjs';
 import { TICKET_TERMS } from './ticket-terms.mjs';
+import { TICKET_KEYS } from './ticket-keys.mjs';
 import { TICKET_LOG } from './ticket-log.mjs';
 import { UNKNOWN_OUTCOMES } from './unknown-outcomes.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -165,6 +166,7 @@ export const MUTANTS = [
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
   ...STORED_RESULTS,
+  ...TICKET_KEYS,
   ...TICKET_PAGE,
   ...APPROVER_ROUTES,
   ...NOTIFICATIONS,
