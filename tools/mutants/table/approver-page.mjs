@@ -111,11 +111,23 @@ export const APPROVER_PAGE = [
     name: 'approver-page-misses-equal-action',
     section: '18',
     rule: "The approvers' page finds equal actions itself.",
-    patches: [patch('dashboard/approver/feed/review', 'other.digest === digest', 'false')],
+    patches: [patch('dashboard/approver/feed/equal', 'other.digest === digest', 'false')],
     killers: [
       test(
         'dashboard/approver/feed/review',
-        'finds equal actions without a remark, except for those without an effect',
+        'finds equal actions without a remark in protocol 4, except for those without an effect',
+      ),
+    ],
+  },
+  {
+    name: 'approver-page-searches-recent-tickets',
+    section: '18',
+    rule: "From protocol 5 on, the approvers' page has the members find equal actions.",
+    patches: [patch('dashboard/approver/feed/equal', 'session.protocol() < 5', 'true')],
+    killers: [
+      test(
+        'dashboard/approver/feed/review',
+        'finds a run that has shrunk, and a similar one that is unsure, without listing tickets',
       ),
     ],
   },

@@ -34,6 +34,9 @@ function requestSummary(request: StateChange['request'], names: ClientNames): st
         ? []
         : [`${closed === true ? 'close' : 'open'} the swarm to keys that no party admitted`]),
       ...(defaults === undefined ? [] : [`turn the default shares ${defaults === true ? 'on' : 'off'}`]),
+      ...('owners_by_party' in request
+        ? [`turn ownership by party ${request['owners_by_party'] === true ? 'on' : 'off'} for callers without a key`]
+        : []),
     ].join(', ');
   if (scope === 'agent') return `${op} ${clientText(String(name), names)}`;
   const item = name ?? key ?? prefix ?? ticket ?? lease ?? scope;

@@ -10,6 +10,7 @@ import { type UnadmittedKey, unadmittedKeys, unadmittedText } from './unadmitted
 export interface QuotaOptions extends OfflineOptions, Readonly<Partial<Record<Resource, number | 'default'>>> {
   readonly pool?: boolean;
   readonly defaults?: 'on' | 'off';
+  readonly ownersByParty?: 'on' | 'off';
 }
 
 export interface CloseOptions extends OfflineOptions {
@@ -67,14 +68,20 @@ async function showShares(party: string | undefined, options: QuotaOptions, sess
 
 /** Runs `concordat state quota`. */
 export async function quota(named: string | undefined, options: QuotaOptions, session: Session): Promise<ExitCode> {
-  const { pool = false, defaults, timeoutMs } = options;
+  const { pool = false, defaults, ownersByParty, timeoutMs } = options;
   if (pool && named !== undefined) throw usageError('pass either a party or --pool, not both.');
   const party = pool ? POOL : named;
   const changed = SHARE_NAMES.filter((name) => options[name] !== undefined);
-  if (defaults !== undefined) {
+  if ((defaults ?? ownersByParty) !== undefined) {
+    const rule =
+      defaults === undefined ? '--owners-by-party applies to all parties' : '--defaults applies to all shares';
     if (party !== undefined || changed.length > 0)
-      throw usageError('--defaults applies to all shares: pass it without a party and without limits.');
-    return setRules({ default_shares: defaults === 'on' }, options, session);
+      throw usageError(`${rule}: pass it without a party and without limits.`);
+    const rules = {
+      ...(defaults !== undefined && { default_shares: defaults === 'on' }),
+      ...(ownersByParty !== undefined && { owners_by_party: ownersByParty === 'on' }),
+    };
+    return setRules(rules, options, session);
   }
   if (changed.length === 0) return showShares(party, options, session);
   if (party === undefined) throw usageError('specify the party whose share changes, or --pool.');

@@ -22,6 +22,10 @@ export const rulesText = (rules: AccessRules): string =>
       rules.closed ? 'refused: the swarm is closed' : `accepted, within the share ${POOL}`,
     ],
     ['default shares', DEFAULT_SHARES[rules.default_shares]],
+    [
+      'items of callers without a key',
+      rules.owners_by_party === true ? "owned by their member's party" : 'owned by all such callers, at any member',
+    ],
   ]);
 
 export const sharesText = (quotas: readonly QuotaReport[]): string =>

@@ -1,6 +1,6 @@
 import { type Policy, type Ticket } from '@concordat/client';
 import { type StateClient, type VoteLink, voteLinks } from '@concordat/client/internal';
-import { type FollowedVoter } from '@concordat/tooling';
+import { type FollowedVoter, withEqual } from '@concordat/tooling';
 import { namesIn } from '../clients/shown-names';
 import { type Output } from '../output/output';
 import { type LinkOf } from './links';
@@ -41,10 +41,17 @@ export async function notificationOf(
   const { swarm, linkOf, recipient, timeoutMs, output } = parts;
   const onFailure = (): void =>
     output.warning(`cannot look up passkeys, so ticket ${ticket.id} is posted without a link to the approvers' page.`);
-  const [links, names, policy] = await Promise.all([
+  const [links, names, policy, compared] = await Promise.all([
     voteLinks(swarm, addressedTo(recipient, ticket), linkOf(ticket.id), { signal, onFailure }),
     namesIn(swarm, ticket.requester, { json: false }),
     swarm.tickets.policy(ticket.policy, { version: ticket.policy_version, timeoutMs, signal }).catch(() => undefined),
+    withEqual(swarm.tickets, ticket, { timeoutMs, signal }),
   ]);
-  return { swarmId: swarm.tickets.swarmId ?? '', ticket, links, requesterName: names[ticket.requester], policy };
+  return {
+    swarmId: swarm.tickets.swarmId ?? '',
+    ticket: compared,
+    links,
+    requesterName: names[ticket.requester],
+    policy,
+  };
 }

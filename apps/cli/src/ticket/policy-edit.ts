@@ -3,6 +3,7 @@ import { canonicalJson } from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
 import { editedKeys, type KeyEdit, mergedApprover, ownerOf } from './approver-edit';
 import { type CostEdit, withCosts } from './cost-flags';
+import { type PeriodFlags, withPeriods } from './period-flags';
 
 interface ListEdit<Item = string> {
   readonly add: readonly Item[];
@@ -18,6 +19,7 @@ export interface PolicyEdit {
   readonly executors: ListEdit;
   readonly settings: Partial<Policy>;
   readonly costs?: CostEdit;
+  readonly periods?: PeriodFlags;
 }
 
 /** Each conflict means that another update succeeded, so this many updates can run at the same time. */
@@ -58,7 +60,7 @@ function editedApprovers({ approvers }: Policy, { approvers: { add, remove }, ke
 }
 
 const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
-  ...withCosts(policy, edit.costs),
+  ...withPeriods(withCosts(policy, edit.costs), edit.periods),
   ...edit.settings,
   kinds: editedList('kind', policy.kinds, edit.kinds),
   requesters: editedRequesters(policy, edit.requesters),

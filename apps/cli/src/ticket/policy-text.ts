@@ -1,6 +1,6 @@
 import { type Approver, type Policy } from '@concordat/client';
 import { canonicalJson } from '@concordat/protocol';
-import { amountText, keysOf } from '@concordat/shared-state';
+import { amountText, keysOf, rememberMsOf } from '@concordat/shared-state';
 import { type ClientNames, shownKey } from '@concordat/shared-state/display-names';
 import { cellText, renderFields } from '@concordat/tooling';
 import { durationText } from '../arguments/duration';
@@ -55,7 +55,15 @@ export function ruleTexts(policy: Policy): string[] {
 
 const unitText = ({ unit }: Policy): string | undefined => unit && `${unit.name} with ${unit.decimals} decimals`;
 
-export const policyText = (policy: Policy, names: ClientNames): string =>
+function rememberedText(policy: Policy, hasRecords: boolean): string {
+  const rememberMs = rememberMsOf(policy);
+  if (rememberMs === 0) return 'only as long as their tickets';
+  const period = durationText(Math.max(rememberMs, policy.keep_ms));
+  return hasRecords ? `for ${period}` : `only as long as their tickets; for ${period} after \`concordat upgrade\``;
+}
+
+/** `hasRecords` is false if the swarm's protocol is older than 5. */
+export const policyText = (policy: Policy, names: ClientNames, hasRecords = true): string =>
   renderFields([
     ['policy', `${policy.name}, version ${policy.version}`],
     ['kinds', policy.kinds],
@@ -77,7 +85,11 @@ export const policyText = (policy: Policy, names: ClientNames): string =>
       'outcome must be reported',
       `within ${durationText(policy.settle_ms)} after the claim, or the ticket is marked "unsure" (outcome unknown)`,
     ],
-    ['ended tickets are kept for', durationText(policy.keep_ms)],
+    [
+      'ended tickets are kept for',
+      `${durationText(policy.keep_ms)}${policy.shrink_early === true ? ', or until their requester needs the room' : ''}`,
+    ],
+    ['keys that have run are remembered', rememberedText(policy, hasRecords)],
     ['halts after', policy.halt_after === 0 ? undefined : `${policy.halt_after} failures in a row`],
   ]);
 
@@ -102,6 +114,8 @@ export function policyDifferences(before: Policy, after: Policy, names: ClientNa
     if (canonicalJson(before[field] ?? null) === canonicalJson(after[field] ?? null)) return [];
     // Both sides use one unit. Otherwise a new unit could hide that a tier's amount grows.
     if (field === 'tiers') return ofList('tier', ({ tiers = [] }) => tierTexts({ ...after, ...before, tiers }));
+    if (field === 'remember_ms')
+      return `changes the time for which keys are remembered from ${durationText(rememberMsOf(before))} to ${durationText(rememberMsOf(after))}`;
     if (field === 'unit') return `changes unit from ${unitText(before) ?? 'none'} to ${unitText(after) ?? 'none'}`;
     return `changes ${field} from ${cellText(before[field] ?? 'none')} to ${cellText(after[field] ?? 'none')}`;
   });

@@ -45,6 +45,8 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     'tickets.get': (question) => tickets.get(parsed(OPERATIONS.get_ticket.request, question), UNFILTERED),
     'tickets.list': (question) =>
       readLocally(member, UNFILTERED, 'list_tickets', parsed(OPERATIONS.list_tickets.request, question)),
+    'tickets.equal': (question) =>
+      readLocally(member, UNFILTERED, 'equal_tickets', parsed(OPERATIONS.equal_tickets.request, question)),
     'tickets.arguments': (question) =>
       tickets.arguments(parsed(OPERATIONS.get_arguments.request, question), UNFILTERED),
     'tickets.policy': (question) =>

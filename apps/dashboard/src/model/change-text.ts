@@ -21,7 +21,7 @@ const REQUEST_TITLES = new Map([
   ['revoke_client', 'Revoke a client'],
   ['free_client', 'Remove what a revoked client holds'],
   ['set_share', 'Change a share of the shared state'],
-  ['set_access', 'Close or open the swarm, or switch the default shares'],
+  ['set_access', 'Change the rules for clients'],
   ['deploy_app', 'Deploy or upgrade an application'],
   ['remove_app', 'Remove an application and its data'],
 ]);

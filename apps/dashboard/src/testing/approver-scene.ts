@@ -1,4 +1,4 @@
-import { ZERO_DIGEST } from '@concordat/protocol';
+import { PROTOCOL_VERSION, ZERO_DIGEST } from '@concordat/protocol';
 import { isFailure, type PasskeyVote, type Result, type UnorderedRead } from '@concordat/shared-state';
 import { PasskeyBench, type SoftwarePasskey } from '@concordat/shared-state/testing';
 import { readReview, type Review } from '../approver/feed/review';
@@ -12,6 +12,8 @@ const settled = (result: Result): Promise<Result> =>
 /** A session of the approvers' page on the real shared state, without the members' signatures. */
 export class ApproverScene extends PasskeyBench {
   passkey: SoftwarePasskey = this.alice;
+  /** The protocol that the session reports. */
+  protocol = PROTOCOL_VERSION;
   /** Changes each read on its way to the state. */
   changeRead = (read: UnorderedRead): UnorderedRead => read;
   relay = (vote: PasskeyVote): Promise<unknown> => settled(this.run('n0', vote));
@@ -26,7 +28,7 @@ export class ApproverScene extends PasskeyBench {
       name === 'submit_passkey_vote'
         ? this.relay({ ...vote, op: 'passkey_vote' })
         : Promise.resolve({ budgets: [this.budget] });
-    return { id, swarmId: ZERO_DIGEST, read, server } as unknown as Session;
+    return { id, swarmId: ZERO_DIGEST, read, server, protocol: () => this.protocol } as unknown as Session;
   }
 
   review(id = this.ticket): Promise<Review> {

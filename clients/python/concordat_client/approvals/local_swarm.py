@@ -85,6 +85,7 @@ class LocalSwarm:
                 "approvers": [{"id": client_name(ensure_key(approver_file, MOVE_CONFIG).public), "name": "user"}],
                 "rule": 1,
                 "life_ms": LIFE_DAYS * 86_400_000,
+                **({"shrink_early": True} if (self.client._session.protocol or 0) >= 5 else {}),
             }
             with Swarm(*self.servers, genesis=self.client.genesis, key=read_key(operator_file)) as operator:
                 operator.tickets.set_policy(terms, timeout=timeout)

@@ -34,7 +34,11 @@ class QuotaReport(TypedDict):
     used: dict[str, int]
 
 
-class Quotas(TypedDict):
+class _Ownership(TypedDict, total=False):
+    owners_by_party: bool
+
+
+class Quotas(_Ownership):
     """Quotas, with the operators' rules. A `closed` swarm refuses keys that no party admitted."""
 
     closed: bool

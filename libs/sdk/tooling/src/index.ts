@@ -50,4 +50,5 @@ export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from './user-cache';
 export { makeFile, replaceFile, type FileOwner } from './whole-file';
 export { withArguments } from './ticket-arguments';
+export { withEqual } from './ticket-comparison';
 export { needsNewRequest, requestTicket } from './ticket-request';

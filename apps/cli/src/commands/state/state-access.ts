@@ -31,6 +31,12 @@ export function registerStateAccess(state: Command, session: Session): void {
   quota.addOption(
     new Option('--defaults <on|off>', 'whether the shares that are not set have default limits').choices(['on', 'off']),
   );
+  quota.addOption(
+    new Option(
+      '--owners-by-party <on|off>',
+      "whether a caller without a key owns only the leases, locks and tickets of its own member's callers",
+    ).choices(['on', 'off']),
+  );
   operatorOptions(keyOption(quota)).action(
     session.action(async (party: string | undefined, options: Access.QuotaOptions) =>
       (await loadAccess()).quota(party, options, session),

@@ -18,6 +18,7 @@ import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input'
 import { ApproverArguments, KEYS_HELP } from '../../ticket/approver-arguments';
 import { mergedApprover, withEarlierIds } from '../../ticket/approver-edit';
 import { reviewKeys } from '../../ticket/key-review';
+import { PERIOD_FLAGS, type PeriodFlags, periodOptions, withPeriods } from '../../ticket/period-flags';
 import { readTerms, ruleOf } from '../../ticket/policy-input';
 import { existingPolicy, type PolicySwarm, printPolicy } from '../../ticket/policy-reads';
 import { policyDifferences, ruleTexts } from '../../ticket/policy-text';
@@ -25,7 +26,7 @@ import { CLIENT_FORMS, ClientArguments, ownKey } from '../../clients/client-argu
 import { namesIn } from '../../clients/shown-names';
 import { registerPolicyUpdate } from './ticket-policy-update';
 
-interface PolicyFlags extends CostFlags {
+interface PolicyFlags extends CostFlags, PeriodFlags {
   readonly kind?: readonly string[];
   readonly requester?: readonly string[];
   readonly approver?: readonly string[];
@@ -48,6 +49,7 @@ const FLAGS: readonly (keyof PolicyFlags)[] = [
   ...(['kind', 'requester', 'approver', 'executor', 'rule'] as const),
   ...(['budget', 'exclusive', 'life', 'unsureAfter', 'haltAfter'] as const),
   ...COST_FLAGS,
+  ...PERIOD_FLAGS,
 ];
 
 const HELP = `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\n${KEYS_HELP}\nThis command replaces the whole policy, so omitted settings return to their defaults. \`concordat ticket policy update\` keeps them.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
@@ -86,7 +88,7 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
       count,
     )
     .addHelpText('after', HELP);
-  operatorOptions(keyOption(costOptions(setting))).action(
+  operatorOptions(keyOption(costOptions(periodOptions(setting, { hasDefaults: true })))).action(
     session.action((text: string, options: SetOptions) => set(text, options, session)),
   );
   registerPolicyUpdate(policy, session);
@@ -117,6 +119,7 @@ async function termsOf(name: string, options: PolicyFlags, keys: ApproverArgumen
     executors: executor && (await clients.ids(executor, '--executor', 'grant')),
     ...{ name, kinds, rule, budget, exclusive, life_ms: life, settle_ms: unsureAfter, halt_after: haltAfter },
     ...costEditOf(options),
+    ...withPeriods({}, options),
   });
 }
 

@@ -11,6 +11,7 @@ import { ApproverArguments, KEYS_HELP } from '../../ticket/approver-arguments';
 import { costEditOf, type CostFlags, costUpdateOptions, tierWarnings } from '../../ticket/cost-flags';
 import { keyEditOf, type KeyFlags } from '../../ticket/key-flags';
 import { reviewKeys } from '../../ticket/key-review';
+import { PERIOD_FLAGS, type PeriodFlags, periodOptions } from '../../ticket/period-flags';
 import { type PolicyEdit, updatePolicy } from '../../ticket/policy-edit';
 import { ruleOf } from '../../ticket/policy-input';
 import { printPolicy } from '../../ticket/policy-reads';
@@ -19,7 +20,7 @@ import { checkInput, lifeTime, withoutUndefined } from '../../ticket/user-input'
 type ListFlag = `${'add' | 'remove'}${'Kind' | 'Requester' | 'Approver' | 'Executor'}`;
 
 interface UpdateOptions
-  extends OfflineOptions, CostFlags, KeyFlags, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
+  extends OfflineOptions, CostFlags, KeyFlags, PeriodFlags, Readonly<Partial<Record<ListFlag, readonly string[]>>> {
   readonly rule?: PolicyTerms['rule'];
   readonly budget?: string | false;
   readonly exclusive?: boolean;
@@ -53,7 +54,7 @@ export function registerPolicyUpdate(policy: Command, session: Session): void {
     .option('--unsure-after <time>', 'time after which a started ticket without an outcome becomes unsure', lifeTime)
     .option('--halt-after <n>', 'halt a kind after this many failures in a row; 0 means never', count)
     .addHelpText('after', `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\n${KEYS_HELP}`);
-  operatorOptions(keyOption(costUpdateOptions(command))).action(
+  operatorOptions(keyOption(costUpdateOptions(periodOptions(command, { hasDefaults: false })))).action(
     session.action((name: string, options: UpdateOptions) => update(name, options, session)),
   );
 }
@@ -90,11 +91,12 @@ async function editOf(options: UpdateOptions, given: ApproverArguments): Promise
   const costs = costEditOf(options);
   if (
     Object.keys({ ...settings, ...costs }).length === 0 &&
+    PERIOD_FLAGS.every((flag) => options[flag] === undefined) &&
     (options.addKey ?? options.removeKey) === undefined &&
     Object.values(lists).every(({ add, remove }) => add.length + remove.length === 0)
   )
     throw usageError('specify a change, such as --add-approver acme/alice or --rule 2.');
-  return { ...lists, settings, costs };
+  return { ...lists, settings, costs, periods: options };
 }
 
 async function update(name: string, options: UpdateOptions, session: Session): Promise<ExitCode> {

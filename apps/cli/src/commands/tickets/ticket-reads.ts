@@ -2,7 +2,7 @@ import { type Ticket, type TicketFilter } from '@concordat/client';
 import { linksText, voteLinks } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
 import { costWarning } from '@concordat/shared-state/warnings';
-import { EXIT, renderTable, shortened, withArguments, type ExitCode } from '@concordat/tooling';
+import { EXIT, renderTable, shortened, withArguments, withEqual, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
@@ -60,7 +60,8 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
   const liveLink = ticketLinks(options, session)(id);
   return withSwarm(options, session, async (swarm) => {
     const { tickets } = swarm;
-    const ticket = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
+    const whole = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
+    const ticket = await withEqual(tickets, whole, { timeoutMs });
     if (ticket.arguments === null && ticket.arguments_bytes !== undefined)
       output.event(
         { event: 'arguments_dropped', ticket: id },
@@ -92,6 +93,8 @@ function noteLine(ticket: Ticket): string {
   return notes && `\nticket ${ticket.id}: ${notes}`;
 }
 
+const SEARCHES_AT_ONCE = 16;
+
 async function list(options: ListOptions, session: Session): Promise<ExitCode> {
   const { state, kind, mine = false, limit, timeoutMs } = options;
   checkInput({ op: 'list_tickets', kind });
@@ -116,7 +119,12 @@ async function list(options: ListOptions, session: Session): Promise<ExitCode> {
       found.push(...page.tickets);
       before = page.next;
     }
-    const [shown, more] = [found.slice(0, limit), found.length > limit];
+    const more = found.length > limit;
+    const shown: Ticket[] = [];
+    for (const left = found.slice(0, limit); left.length > 0;) {
+      const searches = left.splice(0, SEARCHES_AT_ONCE).map((each) => withEqual(tickets, each, { timeoutMs }));
+      shown.push(...(await Promise.all(searches)));
+    }
     session.output.result({ tickets: shown.map((each) => ({ ...each, link: linkOf(each.id) })), more }, () => {
       const head = ['ticket', 'state', 'kind', 'resource', 'ticket key', 'arguments', 'cost', 'waits for'];
       const rows = shown.map((each) => rowOf(each, own));

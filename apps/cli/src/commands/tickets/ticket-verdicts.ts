@@ -1,6 +1,6 @@
 import { linksText, voteLinks } from '@concordat/client/internal';
 import { type End, ENDS } from '@concordat/shared-state';
-import { EXIT, usageError, withArguments, type ExitCode } from '@concordat/tooling';
+import { EXIT, usageError, withArguments, withEqual, type ExitCode } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { type Session } from '../../session';
 import {
@@ -115,12 +115,13 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
   const { columns } = session.surroundings;
   return withSwarm(options, session, async (swarm) => {
     const { tickets } = swarm;
-    const asked = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
+    const whole = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
+    const asked = await withEqual(tickets, whole, { timeoutMs });
     const checked = checkShown(asked, shown, approve);
     const voted = await tickets.vote(asked, approve, { reason, timeoutMs }).catch(async (thrown: unknown) => {
       throw await withVoteAdvice(thrown, tickets, sameSwarmCommand(options, session), { timeoutMs });
     });
-    const ticket = { ...voted, arguments: asked.arguments };
+    const ticket = { ...asked, ...voted, arguments: asked.arguments };
     const policy = session.output.json ? undefined : await shownPolicy(tickets, ticket, timeoutMs);
     const names = await namesIn(swarm, [ticket, policy?.approvers], session.output);
     const link = session.output.json ? undefined : linksText(await voteLinks(swarm, ticket, liveLink));

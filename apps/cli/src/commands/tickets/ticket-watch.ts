@@ -1,7 +1,7 @@
-import { type Ticket, type TicketChange } from '@concordat/client';
+import { type CallOptions, type Ticket, type TicketChange } from '@concordat/client';
 import { type LinkCache, type StateClient, type VoteLink, voteLinks } from '@concordat/client/internal';
 import { type ClientNames, isClientId } from '@concordat/shared-state/display-names';
-import { EXIT, follow, FollowedVoter, waitingFor, type ExitCode } from '@concordat/tooling';
+import { EXIT, follow, FollowedVoter, waitingFor, withEqual, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { clientText, namesIn } from '../../clients/shown-names';
@@ -94,10 +94,12 @@ async function print(
   changes: AsyncIterable<TicketChange>,
   linesMax: number,
   linksOf: LinksOf,
-  { output }: Session,
+  { output, limits }: Pick<Session, 'output'> & { readonly limits: CallOptions },
 ): Promise<void> {
   let left = linesMax;
-  for await (const change of changes) {
+  for await (const watched of changes) {
+    const change =
+      'ticket' in watched ? { ...watched, ticket: await withEqual(swarm.tickets, watched.ticket, limits) } : watched;
     const fields = linkFields('ticket' in change ? await linksOf(change.ticket) : []);
     const names = 'ticket' in change ? {} : await namesIn(swarm, change.terms, output);
     output.result({ ...change, ...fields }, () => changeText(change, fields.link, names));
@@ -132,7 +134,8 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
     const served =
       address === undefined ? [] : [createWebhook(swarm, address, recipient, options, session).serve(signal)];
     const linksOf = cachedLinks(swarm, linkOf, voter, signal);
-    await Promise.all([print(swarm, changes, options.count ?? Infinity, linksOf, session), ...served]).finally(() =>
+    const parts = { output: session.output, limits: { timeoutMs, signal } };
+    await Promise.all([print(swarm, changes, options.count ?? Infinity, linksOf, parts), ...served]).finally(() =>
       over.abort(),
     );
   });

@@ -2,8 +2,8 @@ import { portableHash } from '@concordat/protocol';
 import { splitArguments } from '@concordat/shared-state';
 import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { ApproverScene } from '../../testing/approver-scene';
+import { SEARCH_PAGES_MAX } from './equal';
 import { INBOX_STEP, readInbox } from './inbox';
-import { SEARCH_PAGES_MAX } from './review';
 
 let scene: ApproverScene;
 beforeEach(() => {
@@ -30,14 +30,42 @@ describe("a ticket on the approvers' page", () => {
     await expect(scene.review(first)).rejects.toMatchObject({ problem: 'unverified' });
   });
 
-  it('finds equal actions without a remark, except for those without an effect', async () => {
-    scene.ticketIn('revoked');
-    scene.ticketIn('asked', { arguments: '{"amount":91}' });
-    const { equal } = await scene.review(scene.ticketIn('asked'));
-    expect(equal).toMatchObject({ tickets: [{ id: scene.ticket }], isCutOff: false });
+  it.each([4, 5])(
+    'finds equal actions without a remark in protocol %i, except for those without an effect',
+    async (protocol) => {
+      scene.protocol = protocol;
+      scene.ticketIn('revoked');
+      scene.ticketIn('asked', { arguments: '{"amount":91}' });
+      const { equal } = await scene.review(scene.ticketIn('asked'));
+      expect(equal).toMatchObject({ tickets: [{ id: scene.ticket }], isCutOff: false });
+    },
+  );
+
+  it('finds a run that has shrunk, and a similar one that is unsure, without listing tickets', async () => {
+    const approvers = [{ id: scene.alice.id }];
+    scene.policy({ approvers, rule: 0, remember_ms: 1e9 });
+    scene.refusalsMayDrop = true;
+    const [done, unsure] = (['done', 'unsure'] as const).map((outcome) => {
+      const { id } = scene.ask({
+        key: outcome,
+        ...(outcome === 'unsure' && { arguments: '{"amount":90,"n":1}' }),
+      }).ticket!;
+      scene.start(id);
+      scene.finish(id, outcome);
+      return id;
+    });
+    scene.revoke(scene.ticket);
+    scene.time += 60_000;
+    scene.policy({ approvers, rule: 1, budget: null });
+    scene.changeRead = (read) => (read.op === 'list_tickets' ? { ...read, kind: 'other' } : read);
+    expect((await scene.review(scene.ticketIn('asked'))).equal).toMatchObject({
+      tickets: [{ id: unsure }, { id: done, partial: 'shrunk' }],
+      isCutOff: false,
+    });
   });
 
   it('reports that the search for equal actions was cut off', async () => {
+    scene.protocol = 4;
     scene.changeRead = (read) => (read.op === 'list_tickets' ? { ...read, limit: 1 } : read);
     for (let count = 1; count < SEARCH_PAGES_MAX; count++) scene.ticketIn('asked');
     expect((await scene.review()).equal.isCutOff).toBe(false);

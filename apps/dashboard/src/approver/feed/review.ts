@@ -3,15 +3,9 @@ import { argumentsDigest, keysOf, type Policy, type Ticket, type TicketBudget } 
 import { type ClientNames, shownKey } from '@concordat/shared-state/display-names';
 import { ProblemError } from '../model/problems';
 import { isApprover, type Standing, standingOf } from '../model/standing';
-import { type Found, readNames, readPolicies, readTickets, recordedPolicy, unless } from './reads';
+import { type Equal, findEqual } from './equal';
+import { readNames, readPolicies, recordedPolicy, unless } from './reads';
 import type { Session } from './session';
-
-/** The number of result pages in which the page looks for equal actions. Each has up to 200 tickets or 128 KiB. */
-export const SEARCH_PAGES_MAX = 5;
-/** A search can be large, so it is repeated less often than the other reads. */
-const SEARCH_EVERY_MS = 30_000;
-
-const WITHOUT_EFFECT: readonly Ticket['state'][] = ['refused', 'revoked', 'lapsed', 'no_effect'];
 
 /** Everything that the page shows of one ticket. A quorum has signed all of it, except for the budget. */
 export interface Review extends Standing {
@@ -23,8 +17,7 @@ export interface Review extends Standing {
   readonly json: string | undefined;
   readonly names: ClientNames;
   readonly budget: TicketBudget | undefined;
-  /** The other tickets with the same digest whose actions have run or may still run. */
-  readonly equal: Found & { readonly atMs: number };
+  readonly equal: Equal;
 }
 
 export const digestOf = ({ kind, resource }: Ticket, json: string): string =>
@@ -41,19 +34,6 @@ async function readArguments(session: Session, ticket: Ticket): Promise<string |
   }
   if (digestOf(ticket, json) !== ticket.digest) throw new ProblemError('unverified');
   return json;
-}
-
-/** Compares digests, because a dishonest requester omits the remark in the purpose. */
-async function findEqual(
-  session: Session,
-  { id, kind, digest }: Ticket,
-  last?: Review['equal'],
-): Promise<Review['equal']> {
-  const atMs = performance.now();
-  if (last !== undefined && atMs - last.atMs < SEARCH_EVERY_MS) return last;
-  const { tickets, isCutOff } = await readTickets(session, { kind }, SEARCH_PAGES_MAX);
-  const others = tickets.filter((other) => other.id !== id && !WITHOUT_EFFECT.includes(other.state));
-  return { tickets: others.filter((other) => other.digest === digest), isCutOff, atMs };
 }
 
 /** Names an approver after a current key, because the approver's id may be that of a lost key. */

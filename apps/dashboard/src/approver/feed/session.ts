@@ -1,6 +1,6 @@
 import { Proofs } from '@concordat/client/proofs';
 import { portablePrimitives } from '@concordat/crypto/portable';
-import { type Digest, genesisFromJson, swarmId as swarmIdOf } from '@concordat/protocol';
+import { type Digest, genesisFromJson, protocolOf, swarmId as swarmIdOf } from '@concordat/protocol';
 import {
   type AtRevision,
   createReadQuestion,
@@ -26,6 +26,8 @@ export interface Identity {
 export interface Session extends Identity {
   readonly swarmId: Digest;
   readonly server: Server;
+  /** Returns the protocol of the epoch that signed the latest read. */
+  protocol(): number;
   /** Resolves only with a result that a quorum has signed for this call. */
   read<R extends UnorderedRead>(read: R): Promise<AtRevision & Outcomes[R['op']]>;
 }
@@ -56,5 +58,5 @@ export async function openSession(server: Server, identity: Identity): Promise<S
     if (isFailure(result)) throw new Refused(FAILURES[result.error], `cannot read ${request.op}`, result.error);
     return result as AtRevision & Outcomes[R['op']];
   }
-  return { ...identity, swarmId, server, read };
+  return { ...identity, swarmId, server, read, protocol: () => protocolOf(proofs.epochs.newest.table) };
 }

@@ -59,22 +59,31 @@ export function Summary({ ticket, policy, names, budget, isAwaited }: Review) {
   );
 }
 
+/** A partial ticket cannot be opened, and a hidden one has no date. */
+function EqualLine({ ticket }: Pick<Review, 'ticket'>) {
+  const { id, partial, started_at: startedAt, asked_at: askedAt } = ticket;
+  const text = `${partial === 'hidden' ? `Ticket ${id}` : dateText(startedAt ?? askedAt)}: ${statusOf(ticket).text}`;
+  return partial === undefined ? <a href={`#ticket=${id}`}>{text}</a> : <span>{text}</span>;
+}
+
 export function Warnings({ ticket, budget, equal }: Review) {
   if (ticket.state !== 'asked') return null;
-  const ran = equal.tickets.filter(({ started_at: start }) => start !== null);
+  const ran = equal.tickets.filter(({ state }) => state !== 'asked' && state !== 'granted');
+  const isSame = ran.length === 0 || ran.some(({ digest }) => digest === ticket.digest);
   const shown = [...new Set([...ran, ...equal.tickets])].slice(0, EQUAL_SHOWN_MAX);
   const [remark] = ticketWarnings({ ...ticket, budget: null });
   return (
     <>
       {shown.length > 0 && (
-        <Notice tone="care" title={`The same action ${ran.length > 0 ? 'ran before' : 'was requested more than once'}`}>
+        <Notice
+          tone="care"
+          title={`${isSame ? 'The same' : 'A similar'} action ${ran.length > 0 ? 'ran before' : 'was requested more than once'}`}
+        >
           Approve only if it should happen more than once.
           {shown.map((other) => (
-            <a key={other.id} href={`#ticket=${other.id}`}>
-              {dateText(other.started_at ?? other.asked_at)}: {statusOf(other).text}
-            </a>
+            <EqualLine key={other.id} ticket={other} />
           ))}
-          {equal.tickets.length > shown.length && `And ${equal.tickets.length - shown.length} more.`}
+          {(equal.hasMore || equal.tickets.length > shown.length) && 'And more.'}
         </Notice>
       )}
       {shown.length === 0 && remark !== undefined && (
@@ -175,7 +184,7 @@ export function Details({ ticket, session }: Pick<Review, 'ticket'> & { readonly
       <div class="card">
         <p class="note">
           This device has verified the request and its rules against the servers’ signatures. The remaining budget comes
-          from one server. The search for the same action covers the stored requests that you may see.
+          from one server.
         </p>
         <dl class="facts stack">
           {Object.entries(facts).map(

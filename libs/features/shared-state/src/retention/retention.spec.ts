@@ -214,6 +214,7 @@ describe('the upgrade to protocol 5', () => {
     bench.policy({ keep_ms: DAY_MS });
     bench.upgrade();
     bench.pass(390);
+    bench.pass(500, 500);
     expect(bench.stored('a')).toBe('shrunk');
   });
 });

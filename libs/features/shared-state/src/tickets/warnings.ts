@@ -7,8 +7,23 @@ interface Costed {
   readonly cost_from?: string;
 }
 
+/** An equal ticket that members have found. */
+export interface EqualTicket {
+  readonly id: number;
+  readonly state: string;
+}
+
+interface Compared {
+  readonly purpose: string;
+  /** Newest first. Null if the search failed, and absent if it found nothing or the protocol has none. */
+  readonly equal?: readonly EqualTicket[] | null;
+}
+
+/** The states of an equal ticket, from the one that matters most to an approver. */
+const BY_RISK: readonly string[] = ['unsure', 'started', 'done', 'failed', 'granted', 'asked'];
+
 /** The remark that a client appends to a purpose (docs/actions.md). */
-const EQUAL_ACTION = /\[equal action: (ticket \d{1,16}, (?:asked|granted|started|unsure|done|failed))\]/g;
+const EQUAL_ACTION = /\[equal action: ticket (\d{1,16}), (asked|granted|started|unsure|done|failed)\]/g;
 
 /** Returns a warning if the ticket passes its budget whatever the action costs. */
 export const costWarning = ({ budget, cost_max: costMax, cost_from: pointer }: Costed): string | undefined =>
@@ -16,9 +31,20 @@ export const costWarning = ({ budget, cost_max: costMax, cost_from: pointer }: C
     ? undefined
     : `No cost was declared, so the budget "${budget}" does not limit this action.`;
 
-/** Returns a ticket's warnings as sentences. They contain no free text from the requester. */
-export function ticketWarnings(ticket: Costed & { readonly purpose: string }): string[] {
-  const equal = Array.from(ticket.purpose.matchAll(EQUAL_ACTION)).at(-1)?.[1];
-  const repeat = equal === undefined ? undefined : `This may repeat an equal action: ${equal}.`;
-  return [costWarning(ticket), repeat].filter((warning) => warning !== undefined);
+/** The requester's remark counts too, because only the requester knows which arguments describe its surroundings. */
+function repeatWarning({ purpose, equal }: Compared): string | undefined {
+  const [, id, state] = Array.from(purpose.matchAll(EQUAL_ACTION)).at(-1) ?? [];
+  const remarked = state === undefined || equal?.some((each) => String(each.id) === id) ? [] : [{ id, state }];
+  const known = [...(equal ?? []), ...remarked].sort((a, b) => BY_RISK.indexOf(a.state) - BY_RISK.indexOf(b.state));
+  // A requester can invent a remark, so the members' finding is always named.
+  const named = known.filter((_each, at) => at === 0 || (known[0] === remarked[0] && at === 1));
+  if (named.length === 0)
+    return equal === null ? 'The search for equal actions failed, so this may be a repeat.' : undefined;
+  const text = named.map((each) => `ticket ${String(each.id)}, ${each.state}`).join('; ');
+  const note = named.some((each) => each.state === 'failed') ? ' A failed action may have had an effect.' : '';
+  return `This may repeat an equal action: ${text}.${note}`;
 }
+
+/** Returns a ticket's warnings as sentences. They contain no free text from the requester. */
+export const ticketWarnings = (ticket: Costed & Compared): string[] =>
+  [costWarning(ticket), repeatWarning(ticket)].filter((warning) => warning !== undefined);

@@ -38,6 +38,11 @@ const shownTicket = ticket.extend({
 });
 const ticketPage = TICKETS.list_tickets.answer.omit({ revision: true });
 const askedTicket = shownTicket.extend({
+  equal: z
+    .array(ticket.pick({ id: true, state: true }))
+    .nullable()
+    .exactOptional()
+    .describe('The equal tickets that members have found, if any. Null if the search failed.'),
   rule: z.union([openEnum(RULES), whole]).describe("The approval rule for the ticket's cost."),
   awaited: z.array(
     z.object({

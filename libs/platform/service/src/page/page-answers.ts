@@ -17,6 +17,7 @@ type PassedOn =
   | 'list_locks'
   | 'list_leases'
   | 'list_tickets'
+  | 'equal_tickets'
   | 'get_arguments'
   | 'get_policy'
   | 'list_policies'

@@ -35,6 +35,7 @@ describe("the web dashboard's ticket list", () => {
   const budgets = Array.from({ length: 30 }, (_, n) => ({ name: `b${n}`, limit: 100, spent: 0, reserved: n }));
   const answer = (name: string, { state, version, party }: Fields): object => {
     if (name === 'get_policy') return { policy: version === 1 ? recorded : newest };
+    if (name === 'equal_tickets') return { tickets: [], next: null, indexed: true };
     if (name !== 'list_tickets') return { budgets, halts: [], policies: [newest], more: false };
     return state === 'asked' && party !== 'k'
       ? { tickets: [ticket(7, 'pay'), ticket(6, 'moved')], next: 6 }
@@ -53,6 +54,19 @@ describe("the web dashboard's ticket list", () => {
     });
   });
 
+  it.each([
+    ['equal tickets', { tickets: [{ id: 2, state: 'done', kind: 'pay' }] }, [{ id: 2, state: 'done' }]],
+    ['no equal ticket', {}, undefined],
+    ['a search with further pages', { next: 3 }, null],
+    ['a search in an incomplete index', { indexed: false }, null],
+  ])('reports %s', async (_name, result, equal) => {
+    const { members } = membersThat((name, question) => ({
+      ...answer(name, question),
+      ...(name === 'equal_tickets' && result),
+    }));
+    expect((await pageTickets(members, {})).asked.tickets[0]?.equal).toEqual(equal);
+  });
+
   it("lists the tickets that wait for an approver's second key", async () => {
     const { asked } = await pageTickets(membersThat(answer).members, { party: 'k' });
     expect(asked.tickets).toMatchObject([{ id: 7, awaited: [{ id: 'a', keys: ['a', 'k'] }, { id: 'b' }] }]);
@@ -62,7 +76,7 @@ describe("the web dashboard's ticket list", () => {
     const { asked, members } = membersThat(answer);
     const told = await pageTickets(members, { party: 'a', asked_before: 9, unsure_before: 3 });
     expect(told).toMatchObject({ budgets: budgets.slice(6), budgets_in_all: 30 });
-    expect(asked).toEqual([
+    expect(asked.filter(([name]) => name !== 'equal_tickets')).toEqual([
       ['list_policies', {}],
       ['list_tickets', { state: 'unsure', before: 3, limit: 5 }],
       ['list_budgets', {}],

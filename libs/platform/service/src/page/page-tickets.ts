@@ -76,11 +76,30 @@ async function withUnit(
   return unit === undefined ? ticket : { ...ticket, unit };
 }
 
+/** Returns the field `equal` of a waiting ticket. Only the first page is read, because the live page polls. */
+async function equalTo(
+  members: Members,
+  { id, kind, resource, digest }: Ticket,
+): Promise<Pick<Answer['asked']['tickets'][number], 'equal'>> {
+  try {
+    const question = { kind, resource, digest, ticket: id, by_position: true };
+    const { tickets, next, indexed } = await members.ofMembers('equal_tickets', question, {
+      timeoutMs: LOOKUP_TIMEOUT_MS,
+    });
+    if (tickets.length > 0) return { equal: tickets.map((each) => ({ id: each.id, state: each.state })) };
+    return next === null && indexed ? {} : { equal: null };
+  } catch (thrown) {
+    // A member before protocol 5 rejects the request.
+    return thrown instanceof ApiError && thrown.code === 'INVALID_FIELD' ? {} : { equal: null };
+  }
+}
+
 /**
  * Adds to a ticket the list of approvers whose votes are still awaited. An approver that an operator removed from the
  * policy after the ticket was requested is still listed, but cannot vote (Spec §15.4).
  */
 async function withVoters(
+  members: Members,
   ticket: Ticket,
   policy: ReturnType<typeof policiesOf>,
 ): Promise<Answer['asked']['tickets'][number]> {
@@ -92,7 +111,8 @@ async function withVoters(
       const current = approvers.find((each) => each.id === id);
       return { id, name, ...(current?.keys && { keys: [...current.keys] }), may_vote: current !== undefined };
     });
-  return { ...(await withUnit(ticket, policy)), rule: ruleFor(recorded, ticket.cost_max), awaited };
+  const [shown, equal] = await Promise.all([withUnit(ticket, policy), equalTo(members, ticket)]);
+  return { ...shown, ...equal, rule: ruleFor(recorded, ticket.cost_max), awaited };
 }
 
 /**
@@ -110,7 +130,7 @@ export async function pageTickets(
     members.ofMembers('list_halts', {}),
   ]);
   const policy = policiesOf(members);
-  const tickets = await Promise.all(asked.tickets.map((ticket) => withVoters(ticket, policy)));
+  const tickets = await Promise.all(asked.tickets.map((ticket) => withVoters(members, ticket, policy)));
   return {
     asked: { tickets, next: asked.next },
     unsure: { tickets: await Promise.all(unsure.tickets.map((ticket) => withUnit(ticket, policy))), next: unsure.next },
@@ -136,7 +156,7 @@ async function passkeyOrigins(members: Members, { awaited }: Answer['asked']['ti
 export async function pageTicket(members: Members, id: number): Promise<AnswerOf<'get_page_ticket'>> {
   const { ticket } = await members.ofMembers('get_ticket', { ticket: id, wait_ms: 0 });
   if (ticket.state !== 'asked') return { ticket: await withUnit(ticket, policiesOf(members)) };
-  const asked = await withVoters(ticket, policiesOf(members));
+  const asked = await withVoters(members, ticket, policiesOf(members));
   // The lookup fails before protocol 4, which has no passkeys.
   const origins = await passkeyOrigins(members, asked).catch(() => []);
   return { ticket: asked, ...(origins.length > 0 && { passkey_origins: origins }) };

@@ -7,7 +7,7 @@ import { CONTENT_BYTES_MAX, fittingPart, sizeOf } from './answer-size';
 
 const READINGS_MAX = 1024;
 
-function warningsOf(ticket: Ticket): Answer {
+export function warningsOf(ticket: Ticket): Answer {
   const warnings = ticketWarnings(ticket);
   return warnings.length === 0 ? {} : { warnings };
 }

@@ -1,15 +1,16 @@
 import { type SwarmClient, type Ticket } from '@concordat/client';
 import { type LinkCache, voteLinks } from '@concordat/client/internal';
+import { withEqual } from '@concordat/tooling';
 import { type Answer } from './answer';
 import { sizeOf } from './answer-size';
-import { type LinkOf, shownTicket } from './shown-ticket';
+import { type LinkOf, shownTicket, warningsOf } from './shown-ticket';
 
 /** The host's timeout leaves little time after the longest `ticket_wait`. */
 const LOOKUP_MS = 750;
 /** The share of the bytes that a result reserves beside its main content. */
 const LINKS_BYTES_MAX = 500;
 
-/** Returns `shownTicket` with the links on which the awaited approvers can vote. Never rejects. */
+/** Returns `shownTicket` with the members' equal actions, and the links on which the awaited approvers can vote. Never rejects. */
 export async function shownWithLinks(
   swarm: SwarmClient,
   ticket: Ticket,
@@ -17,9 +18,12 @@ export async function shownWithLinks(
   options: { readonly signal: AbortSignal; readonly cache?: LinkCache },
 ): Promise<Answer> {
   const liveLink = linkOf?.(ticket.id);
-  const found = await voteLinks(swarm, ticket, liveLink, { ...options, timeoutMs: LOOKUP_MS });
+  const [found, compared] = await Promise.all([
+    voteLinks(swarm, ticket, liveLink, { ...options, timeoutMs: LOOKUP_MS }),
+    withEqual(swarm.tickets, ticket, { signal: options.signal, timeoutMs: LOOKUP_MS }),
+  ]);
   const links = found.map(({ link, passkeys }) => ({ link, passkeys }));
-  const shown = shownTicket(ticket);
+  const shown = { ...shownTicket(ticket), ...warningsOf(compared) };
   const [first] = links;
   if (first === undefined) return shown;
   if (links.length === 1) return { ...shown, link: first.link };

@@ -1,4 +1,4 @@
-import { hasAdmittedClients } from '@concordat/protocol';
+import { type EpochTable, hasAdmittedClients, protocolOf } from '@concordat/protocol';
 import {
   type AccessRules,
   type AdmitClient,
@@ -7,6 +7,7 @@ import {
   type ClientOutcomes,
   type Freed,
   type QuotaReport,
+  type SetAccess,
   type SetShare,
 } from '@concordat/shared-state';
 import { order, type Outcome } from '../state/channel';
@@ -15,6 +16,10 @@ import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/swarm-tickets';
 
 const FEATURE = { isIn: hasAdmittedClients, requirement: 'admitted clients and quotas require protocol 4' };
+const OWNERSHIP = {
+  isIn: (table: EpochTable): boolean => protocolOf(table) >= 5,
+  requirement: 'ownership by party requires protocol 5',
+};
 
 /**
  * The clients that the parties have admitted, and their quotas, available as `swarm.clients`. They need protocol 4, and
@@ -111,11 +116,12 @@ export class SwarmClients {
     return (await this.order({ ...limits, op: 'set_share', party }, options)).quotas;
   }
 
-  /** Closes or opens the swarm to keys that no party admitted, or switches the default shares. Requires an operator key. */
-  setAccess(
-    rules: { readonly closed?: boolean; readonly default_shares?: boolean },
-    options: CallOptions = {},
-  ): Promise<AccessRules> {
+  /**
+   * Closes or opens the swarm to keys that no party admitted, or switches the default shares or, from protocol 5 on,
+   * ownership by party. Requires an operator key.
+   */
+  async setAccess(rules: Omit<SetAccess, 'op'>, options: CallOptions = {}): Promise<AccessRules> {
+    if (rules.owners_by_party !== undefined) await checkProtocol(this.parts, OWNERSHIP, options);
     return this.order({ ...rules, op: 'set_access' }, options);
   }
 
