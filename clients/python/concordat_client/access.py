@@ -14,7 +14,7 @@ from .answers import Json
 from .authorities import read_authorities, tls_trusting
 from .ed25519 import Key
 from .encoding import base64url
-from .envelope import client_name
+from .envelope import client_id_of, client_name
 from .epochs import swarm_id_of
 
 CLIENTS_PROTOCOL = 4
@@ -61,7 +61,8 @@ class KeyProver:
     """Signs proofs of a key. A proof names one member, so that member cannot use it at another."""
 
     def __init__(self, key: Key, swarm_id: bytes) -> None:
-        self.id = client_name(key.public)
+        self.id = client_id_of(key)
+        self._key_id = client_name(key.public)
         self._key = key
         self._swarm_id = swarm_id
         self._proofs: dict[str, tuple[float, str]] = {}
@@ -70,7 +71,7 @@ class KeyProver:
         signed_at, proof = self._proofs.get(node_id, (0.0, ""))
         moment = time.time()
         if not proof or not 0 <= moment - signed_at < PROOF_RENEW_SECONDS:
-            claim = f"{self.id}.{node_id}.{int((moment + PROOF_SECONDS) * 1000)}"
+            claim = f"{self._key_id}.{node_id}.{int((moment + PROOF_SECONDS) * 1000)}"
             signature = self._key.sign(b"concordat/1 access\n" + self._swarm_id + claim.encode())
             proof = f"ck1.{claim}.{base64url(signature)}"
             self._proofs[node_id] = moment, proof

@@ -9,6 +9,7 @@ import functools
 import hashlib
 import itertools
 import os
+import re
 from typing import cast
 
 from .native import SEED_BYTES, signer_of
@@ -147,9 +148,14 @@ class Key:
 
     `Key()` generates a random key, and `Key(seed)` derives one from 32 bytes. `public` is the public key. Signing
     uses `cryptography` or PyNaCl if installed. Otherwise it uses pure Python, which does not run in constant time.
+
+    A key that has replaced a client's first key needs that client's id as `client_id`. `read_key` sets it.
     """
 
-    def __init__(self, seed: bytes | None = None) -> None:
+    def __init__(self, seed: bytes | None = None, client_id: str | None = None) -> None:
+        if client_id is not None and not (isinstance(client_id, str) and re.fullmatch("[A-Za-z0-9_-]{43}", client_id)):
+            raise ValueError("client_id must be a client id, which has 43 characters")
+        self.client_id = client_id
         self._seed = seed or os.urandom(SEED_BYTES)
         self._native = signer_of(self._seed)
         digest = hashlib.sha512(self._seed).digest()
@@ -157,9 +163,9 @@ class Key:
         self.prefix = digest[32:]
         self.public = self._native.public if self._native else encode(_base().times(self.scalar))
 
-    def __reduce__(self) -> tuple[type[Key], tuple[bytes]]:
-        """Pickles only the seed, because the key objects of `cryptography` and PyNaCl cannot be pickled."""
-        return type(self), (self._seed,)
+    def __reduce__(self) -> tuple[type[Key], tuple[bytes, str | None]]:
+        """Pickles only the arguments, because the key objects of `cryptography` and PyNaCl cannot be pickled."""
+        return type(self), (self._seed, self.client_id)
 
     def sign(self, message: bytes) -> bytes:
         """Returns the 64-byte signature of the message."""

@@ -54,6 +54,11 @@ def create_state_request(data: bytes, expires_at_ms: int, priority: str) -> Requ
     return Request(expires_at_ms, data, content + text("") + long(data) + short(b""))
 
 
+def client_id_of(key: Key) -> str:
+    """Returns the id of the client for which a key acts."""
+    return key.client_id or client_name(key.public)
+
+
 def client_name(public_key: bytes) -> str:
     """Returns the client id of a public key: the part of a proposal id before the nonce (specification 9.1)."""
     return base64url(H("client", public_key))

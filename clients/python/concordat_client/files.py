@@ -66,7 +66,7 @@ def read_key(path: str | os.PathLike[str]) -> Key:
     try:
         fields = read(path)
         must((fields["format"], fields["scheme"]) == ("concordat.key.v1", "ed25519"), "wrong format")
-        key = Key(unbase64(fields["private_key"]))
+        key = Key(unbase64(fields["private_key"]), fields.get("client_id"))
         must(key.public == unbase64(fields["public_key"]), "the public key does not match")
     except (VerificationError, LookupError, TypeError, ValueError, AttributeError):
         raise ValueError(

@@ -128,7 +128,7 @@ class Swarm:
             self._members.access.identify(genesis, self._access_key or key)
             self._proposer = Proposer(self._members, proofs, genesis, key) if genesis and key else None
             take_nonce = self._proposer.take_nonce if self._proposer else None
-            self._session = Session(self._members, proofs, genesis, key, take_nonce)
+            self._session = Session(self._members, proofs, genesis, key, take_nonce, key is self._given_key)
         self._genesis, self._key, self._proofs = genesis, key, proofs
 
     @property

@@ -101,7 +101,7 @@ const ROWS = [
   [
     'revocation-overtakes-admission',
     'The changes of one client are ordered in sequence.',
-    ['node/access/order-changes', 'delayed.has(change.id)', 'false'],
+    ['node/access/order-changes', 'delayed.has(id)', 'false'],
     [CHANGES, "let a revocation overtake another client's admission while the disk is full"],
   ],
   [

@@ -1,7 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { type AdmittedClient, StateError } from '@concordat/client';
-import { nativeHash } from '@concordat/crypto';
-import { clientId } from '@concordat/protocol';
+import { clientIdOf } from '@concordat/crypto';
 import { isClientId } from '@concordat/shared-state/display-names';
 import { cellText, CliError, EXIT, readGenesisFile, readMemberKey, usageError } from '@concordat/tooling';
 import { DEFAULTS } from '../discovery/parts';
@@ -26,8 +25,8 @@ export function ownKey(options: KeyOptions, session: Session): { readonly id: st
   const hasSwarm = options.genesis !== DEFAULTS.genesis || existsSync(options.genesis);
   const scheme = hasSwarm ? readGenesisFile(options.genesis).table.signatureScheme : undefined;
   const file = clientKeyFile(options, scheme ?? 'ed25519', session);
-  const { publicKey } = scheme === undefined ? readMemberKey(file) : readKeyFor(file, scheme);
-  return { id: clientId(nativeHash, publicKey), file };
+  const key = scheme === undefined ? readMemberKey(file) : readKeyFor(file, scheme);
+  return { id: clientIdOf(key), file };
 }
 
 export const unknownClient = (text: string): CliError =>

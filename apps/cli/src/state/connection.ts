@@ -161,12 +161,12 @@ export async function withSwarm<T>(
   const file = signer === 'operator' ? operatorKeyFile(options) : clientKeyFile(options, scheme, session);
   const key = session.keys.get(file) ?? readKeyFor(file, scheme);
   session.keys.set(file, key);
-  const { privateKey } = key;
+  const own = { privateKey: key.privateKey, clientId: key.clientId };
   let swarm: StateClient | undefined;
   try {
     swarm =
-      createStateClient(genesis, { ...reach, privateKey }) ??
-      (await (await loadFullClient()).connect({ ...reach, genesis: genesisToJson(genesis), privateKey }));
+      createStateClient(genesis, { ...reach, ...own }) ??
+      (await (await loadFullClient()).connect({ ...reach, genesis: genesisToJson(genesis), ...own }));
     return await use(swarm);
   } catch (thrown) {
     throw toCliError(swarm === undefined ? thrown : await withNames(thrown, swarm, session.output));

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { LastingConnection } from '@concordat/agent-tools';
 import { connect, type ConnectOptions } from '@concordat/client';
 import { type CommandOf } from '@concordat/client/internal';
-import { nativeHash, type StoredKey } from '@concordat/crypto';
-import { clientId, type Genesis, genesisToJson } from '@concordat/protocol';
+import { clientIdOf, type StoredKey } from '@concordat/crypto';
+import { type Genesis, genesisToJson } from '@concordat/protocol';
 import { CliError, messageOf, readGenesisFile, readMemberKey } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { brokerOf } from '../discovery/broker';
@@ -87,8 +87,9 @@ class Locator {
     }
     this.keyFile ??= clientKeyFile(options, scheme, this.session);
     this.key ??= readMemberKey(this.keyFile);
-    const { privateKey } = keyForScheme(this.key, this.keyFile, scheme);
-    return { ...(await reachOf(options, this.session, brokerOf)), genesis: genesisToJson(genesis), privateKey };
+    const { privateKey, clientId } = keyForScheme(this.key, this.keyFile, scheme);
+    const reach = await reachOf(options, this.session, brokerOf);
+    return { ...reach, genesis: genesisToJson(genesis), privateKey, clientId };
   }
 
   commands(): CommandOf {
@@ -131,7 +132,7 @@ export async function openServerConnection(
     swarm: new LastingConnection({ locate: () => locator.locate(), version: () => locator.version(), connect }),
     swarmOptions: () => locator.swarmOptions(),
     secret: () => locator.secret(),
-    id: locator.key && clientId(nativeHash, locator.key.publicKey),
+    id: locator.key && clientIdOf(locator.key),
     commandOf: (words, signer) => locator.commands()(words, signer),
     linkOf: ticketLinks(command.opts<StateOptions>(), session),
   };

@@ -12,7 +12,7 @@ import { checkedRequest } from '../api/state-refusals';
 export interface ClientChange {
   readonly file: string;
   readonly bytes: Buffer;
-  /** The id of the client. */
+  /** The id of the client that is revoked, or of the key that is admitted. They differ after a replacement. */
   readonly id: string;
   readonly request: Extract<ClientOperation, { op: 'admit_client' | 'revoke_client' }>;
 }

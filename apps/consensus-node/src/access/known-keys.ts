@@ -1,7 +1,7 @@
 import { nativeHash } from '@concordat/crypto';
 import { clientId, type EpochTable, toBase64Url } from '@concordat/protocol';
 import { type Caller } from '@concordat/service';
-import { type AdmittedClient, clientStatus, type ClientStatus, fullName } from '@concordat/shared-state';
+import { type AdmittedClient, clientStatus, type ClientStatus, currentKeyId, fullName } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { type ClientChange, type ClientChanges } from './client-changes';
 
@@ -17,6 +17,11 @@ export interface KnownKey {
   readonly isLocal: boolean;
 }
 
+const isRevocation = ({ request }: ClientChange): boolean => request.op === 'revoke_client';
+
+/** Stands for a key that the operators have replaced. The state keeps neither that key nor a right of it. */
+export const REPLACED = 'replaced';
+
 /** Looks up keys in the member table, in the shared state, and in the changes that wait to be ordered. */
 export class KnownKeys {
   private table: EpochTable | undefined;
@@ -27,7 +32,8 @@ export class KnownKeys {
     private readonly changes: Pick<ClientChanges, 'pending'>,
   ) {}
 
-  get(id: string): KnownKey | undefined {
+  /** `id` is the hash of a key. */
+  get(id: string): KnownKey | typeof REPLACED | undefined {
     this.followTable();
     return this.inTable.get(id) ?? this.admitted(id);
   }
@@ -48,10 +54,15 @@ export class KnownKeys {
     for (const { nodeId, publicKey } of table.members) add(publicKey, nodeId);
   }
 
-  private admitted(id: string): KnownKey | undefined {
+  private admitted(keyId: string): KnownKey | typeof REPLACED | undefined {
     const { member } = this;
-    const recorded = member.shared.view.clients.get(id);
-    const client = this.changes.pending(id).reduce((before, change) => this.applied(before, change), recorded);
+    const recorded = member.shared.view.clients.get(keyId);
+    if (recorded !== undefined && currentKeyId(recorded) !== keyId) return REPLACED;
+    const id = recorded?.id ?? keyId;
+    // An admission names a key, and a revocation names a client. No admission can undo a revocation, so they commute.
+    const revocations = id === keyId ? [] : this.changes.pending(id).filter(isRevocation);
+    const changes = [...this.changes.pending(keyId), ...revocations];
+    const client = changes.reduce((before, change) => this.applied(before, change), recorded);
     if (client === undefined) return undefined;
     const { key, party, role } = client;
     const isLocal = recorded === undefined;

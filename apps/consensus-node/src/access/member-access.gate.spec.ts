@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { type Operation, type OperationName, OPERATIONS, operationsOf } from '@concordat/api';
 import { signatureSuite } from '@concordat/crypto';
-import { ACCESS_PROOF_MS, CATEGORIES, sequence, ZERO_DIGEST } from '@concordat/protocol';
+import { ACCESS_PROOF_MS, CATEGORIES, sequence, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
 import { operationEntry, operationNames } from '@concordat/shared-state';
 import { until } from '@concordat/until';
 import { AccessScene, idOf } from '../testing/access-scene';
@@ -172,6 +172,7 @@ describe("a change of a client's access", () => {
 
   it.each<[string, () => void, RegExp]>([
     ['revocation', () => scene.revoke(AGENT), /^ACCESS_ENDED: the client n0\/agent was revoked/],
+    ['replaced key', () => scene.replace(AGENT, 'second'), /^ACCESS_ENDED: the operators have replaced/],
     ['expiry', () => (scene.member.elapsedMs = 500), /^ACCESS_ENDED: .* expired/],
     [
       'departure',
@@ -223,6 +224,36 @@ describe("a change of a client's access", () => {
     expect(await scene.call('secret', ...PUT)).toMatch(/^FORBIDDEN/);
     scene.revoke('n1/own');
     expect(await scene.call('secret')).toMatch(/^ACCESS_ENDED/);
+  });
+});
+
+describe("a client's new key", () => {
+  it('has the role and the own prefix of the client, and submits only its own envelopes', async () => {
+    scene.admit(AGENT, { role: 'restricted' });
+    scene.replace(AGENT, 'second');
+    const get = (owner: string): string => `state/key?key=~${idOf(owner)}/note&read=any`;
+    expect(await scene.call(scene.proof('second'), get(AGENT))).toBe('OK');
+    expect(await scene.call(scene.proof('second'), get('second'))).toMatch(/^NOT_PERMITTED/);
+    const submit = (signer: string): Promise<string> => {
+      const envelope = toBase64Url(scene.envelope(signer, { op: 'get', key: '~' }).bytes);
+      return scene.call(scene.proof('second'), OPERATIONS.submit_state.http.replace('POST /api/v1/', ''), { envelope });
+    };
+    expect(await submit('second')).toBe('OK');
+    for (const other of [AGENT, 'n1/own']) expect(await submit(other)).toMatch(/^FORBIDDEN/);
+  });
+
+  it("proves nothing under the old key's id, and ends the old key's token", async () => {
+    scene.replace('n1/own', 'second');
+    expect(await scene.call(scene.proof('second', { client: idOf('n1/own') }))).toMatch(/^ACCESS_ENDED/);
+    expect(await scene.call('secret')).toMatch(/^ACCESS_ENDED: the operators have replaced/);
+  });
+
+  it("is refused as soon as its party has revoked the client, but not for the old key's late update", async () => {
+    scene.replace('n1/own', 'second');
+    await scene.queue({ 1: scene.admission('n1/own', { role: 'reader' }) });
+    expect(await scene.call(scene.proof('second'), ...PUT)).toBe('OK');
+    await scene.queue({ 2: { op: 'revoke_client', id: idOf('n1/own') } });
+    expect(await callAs('second')).toMatch(/^ACCESS_ENDED: the client n1\/own was revoked/);
   });
 });
 

@@ -4,14 +4,14 @@ import { type Access, bearerOf, type Caller, EVERYBODY, hasAccessChanged, type P
 import { type MemberPort } from '../member/member-port';
 import { CatchUp } from './catch-up';
 import { type ClientChanges } from './client-changes';
-import { type KnownKey, KnownKeys } from './known-keys';
+import { type KnownKey, KnownKeys, REPLACED } from './known-keys';
 import { ProofVerifier } from './proof-verifier';
 
 /** How long a call waits for an admission that other members may have executed already, and how many calls may wait. */
 export const LAG = { waitMs: 200, waitersMax: 256 } as const;
 
 const ENDED = {
-  revoked: 'was revoked: ask its party to admit a new key',
+  revoked: 'was revoked: ask its party for a new key',
   expired: 'has expired: ask its party to extend it',
   departed: 'belongs to a party that has left the swarm: ask another party to admit its key',
 } as const;
@@ -20,6 +20,12 @@ const pending = (reason: string): ApiError => new ApiError(503, 'ACCESS_PENDING'
 
 const onlySignIn = (): ApiError =>
   new ApiError(401, 'UNAUTHENTICATED', 'a passkey has no proof or token: sign in on the page /approve');
+
+/** The error names no client, because the member can no longer verify that the caller holds this key. */
+const replaced = (): ApiError =>
+  new ApiError(403, 'ACCESS_ENDED', "the operators have replaced this client's key: use its new directory or key", {
+    status: REPLACED,
+  });
 
 function refusalOf({ status, caller: { name } }: KnownKey): ApiError | undefined {
   if (status === 'active') return undefined;
@@ -84,10 +90,11 @@ export class MemberAccess implements Access {
     return [...(this.tokens.problems?.() ?? []), ...this.changes.problems()];
   }
 
-  /** A client's token ends with the client, and permits no more than its role. It outlasts only its party's membership. */
+  /** A client's token ends with the key that it was issued with, and permits no more than its role. It outlasts only its party's membership. */
   private byToken(token: Caller, id: string): Caller | ApiError {
     const known = this.keys.get(id);
     if (known === undefined) return token;
+    if (known === REPLACED) return replaced();
     if (known.isPasskey === true) return onlySignIn();
     const refusal = known.status === 'departed' ? undefined : refusalOf(known);
     const { caller } = known;
@@ -100,6 +107,7 @@ export class MemberAccess implements Access {
     this.verifier.checkClaim(proof);
     const known = this.reliable(id) ?? (await this.afterLag(id));
     if (known === undefined) throw this.unknown(id);
+    if (known === REPLACED) throw replaced();
     if (known.isPasskey === true) throw onlySignIn();
     // Only the holder of the key may learn its name and status.
     await this.verifier.checkSignature(bearer, proof, known.key, address);
@@ -109,19 +117,20 @@ export class MemberAccess implements Access {
   private byId(id: string): Caller {
     return tracked(() => {
       const now = this.keys.get(id);
+      if (now === REPLACED) return replaced();
       return now === undefined ? this.unknown(id) : (refusalOf(now) ?? now.caller);
     });
   }
 
   /** Returns undefined if the key is unknown, or if the log that this member lacks may change its status. */
-  private reliable(id: string): KnownKey | undefined {
+  private reliable(id: string): ReturnType<KnownKeys['get']> {
     const known = this.keys.get(id);
     // A halted member never catches up, and serves no data that is newer than a revocation that it has missed.
-    if (this.member.halt !== undefined) return known;
+    if (this.member.halt !== undefined || known === REPLACED) return known;
     return known?.isLocal === true || known?.status === 'revoked' || this.catchUp.isComplete() ? known : undefined;
   }
 
-  private async afterLag(id: string): Promise<KnownKey | undefined> {
+  private async afterLag(id: string): Promise<ReturnType<KnownKeys['get']>> {
     const { committee, shared } = this.member;
     if (!hasAdmittedClients(committee.table) || this.waiting >= LAG.waitersMax) return undefined;
     this.waiting++;
@@ -136,7 +145,7 @@ export class MemberAccess implements Access {
     if (!this.catchUp.isComplete() || (behind > 0 && hasAdmittedClients(member.committee.table)))
       return pending(`${member.nodeId} cannot check the key until it has caught up`);
     const advice = hasAdmittedClients(member.committee.table)
-      ? 'see `concordat party grant`'
+      ? 'see `concordat party grant`, or `concordat change list` if it is to replace a key'
       : 'that requires protocol 4, see `concordat upgrade`';
     return new ApiError(401, 'UNAUTHENTICATED', `no party has admitted the key ${id}: ${advice}`);
   }

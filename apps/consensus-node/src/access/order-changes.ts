@@ -39,11 +39,12 @@ export async function orderChanges(
     const { committee, nodeId } = member;
     if (!hasAdmittedClients(committee.table) || committee.indexOf(nodeId) === undefined) return;
     if (!member.swarm().reachesQuorum) return;
-    const mustWait = change.request.op === 'admit_client' ? delayed.size > 0 : delayed.has(change.id);
+    const id = member.shared.view.clients.get(change.id)?.id ?? change.id;
+    const mustWait = change.request.op === 'admit_client' ? delayed.size > 0 : delayed.has(id);
     try {
-      if (mustWait || !(await orderChange(member, changes, change))) delayed.add(change.id);
+      if (mustWait || !(await orderChange(member, changes, change))) delayed.add(id);
     } catch (error) {
-      delayed.add(change.id);
+      delayed.add(id);
       logger.error({ err: error, file: change.file }, 'a file in CLIENT_CHANGES_DIR cannot be read or removed');
     }
   }

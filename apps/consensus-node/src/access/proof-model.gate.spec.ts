@@ -18,23 +18,26 @@ const CODES = {
   'changed member': 'INVALID_PROOF',
   'changed expiry': 'INVALID_PROOF',
   revoked: 'ACCESS_ENDED',
+  replaced: 'ACCESS_ENDED',
   expired: 'ACCESS_ENDED',
+  'valid, by a later key': 'OK',
   valid: 'OK',
 } as const;
 type Case = keyof typeof CODES;
 /** The cases that a proof can reach after the member has accepted it, and so has it in its cache. */
-const CACHED: readonly Case[] = ['too early', 'too late', 'revoked', 'expired', 'valid'];
+const CACHED: readonly Case[] = ['too early', 'too late', 'revoked', 'replaced', 'expired', 'valid'];
 
 interface Proof {
   readonly bearer: string;
   readonly client: string;
+  readonly key: string;
   readonly expiresAt: number;
   readonly flaw: 'other member' | (typeof FORGERIES)[number] | undefined;
 }
 
 /** Few durations, so that the clock often meets an expiry exactly. */
 const steps = fc.record({
-  action: fc.constantFrom('admit', 'admit', 'revoke', 'sign', 'sign', 'sign', 'forward', 'forward', 'back'),
+  action: fc.constantFrom('admit', 'admit', 'revoke', 'replace', 'sign', 'sign', 'sign', 'forward', 'forward', 'back'),
   client: fc.constantFrom(...CLIENTS),
   durationMs: fc.constantFrom(1, 5 * MINUTE_MS, AHEAD_MAX_MS, AHEAD_MAX_MS + 1),
   flaw: fc.constantFrom('other member', ...FORGERIES),
@@ -45,6 +48,8 @@ type Step = typeof steps extends fc.Arbitrary<infer Value> ? Value : never;
 class ProofModel {
   private readonly expiries = new Map<string, number>();
   private readonly revoked = new Set<string>();
+  /** The name of each client's key, if it is not the first one. */
+  private readonly keys = new Map<string, string>();
   private readonly proofs: Proof[] = [];
   private readonly accepted = new Set<Proof>();
 
@@ -60,8 +65,13 @@ class ProofModel {
     else if (action === 'back') scene.member.elapsedMs -= durationMs;
     else if (action === 'sign') this.sign(client, expiresAt, flaw);
     else if (action === 'admit' && !revoked.has(client)) {
-      scene.admit(client, { expires_at: expiresAt });
+      const { key } = scene.admission(this.keyOf(client));
+      scene.admit(client, { key, expires_at: expiresAt });
       expiries.set(client, expiresAt);
+    } else if (action === 'replace' && expiries.has(client)) {
+      this.keys.set(client, `${this.keyOf(client)}x`);
+      scene.replace(client, this.keyOf(client));
+      revoked.delete(client);
     } else if (expiries.has(client)) {
       scene.revoke(client);
       revoked.add(client);
@@ -74,38 +84,45 @@ class ProofModel {
       const [code] = (await this.scene.call(proof.bearer)).split(':');
       expect([expected, code]).toEqual([expected, CODES[expected]]);
       this.reached.add(this.accepted.has(proof) ? `cached, ${expected}` : expected);
-      if (expected === 'valid') this.accepted.add(proof);
+      if (code === 'OK') this.accepted.add(proof);
     }
+  }
+
+  private keyOf(client: string): string {
+    return this.keys.get(client) ?? client;
   }
 
   /** Adds a genuine proof, and then one that differs from it only by the flaw. */
   private sign(client: string, expiresAt: number, flaw: Step['flaw']): void {
     const { scene } = this;
-    const bearer = scene.proof(client, { expiresAt });
-    const forOther = (): string => scene.proof(client, { expiresAt, nodeId: 'n2' });
+    const key = this.keyOf(client);
+    const bearer = scene.proof(key, { expiresAt });
+    const forOther = (): string => scene.proof(key, { expiresAt, nodeId: 'n2' });
     const flawed = {
       'other member': forOther,
-      'other swarm': () => scene.proof(client, { expiresAt }, ZERO_DIGEST),
-      'other key': () => scene.proof('n0/thief', { expiresAt, client: idOf(client) }),
+      'other swarm': () => scene.proof(key, { expiresAt }, ZERO_DIGEST),
+      'other key': () => scene.proof('n0/thief', { expiresAt, client: idOf(key) }),
       'changed member': () => forOther().replace('.n2.', '.n1.'),
       'changed expiry': () => bearer.replace(`.${expiresAt}.`, `.${expiresAt + 1}.`),
     }[flaw]();
     this.proofs.push(
-      { bearer, client, expiresAt, flaw: undefined },
-      { bearer: flawed, client, expiresAt: expiresAt + Number(flaw === 'changed expiry'), flaw },
+      { bearer, client, key, expiresAt, flaw: undefined },
+      { bearer: flawed, client, key, expiresAt: expiresAt + Number(flaw === 'changed expiry'), flaw },
     );
   }
 
-  private caseOf({ client, expiresAt, flaw }: Proof): Case {
+  private caseOf({ client, key, expiresAt, flaw }: Proof): Case {
     const now = this.scene.member.clock();
     const admittedUntil = this.expiries.get(client);
     if (flaw === 'other member') return flaw;
     if (now >= expiresAt) return 'too late';
     if (now < expiresAt - AHEAD_MAX_MS) return 'too early';
     if (admittedUntil === undefined) return 'unknown';
+    if (key !== this.keyOf(client)) return 'replaced';
     if (flaw !== undefined) return flaw;
     if (this.revoked.has(client)) return 'revoked';
-    return now >= admittedUntil ? 'expired' : 'valid';
+    if (now >= admittedUntil) return 'expired';
+    return key === client ? 'valid' : 'valid, by a later key';
   }
 }
 
@@ -126,7 +143,7 @@ async function run(history: readonly Step[], reached: Set<string>): Promise<void
   }
 }
 
-describe('a member under random admissions, revocations and clock changes', () => {
+describe('a member under random admissions, revocations, replaced keys and clock changes', () => {
   it('responds to each access proof as the model does, in every tracked case', async () => {
     const cases = [...Object.keys(CODES), ...CACHED.map((each) => `cached, ${each}`)];
     const reached = new Set<string>();

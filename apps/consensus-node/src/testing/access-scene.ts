@@ -4,14 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ACCESS_RELOAD_MS, type ErrorBody } from '@concordat/api';
-import { createSigner, type KeyPair, nativeHash, signatureSuite } from '@concordat/crypto';
-import { accessBytes, type AccessProof, clientId, encodeAccessProof, nodeId, toBase64Url } from '@concordat/protocol';
+import { createClientSigner, createSigner, type KeyPair, nativeHash, signatureSuite } from '@concordat/crypto';
+import {
+  accessBytes,
+  type AccessProof,
+  clientId,
+  encodeAccessProof,
+  type Envelope,
+  type EnvelopeBody,
+  nodeId,
+  toBase64Url,
+} from '@concordat/protocol';
 import { type AccessPolicy, type ApproverPage, createAccessPolicy, permissionsOf } from '@concordat/service';
 import {
   admissionBytes,
   type AdmitClient,
   encodeStateRequest,
   isFailure,
+  replacementBytes,
   type StateRequest,
 } from '@concordat/shared-state';
 import { createMetrics } from '@concordat/telemetry';
@@ -19,7 +29,7 @@ import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { ClientChanges } from '../access/client-changes';
 import { MemberAccess } from '../access/member-access';
 import { serveLive } from '../live/serve-live';
-import { FakeMember, MEMBER_KEYS } from './fake-member';
+import { FakeMember, MEMBER_KEYS, OPERATOR } from './fake-member';
 import { createHttpApp } from './http-app-of';
 import { Watcher } from './watcher';
 
@@ -88,17 +98,43 @@ export class AccessScene {
     this.execute(client.slice(0, 2), { op: 'revoke_client', id: idOf(client) });
   }
 
+  /** Gives a client the key that has the name `key`. */
+  replace(client: string, key: string): void {
+    const { privateKey, publicKey } = keyOf(key);
+    const id = idOf(client);
+    const proof = toBase64Url(suite.sign(privateKey, replacementBytes(this.member.swarmId, id)));
+    this.apply(this.envelope(OPERATOR, { op: 'replace_client_key', id, key: toBase64Url(publicKey), proof }));
+  }
+
+  /** Signs a request with a client's key. */
+  envelope(signer: string | KeyPair, request: StateRequest): Envelope {
+    const key = typeof signer === 'string' ? keyOf(signer) : signer;
+    const { swarmId } = this.member;
+    return createClientSigner({ ...key, suite, hash: nativeHash, swarmId }).signEnvelope(this.bodyOf(request));
+  }
+
   /** Executes a request that a party's gateway has signed, and expects it to succeed. */
   execute(party: string, request: StateRequest): void {
-    const { swarmId, committee, sharing, shared } = this.member;
+    const { swarmId, committee } = this.member;
     const key = MEMBER_KEYS[committee.indexOf(party) ?? 0] as KeyPair;
     const signer = createSigner({ ...key, suite, hash: nativeHash, domain: { swarmId, tableHash: committee.hash } });
-    const fields = { proposer: '', expiresAt: this.member.now(), metadata: new Uint8Array(0) };
     const envelope = signer.signEnvelope({
       signer: { kind: 'gateway', nodeId: nodeId(party), acceptedView: this.member.state().view },
+      ...this.bodyOf(request),
+    });
+    this.apply(envelope);
+  }
+
+  private bodyOf(request: StateRequest): Pick<EnvelopeBody, 'firstNonce' | 'requests'> {
+    const fields = { proposer: '', expiresAt: this.member.now(), metadata: new Uint8Array(0) };
+    return {
       firstNonce: this.nonce++,
       requests: [{ ...fields, category: 'state', priority: 'normal', value: encodeStateRequest(request) }],
-    });
+    };
+  }
+
+  private apply(envelope: Envelope): void {
+    const { sharing, shared } = this.member;
     expect(sharing.execute([envelope])[0]?.results.filter((result) => result === null || isFailure(result))).toEqual(
       [],
     );

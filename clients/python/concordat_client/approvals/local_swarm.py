@@ -16,7 +16,7 @@ from ..answers import Json
 from ..contexts.local_folder import no_swarm, read_swarm
 from ..ed25519 import Key
 from ..encoding import base64url
-from ..envelope import client_name
+from ..envelope import client_id_of
 from ..errors import SwarmError
 from ..files import read_key
 from ..native import SEED_BYTES
@@ -82,7 +82,7 @@ class LocalSwarm:
                 "kinds": [kind],
                 "requesters": [tickets.id],
                 "executors": [tickets.id],
-                "approvers": [{"id": client_name(ensure_key(approver_file, MOVE_CONFIG).public), "name": "user"}],
+                "approvers": [{"id": client_id_of(ensure_key(approver_file, MOVE_CONFIG)), "name": "user"}],
                 "rule": 1,
                 "life_ms": LIFE_DAYS * 86_400_000,
                 **({"shrink_early": True} if (self.client._session.protocol or 0) >= 5 else {}),

@@ -5,14 +5,17 @@ from __future__ import annotations
 from typing import Literal, TypedDict
 
 
-class _Passkey(TypedDict, total=False):
+class _OptionalFields(TypedDict, total=False):
+    key_id: str
+    replaced_at: int
     passkey: dict[Literal["origin", "algorithm"], str]
 
 
-class AdmittedClient(_Passkey):
+class AdmittedClient(_OptionalFields):
     """A client that a party has admitted. Its full name is `party/name`, and `expires_at` is in ms since 1970.
 
-    `passkey` is present if the key is a WebAuthn credential, which only votes on tickets.
+    `passkey` is present if the key is a WebAuthn credential, which only votes on tickets. If the operators
+    have replaced the first key, `key_id` is the hash of `key`, and `replaced_at` the revision of that change.
     """
 
     id: str

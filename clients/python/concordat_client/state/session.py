@@ -26,6 +26,7 @@ from .canonical import INTEGER_MAX
 from .epoch_confirmer import EpochConfirmer
 from .epoch_survey import EpochSurvey
 from .errors import check_reached, client_closed, refusal
+from .key_check import KeyCheck
 from .key_proof import check_newest, proven_key
 from .leases import Leases
 from .readers import reader_field
@@ -54,6 +55,7 @@ class Session:
         genesis: Json | None,
         key: Key | None,
         take_nonce: Callable[[], int] | None,
+        is_key_given: bool,
     ) -> None:
         self._members, self._proofs, self._has_genesis, self._has_key = members, proofs, bool(genesis), bool(key)
         self._identity = (genesis, key) if genesis and key else None
@@ -69,7 +71,10 @@ class Session:
         request_lifetime = genesis["request_lifetime_max_ms"] / 1000 if genesis else math.inf
         self.id = self._requests.id
         keep_alive = self._requests.keep_alive if isinstance(self._requests, SignedRequests) else None
-        self._leases = Leases(self._requests.run, request_lifetime, keep_alive)
+        self._run: Callable[..., Any] = self._requests.run
+        if genesis and key and is_key_given:
+            self._run = KeyCheck(key, proofs, self._confirmer, self._requests.run).run
+        self._leases = Leases(self._run, request_lifetime, keep_alive)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
         self.batch_bytes_max: int = genesis["batch_bytes_max"] if genesis else 0
         predecessor = genesis.get("predecessor") if genesis else None
@@ -120,7 +125,7 @@ class Session:
         """Submits a request for ordering, and returns its result."""
         self._check_key()
         check_seconds("timeout", timeout)
-        result = self._requests.run(request, timeout)
+        result = self._run(request, timeout)
         self._reached = result.get("revision", self._reached)
         return result
 

@@ -14,7 +14,7 @@ from ..changes.approvals import approve_request
 from ..deadlines import renewed_deadline
 from ..ed25519 import Key
 from ..encoding import H, base64url
-from ..envelope import STATE_REQUEST_BYTES_MAX, client_name, create_state_request, sign_envelope
+from ..envelope import STATE_REQUEST_BYTES_MAX, client_id_of, client_name, create_state_request, sign_envelope
 from ..epochs import swarm_id_of
 from ..errors import NotSent, SwarmError, VerificationError
 from ..members import Members
@@ -81,7 +81,7 @@ class SignedRequests:
         self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
         self._keep_alives = KeepAlives(members, proofs, confirmer, turns, self._session_key)
         self._as = {"as": delegation(key, self._swarm_id, self._session_key)} if key else {}
-        self.id = client_name((key or self._session_key).public)
+        self.id = client_id_of(key or self._session_key)
         self._quorum_reads = QuorumReads(members, proofs, confirmer, turns, self.id)
         self._lock, self._last_nonce = threading.Lock(), 0
         self._renewed_deadline_ms = 0

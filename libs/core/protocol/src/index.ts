@@ -118,6 +118,7 @@ export {
   hasFastPath,
   hasKeepAlive,
   hasKeyRecords,
+  hasKeyReplacement,
   hasLockRequest,
   hasOperatorThreshold,
   hasQuietMode,

@@ -23,6 +23,7 @@ import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
 import type { Signers } from './changes/signers';
 import type { OperatorRequest } from './changes/subject';
 import { ClientHandler } from './clients/client-handler';
+import { currentKeyId } from './clients/client-record';
 import type { HoldingParts } from './clients/free-client';
 import type { ClientsView } from './clients/types';
 import { EnvelopeSignatures } from './envelope-signatures';
@@ -85,7 +86,7 @@ export interface StateView {
   resultFor(reader: string | undefined, read: ReadOperation, time: number): Result;
   /** Returns true if an operator owns the signer of the envelope. See `Callers.ownerOf`. */
   isFromOperator(envelope: Envelope): boolean;
-  /** See `Callers.actsOnlyFor`. */
+  /** Returns true if every request of an envelope acts for the client's current key. */
   actsOnlyFor(client: string, envelope: Envelope): boolean;
   get(key: string): Entry | null;
   list(question: Omit<List, 'op'>): Outcomes['list'];
@@ -231,7 +232,8 @@ export class SharedState implements StateView {
   }
 
   actsOnlyFor(client: string, envelope: Envelope): boolean {
-    return this.callers.actsOnlyFor(client, envelope);
+    const record = this.clients.get(client);
+    return this.callers.actsOnlyFor(record === undefined ? client : currentKeyId(record), envelope);
   }
 
   get(key: string): Entry | null {

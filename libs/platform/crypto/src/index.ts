@@ -9,7 +9,7 @@ export { ed25519Scalar } from './ed25519/scalar';
 export { createEd25519Suite, signatureSuite, type KeyPair, type SignatureSuite } from './signature-suite';
 export { createRsaPssSuite } from './rsa-pss';
 export { fileJson, fileText, JsonFileError } from './json-file';
-export { createKeyFile, KeyFileError, readKeyFile, type StoredKey } from './key-file';
+export { clientIdOf, createKeyFile, KeyFileError, keyFileText, readKeyFile, type StoredKey } from './key-file';
 export { unreadableText } from './key-permissions';
 export { createClientSigner, createSigner, type ClientSigner, type MemberSigner } from './signer';
 export { deflate, inflate } from './deflate';

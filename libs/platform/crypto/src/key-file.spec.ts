@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { toBase64Url } from '@concordat/protocol';
-import { createKeyFile, KeyFileError, readKeyFile } from './key-file';
+import { clientIdOf, createKeyFile, KeyFileError, readKeyFile } from './key-file';
 import { signatureSuite } from './signature-suite';
 
 let folder: string;
@@ -41,6 +41,14 @@ function shownBy(error: unknown): string {
 }
 
 describe.each(['ed25519', 'rsa-pss-2048'] as const)('a key file for %s', (scheme) => {
+  it('names the client whose key it replaces', () => {
+    const id = clientIdOf(createKeyFile(join(folder, 'first.key'), scheme));
+    createKeyFile(path, scheme, id);
+    expect(clientIdOf(readKeyFile(path))).toBe(id);
+    writeFileSync(path, readFileSync(path, 'utf8').replace(id, 'alpha/payer'));
+    expect(failureOf(() => readKeyFile(path)).message).toContain('client_id must be a client id');
+  });
+
   it('returns the key that was written', () => {
     const key = createKeyFile(path, scheme);
     expect(readKeyFile(path)).toEqual(key);

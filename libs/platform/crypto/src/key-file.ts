@@ -11,7 +11,15 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { equalBytes, fromBase64Url, SIGNATURE_SCHEMES, toBase64Url, type SignatureScheme } from '@concordat/protocol';
+import {
+  clientId,
+  equalBytes,
+  fromBase64Url,
+  SIGNATURE_SCHEMES,
+  toBase64Url,
+  type SignatureScheme,
+} from '@concordat/protocol';
+import { nativeHash } from './hash';
 import { fileJson } from './json-file';
 import { exposureOf, unreadableText } from './key-permissions';
 import { signatureSuite, type KeyPair } from './signature-suite';
@@ -46,10 +54,15 @@ export class KeyFileError extends Error {
 /** A member's or client's key pair, with its signature scheme. */
 export interface StoredKey extends KeyPair {
   readonly scheme: SignatureScheme;
+  /** Present if the key replaces a client's earlier key: the id of that client. */
+  readonly clientId?: string | undefined;
 }
 
+/** Returns the id of the client for which a key acts. */
+export const clientIdOf = (key: StoredKey): string => key.clientId ?? clientId(nativeHash, key.publicKey);
+
 const FORMAT = 'concordat.key.v1';
-const FIELDS = ['format', 'scheme', 'public_key', 'private_key'];
+const FIELDS = ['format', 'scheme', 'public_key', 'private_key', 'client_id'];
 const OWNER_ONLY = 0o600;
 /** The maximum size of a key file. An RSA key file has about 2 KiB. */
 const FILE_BYTES_MAX = 16 * 1024;
@@ -76,26 +89,28 @@ function writeDurably(path: string, text: string): void {
   }
 }
 
+/** Returns the content of a key's file. */
+export function keyFileText({ scheme, publicKey, privateKey, clientId: client }: StoredKey): string {
+  const pair = { public_key: toBase64Url(publicKey), private_key: toBase64Url(privateKey) };
+  return `${JSON.stringify({ format: FORMAT, scheme, ...pair, client_id: client }, undefined, 2)}\n`;
+}
+
 /**
  * Generates a key pair, writes it to `path` with access for the owner only, and returns it once it is durable.
+ * `replaces` is the id of the client whose key it is to replace.
  *
  * The write is atomic: the file is synced under a temporary name in the same directory and then hard-linked to `path`.
  * A rename is not used, because it would overwrite an existing key, and with it a member's identity.
  *
  * Throws a KeyFileError with the code `exists`, `missing` (for the directory) or `unwritable`.
  */
-export function createKeyFile(path: string, scheme: SignatureScheme): StoredKey {
+export function createKeyFile(path: string, scheme: SignatureScheme, replaces?: string): StoredKey {
   const { publicKey, privateKey } = signatureSuite(scheme).generate();
-  const fields = {
-    format: FORMAT,
-    scheme,
-    public_key: toBase64Url(publicKey),
-    private_key: toBase64Url(privateKey),
-  };
+  const key = { scheme, publicKey, privateKey, ...(replaces !== undefined && { clientId: replaces }) };
   const temporary = `${path}.${randomBytes(6).toString('hex')}.tmp`;
   try {
     try {
-      writeDurably(temporary, `${JSON.stringify(fields, undefined, 2)}\n`);
+      writeDurably(temporary, keyFileText(key));
       linkSync(temporary, path);
     } finally {
       removeIfThere(temporary);
@@ -108,7 +123,7 @@ export function createKeyFile(path: string, scheme: SignatureScheme): StoredKey 
     if (code === 'ENOENT') throw new KeyFileError('missing', path, 'its directory does not exist', { cause: error });
     throw new KeyFileError('unwritable', path, `cannot be written (${code})`, { cause: error });
   }
-  return { scheme, publicKey, privateKey };
+  return key;
 }
 
 function removeIfThere(path: string): void {
@@ -195,5 +210,9 @@ export function readKeyFile(path: string): StoredKey {
   if (!equalBytes(publicKeyOf(path, scheme, privateKey), publicKey)) {
     throw new KeyFileError('mismatched', path, 'public_key does not match private_key');
   }
-  return { scheme, publicKey, privateKey };
+  const client = fields['client_id'];
+  if (client === undefined) return { scheme, publicKey, privateKey };
+  if (typeof client !== 'string' || !/^[\w-]{43}$/.test(client))
+    throw new KeyFileError('malformed', path, 'client_id must be a client id, which has 43 characters');
+  return { scheme, publicKey, privateKey, clientId: client };
 }

@@ -74,7 +74,7 @@ export type { ApprovalOutcome } from './changes/approvals';
 export type { ApprovalOptions, ChangeList, SwarmChanges, WatchedChange } from './changes/swarm-changes';
 export type { AccessRules, AdmittedClient, ClientRole, Freed, Quota, QuotaReport } from '@concordat/shared-state';
 export { admissionBytes, POOL } from '@concordat/shared-state';
-export type { SwarmClients } from './clients/swarm-clients';
+export type { NewClientKey, SwarmClients } from './clients/swarm-clients';
 export type { AppClients, AppDetails, AppSummary } from '@concordat/shared-state';
 export { MemoryAppStore } from './apps/memory-app-store';
 export type { SwarmApps } from './apps/swarm-apps';

@@ -1,5 +1,4 @@
-import { nativeHash } from '@concordat/crypto';
-import { clientId } from '@concordat/protocol';
+import { clientIdOf } from '@concordat/crypto';
 import { LIMIT_NAMES, type Limits } from '@concordat/shared-state';
 import { cellText, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { displayName } from '@concordat/shared-state/display-names';
@@ -90,7 +89,7 @@ export function registerStateAdmin(state: Command, session: Session): void {
 async function printId(options: IdOptions, session: Session): Promise<ExitCode> {
   const scheme = readGenesisFile(options.genesis).table.signatureScheme;
   const file = clientKeyFile(options, scheme, session);
-  const id = clientId(nativeHash, readKeyFor(file, scheme).publicKey);
+  const id = clientIdOf(readKeyFor(file, scheme));
   const client =
     options.name === true
       ? await withSwarm({ ...options, timeoutMs: TIMEOUT_MS }, session, ({ clients }) =>

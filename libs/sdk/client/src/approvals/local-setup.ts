@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { nativeHash, readKeyFile, userKeyFile } from '@concordat/crypto';
-import { clientId, DAY_MS, genesisFromJson, type SignatureScheme } from '@concordat/protocol';
+import { clientIdOf, readKeyFile, userKeyFile } from '@concordat/crypto';
+import { DAY_MS, genesisFromJson, type SignatureScheme } from '@concordat/protocol';
 import type { CommandOf } from '../actions/action-call';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
@@ -50,7 +50,7 @@ export async function ensureLocalPolicy(
       `the policy ${kind} cannot be created, because there is no home directory for the key that approves its tickets: ${remedy}`,
     );
   ensureDefaultKey(approverFile, scheme, remedy);
-  const approvers = [{ id: clientId(nativeHash, readKeyFile(approverFile).publicKey), name: 'user' }];
+  const approvers = [{ id: clientIdOf(readKeyFile(approverFile)), name: 'user' }];
   const parties = { requesters: [tickets.id], executors: [tickets.id], approvers };
   const operator = await connect({ servers, genesis, keyFile });
   try {

@@ -1,4 +1,11 @@
-import { type EpochTable, hasAdmittedClients, protocolOf } from '@concordat/protocol';
+import {
+  type EpochTable,
+  hasAdmittedClients,
+  hasKeyReplacement,
+  protocolOf,
+  swarmId,
+  toBase64Url,
+} from '@concordat/protocol';
 import {
   type AccessRules,
   type AdmitClient,
@@ -7,6 +14,7 @@ import {
   type ClientOutcomes,
   type Freed,
   type QuotaReport,
+  replacementBytes,
   type SetAccess,
   type SetShare,
 } from '@concordat/shared-state';
@@ -20,6 +28,13 @@ const OWNERSHIP = {
   isIn: (table: EpochTable): boolean => protocolOf(table) >= 5,
   requirement: 'ownership by party requires protocol 5',
 };
+const REPLACEMENT = { isIn: hasKeyReplacement, requirement: 'replaced keys require protocol 5' };
+
+/** A client's new public key, and that key's signature over the swarm and the client's id. Both are in base64url. */
+export interface NewClientKey {
+  readonly key: string;
+  readonly proof: string;
+}
 
 /**
  * The clients that the parties have admitted, and their quotas, available as `swarm.clients`. They need protocol 4, and
@@ -43,7 +58,7 @@ export class SwarmClients {
     return this.parts.checks?.proofs.epochs.newest.table.members.map(({ publicKey }) => publicKey.slice());
   }
 
-  /** Looks up a client by its id or as `party/name`. A name refers to the client that took it last, even if it is revoked. */
+  /** Looks up a client by its id, by the id of any key that it has had, or as `party/name`. A name refers to the client that took it last, even if it is revoked. */
   async get(client: string, options: CallOptions = {}): Promise<AdmittedClient | null> {
     return (await this.getMany([client], options))[0] ?? null;
   }
@@ -89,6 +104,31 @@ export class SwarmClients {
   /** Revokes a client's key permanently. Requires the key of its party's member, or an operator key. */
   async revoke(id: string, options: CallOptions = {}): Promise<AdmittedClient> {
     return (await this.order({ op: 'revoke_client', id }, options)).client;
+  }
+
+  /**
+   * Returns this connection's public key, with its agreement to act for the client with the id `id`. It sends no request,
+   * and contains no secret. Requires the genesis.
+   */
+  proveKey(id: string): NewClientKey {
+    const trust = this.parts.checks?.trust;
+    if (trust === undefined) throw new TypeError('proving a key requires the genesis of the swarm');
+    const { signer, genesis, primitives } = trust;
+    const proof = signer.sign(replacementBytes(swarmId(primitives.hash, genesis), id));
+    return { key: toBase64Url(signer.publicKey), proof: toBase64Url(proof) };
+  }
+
+  /**
+   * Gives a client a new key, and revokes its old one. The client keeps its id, and with it all its rights and items. A
+   * revoked client is admitted again. Requires an operator key and protocol 5.
+   *
+   * @example
+   * const payer = await connect({ context: 'payer', privateKey, clientId: id });
+   * await operator.clients.replaceKey(id, payer.clients.proveKey(id));
+   */
+  async replaceKey(id: string, { key, proof }: NewClientKey, options: CallOptions = {}): Promise<AdmittedClient> {
+    await checkProtocol(this.parts, REPLACEMENT, options);
+    return (await this.order({ op: 'replace_client_key', id, key, proof }, options)).client;
   }
 
   /**

@@ -37,6 +37,7 @@ import {
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { approveRequest } from '../changes/approvals';
+import { KeyCheck } from '../clients/key-check';
 import { isOfNewestEpoch, type KeyProof, verifyKeyProof } from './key-proof';
 import { Envelopes, type Nonces, noncesFrom, type SubmitOptions } from '../swarm/envelopes';
 import { EpochConfirmer, type OwnEnvelope } from '../swarm/epoch-confirmer';
@@ -140,6 +141,8 @@ export class SignedChannel implements Channel {
   private readonly swarmId: Digest;
   private readonly readQueue: ReadQueue;
   private readonly keepAlives: KeepAliveSender;
+  /** Absent for a key that was generated for this client alone. */
+  private readonly keyCheck: KeyCheck | undefined;
   private usual: Lane | undefined;
   /**
    * The separate signing key and queue for lease renewals, which let renewals overtake a burst of writes. With a shared
@@ -152,7 +155,8 @@ export class SignedChannel implements Channel {
 
   constructor(private readonly parts: SignedParts) {
     const { link, trust, proofs, closed } = parts;
-    this.id = clientId(trust.primitives.hash, trust.signer.publicKey);
+    const keyId = clientId(trust.primitives.hash, trust.signer.publicKey);
+    this.id = trust.clientId ?? keyId;
     this.swarmId = swarmId(trust.primitives.hash, trust.genesis);
     this.members = new Members(link, closed, () => proofs.epochs.newest);
     const orderRead = (): Promise<unknown> => this.order(SMALLEST_READ, callLimitsOf({ timeoutMs: HARMLESS_MS }));
@@ -167,9 +171,15 @@ export class SignedChannel implements Channel {
       unordered: (unordered, limits) => reader.read(unordered, limits),
       ordered: (read, limits) => this.order(read, limits),
     });
+    const execute = this.route.bind(this);
+    if (trust.isKeyShared === true) this.keyCheck = new KeyCheck({ keyId, id: this.id, confirmer, proofs, execute });
   }
 
   execute(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
+    return this.keyCheck?.execute(operation, limits) ?? this.route(operation, limits);
+  }
+
+  private route(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
     if (isUnorderedRead(operation)) return this.readQueue.read(operation, limits);
     if (!isRead(operation)) this.readQueue.onWrite(operation);
     return this.order(operation, limits);

@@ -4,6 +4,7 @@ import { checkedPin, type EpochPin } from '../epochs/epoch-pin';
 import { HttpLink } from './links/http-link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import { SwarmClient } from './swarm-client';
+import { checkedClientId } from './trust';
 
 /** The options of {@link connect} in a browser. */
 export interface BrowserConnectOptions {
@@ -21,6 +22,8 @@ export interface BrowserConnectOptions {
   readonly pin?: EpochPin | undefined;
   /** The client's identity, as a 32-byte Ed25519 seed. Default: a new random key. */
   readonly privateKey?: Uint8Array;
+  /** The client's id, if `privateKey` has replaced the client's first key. It is the `client_id` of the key's file. */
+  readonly clientId?: string | undefined;
   /** The bearer token, if the members require one. */
   readonly token?: string;
 }
@@ -37,7 +40,9 @@ const openSocket: OpenSocket = (url, protocols) => new WebSocket(url, protocols)
  * const { value } = await swarm.decide({ replicas: 7 });
  * ```
  */
-export function connect({ servers, genesis: json, pin, privateKey, token }: BrowserConnectOptions): SwarmClient {
+export function connect(options: BrowserConnectOptions): SwarmClient {
+  const { servers, genesis: json, pin, privateKey, token } = options;
+  const clientId = checkedClientId(options);
   const link = new HttpLink(typeof servers === 'string' ? [servers] : servers, openSocket, token);
   if (pin !== undefined) checkedPin(pin);
   if (json === undefined && pin !== undefined)
@@ -47,5 +52,9 @@ export function connect({ servers, genesis: json, pin, privateKey, token }: Brow
   const primitives = portablePrimitives(genesis.table.signatureScheme);
   const signer = portableClientSigner(genesis, privateKey);
   const sessions = { createSession: () => portableClientSigner(genesis), isKeyShared: privateKey !== undefined };
-  return new SwarmClient({ link, confirmsAtOnce: true, trust: { genesis, pin, primitives, signer, ...sessions } });
+  return new SwarmClient({
+    link,
+    confirmsAtOnce: true,
+    trust: { genesis, pin, primitives, signer, clientId, ...sessions },
+  });
 }

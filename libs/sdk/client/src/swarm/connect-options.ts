@@ -38,6 +38,8 @@ export interface ConnectOptions {
    * Default: the context's key, or a new random key.
    */
   readonly privateKey?: Uint8Array;
+  /** The client's id, if `privateKey` has replaced the client's first key. It is the `client_id` of the key's file. */
+  readonly clientId?: string | undefined;
   /** The path of a key file from `concordat key`, as an alternative to `privateKey`. Requires `genesis`. */
   readonly keyFile?: string;
   /** The bearer token, if the `servers` require one. */

@@ -2,34 +2,39 @@ import { type ClientSigner, createClientSigner, nativeHash, readKeyFile, signatu
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { checkedPin, type EpochPin } from '../epochs/epoch-pin';
 import type { VerifierPrimitives } from '../verifier';
-import type { Trust } from './trust';
+import { checkedClientId, type Trust } from './trust';
 
 /** The options of `connect` that select the client's key and its oldest trusted epoch. */
 export interface TrustOptions {
   readonly privateKey?: Uint8Array;
+  readonly clientId?: string | undefined;
   readonly keyFile?: string;
   readonly accessKeyFile?: string | undefined;
   readonly pin?: EpochPin | undefined;
 }
 
-function privateKeyOf({ privateKey, keyFile }: TrustOptions, genesis: Genesis | undefined): Uint8Array | undefined {
-  if (keyFile === undefined) return privateKey;
+type OwnKey = Pick<TrustOptions, 'privateKey' | 'clientId'>;
+
+function keyOf(options: TrustOptions, genesis: Genesis | undefined): OwnKey {
+  const { privateKey, keyFile } = options;
+  checkedClientId(options);
+  if (keyFile === undefined) return options;
   if (privateKey !== undefined) throw new TypeError('keyFile: pass either keyFile or privateKey, not both');
   if (genesis === undefined)
     throw new TypeError('keyFile: requires the genesis, because a signature covers the swarm id');
   return keyIn('keyFile', keyFile, genesis);
 }
 
-function keyIn(option: string, file: string, { table }: Genesis): Uint8Array {
+function keyIn(option: string, file: string, { table }: Genesis): OwnKey {
   const key = readKeyFile(file);
   if (key.scheme !== table.signatureScheme)
     throw new TypeError(`${option}: the key is for ${key.scheme}, but the swarm signs with ${table.signatureScheme}`);
-  return key.privateKey;
+  return key;
 }
 
 /** Throws a TypeError if an option is set that requires a genesis. */
 export function checkWithoutGenesis(options: TrustOptions): void {
-  privateKeyOf(options, undefined);
+  keyOf(options, undefined);
   if (options.pin === undefined) return;
   checkedPin(options.pin);
   throw new TypeError('pin: requires the genesis, from which epochs are verified');
@@ -37,18 +42,19 @@ export function checkWithoutGenesis(options: TrustOptions): void {
 
 /** Creates a client's identity in a swarm. Throws a TypeError or a KeyFileError for an unusable option. */
 export function trustOf(genesis: Genesis, primitives: VerifierPrimitives, options: TrustOptions): Trust {
-  const privateKey = privateKeyOf(options, genesis);
+  const { privateKey, clientId } = keyOf(options, genesis);
   const pin = options.pin === undefined ? undefined : checkedPin(options.pin);
   const suite = signatureSuite(genesis.table.signatureScheme);
   const id = swarmId(nativeHash, genesis);
   const signerOf = (key = suite.generate().privateKey): ClientSigner =>
     createClientSigner({ suite, privateKey: key, hash: nativeHash, swarmId: id });
   const sessions = { createSession: () => signerOf(), isKeyShared: privateKey !== undefined };
-  return { genesis, pin, primitives, signer: signerOf(privateKey), ...sessions };
+  return { genesis, pin, primitives, signer: signerOf(privateKey), clientId, ...sessions };
 }
 
-/** Returns the signer of the key that the client proves to members. */
-export function accessSignerOf({ genesis, primitives, signer }: Trust, { accessKeyFile }: TrustOptions): ClientSigner {
-  if (accessKeyFile === undefined) return signer;
-  return trustOf(genesis, primitives, { privateKey: keyIn('accessKeyFile', accessKeyFile, genesis) }).signer;
+/** Returns the identity whose key the client proves to members. */
+export function accessIdentityOf(trust: Trust, { accessKeyFile }: TrustOptions): Pick<Trust, 'signer' | 'clientId'> {
+  const { genesis, primitives } = trust;
+  if (accessKeyFile === undefined) return trust;
+  return trustOf(genesis, primitives, keyIn('accessKeyFile', accessKeyFile, genesis));
 }

@@ -3,6 +3,18 @@ import type { Genesis } from '@concordat/protocol';
 import type { EpochPin } from '../epochs/epoch-pin';
 import type { VerifierPrimitives } from '../verifier';
 
+/** Returns the option `clientId`. Throws a TypeError if it is invalid, or has no `privateKey` to describe. */
+export function checkedClientId(options: {
+  readonly clientId?: string | undefined;
+  readonly privateKey?: Uint8Array;
+}): string | undefined {
+  const { clientId, privateKey } = options;
+  if (clientId === undefined) return undefined;
+  if (privateKey === undefined) throw new TypeError('clientId: requires privateKey; a key file has its own client_id');
+  if (typeof clientId === 'string' && /^[\w-]{43}$/.test(clientId)) return clientId;
+  throw new TypeError('clientId: must be a client id, which has 43 characters');
+}
+
 /** A client's trusted genesis and its identity. */
 export interface Trust {
   readonly genesis: Genesis;
@@ -11,6 +23,8 @@ export interface Trust {
   readonly pin?: EpochPin | undefined;
   /** Signs the client's proposals and votes. */
   readonly signer: ClientSigner;
+  /** The client's id, if `signer` has a key that replaces an earlier one. */
+  readonly clientId?: string | undefined;
   /**
    * Creates a signer with a new session key, which acts for this client in the shared state. If absent, `signer` signs
    * everything.

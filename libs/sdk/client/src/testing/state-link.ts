@@ -141,8 +141,9 @@ export class StateLink implements SwarmLink {
   }
 
   /** Returns a client on this link that trusts the genesis. */
-  client(privateKey?: Uint8Array, pin?: EpochPin): SwarmClient {
+  client(privateKey?: Uint8Array, pin?: EpochPin, id?: string): SwarmClient {
     const keys = {
+      clientId: id,
       signer: signerOf(this.history, privateKey),
       createSession: () => signerOf(this.history),
       isKeyShared: privateKey !== undefined,

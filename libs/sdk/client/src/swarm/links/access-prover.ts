@@ -3,7 +3,7 @@ import { ACCESS_PROOF_MS, accessBytes, clientId, type Digest, encodeAccessProof,
 
 /** Proves a client's key to members (Spec §17.6). */
 export interface AccessProver {
-  /** The client id of the key. */
+  /** The hash of the key, which is also the client's id unless the key replaces an earlier one. */
   readonly client: string;
   /**
    * Returns a bearer token that only this member accepts. Take `nodeId` from the client's configuration: a member that

@@ -2,7 +2,7 @@ import { nativeHash } from '@concordat/crypto';
 import { isId, swarmId } from '@concordat/protocol';
 import type { OpenSocket } from '../live-frames';
 import type { Trust } from '../trust';
-import { accessSignerOf, type TrustOptions } from '../trust-of';
+import { accessIdentityOf, type TrustOptions } from '../trust-of';
 import { accessProver } from './access-prover';
 import { HttpLink, type HttpTarget } from './http-link';
 import type { FetchText } from './local-fetch';
@@ -51,11 +51,12 @@ export function createHttpLink(options: HttpOptions, trust: Trust | undefined, t
   const own = transport(options.ca);
   if (members.length === 0) return new HttpLink(servers, own.openSocket, options.token, own.fetch);
   if (trust === undefined) throw new TypeError('members: requires the genesis, because a proof covers the swarm id');
-  const prover = accessProver(accessSignerOf(trust, options), nativeHash, swarmId(nativeHash, trust.genesis));
+  const { signer, clientId } = accessIdentityOf(trust, options);
+  const prover = accessProver(signer, nativeHash, swarmId(nativeHash, trust.genesis));
   const targets = members.map(({ nodeId, url, ca }): [string, HttpTarget] => [
     url,
     { ...transport(servers.includes(url) ? (options.ca ?? ca) : ca), proof: () => prover.proofFor(nodeId) },
   ]);
-  const proving = { client: prover.client, f: trust.genesis.table.f, members: new Map(targets) };
+  const proving = { client: clientId ?? prover.client, f: trust.genesis.table.f, members: new Map(targets) };
   return new HttpLink(servers, own.openSocket, options.token, own.fetch, proving);
 }
