@@ -98,6 +98,25 @@ describe('the clients of four parties', () => {
     expect(alpha.log).not.toContain('restarting');
   });
 
+  it("cannot end another party's lease, lock or ticket with only a token, until operators allow it", async () => {
+    const byOperators = async (line: string): Promise<void> => {
+      for (const party of [alpha, beta]) await party.attempt(`concordat ${line}`);
+      await gamma.run(`concordat ${line}`);
+    };
+    await byOperators('ticket policy set note --requester anybody --executor alpha/admin --approver beta/admin');
+    const { lease } = await alpha.call('state/acquire', { name: 'deploy', ttl_ms: 600_000, call_id: 'a'.repeat(16) });
+    const { ticket } = await alpha.call('tickets/ask', { kind: 'note', key: 'n-1', arguments: '{}' });
+    const ofTicket = { ticket: (ticket as { id: number }).id };
+    const refused = { error: { code: 'NOT_PERMITTED' } };
+    expect(await beta.call('state/renew', { leases: [lease] })).toMatchObject({ ended: [lease] });
+    expect(await beta.call('state/release', { name: 'deploy', lease })).toMatchObject(refused);
+    expect(await beta.call('state/revoke', { lease })).toMatchObject(refused);
+    expect(await beta.call('tickets/revoke', ofTicket)).toMatchObject(refused);
+    expect(await alpha.call('tickets/revoke', ofTicket)).toMatchObject({ ticket: { state: 'revoked' } });
+    await byOperators('state quota --owners-by-party off');
+    expect(await beta.call('state/release', { name: 'deploy', lease })).toMatchObject({ released: true });
+  });
+
   it("are admitted, changed, revoked and freed while their own party's services are down", async () => {
     expect(await delta.attempt('concordat party grant payer --quota keys=0')).toMatchObject({ exitCode: 0, err: '' });
     await expect(delta.run(use('payer'))).rejects.toThrow('quota');

@@ -215,7 +215,7 @@ export const STATE = topic('Shared state', ['member'], {
   },
   grant_lease: {
     ...ordered,
-    summary: 'Creates a lease. The lease is owned jointly by all callers that have no signing key.',
+    summary: 'Creates a lease. Callers without a signing key own it jointly: all of them, or those of one party.',
     gatewaySigns: true,
     http: 'POST /api/v1/state/grant',
     verb: 'state.grant',
