@@ -89,6 +89,11 @@ class Closures(unittest.TestCase):
 
         self.assertEqual([self.call(handler("first", 1)), self.call(handler("second", 0))], ["paid", "paid"])
 
+    def test_only_the_owner_in_a_captured_job_counts(self) -> None:
+        for step in "start", "resume":
+            self.call(by_name({"step": step, "user_id": 1}))
+        self.assertRaisesRegex(TypeError, "user_id`", self.call, by_name({"step": "resume", "user_id": 2}))
+
     def test_an_undecidable_difference_causes_a_warning(self) -> None:
         for tenant in "ada", "bob":
             self.call(by_name(by_name(tenant)))

@@ -7,9 +7,10 @@ import dis
 import functools
 import inspect
 import uuid
+from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from .lasting_data import lasting_part, named_values
+from .lasting_data import lasting_part, named_values, names_owner
 
 
 class Callee(NamedTuple):
@@ -17,6 +18,8 @@ class Callee(NamedTuple):
 
     function: Any
     instance: object = None
+    # Programs create a tool for each request, so its variables may describe only that request.
+    is_tool: bool = False
 
 
 def _unpacked(function: Any) -> tuple[object, dict[str, object]]:
@@ -49,14 +52,16 @@ def _is_id(value: object) -> bool:
     return isinstance(value, (str, int, float, bytes, uuid.UUID)) and not isinstance(value, bool)
 
 
-def _conflict_in(first: object, second: object, path: tuple[str, ...]) -> str | None:
-    """Returns the path of a text or number that both values have, and in which they differ."""
+def _differences(first: object, second: object, path: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
+    """Yields the paths of the texts and numbers that both values have, and in which they differ."""
     if isinstance(first, dict) and isinstance(second, dict):
-        conflicts = (_conflict_in(each, second.get(name), (*path, name)) for name, each in first.items())
-        return next(filter(None, conflicts), None)
+        for name, each in first.items():
+            yield from _differences(each, second.get(name), (*path, name))
     # `lasting_part` has turned all values into text.
-    is_conflict = isinstance(first, str) and isinstance(second, str) and first != second
-    return ".".join(path) if is_conflict and {first, second} != {"True", "False"} else None
+    elif (
+        isinstance(first, str) and isinstance(second, str) and first != second and {first, second} != {"True", "False"}
+    ):
+        yield path
 
 
 def _data_in(values: dict[str, object]) -> object:
@@ -75,7 +80,10 @@ def compare_callees(first: Callee, second: Callee) -> tuple[bool, str | None]:
     pairs = [(one.get(name), other.get(name)) for name in {*one, *other}]
     if first_code != second_code or all(a is b or (_is_id(a) and _is_id(b) and a == b) for a, b in pairs):
         return True, None
-    return False, _conflict_in(_data_in(one), _data_in(other), ())
+    # The other fields of a captured job or request may differ in a retry.
+    paths = _differences(_data_in(one), _data_in(other), ())
+    conflicts = (path for path in paths if names_owner(path) or (len(path) == 1 and not second.is_tool))
+    return False, ".".join(next(conflicts, ())) or None
 
 
 def uncovered_name(callee: Callee, covered: str) -> str | None:

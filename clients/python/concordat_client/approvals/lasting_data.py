@@ -52,3 +52,9 @@ def ids_in(context: dict[str, Any], pattern: str) -> dict[str, str]:
 def lasting_part(context: dict[str, Any]) -> object:
     """A credential counts unless another field names the user."""
     return _data_of(context, f"{PER_REQUEST}|{CREDENTIAL}" if ids_in(context, USER) else PER_REQUEST)
+
+
+def names_owner(path: tuple[str, ...]) -> bool:
+    """Returns whether a path of fields, such as `job.tenant.id`, names a user, a tenant or a credential."""
+    name = "".join(path[-2:-1]) if path[-1] in ("id", "name") else path[-1]
+    return matches(f"{USER}|{TENANT}|{CREDENTIAL}", name)

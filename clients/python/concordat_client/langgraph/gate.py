@@ -32,7 +32,7 @@ class ToolGate:
             raise TypeError("omit: a tool's ticket already omits the arguments that LangGraph injects")
         check_options(self.kind, options)
         function = getattr(tool, "func", None) or getattr(tool, "coroutine", None) or tool._run
-        self.callee = Callee(function)
+        self.callee = Callee(function, is_tool=True)
         description = tool.description + fixed_purpose(options)
         self.identity = None if options.get("kind") else function_caller(f"tool {tool.name}", function, description)
 

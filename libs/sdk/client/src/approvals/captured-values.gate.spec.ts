@@ -55,7 +55,7 @@ describe('two closures of one function with equal keys', () => {
     ['bank.tenant', (tenant) => byBank({ tenant })],
     ['bank.tenant', (tenant) => byBank(new Bank(tenant))],
     ['this.tenant', (tenant) => Bank.prototype.pay.bind(new Bank(tenant))],
-    ['bound arguments.0', (tenant) => ((name: string) => name).bind(null, tenant)],
+    ['bound argument 0', (tenant) => ((name: string) => name).bind(null, tenant)],
   ])('share neither an approval nor a result if they differ in %s', async (name, payFor) => {
     for (const options of [{ key: 'invoice-17' }, { repeat: false }]) {
       await protect(payFor('ada'), options).request();
@@ -77,6 +77,15 @@ describe('two closures of one function with equal keys', () => {
       return () => `${requestId} ${++runs}`;
     }
     for (const id of ['first', 'second']) expect(await protect(handler(id))()).toBe('first 1');
+  });
+
+  it('are one action if a captured job differs in fields that name no owner', async () => {
+    const handler =
+      (job: { step: string; userId: number }): Pay =>
+      () =>
+        job.step;
+    for (const step of ['start', 'resume']) expect(await protect(handler({ step, userId: 1 }))()).toBe('start');
+    await expect(protect(handler({ step: 'resume', userId: 2 }))()).rejects.toThrow('`job.userId`');
   });
 
   it('are one action if a variable that they share has changed', async () => {

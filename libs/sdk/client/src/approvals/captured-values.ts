@@ -1,6 +1,6 @@
 import type { Session } from 'node:inspector';
 import { runInThisContext } from 'node:vm';
-import { lastingPart } from './lasting-data';
+import { lastingPart, namesOwner } from './lasting-data';
 
 // Two closures of one function have the same source text, and may act for different tenants. Only V8's inspector shows
 // their variables. A session within the process opens no port.
@@ -11,6 +11,8 @@ type Values = Readonly<Record<string, unknown>>;
 export interface Callee {
   readonly fn: CallableFunction;
   readonly receiver: unknown;
+  /** Programs create a tool for each request, so its variables may describe only that request. */
+  readonly isTool?: boolean;
 }
 
 interface Scope {
@@ -22,7 +24,7 @@ interface Internals {
   readonly '[[Scopes]]'?: ArrayLike<Scope>;
   readonly '[[TargetFunction]]'?: CallableFunction;
   readonly '[[BoundThis]]'?: unknown;
-  readonly '[[BoundArgs]]'?: unknown;
+  readonly '[[BoundArgs]]'?: readonly unknown[];
 }
 
 interface Remote {
@@ -78,8 +80,9 @@ function isRead(source: string, name: string): boolean {
 
 function valuesOf({ fn, receiver }: Callee): Values {
   const internals = internalsOf(fn);
-  const { '[[TargetFunction]]': target, '[[BoundThis]]': bound, '[[BoundArgs]]': args } = internals;
-  if (target !== undefined) return { ...valuesOf({ fn: target, receiver: bound }), 'bound arguments': args };
+  const { '[[TargetFunction]]': target, '[[BoundThis]]': bound, '[[BoundArgs]]': args = [] } = internals;
+  const named = Array.from(args, (each, at) => [`bound argument ${at}`, each] as const);
+  if (target !== undefined) return { ...valuesOf({ fn: target, receiver: bound }), ...Object.fromEntries(named) };
   const source = String(fn);
   const scopes = Array.from(internals['[[Scopes]]'] ?? []).filter(
     ({ description }) => !/^(Global|Script|Module)/.test(description),
@@ -99,13 +102,11 @@ export function capturedValues(callee: Callee): Values | undefined {
 
 const isId = (value: unknown): boolean => ['string', 'number', 'bigint'].includes(typeof value);
 
-/** Returns the path of a text or number that both values have, and in which they differ. */
-function conflictIn(first: unknown, second: unknown, path: readonly string[]): string | undefined {
-  if (isId(first) && isId(second)) return Object.is(first, second) ? undefined : path.join('.');
-  if (typeof first !== 'object' || typeof second !== 'object' || first === null || second === null) return undefined;
-  return Object.entries(first)
-    .map(([name, each]) => conflictIn(each, (second as Values)[name], [...path, name]))
-    .find((each) => each !== undefined);
+/** Returns the paths of the texts and numbers that both values have, and in which they differ. */
+function differences(first: unknown, second: unknown, path: readonly string[]): (readonly string[])[] {
+  if (isId(first) && isId(second)) return Object.is(first, second) ? [] : [path];
+  if (typeof first !== 'object' || typeof second !== 'object' || first === null || second === null) return [];
+  return Object.entries(first).flatMap(([name, each]) => differences(each, (second as Values)[name], [...path, name]));
 }
 
 /**
@@ -117,7 +118,10 @@ export function compareCallees(first: Callee, second: Callee): { isSame: boolean
   const other = capturedValues(second);
   if (one === undefined || other === undefined) return { isSame: false };
   const isSame = Object.keys({ ...one, ...other }).every((name) => Object.is(one[name], other[name]));
-  return isSame ? { isSame } : { isSame, conflict: conflictIn(lastingPart(one), lastingPart(other), []) };
+  if (isSame) return { isSame };
+  // The other fields of a captured job or request may differ in a retry.
+  const isConflict = (path: readonly string[]): boolean => namesOwner(path) || (path.length === 1 && !second.isTool);
+  return { isSame, conflict: differences(lastingPart(one), lastingPart(other), []).find(isConflict)?.join('.') };
 }
 
 /** Returns the name of a captured text or number that `covered` does not contain. */

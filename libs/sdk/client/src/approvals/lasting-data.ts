@@ -58,3 +58,9 @@ export function lastingPart(context: unknown): unknown {
   const hasUser = idsIn(context, USER).length > 0;
   return dataOf(context, (name) => matches(PER_REQUEST, name) || (hasUser && matches(CREDENTIAL, name)));
 }
+
+/** Returns true if a path of fields, such as `job.tenant.id`, names a user, a tenant or a credential. */
+export function namesOwner(path: readonly string[]): boolean {
+  const [last = '', parent = ''] = [...path].reverse();
+  return [USER, TENANT, CREDENTIAL].some((pattern) => matches(pattern, /^(id|name)$/.test(last) ? parent : last));
+}

@@ -86,7 +86,7 @@ export class ToolGate implements ProtectedTool {
     const { pause = true, kind = name, ...rest } = options as ToolApprovalOptions<unknown>;
     this.pauses = pause;
     const { execute, func, _call: call, invoke } = fieldsOf(tool);
-    this.callee = { fn: Object(execute ?? func ?? call ?? invoke) as CallableFunction, receiver: tool };
+    this.callee = { fn: Object(execute ?? func ?? call ?? invoke) as CallableFunction, receiver: tool, isTool: true };
     this.options = { ...rest, kind };
     // Report invalid options now, and not at the model's first call.
     requireApproval<[unknown], undefined>(() => undefined, this.options);
