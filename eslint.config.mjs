@@ -200,6 +200,7 @@ const TIME_STAMPS = [
   'apps/dashboard/src/feed/store.ts',
   'apps/cli/src/{guards/keep-guards,guards/until-option,commands/threats/override,protect/operator-signer}.ts',
   'apps/cli/src/commands/{changes/offline,state/client}.ts',
+  'apps/cli/src/clients/key-replacement.ts',
   'libs/sdk/client/src/changes/approvals.ts',
   'libs/sdk/tooling/src/{change-requester,retry-after}.ts',
   'libs/sdk/agent-tools/src/proxy/{directory-store,host}.ts',

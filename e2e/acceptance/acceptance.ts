@@ -78,6 +78,19 @@ function dailyUse(deployment: Deployment): void {
     await phone.page.goto('about:blank');
   });
 
+  it("replaces the agent's key, and does not pay the invoice again", async () => {
+    await terminal.run(`cp -p ${files}/payer/key.json ${files}/old-key.json`);
+    await deployment.replaceAgentKey();
+    await expect(deployment.operator('state put jobs/1 stolen --key old-key.json')).rejects.toThrow('have replaced');
+    expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
+    expect(await runAgent(deployment, 'payElsewhere 17 129900')).toEqual({ runs: 0 });
+    expect(await runAgent(deployment, 'pay 16 1999')).toEqual({ result: 'paid invoice 16', runs: 1 });
+    expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
+    await until('the replacement in the audit log', async () =>
+      (await deployment.operator('log tail --limit 100')).includes(`replace the key of ${payer} by the key`),
+    );
+  });
+
   it("keeps the agent's lock while its member is killed", async () => {
     const holder = startAgent(deployment, `hold jobs/lock ${LOCK_TTL_MS}`);
     await holder.prints(/fence/);

@@ -13,6 +13,14 @@ process.stderr.on('error', () => undefined);
 /** The commands that scripts run often, and whose compiled code is therefore cached. */
 const CACHED_COMMANDS = ['state', 'lock', 'ticket', 'app'];
 
+function redirectWarnings(print: (message: string) => void): void {
+  const defaults = process.listeners('warning');
+  process.removeAllListeners('warning').on('warning', (warning) => {
+    if (warning.name === 'ConcordatWarning') print(warning.message);
+    else for (const listener of defaults) listener(warning);
+  });
+}
+
 async function main(args: readonly string[]): Promise<ExitCode> {
   const [first = ''] = args;
   const only = args.length === 1 ? first : '';
@@ -34,6 +42,7 @@ async function main(args: readonly string[]): Promise<ExitCode> {
     // On a terminal with zero width (`script`, some containers), the spinner would clear lines forever.
     interactive: process.stderr.isTTY && process.stderr.columns > 0,
     outClosed: outClosed.signal,
+    redirectWarnings,
     outIsTerminal: process.stdout.isTTY,
     columns: process.stdout.columns || process.stderr.columns || undefined,
   });

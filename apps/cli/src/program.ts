@@ -24,6 +24,7 @@ export async function runCli(
     new Output(surroundings, args.slice(0, end < 0 ? args.length : end).includes('--json')),
     args,
   );
+  surroundings.redirectWarnings?.((message) => session.output.warning(message));
   try {
     const program = createProgram(session, commands ?? (await loadCommandsFor(args)));
     checkArgumentBytes(args, surroundings.env);

@@ -19,6 +19,7 @@ import weakref
 from typing import Any, cast
 
 from .errors import NotSent, SwarmError, Untrusted
+from .expiry_warning import EXPIRY_HEADER, warn_of_expiry
 from .scope import DEADLINE, raise_if_closed, while_waiting
 from .sockets import ANSWER_BYTES_MAX, PIECE_BYTES, TOO_LARGE, BoundedReader, connect, send_all
 from .values import parse_response
@@ -106,8 +107,9 @@ class Connections:
     The pool uses no lock, so a forked child process can safely close it.
     """
 
-    def __init__(self, server: str, tls: ssl.SSLContext | None, may_use_proxy: bool) -> None:
-        self._server = server
+    def __init__(self, server: str, tls: ssl.SSLContext | None, may_use_proxy: bool, client: str | None = None) -> None:
+        """`client` is the id of the client whose key the requests prove."""
+        self._server, self._client = server, client
         self._url = urllib.parse.urlsplit(server)
         self._tls = tls
         self._proxy = _proxy_of(server) if may_use_proxy else None
@@ -213,6 +215,8 @@ class Connections:
         except BaseException:
             connection.close()
             raise
+        if self._client:
+            warn_of_expiry(self._client, answer.getheader(EXPIRY_HEADER, ""))
         if answer.will_close or len(self._idle) >= IDLE_CONNECTIONS_MAX:
             connection.close()
         else:

@@ -295,7 +295,10 @@ class Members:
             server = min(usable, key=self._busy.__getitem__, default=servers[0])
             if server not in self._connections:
                 self._connections[server] = Connections(
-                    server, self.access.tls_for(server), self.access.may_use_proxy(server)
+                    server,
+                    self.access.tls_for(server),
+                    self.access.may_use_proxy(server),
+                    self.access.proven_id(server),
                 )
             self._busy[server] += spread
         self.stay_with(server)

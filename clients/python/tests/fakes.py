@@ -133,6 +133,8 @@ class _Handler(BaseHTTPRequestHandler):
         data = json.dumps(answer).encode()
         self.send_response_only(status)
         self.send_header("content-length", str(len(data)))
+        for name, value in self.server.sent_headers.items():
+            self.send_header(name, value)
         self.end_headers()
         self.wfile.write(data)
 
@@ -155,6 +157,7 @@ class Member(ThreadingHTTPServer):
         # If set, the member rejects every request with this error. `received` also has those requests.
         self.denial: SwarmError | None = None
         self.received: list[Call] = []
+        self.sent_headers: dict[str, str] = {}
         self.url = f"http{'s' if tls else ''}://127.0.0.1:{self.server_port}"
         self.calls: list[Call] = []
         self.answer: Callable[[Call], Any] = self.honestly

@@ -23,6 +23,14 @@ class AdmittedClients(UpgradedParties):
         reads: list[Call] = [call for call in self.own.received if "/state/read/" in call.path]
         self.assertEqual([call.body.get("reader", "absent") for call in reads], ["absent", AGENT_ID])
 
+    def test_a_client_that_expires_soon_is_warned_once_and_ignores_an_invalid_time(self) -> None:
+        with self.assertLogs("concordat_client") as logs:
+            for expiry in "soon", "9" * 20, "1800000000000", "1800000000000":
+                self.own.sent_headers = {"Concordat-Access-Expires": expiry}
+                self.connect().state.get("a")
+        (warning,) = logs.output
+        self.assertIn(f"the client {AGENT_ID} expires at 2027-01-15T08:00:00.000Z", warning)
+
     def test_a_first_watch_learns_of_the_upgrade_and_names_its_reader(self) -> None:
         self.serve_watch(reader=AGENT_ID)
         self.assertEqual(next(self.connect().state.watch(after=0))["key"], "a")

@@ -8,6 +8,15 @@ export const USER = '1000:1000';
 export const asUser = (script: string): string =>
   script.replace('"$(id -u):$(id -g)"', USER).replace(/^mkdir (\S+)$/m, `$& && chown ${USER} $1`);
 
+/** Gives the agent its new directory as the Docker guide does, for a swarm that runs on the host. */
+export async function moveAgentOnHost(terminal: Terminal, directory: string): Promise<void> {
+  const [, ...lines] = guideAt('docs/operating/docker.md')("Replace an agent's key").split('\n');
+  await terminal.run(
+    `chown -R ${USER} ${directory}-new`,
+    lines.join('\n').replaceAll('operator-files/payer', directory),
+  );
+}
+
 /** Starts the agent as the Docker guide does, for a swarm that runs on the host. */
 export async function startAgentOnHost(terminal: Terminal, directory: string): Promise<void> {
   const [, ...lines] = asUser(guideAt('docs/operating/docker.md')('Admit an agent')).split('\n');

@@ -42,6 +42,10 @@ export class Compose extends Deployment {
     await this.terminal.run(guide('Require tokens'), asUser(guide('Admit an agent')));
   }
 
+  async replaceAgentKey(): Promise<void> {
+    await this.terminal.run(guide("Replace an agent's key"));
+  }
+
   inviteApprover(): Promise<string> {
     return this.terminal.run(guide('Invite an approver'));
   }

@@ -31,6 +31,9 @@ export abstract class Deployment {
   /** Admits the agent, and starts its container. */
   abstract admitAgent(): Promise<void>;
 
+  /** Replaces the agent's key, and restarts its container with the new directory under the old name. */
+  abstract replaceAgentKey(): Promise<void>;
+
   /** Publishes the approvers' page, and returns the output of `party invite`. */
   abstract inviteApprover(): Promise<string>;
 

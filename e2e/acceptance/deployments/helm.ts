@@ -56,6 +56,10 @@ export class Helm extends Deployment {
     await this.follow(guide('Admit an agent'));
   }
 
+  async replaceAgentKey(): Promise<void> {
+    await this.follow(guide("Replace an agent's key"));
+  }
+
   async inviteApprover(): Promise<string> {
     const { terminal } = this;
     terminal.write('approvers.yaml', guide('Invite an approver', 'yaml'));

@@ -6,7 +6,7 @@ import { ROOT } from '../../installed/empty-folder';
 import { Party } from '../../installed/party';
 import { PENDING } from '../../src/testing/operator-commands';
 import { guideAt } from '../guide';
-import { startAgentOnHost } from './agent-container';
+import { moveAgentOnHost, startAgentOnHost } from './agent-container';
 import { Deployment } from './deployment';
 
 const guide = guideAt('docs/operating/founding.md');
@@ -58,6 +58,11 @@ export class Parties extends Deployment {
   async admitAgent(): Promise<void> {
     await this.operator('party grant payer --role restricted');
     await startAgentOnHost(this.terminal, 'alpha/payer');
+  }
+
+  async replaceAgentKey(): Promise<void> {
+    await this.change('party replace-key payer');
+    await moveAgentOnHost(this.terminal, 'alpha/payer');
   }
 
   async inviteApprover(): Promise<string> {

@@ -1,7 +1,7 @@
 import { until } from '@concordat/until';
 import { ROOT } from '../../installed/empty-folder';
 import { guideAt } from '../guide';
-import { startAgentOnHost } from './agent-container';
+import { moveAgentOnHost, startAgentOnHost } from './agent-container';
 import { Deployment } from './deployment';
 
 const guide = guideAt('docs/operating/local.md');
@@ -31,6 +31,11 @@ export class Up extends Deployment {
   async admitAgent(): Promise<void> {
     await this.operator('party grant payer --role restricted');
     await startAgentOnHost(this.terminal, 'payer');
+  }
+
+  async replaceAgentKey(): Promise<void> {
+    await this.change('party replace-key payer');
+    await moveAgentOnHost(this.terminal, 'payer');
   }
 
   inviteApprover(): Promise<string> {

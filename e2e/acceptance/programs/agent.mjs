@@ -1,6 +1,6 @@
 // A user's agent, which knows its swarm only from CONCORDAT_CONTEXT. `node agent.mjs TASK ARGUMENT...` prints JSON lines.
 import { once } from 'node:events';
-import { accessSync, constants, readFileSync } from 'node:fs';
+import { accessSync, constants, mkdtempSync, readFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import { connect, requireApproval } from '@concordat/client';
@@ -51,6 +51,12 @@ const TASKS = {
     });
     const result = await pay({ invoice: Number(invoice), cents: Number(cents) });
     return { result, runs };
+  },
+
+  /** Pays like a replica that has no stored results. */
+  payElsewhere(invoice, cents) {
+    process.env.XDG_STATE_HOME = mkdtempSync('/state/replica-');
+    return TASKS.pay(invoice, cents);
   },
 
   compete: (lock, waitMs) =>

@@ -30,3 +30,12 @@ groups:
           summary: 'In swarm {{ $labels.swarm }}, the quota of {{ $value }} of the clients of {{ $labels.node }} is nearly full'
           description: 'At the limit, members reject the writes and ticket requests of that client. The log of this member names it.'
           runbook: https://concordat.example/docs/operating/alerts.md#quotanearlyfull
+      - alert: ClientExpiring
+        expr: max by (swarm, node) (state_clients_expiring) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'In swarm {{ $labels.swarm }}, {{ $value }} of the clients of {{ $labels.node }} will expire within 7 days'
+          description: 'After its expiry, members refuse all calls of that client. The log of this member names it.'
+          runbook: https://concordat.example/docs/operating/alerts.md#clientexpiring

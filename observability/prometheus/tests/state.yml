@@ -92,3 +92,17 @@ tests:
       - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 8m
         exp_samples: []
+
+  - name: a client's last week begins, and its party extends it
+    interval: 15s
+    input_series:
+      - { series: 'state_clients_expiring{swarm="s", service="consensus-node", node="n0"}', values: '0x8 1x16 0x16' }
+      - { series: 'state_clients_expiring{swarm="s", service="consensus-node", node="n1"}', values: '0x40' }
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="ClientExpiring", node="n0"}', value: 1 }
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []

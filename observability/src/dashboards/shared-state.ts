@@ -44,6 +44,7 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     queries: [
       { expr: `max by (party) (state_admitted_clients{${members}})`, legend: '{{party}}' },
       { expr: `state_clients_near_quota{${members}}`, legend: '{{node}}: quota nearly full' },
+      { expr: `state_clients_expiring{${members}}`, legend: '{{node}}: expiring' },
     ],
   }),
   lines({

@@ -50,7 +50,9 @@ export const DEPLOYMENTS = [
     name: 'refresh-accepts-another-key',
     section: '16',
     rule: "A directory moves to a successor only if it has the key of the successor's client.",
-    patches: [patch('provisioning/clients/grant-client', '(record?.admission ?? found)?.key', 'record?.admission.key')],
+    patches: [
+      patch('provisioning/clients/refresh-client', '(record?.admission ?? found)?.key', 'record?.admission.key'),
+    ],
     killers: [
       test('provisioning/clients/clients', "refreshes another swarm's directory only if it has the client's key"),
     ],

@@ -21,6 +21,7 @@ import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { KEY_ACCESS } from './key-access.mjs';
+import { REPLACED_KEYS } from './replaced-keys.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
 import { READ_PERMISSIONS } from './read-permissions.mjs';
 import { MEMBER_CALLS } from './member-calls.mjs';
@@ -132,6 +133,7 @@ export const MUTANTS = [
   ...CALLS,
   ...WRITE_OUTCOMES,
   ...KEY_ACCESS,
+  ...REPLACED_KEYS,
   ...BROKER,
   ...PARTIES,
   ...MAINTENANCE,

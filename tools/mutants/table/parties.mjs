@@ -113,7 +113,7 @@ export const PARTIES = [
   mutant(
     'token-after-revocation',
     'A party withdraws the token and nkey of a client that the operators have revoked.',
-    ['clients/withdraw-credentials', 'revokeCredentials(folder, name);', ''],
+    ['clients/replaced-keys', 'revokeCredentials(folder, name);', ''],
     'withdraws the credentials of a revoked or freed client, and releases its name',
   ),
   mutant(
@@ -137,7 +137,11 @@ export const PARTIES = [
   mutant(
     'withdrawal-by-name',
     'A withdrawal does not affect a new client with the same name.',
-    ['clients/withdraw-credentials', 'holders.get(client.id)', 'folder.clients.record(client.name)'],
+    [
+      'clients/withdraw-credentials',
+      'losingRecord(holders, client, folder.name)',
+      'folder.clients.record(client.name)',
+    ],
     'waits for a running command, and keeps the credentials of the client to which that command gives the name',
   ),
   mutant(

@@ -1,10 +1,11 @@
-import { type OperatorChange, type PolicyTerms } from '@concordat/client';
+import { type PendingChange, type PolicyTerms } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { type DeployApp, policyWithDefaults } from '@concordat/shared-state';
 import { keyName, namesOf } from '@concordat/shared-state/display-names';
 import { cellText } from '@concordat/tooling';
 import { deployIn } from '../applications/app-text';
 import { changedParts, existingApp } from '../applications/deployed';
+import { replacementDetails, replacementIn } from '../clients/key-replacement';
 import { clientTexts, namesIn } from '../clients/shown-names';
 import { unadmittedKeys, unadmittedText } from '../clients/unadmitted-keys';
 import { tierWarnings } from '../ticket/cost-flags';
@@ -32,12 +33,15 @@ async function deployEffects(swarm: StateClient, request: DeployApp, options: Re
   return [`replaces version ${before.version}, keeps its data, and changes: ${changed}`];
 }
 
-/** Reads the names of the clients in a change, and its effect on a policy, an application, a namespace or access. */
+/** Reads the names of the clients in a change, and its effect on a policy, application, namespace, client or access. */
 export async function detailsOf(
   swarm: StateClient,
-  change: OperatorChange,
+  pending: PendingChange,
   options: ReviewOptions,
 ): Promise<ChangeDetails> {
+  const { change } = pending;
+  const replacement = replacementIn(change);
+  if (replacement !== undefined) return replacementDetails(swarm, replacement, pending, options);
   if (change.kind !== 'state') return { names: {}, effects: [] };
   const { request } = change;
   if (request.op === 'set_policy') return policyDetails(swarm, request as unknown as PolicyTerms, options);

@@ -35,7 +35,7 @@ export function writeChangeFile(path: string, swarm: SwarmIdentity, content: Cha
 
 /** Writes a new file for an offline key, and returns the text that names the next steps. Throws a CliError on failure. */
 export function createChangeFile(path: string, genesisFile: string, request: UnsignedRequest): string {
-  if (existsSync(path)) throw usageError(`${path} already exists: choose another file for --out.`);
+  if (existsSync(path)) throw usageError(`${path} already exists: choose another file.`);
   writeChangeFile(path, swarmOf(genesisFile), { request, signatures: [] });
   const file = shellWord(path);
   return `Wrote ${path}. Run \`concordat change sign ${file}\` where the key is, and then \`concordat change submit ${file}\`.`;

@@ -24,6 +24,8 @@ function requestSummary(request: StateChange['request'], names: ClientNames): st
   if (op === 'deploy_app') return `deploy the application ${cellText(app)}${hash}`;
   if (op === 'remove_app') return `remove the application ${cellText(app)}, and permanently delete its data`;
   if (op === 'revoke_client') return `revoke the client ${clientText(String(id), names)} permanently`;
+  if (op === 'replace_client_key')
+    return `replace the key of ${clientText(String(id), names)} by the key ${cellText(key)}`;
   if (op === 'free_client') return `remove the keys, leases and unstarted tickets of ${clientText(String(id), names)}`;
   if (op === 'finish' && request['early'] === true)
     return `settle ticket ${cellText(ticket)} before its receipt expires`;

@@ -63,6 +63,14 @@ export const PARTY_HELP: Readonly<Record<string, CommandHelp>> = {
           summary: "Update the addresses in a client's directory",
           examples: { 'Let an agent use a new party.': 'concordat party refresh planner --out planner' },
         },
+        'replace-key': {
+          summary: "Replace a client's key, and keep its rights and tickets",
+          examples: {
+            'Give an agent a new key, in the directory payer-new.': 'concordat party replace-key payer',
+            'Prepare the change for an offline operator key.':
+              'concordat party replace-key payer --change-file change.json',
+          },
+        },
         revoke: {
           summary: "End a client's access",
           examples: { "Reject an agent's credentials.": 'concordat party revoke planner' },

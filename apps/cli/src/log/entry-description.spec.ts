@@ -16,6 +16,14 @@ it.each<[TicketNote, string, string]>([
     'ticket',
     '3 (pay) is done, cost 90, fence 5, digest dddddddd, asked by aaaaaaaa, approved by bbbbbbbb, started by cccccccc, ended by cccccccc',
   ],
+  [
+    {
+      ...{ about: 'change', revision: 4, id: 'c'.repeat(64), time: 0, role: 'operator', approvers: ['alpha', 'beta'] },
+      change: { kind: 'state', request: { op: 'replace_client_key', id: a, key: b, proof: c } },
+    },
+    'change',
+    `cccccccc, approved by the operators alpha, beta: replace the key of ${a} by the key ${b}`,
+  ],
   [{ about: 'terms', revision: 1, name: 'budget/b', terms: { limit: 5 } }, 'terms', 'budget/b {"limit":5}'],
   [{ about: 'terms', revision: 1, name: 'halt/kind/pay', terms: null }, 'terms', 'halt/kind/pay has ended'],
   [

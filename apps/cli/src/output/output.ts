@@ -17,6 +17,8 @@ export interface Surroundings {
   readonly columns?: number | undefined;
   /** Aborts when the reader of standard output has closed it. */
   readonly outClosed?: AbortSignal;
+  /** Sends the client library's warnings to `print`, in place of the format of Node.js. */
+  readonly redirectWarnings?: (print: (message: string) => void) => void;
 }
 
 /** Prints a command's output: results to standard output, and everything else to standard error. */

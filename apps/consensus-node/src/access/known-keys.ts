@@ -1,7 +1,14 @@
 import { nativeHash } from '@concordat/crypto';
 import { clientId, type EpochTable, toBase64Url } from '@concordat/protocol';
 import { type Caller } from '@concordat/service';
-import { type AdmittedClient, clientStatus, type ClientStatus, currentKeyId, fullName } from '@concordat/shared-state';
+import {
+  type AdmittedClient,
+  clientStatus,
+  type ClientStatus,
+  currentKeyId,
+  expiresSoon,
+  fullName,
+} from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { type ClientChange, type ClientChanges } from './client-changes';
 
@@ -73,6 +80,7 @@ export class KnownKeys {
       name: fullName(client),
       role,
       admitted: { id, party },
+      ...(expiresSoon(client, member.now()) && { expiresAt: client.expires_at ?? 0 }),
       isForeign: party !== member.nodeId,
     };
     return { key, caller, status: isPending ? 'pending' : status, isLocal, isPasskey: client.passkey !== undefined };

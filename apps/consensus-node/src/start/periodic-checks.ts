@@ -7,6 +7,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
 import { ConsensusMember } from '../member/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
+import { ExpiryWatch } from '../member/expiry-watch';
 import { QuotaWatch } from '../member/quota-watch';
 import { shareProblems } from '../member/share-problems';
 import { timeProblems } from '../member/time-problems';
@@ -25,6 +26,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private timer: NodeJS.Timeout | undefined;
   private stopWatchingServers: (() => void) | undefined;
   private takesPart = false;
+  private readonly expiryWatch: ExpiryWatch;
   private readonly genesisWatch: GenesisWatch;
   private readonly quotaWatch: QuotaWatch;
 
@@ -38,6 +40,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     problems: Problems,
     @Inject(METRICS) metrics: NodeMetrics,
   ) {
+    this.expiryWatch = new ExpiryWatch(member, logger);
     this.genesisWatch = new GenesisWatch(member, member.peerBus);
     // A halted member ignores its peers, so their silence is no problem of its own.
     problems.add(() =>
@@ -45,6 +48,8 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
         ? this.genesisWatch.problems()
         : [{ code: 'execution_failed', message: member.halt.message }],
     );
+    problems.add(() => this.expiryWatch.problems());
+    metrics.sampleBeforeScrape(() => metrics.shares.clientsExpiring.set(this.expiryWatch.count));
     problems.add(() => member.disk.problems());
     problems.add(() => shareProblems(member));
     problems.add(() => timeProblems(member));
@@ -87,6 +92,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     this.member.sweep();
     if (this.member.halt === undefined) this.genesisWatch.check();
     this.quotaWatch.check(performance.now());
+    this.expiryWatch.check(performance.now());
     if ((absentBecause(this.member).length === 0) === this.takesPart) return;
     this.takesPart = !this.takesPart;
     void this.strategy.setReady(this.takesPart);

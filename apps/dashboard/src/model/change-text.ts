@@ -19,6 +19,7 @@ const TITLES = new Map([
 
 const REQUEST_TITLES = new Map([
   ['revoke_client', 'Revoke a client'],
+  ['replace_client_key', "Replace a client's key: the new key gets all its rights"],
   ['free_client', 'Remove what a revoked client holds'],
   ['set_share', 'Change a share of the shared state'],
   ['set_access', 'Change the rules for clients'],

@@ -63,6 +63,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     values: { PARTY: 'node-0' },
     prints: /node-0\/planner\W+active/,
   },
+  'concordat party update NAME --expires 90d': { values: { NAME: 'planner' }, prints: /Updated node-0\/planner/ },
   'concordat client show PARTY/NAME': { values: { PARTY: 'node-0', NAME: 'planner' }, prints: /leases/ },
   'concordat state quota PARTY --keys N': { values: { PARTY: 'node-0', N: '4321' }, prints: /4,?321/ },
   'concordat ticket show ID': { values: TICKET, prints: /unsure/ },
@@ -129,5 +130,6 @@ export const STEPS: Readonly<Record<string, Step>> = {
 export const NOT_COMMANDS: readonly string[] = [
   "this member's key has voted for ...",
   'quotas are nearly full',
+  'expires soon',
   'GET /api/v1/cluster/status',
 ];

@@ -143,6 +143,7 @@ export {
   fullName,
   replacementBytes,
 } from './clients/client-record';
+export { EXPIRY_NOTICE_DAYS, expiresSoon } from './clients/expiry-notice';
 export {
   type AccessRules,
   type AdmitClient,

@@ -20,6 +20,7 @@ export {
   ANSWER_HEADER,
   ANSWER_MS,
   CALLER_HEADER,
+  EXPIRY_HEADER,
   CERTIFICATE_HEADER,
   httpCall,
   selectOperation,

@@ -12,6 +12,8 @@ export const ANSWER_HEADER = 'Concordat-Answer';
 export const CERTIFICATE_HEADER = 'Concordat-Certificate';
 /** The HTTP header with which a client marks its connections as those of one caller. */
 export const CALLER_HEADER = 'Concordat-Caller';
+/** The HTTP header with which a member tells a client that expires soon its expiry, in milliseconds since 1970. */
+export const EXPIRY_HEADER = 'Concordat-Access-Expires';
 
 /** The routing information of an operation. `by` is the service that serves the operation over NATS. */
 export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempotent' | 'waits'> & {

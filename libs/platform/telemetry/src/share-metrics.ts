@@ -22,6 +22,11 @@ export function createShareMetrics({ registry }: Pick<Meters, 'registry'>) {
       help: "Clients of this member's party that use more than 80 % of their quota of bytes or keys.",
       registers: [registry],
     }),
+    clientsExpiring: new Gauge({
+      name: 'state_clients_expiring',
+      help: "Clients of this member's party that expire within 7 days.",
+      registers: [registry],
+    }),
     /** Replaces all series, so that those of a party that has left disappear. */
     sample(shares: readonly QuotaReport[]): void {
       used.reset();

@@ -62,9 +62,9 @@ export function readMemberKey(path: string): StoredKey {
 }
 
 /** Generates a key and writes it to a new file. Throws a CliError on failure. */
-export function makeKey(file: string, scheme: SignatureScheme): StoredKey {
+export function makeKey(file: string, scheme: SignatureScheme, replaces?: string): StoredKey {
   try {
-    return createKeyFile(file, scheme);
+    return createKeyFile(file, scheme, replaces);
   } catch (thrown) {
     if (thrown instanceof KeyFileError) throw usageError(`${thrown.message}.`, { cause: thrown });
     throw thrown;

@@ -76,7 +76,7 @@ function describe(
       pendingText(
         each,
         operators,
-        await detailsOf(swarm, each.change, { genesis, timeoutMs }),
+        await detailsOf(swarm, each, { genesis, timeoutMs }),
         target.commandLine('change', 'show', each.id, '--code'),
       ),
     ),

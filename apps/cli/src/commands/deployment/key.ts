@@ -1,15 +1,22 @@
 import { existsSync } from 'node:fs';
-import { blsKeyOf, nativeHash } from '@concordat/crypto';
-import { clientId, SIGNATURE_SCHEMES, toBase64Url, type SignatureScheme } from '@concordat/protocol';
+import { blsKeyOf, clientIdOf } from '@concordat/crypto';
+import { SIGNATURE_SCHEMES, toBase64Url, type SignatureScheme } from '@concordat/protocol';
 import { Files, nkeyIn } from '@concordat/provisioning';
+import { isClientId } from '@concordat/shared-state/display-names';
 import { EXIT, makeKey, renderFields, usageError, type ExitCode } from '@concordat/tooling';
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { type Session } from '../../session';
 
 interface KeyOptions {
   readonly scheme: SignatureScheme;
   readonly bls?: boolean;
   readonly nkey?: boolean;
+  readonly replaces?: string;
+}
+
+function checkedClientId(text: string): string {
+  if (isClientId(text)) return text;
+  throw new InvalidArgumentError('It must be a client id, which `concordat state id` prints for the old key.');
 }
 
 /**
@@ -28,14 +35,22 @@ export function registerKey(program: Command, session: Session): void {
     )
     .option('--bls', 'also print the BLS parts of the public key, which members need in a swarm that uses BLS')
     .option('--nkey', 'generate an nkey instead, for authenticating to a NATS broker')
+    .addOption(
+      new Option(
+        '--replaces <client-id>',
+        'id of the client whose key this one is to replace, for `concordat party request`',
+      )
+        .argParser(checkedClientId)
+        .conflicts(['bls', 'nkey']),
+    )
     .action(
-      session.action((file: string, { scheme, bls, nkey }: KeyOptions) => {
+      session.action((file: string, { scheme, bls, nkey, replaces }: KeyOptions) => {
         if (nkey === true) return makeNkey(file, session);
-        const key = makeKey(file, scheme);
+        const key = makeKey(file, scheme, replaces);
         const more = bls === true ? blsKeyOf(key.privateKey) : undefined;
         const parts = more === undefined ? [] : [more.publicKey, more.possession];
         const publicKey = [key.publicKey, ...parts].map(toBase64Url).join(':');
-        const id = clientId(nativeHash, key.publicKey);
+        const id = clientIdOf(key);
         session.output.result({ file, scheme, public_key: publicKey, client_id: id }, () =>
           renderFields([
             ['key', file],

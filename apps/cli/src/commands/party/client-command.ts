@@ -21,6 +21,9 @@ export interface NamedClient {
 export interface Report extends ClientResult {
   readonly lines: readonly string[];
   readonly context?: string;
+  /** The client's full name, if the command line may have its id. */
+  readonly client?: string;
+  readonly key?: string;
 }
 
 /** Splits `party/name`. The party is optional. */

@@ -6,8 +6,9 @@ import {
   openAccessWarning,
   poolWarning,
   refreshClient,
-  requestAdmission,
   revokeClient,
+  revokedNamesake,
+  signRequest,
   updateClient,
   updatedTerms,
 } from '@concordat/provisioning';
@@ -61,7 +62,9 @@ export function registerClients(party: Command, session: Session): void {
     );
   party
     .command('request')
-    .description('As a client, print a signed request for `concordat party grant --request`. It contains no secret.')
+    .description(
+      'As a client, print a signed request for the option --request of `concordat party grant` or `replace-key`. It contains no secret.',
+    )
     .argument('<name>', 'your name in the swarm, as PARTY/NAME')
     .requiredOption('--genesis <file>', 'genesis of the swarm')
     .requiredOption('--key <file>', 'your private key, from `concordat key`')
@@ -102,7 +105,12 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
   const { out = name } = options;
   const limits = updateIn(options);
   const terms = limits && updatedTerms({ role: 'proposer', quota: {}, expires_at: null }, limits);
+  const revoked = await revokedNamesake(sponsor, name);
   const result = await grantClient(sponsor, { ...options, name, out, terms });
+  if (revoked !== undefined)
+    output.warning(
+      `this is a new client, without the policies, tickets and data of the revoked ${fullName}. To continue that client with a new key, revoke this one, and run \`concordat party replace-key ${sponsor.party}/${revoked}\`.`,
+    );
   const isDeferred = result.deferred !== undefined;
   const warning = isDeferred ? undefined : await poolWarning(sponsor);
   if (warning !== undefined) output.warning(warning);
@@ -123,7 +131,7 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
 function request(text: string, { genesis, key }: RequestOptions, output: Output): ExitCode {
   const { party, name } = splitName(text);
   if (party === undefined || !isId(party)) throw usageError(`${text} does not name a party: write PARTY/NAME.`);
-  const signed = requestAdmission(readGenesisFile(genesis), party, name, readMemberKey(key));
+  const signed = signRequest(readGenesisFile(genesis), party, name, readMemberKey(key));
   output.result(signed, () => JSON.stringify(signed, undefined, 2));
   return EXIT.done;
 }
@@ -160,7 +168,10 @@ async function revoke({ sponsor, dir, name, fullName }: NamedClient): Promise<Re
     `Revoked ${fullName}${result.deferred === undefined ? '' : ', so far only locally'}.`,
     ...(result.id === undefined
       ? []
-      : [`Its data stays until you run \`concordat party free ${fullName}${selector}\`.`]),
+      : [
+          `Its data stays until you run \`concordat party free ${fullName}${selector}\`.`,
+          `To let it continue with a new key, run \`concordat party replace-key ${fullName}${selector}\`.`,
+        ]),
   ];
   return { ...result, lines };
 }

@@ -5,8 +5,8 @@ import {
   accessOf,
   addressOf,
   adminName,
+  clientIdIn,
   fingerprintOf,
-  idOf,
   partyDigest,
   type PartyFolder,
 } from '@concordat/provisioning';
@@ -40,12 +40,13 @@ export function summaryOf(folder: PartyFolder, view: readonly AdmittedClient[] =
   const id = genesis && swarmId(nativeHash, genesis);
   const admin = genesis && adminName(genesis);
   const records = folder.clients.records();
-  const names = new Map(records.map(({ admission }) => [idOf(admission), admission.name]));
+  const names = new Map(records.map((record) => [clientIdIn(record), record.admission.name]));
   const active = records.filter(({ revoked }) => revoked !== true);
+  const recordedKeys = new Set(records.map(({ admission }) => admission.key));
   const clients = new Set([
     ...Object.keys(folder.settings.clients),
     ...active.map(({ admission }) => admission.name),
-    ...view.filter((client) => client.state === 'admitted' && !names.has(client.id)).map(({ name }) => name),
+    ...view.filter((client) => client.state === 'admitted' && !recordedKeys.has(client.key)).map(({ name }) => name),
   ]);
   return {
     party: folder.name,

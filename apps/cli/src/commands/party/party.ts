@@ -5,6 +5,7 @@ import { registerChanges } from './party-changes';
 import { registerClients } from './party-clients';
 import { registerFounding } from './party-founding';
 import { registerInvite } from './party-invite';
+import { registerReplaceKey } from './party-replace-key';
 
 /** Registers `concordat party` and its subcommands. */
 export function registerParty(program: Command, session: Session): void {
@@ -16,6 +17,7 @@ export function registerParty(program: Command, session: Session): void {
   registerFounding(party, session);
   registerAccess(party, session);
   registerClients(party, session);
+  registerReplaceKey(party, session);
   registerInvite(party, session);
   registerChanges(party, session);
 }

@@ -1,6 +1,6 @@
 import { type AdmittedClient, type QuotaReport, StateError } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { clientStatus, type ClientStatus, fullName, QUOTA_NAMES } from '@concordat/shared-state';
+import { clientStatus, type ClientStatus, expiresSoon, fullName, QUOTA_NAMES } from '@concordat/shared-state';
 import { EXIT, renderFields, renderTable, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { timeText } from '../../changes/change-text';
@@ -53,6 +53,13 @@ const statusOf = (swarm: StateClient, client: AdmittedClient): ClientStatus =>
 
 const expiryText = ({ expires_at: at }: AdmittedClient): string => (at === null ? 'never' : timeText(at));
 
+const statusText = (client: AdmittedClient, status: ClientStatus): string =>
+  status === 'active' && expiresSoon(client, Date.now()) ? 'active, expires soon' : status;
+
+/** Returns the revision at which the operators last replaced a client's key, if they have. */
+const replacedText = ({ replaced_at: revision }: AdmittedClient): string | undefined =>
+  revision === undefined ? undefined : `at revision ${revision}`;
+
 /** All passkeys have the same role. */
 const roleText = ({ role, passkey }: AdmittedClient): string =>
   passkey === undefined ? role : `passkey at ${passkey.origin}`;
@@ -62,10 +69,13 @@ function list(options: ListOptions, session: Session): Promise<ExitCode> {
   return withRead(options, session, async (swarm) => {
     const found = await swarm.clients.list({ party }, { timeoutMs });
     const clients = found.map((client) => ({ ...client, status: statusOf(swarm, client) }));
-    const rows = clients.map((each) => [fullName(each), each.status, roleText(each), expiryText(each), each.id]);
-    session.output.result({ clients }, () =>
-      rows.length === 0 ? 'no clients' : renderTable(['client', 'status', 'role', 'expires', 'id'], rows),
-    );
+    const hasReplaced = clients.some((each) => each.replaced_at !== undefined);
+    const headings = ['client', 'status', 'role', 'expires', 'id', ...(hasReplaced ? ['key replaced'] : [])];
+    const rows = clients.map((each) => [
+      ...[fullName(each), statusText(each, each.status), roleText(each), expiryText(each), each.id],
+      ...(hasReplaced ? [replacedText(each) ?? 'never'] : []),
+    ]);
+    session.output.result({ clients }, () => (rows.length === 0 ? 'no clients' : renderTable(headings, rows)));
     return EXIT.done;
   });
 }
@@ -91,13 +101,14 @@ async function show(text: string, options: StateOptions, session: Session): Prom
     session.output.result({ ...client, status, max: report?.max, used: report?.used }, () =>
       renderFields([
         ['client', fullName(client)],
-        ['status', client.state === 'freed' ? 'revoked and freed' : status],
+        ['status', client.state === 'freed' ? 'revoked and freed' : statusText(client, status)],
         ['role', client.role],
         ['passkey', client.passkey && `${client.passkey.algorithm}, at ${client.passkey.origin}`],
         ['expires', expiryText(client)],
-        ['id', id],
+        ['id', client.id],
         ['public key', client.key],
-        ['own prefix', client.passkey === undefined ? `~${id}/` : undefined],
+        ['key replaced', replacedText(client)],
+        ['own prefix', client.passkey === undefined ? `~${client.id}/` : undefined],
         ...QUOTA_NAMES.map((name) => [name, report && useText(report, name)] as const),
       ]),
     );

@@ -10,8 +10,10 @@ import {
 import { type CliError, messageOf, usageError } from '@concordat/tooling';
 import { isAdmin } from '../party/admin-client';
 import { hasCredentials, revokeCredentials } from '../party/credentials';
-import { checkName, idOf } from './admission';
+import { checkName } from './admission';
+import { clientIdIn } from './client-store';
 import { canWait, order, orderQueued } from './order-change';
+import { endCredentials, followReplacement, replacementOf } from './replaced-keys';
 import { type ClientResult, type Sponsor } from './sponsor';
 
 /** The options of `concordat party update`. An absent field keeps its value, and null removes a limit. */
@@ -21,9 +23,9 @@ export interface ClientUpdate {
   readonly expiresAt?: number | null | undefined;
 }
 
-const CLIENT_ID = /^[\w-]{43}$/;
+export const CLIENT_ID = /^[\w-]{43}$/;
 
-const unknownClient = ({ party }: Sponsor, name: string): CliError =>
+export const unknownClient = ({ party }: Sponsor, name: string): CliError =>
   usageError(`${name} is not a client of ${party}: \`concordat client list\` lists the admitted clients.`);
 
 /** Returns true if a token or an nkey would let a client bypass its terms. */
@@ -50,21 +52,25 @@ export function updatedTerms(
 /** Orders the waiting changes of a name, and returns the client that has the name afterwards. */
 export async function currentClient(sponsor: Sponsor, name: string): Promise<AdmittedClient | null> {
   const record = sponsor.store?.record(checkName(name));
-  if (record !== undefined) await orderQueued(sponsor, idOf(record.admission));
-  return sponsor.swarm.call((clients, limits) => clients.get(`${sponsor.party}/${name}`, limits));
+  if (record !== undefined) await orderQueued(sponsor, clientIdIn(record));
+  const client = await sponsor.swarm.call((clients, limits) => clients.get(`${sponsor.party}/${name}`, limits));
+  if (client !== null) followReplacement(sponsor, client);
+  return client;
 }
 
 /** Makes the party's own services reject a client. Returns the client's id if they know it. */
 async function revokeLocally({ store, folder, swarm }: Sponsor, name: string): Promise<string | undefined> {
   if (store === undefined) return undefined;
   const record = store.record(name);
-  if (record !== undefined) store.enqueue({ op: 'revoke_client', id: idOf(record.admission) });
-  if (folder !== undefined) revokeCredentials(folder, name);
-  if (record !== undefined) store.save(name, { ...record, revoked: true });
+  const id = record && clientIdIn(record);
+  if (id !== undefined) store.enqueue({ op: 'revoke_client', id });
+  if (record !== undefined && folder !== undefined) endCredentials(folder, { ...record, revoked: true });
+  else if (record !== undefined) store.save(name, { ...record, revoked: true });
+  else if (folder !== undefined) revokeCredentials(folder, name);
   // This directory has no record of passkeys, or of the clients that a successor swarm has inherited.
   const known = (await swarm.ownView()).find((client) => client.name === name && client.state === 'admitted');
-  if (known !== undefined && known.key !== record?.admission.key) store.enqueue({ op: 'revoke_client', id: known.id });
-  return known?.id ?? (record && idOf(record.admission));
+  if (known !== undefined && known.id !== id) store.enqueue({ op: 'revoke_client', id: known.id });
+  return known?.id ?? id;
 }
 
 /** Ends a client's access, first at the party's own services and then in the swarm. It can be repeated. */
@@ -72,7 +78,7 @@ export async function revokeClient(sponsor: Sponsor, name: string): Promise<Clie
   const { store, folder, genesis } = sponsor;
   if (isAdmin(folder, checkName(name)))
     throw usageError(
-      `${name} is the party's own client: to replace its key, delete admin/key.json and run \`concordat party renew\`.`,
+      `${name} is the party's own client: run \`concordat party replace-key ${name}\`. To revoke its key at once, delete admin/key.json and run \`concordat party renew\`.`,
     );
   const hadCredentials = hasCredentials(folder, name);
   const id = await revokeLocally(sponsor, name);
@@ -126,7 +132,12 @@ export async function updateClient(
   store?.enqueue(admission);
   // A passkey has no directory, token or nkey, and therefore no record.
   if (passkey !== undefined) return { id, hasLostToken: false };
-  store?.save(name, { ...store.record(name), swarm_id: swarmId(nativeHash, genesis), admission });
+  store?.save(name, {
+    ...store.record(name),
+    ...replacementOf(client),
+    swarm_id: swarmId(nativeHash, genesis),
+    admission,
+  });
   const isLimited = hasLimits({ quota: {}, expires_at: null, ...terms });
   const hasLostToken = isLimited && hasCredentials(folder, name);
   if (folder !== undefined && isLimited) revokeCredentials(folder, name);
@@ -139,7 +150,7 @@ export async function freeClient(sponsor: Sponsor, nameOrId: string): Promise<Fr
   if (id === undefined) throw unknownClient(sponsor, nameOrId);
   const freed = await sponsor.swarm.call((clients, limits) => clients.free(id, limits));
   // A client that the operators have revoked keeps its nkey while the party's member is down.
-  const record = sponsor.store?.records().find(({ admission }) => idOf(admission) === id);
+  const record = sponsor.store?.records().find((each) => clientIdIn(each) === id);
   if (record !== undefined && (record.revoked !== true || hasCredentials(sponsor.folder, record.admission.name)))
     await revokeLocally(sponsor, record.admission.name);
   return { id, ...freed };

@@ -6,6 +6,7 @@ import { CLIENT_CHANGES, CLIENT_RECORDS } from '@concordat/local-swarm';
 import { type AdmitClient, admittedId } from '@concordat/shared-state';
 import { messageOf, systemCode, usageError } from '@concordat/tooling';
 import { type Files, jsonText } from '../files';
+import { idOf } from './admission';
 
 /** A request that the member applies locally at once, and orders when it has a quorum. */
 export type ClientChange = AdmitClient | { readonly op: 'revoke_client'; readonly id: string };
@@ -26,7 +27,14 @@ export interface ClientRecord {
   /** True if the client signs with another key, and uses the admitted key only to prove access. */
   readonly access_only?: boolean;
   readonly revoked?: boolean;
+  /** Present if the admission's key has replaced an earlier one: the client's id, and the revision of that change. */
+  readonly replaced?: { readonly client_id: string; readonly revision: number };
+  /** True if the client has lost its token and nkey with its key, and so gets new ones with a new key. */
+  readonly needs_token?: boolean;
 }
+
+/** Returns the id of a record's client. */
+export const clientIdIn = ({ replaced, admission }: ClientRecord): string => replaced?.client_id ?? idOf(admission);
 
 const namesIn = (dir: string): string[] => (existsSync(dir) ? readdirSync(dir) : []);
 
@@ -79,7 +87,7 @@ export class ClientStore {
       const change = readIfPresent(file, 'request') as Pick<QueuedChange, 'request' | 'error'> | undefined;
       if (change === undefined) return [];
       const { request } = change;
-      return { ...change, file, id: request.op === 'revoke_client' ? request.id : admittedId(nativeHash, request) };
+      return { ...change, file, id: request.op === 'revoke_client' ? request.id : this.clientOf(request) };
     });
   }
 
@@ -93,6 +101,11 @@ export class ClientStore {
   discard(id: string, op: ClientChange['op']): void {
     for (const change of this.changes())
       if (change.id === id && change.request.op === op) rmSync(change.file, { force: true });
+  }
+
+  private clientOf(admission: AdmitClient): string {
+    const record = this.record(admission.name);
+    return record?.admission.key === admission.key ? clientIdIn(record) : admittedId(nativeHash, admission);
   }
 
   private changeFiles(): string[] {

@@ -2,21 +2,24 @@ import { chownSync, existsSync, statSync, readdirSync, readFileSync, rmSync, wri
 import { join } from 'node:path';
 import { StateError, UnreachableError } from '@concordat/client';
 import { type AdmittedClient } from '@concordat/shared-state';
-import { makeKey, readContextFile, type SwarmContext } from '@concordat/tooling';
+import { makeKey, readContextFile, readMemberKey, type SwarmContext } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { grantCredentials, hasCredentials } from '../party/credentials';
 import { foundParty } from '../party/found-party';
 import { renewParty } from '../party/init-party';
+import { admitAdmin } from '../party/admin-client';
 import { membersAt } from '../party/party-context';
 import { PartyFolder } from '../party/party-folder';
 import { announceServices, confirmBroker, confirmMember, withParty } from '../party/running-party';
 import { fileOf, newParty } from '../testing/parties';
-import { idOf, requestAdmission } from './admission';
+import { idOf, requestAdmission, signRequest } from './admission';
 import { freeClient, revokeClient, updateClient } from './change-client';
 import { ClientDirectory } from './client-directory';
 import { ClientStore } from './client-store';
 import { poolWarning } from './client-warnings';
-import { type Grant, grantClient, refreshClient } from './grant-client';
+import { type Grant, grantClient } from './grant-client';
+import { refreshClient } from './refresh-client';
+import { clientToReplace, finishReplacement, prepareReplacement } from './replace-key';
 import { type ClientResult, type Sponsor } from './sponsor';
 import { memberKeyFiles } from './swarm-access';
 import { withdrawCredentials } from './withdraw-credentials';
@@ -39,7 +42,11 @@ const sponsor = (): Sponsor => ({
   ...{ party: 'alpha', genesis: folder.genesis(), folder, store: folder.clients },
   members: membersAt(folder, 'alpha.example'),
   memberDir: folder.path('member'),
-  swarm: { call: (use) => use({ ...clients, memberKeys: [] }, { timeoutMs: 1 }), ownView: () => Promise.resolve(view) },
+  swarm: {
+    call: (use) => use({ ...clients, memberKeys: [] }, { timeoutMs: 1 }),
+    withClient: jest.fn(),
+    ownView: () => Promise.resolve(view),
+  },
 });
 const at = (...names: readonly string[]): string => join(root.path, ...names);
 const contextOf = (name: string): SwarmContext => readContextFile(at(name, 'context.json'));
@@ -342,5 +349,123 @@ describe('a provisioned directory, which has no records', () => {
     const later = ['next-key.json', 'key-10.json', 'key-2.json'].map((name) => folder.path('member', name));
     for (const file of [...later, folder.path('member', 'key-2.json.voting-state')]) writeFileSync(file, '');
     expect(memberKeyFiles(folder.path('member'))).toEqual([...later, folder.path('member', 'key.json')]);
+  });
+});
+
+describe("a party that replaces a client's key", () => {
+  const NEW = 'payer-new';
+  let first: AdmittedClient;
+  beforeEach(async () => {
+    clients.admit.mockResolvedValue({});
+    clients.revoke.mockResolvedValue({});
+    await grant('payer');
+    first = executed('payer');
+    clients.get.mockResolvedValue(first);
+  });
+
+  const prepare = async (out = NEW, request?: string, name = 'payer') =>
+    prepareReplacement(sponsor(), await clientToReplace(sponsor(), name), { out: at(out), request });
+  /** Returns the record after another party's operator has applied the change. */
+  function applied({ key }: { readonly key: string }, before = first): AdmittedClient {
+    const client = { ...before, key, key_id: idOf({ key }), replaced_at: 9, revision: 9 };
+    clients.get.mockResolvedValue(client);
+    return client;
+  }
+  const withdraw = async (client: AdmittedClient): Promise<string[]> => {
+    const names = await withdrawCredentials(folder.dir, () => Promise.resolve([client]));
+    folder = PartyFolder.open(folder.dir);
+    return names;
+  };
+  const refresh = (out: string): Promise<ClientResult> => refreshClient(sponsor(), { name: 'payer', out: at(out) });
+  const tokenEntries = (): unknown => JSON.parse(readFileSync(folder.path('tokens.json'), 'utf8'));
+
+  it('keeps the new key when the command is repeated, and writes into no other directory', async () => {
+    const request = await prepare();
+    expect(await prepare()).toEqual(request);
+    expect(readMemberKey(at(NEW, 'key.json')).clientId).toBe(first.id);
+    expect(filesThatName('payer')).toHaveLength(3);
+    for (const out of ['payer', '.']) await expect(prepare(out)).rejects.toThrow('choose another --out');
+  });
+
+  it('withdraws the token and nkey of the old key, and issues others for the new one', async () => {
+    const client = applied(await prepare());
+    expect(await withdraw(client)).toEqual(['payer']);
+    expect(filesThatName('payer')).toEqual([]);
+    await expect(refresh('payer')).rejects.toThrow('is not the key of');
+    expect(await refresh(NEW)).toEqual({ id: first.id });
+    expect(tokenEntries()).toContainEqual(expect.objectContaining({ name: 'payer', client: client.key_id }));
+    expect(contextOf(NEW).nkey).toBe(at(NEW, 'nats.nk'));
+    expect(await withdraw(client)).toEqual([]);
+  });
+
+  it('keeps the new credentials while its member still has the revoked key', async () => {
+    await finishReplacement(sponsor(), applied(await prepare()), at(NEW));
+    expect(await withdraw({ ...first, state: 'revoked' })).toEqual([]);
+    expect(filesThatName('payer')).toHaveLength(3);
+  });
+
+  it('never accepts a withdrawn token again, also in the directory of a client that keeps its key', async () => {
+    const stolen = readFileSync(at('payer', 'token'), 'utf8');
+    await withdraw(applied(await prepare()));
+    rmSync(at('payer', 'key.json'));
+    await refresh('payer');
+    expect(readFileSync(at('payer', 'token'), 'utf8')).not.toBe(stolen);
+  });
+
+  it('continues a revoked client, and drops the revocation that its member would order again', async () => {
+    await revokeClient(sponsor(), 'payer');
+    const request = await prepare();
+    expect(queued()).toEqual([]);
+    applied(request);
+    await refresh(NEW);
+    expect(filesThatName('payer')).toHaveLength(3);
+    await revokeClient(sponsor(), 'payer');
+    expect(queued()).toEqual([{ op: 'revoke_client', id: first.id }]);
+  });
+
+  it('updates the client under its new key, and then revokes it by its id without a quorum', async () => {
+    const { key } = applied(await prepare());
+    await updateClient(sponsor(), 'payer', { role: 'reader' });
+    await refresh(NEW);
+    expect(filesThatName('payer')).toEqual([]);
+    for (const call of Object.values(clients)) call.mockRejectedValue(new UnreachableError('no quorum'));
+    expect(await revokeClient(sponsor(), 'payer')).toMatchObject({ id: first.id });
+    expect(queued()).toMatchObject([
+      { op: 'admit_client', key, if_revision: 9 },
+      { op: 'revoke_client', id: first.id },
+    ]);
+  });
+
+  it("accepts only a request for this client's id, and admits no such key as a new client", async () => {
+    const requestOf = (name: string, id?: string): string => {
+      const key = makeKey(at(`${name}.key`), 'ed25519', id);
+      writeFileSync(at(name), JSON.stringify(signRequest(folder.genesis(), 'alpha', 'other', key)));
+      return at(name);
+    };
+    for (const wrong of [requestOf('plain'), requestOf('foreign', 'x'.repeat(43))])
+      await expect(prepare(NEW, wrong)).rejects.toThrow(`--replaces ${first.id}`);
+    const request = requestOf('right', first.id);
+    expect(await prepare(NEW, request)).toMatchObject({ id: first.id });
+    expect(existsSync(at(NEW, 'key.json'))).toBe(false);
+    clients.get.mockResolvedValue(null);
+    await expect(grant('other', { request })).rejects.toThrow('party replace-key');
+  });
+
+  it("does not revoke the party's own client when its directory has the old key or the new one", async () => {
+    const admin = executed('admin');
+    clients.get.mockResolvedValue(admin);
+    await finishReplacement(sponsor(), applied(await prepare(NEW, undefined, 'admin'), admin), at(NEW));
+    admitAdmin(folder);
+    writeFileSync(folder.path('admin', 'key.json'), readFileSync(at(NEW, 'key.json')));
+    admitAdmin(folder);
+    expect(folder.clients.changes().filter(({ id }) => id !== first.id)).toEqual([]);
+  });
+
+  it('admits the new key under its own id to a swarm that the party founds anew', async () => {
+    const { key_id: keyId } = applied(await prepare());
+    await foundParty(folder, [fileOf(folder)], { swarm: 'other' });
+    clients.get.mockResolvedValue(null);
+    expect(await refresh(NEW)).toEqual({ id: keyId });
+    expect(readMemberKey(at(NEW, 'key.json')).clientId).toBeUndefined();
   });
 });

@@ -9,11 +9,14 @@ import { type MemberAddress } from './member-addresses';
 
 type Clients = Pick<SwarmClient['clients'], 'admit' | 'revoke' | 'free' | 'get' | 'quotas' | 'memberKeys'>;
 type ClientsCall<T> = (clients: Clients, limits: { readonly timeoutMs: number }) => Promise<T>;
+type SwarmCall<T> = (swarm: SwarmClient, limits: { readonly timeoutMs: number }) => Promise<T>;
 
 /** How the commands for clients reach the replicated state. */
 export interface SwarmAccess {
   /** Makes a call that is signed with the member's key, and verifies its result. */
   call<T>(use: ClientsCall<T>): Promise<T>;
+  /** Like `call`, with the whole client. */
+  withClient<T>(use: SwarmCall<T>): Promise<T>;
   /** Returns the party's clients as its own member knows them, which needs no quorum. Empty if it does not respond. */
   ownView(): Promise<readonly AdmittedClient[]>;
 }
@@ -75,17 +78,21 @@ export class MemberKeyAccess implements SwarmAccess {
     this.own = options.members.find(({ nodeId }) => nodeId === options.party);
   }
 
-  async call<T>(use: ClientsCall<T>): Promise<T> {
-    const { clients } = await (this.client ??= this.connect());
+  call<T>(use: ClientsCall<T>): Promise<T> {
+    return this.withClient(({ clients }, limits) => use(clients, limits));
+  }
+
+  async withClient<T>(use: SwarmCall<T>): Promise<T> {
+    const client = await (this.client ??= this.connect());
     try {
-      return await use(clients, { timeoutMs: this.options.timeoutMs });
+      return await use(client, { timeoutMs: this.options.timeoutMs });
     } catch (thrown) {
       const isRejected = isNoMember(thrown) || (thrown instanceof RefusedRequest && [401, 403].includes(thrown.status));
       if (!isRejected || this.keyFiles.length === 1) throw thrown;
       await this.close();
       this.client = undefined;
       this.keyFiles.shift();
-      return this.call(use);
+      return this.withClient(use);
     }
   }
 

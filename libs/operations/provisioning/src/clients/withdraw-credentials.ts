@@ -2,9 +2,9 @@ import { type AdmittedClient } from '@concordat/shared-state';
 import { revokeCredentials } from '../party/credentials';
 import { PartyFolder } from '../party/party-folder';
 import { changeParty, confirmMember } from '../party/running-party';
-import { idOf } from './admission';
 import { hasLimits } from './change-client';
-import { type ClientRecord } from './client-store';
+import { clientIdIn, type ClientRecord } from './client-store';
+import { endCredentials, followReplacement, isBehind, isReplaced } from './replaced-keys';
 
 /** Returns the clients with these ids that the party's own member knows. */
 export type ClientLookup = (folder: PartyFolder, ids: readonly string[]) => Promise<readonly AdmittedClient[]>;
@@ -12,40 +12,49 @@ export type ClientLookup = (folder: PartyFolder, ids: readonly string[]) => Prom
 /** Returns the records of the clients that have a token and an nkey, by client id. */
 function holdersIn({ settings, clients }: PartyFolder): Map<string, ClientRecord> {
   const records = Object.keys(settings.clients).flatMap((name) => clients.record(name) ?? []);
-  return new Map(records.map((record) => [idOf(record.admission), record]));
+  return new Map(records.map((record) => [clientIdIn(record), record]));
 }
 
 const isRevoked = ({ state }: AdmittedClient): boolean => state !== 'admitted';
 
 /** A key that this party takes over has the departed party's limits until the member executes the new admission. */
-const losesCredentials = (client: AdmittedClient, party: string): boolean =>
-  isRevoked(client) || (client.party === party && hasLimits(client));
+const isLimited = (client: AdmittedClient, party: string): boolean => client.party === party && hasLimits(client);
+
+/** Returns the record of a client whose credentials must end. A member that lags says nothing about a new key's. */
+function losingRecord(
+  holders: Map<string, ClientRecord>,
+  client: AdmittedClient,
+  party: string,
+): ClientRecord | undefined {
+  const record = holders.get(client.id);
+  if (record === undefined || isBehind(client, record)) return undefined;
+  return isRevoked(client) || isReplaced(client, record) || isLimited(client, party) ? record : undefined;
+}
 
 /**
- * Removes the tokens and nkeys of the clients that are revoked or limited in the replicated state (Spec §17.6).
+ * Removes the tokens and nkeys of the clients that are revoked or limited, or whose key was replaced (Spec §17.6).
  * Resolves with their names when the NATS server has loaded the change. Locks the directory only if there are any.
  */
 export async function withdrawCredentials(dir: string, lookUp: ClientLookup): Promise<string[]> {
   const unlocked = PartyFolder.open(dir);
-  const ids = [...holdersIn(unlocked).keys()];
-  if (ids.length === 0) return [];
-  const losing = (await lookUp(unlocked, ids)).filter((client) => losesCredentials(client, unlocked.name));
+  const known = holdersIn(unlocked);
+  if (known.size === 0) return [];
+  const found = await lookUp(unlocked, [...known.keys()]);
+  const losing = found.filter((client) => losingRecord(known, client, unlocked.name) !== undefined);
   if (losing.length === 0) return [];
   return changeParty(dir, async (folder) => {
     // A command may have given a name to a new client since the lookup.
     const holders = holdersIn(folder);
     const names: string[] = [];
     for (const client of losing) {
-      const record = holders.get(client.id);
+      const record = losingRecord(holders, client, folder.name);
       if (record === undefined) continue;
-      const { name } = record.admission;
-      // The record comes first, because a round after a crash finds only clients that still have credentials.
-      try {
-        if (isRevoked(client)) folder.clients.save(name, { ...record, revoked: true });
-      } finally {
-        revokeCredentials(folder, name);
-      }
-      names.push(name);
+      if (isRevoked(client)) endCredentials(folder, { ...record, revoked: true });
+      else if (isReplaced(client, record)) endCredentials(folder, record);
+      else revokeCredentials(folder, record.admission.name);
+      if (client.party === folder.name)
+        followReplacement({ folder, store: folder.clients, genesis: folder.genesis() }, client);
+      names.push(record.admission.name);
     }
     await confirmMember(folder);
     return names;

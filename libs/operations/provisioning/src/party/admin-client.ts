@@ -1,6 +1,8 @@
-import { nativeHash } from '@concordat/crypto';
+import { clientIdOf, nativeHash } from '@concordat/crypto';
 import { type Genesis, swarmId } from '@concordat/protocol';
-import { firstAdmission, idOf, requestAdmission } from '../clients/admission';
+import { firstAdmission, requestAdmission } from '../clients/admission';
+import { clientIdIn } from '../clients/client-store';
+import { keyForNewSwarm } from '../clients/replaced-keys';
 import { ADMIN, type PartyFolder } from './party-folder';
 import { SCHEME } from './public-file';
 
@@ -18,12 +20,14 @@ export function admitAdmin(folder: PartyFolder): void {
   const genesis = folder.genesis();
   const id = swarmId(nativeHash, genesis);
   const name = adminName(genesis);
-  const request = requestAdmission(genesis, folder.name, name, files.key(folder.path(ADMIN, 'key.json'), SCHEME));
+  const file = folder.path(ADMIN, 'key.json');
+  const key = files.key(file, SCHEME);
   const earlier = clients.record(name);
   if (earlier?.swarm_id === id) {
-    if (earlier.admission.key === request.key) return;
-    clients.enqueue({ op: 'revoke_client', id: idOf(earlier.admission) });
+    if (clientIdIn(earlier) === clientIdOf(key)) return;
+    clients.enqueue({ op: 'revoke_client', id: clientIdIn(earlier) });
   }
+  const request = requestAdmission(genesis, folder.name, name, keyForNewSwarm(files, file, genesis));
   const admission = firstAdmission(request, { role: 'proposer' });
   clients.enqueue(admission);
   clients.save(name, { swarm_id: id, admission });

@@ -33,6 +33,7 @@ const PROBLEM_CODES = [
   'log_time_ahead',
   'share_nearly_full',
   'quota_nearly_full',
+  'client_expiring',
 ] as const;
 /** The kinds of problem that a process reports. */
 export type ProblemCode = (typeof PROBLEM_CODES)[number];

@@ -1,4 +1,4 @@
-import { ApiError, type Operation, type Role, ROLES } from '@concordat/api';
+import { ApiError, EXPIRY_HEADER, type Operation, type Role, ROLES } from '@concordat/api';
 import { isAccessProof } from '@concordat/protocol';
 import { type Problem } from '../problems/problems';
 
@@ -9,6 +9,8 @@ export interface Caller {
   readonly role: Role | 'restricted';
   /** Set if the caller has proven the key of an admitted client, or has sent that client's token. */
   readonly admitted?: { readonly id: string; readonly party: string };
+  /** Set if that client expires soon: its expiry, in milliseconds since 1970. */
+  readonly expiresAt?: number;
   /** True if the caller has proven a key that does not belong to this member's party. */
   readonly isForeign?: boolean;
   /** The id of the admitted client to which the caller's token belongs. */
@@ -118,7 +120,10 @@ export async function identify(access: Access, request: Call, address: string): 
   }
 }
 
-/** Throws an ApiError if the caller may not use the route: 401 for an unknown caller, 403 for an insufficient role. */
+/**
+ * Throws an ApiError if the caller may not use the route: 401 for an unknown caller, 403 for an insufficient role. Also
+ * tells a caller that expires soon of that.
+ */
 export function checkRole(request: Call, reply: HeaderSink, permission: Permission | undefined): void {
   if (permission === undefined || permission.role === 'anybody') return;
   const caller = callers.get(request);
@@ -129,5 +134,6 @@ export function checkRole(request: Call, reply: HeaderSink, permission: Permissi
       reply.header('WWW-Authenticate', `Bearer realm="concordat"${hasToken ? ', error="invalid_token"' : ''}`);
     throw refusal;
   }
+  if (caller.expiresAt !== undefined) reply.header(EXPIRY_HEADER, String(caller.expiresAt));
   checkPermission(caller, permission);
 }

@@ -2,7 +2,8 @@ import { parseResponse } from '../../json/value-texts';
 import { UnreachableError } from '../errors';
 
 /** The parts of a response that the client reads. Without a `body` stream, the text is already read in full. */
-export type TextResponse = Pick<Response, 'ok' | 'status' | 'text'> & Partial<Pick<Response, 'body' | 'headers'>>;
+export type TextResponse = Pick<Response, 'ok' | 'status' | 'text'> &
+  Partial<Pick<Response, 'body'>> & { readonly headers?: Pick<Response['headers'], 'get'> };
 
 /** The largest response or WebSocket frame that the client reads, after decompression. */
 export const ANSWER_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,5 +1,6 @@
+import { EXPIRY_HEADER } from '@concordat/api/routes';
 import { signatureSuite, verifierPrimitives } from '@concordat/crypto';
-import { createEpochTable, decodeAccessProof, type Genesis, nodeId, ZERO_DIGEST } from '@concordat/protocol';
+import { createEpochTable, DAY_MS, decodeAccessProof, type Genesis, nodeId, ZERO_DIGEST } from '@concordat/protocol';
 import { isOutage } from '../../actions/approval-loop';
 import { callLimitsOf } from '../../state/channel';
 import { isTransient } from '../../state/lock-call';
@@ -62,6 +63,20 @@ const put = (link: SwarmLink): Promise<unknown> => call(link, 'put_key', { key: 
 const failureOf = (link: SwarmLink): Promise<unknown> => put(link).catch((thrown: unknown) => thrown);
 
 describe('a link that proves a key', () => {
+  it('warns once a day while members report that the client expires soon, and ignores an invalid time', async () => {
+    const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
+    const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+    const putWith = (expiry: string): Promise<unknown> => {
+      const fetch: FetchText = () => Promise.resolve(Response.json({}, { headers: { [EXPIRY_HEADER]: expiry } }));
+      return put(createHttpLink({ members }, trust, () => ({ fetch, openSocket: jest.fn() })));
+    };
+    for (const expiry of ['soon', '9'.repeat(20), '1800000000000', '1800000000000']) await putWith(expiry);
+    expect(warned.mock.calls).toEqual([[expect.stringContaining('expires at 2027-01-15T08:00'), 'ConcordatWarning']]);
+    now.mockReturnValue(DAY_MS);
+    await putWith('1800000000000');
+    expect(warned).toHaveBeenCalledTimes(2);
+  });
+
   it('sends the token only to its server, and each other member its own proof under its own authority', async () => {
     await put(linkTo('down unknown revoked ok', { ...TOKEN, ca: 'own' }));
     expect(sent.map(({ host, ca, bearer }) => [host, ca, decodeAccessProof(bearer)?.nodeId ?? bearer])).toEqual([

@@ -4,6 +4,7 @@ import type { OpenSocket } from '../live-frames';
 import type { Trust } from '../trust';
 import { accessIdentityOf, type TrustOptions } from '../trust-of';
 import { accessProver } from './access-prover';
+import { withExpiryWarning } from './expiry-warning';
 import { HttpLink, type HttpTarget } from './http-link';
 import type { FetchText } from './local-fetch';
 import { memberAddress, withTlsFor } from './member-address';
@@ -53,10 +54,11 @@ export function createHttpLink(options: HttpOptions, trust: Trust | undefined, t
   if (trust === undefined) throw new TypeError('members: requires the genesis, because a proof covers the swarm id');
   const { signer, clientId } = accessIdentityOf(trust, options);
   const prover = accessProver(signer, nativeHash, swarmId(nativeHash, trust.genesis));
-  const targets = members.map(({ nodeId, url, ca }): [string, HttpTarget] => [
-    url,
-    { ...transport(servers.includes(url) ? (options.ca ?? ca) : ca), proof: () => prover.proofFor(nodeId) },
-  ]);
-  const proving = { client: clientId ?? prover.client, f: trust.genesis.table.f, members: new Map(targets) };
+  const client = clientId ?? prover.client;
+  const targets = members.map(({ nodeId, url, ca }): [string, HttpTarget] => {
+    const { fetch: fetchText, openSocket } = transport(servers.includes(url) ? (options.ca ?? ca) : ca);
+    return [url, { fetch: withExpiryWarning(fetchText, client), openSocket, proof: () => prover.proofFor(nodeId) }];
+  });
+  const proving = { client, f: trust.genesis.table.f, members: new Map(targets) };
   return new HttpLink(servers, own.openSocket, options.token, own.fetch, proving);
 }

@@ -92,7 +92,8 @@ const askDirectly = (
         else chunks.push(chunk);
       });
       if (Number(answer.headers['content-length']) > ANSWER_BYTES_MAX) fail(new AnswerTooLargeError());
-      answer.on('end', () => resolve({ ok: status >= 200 && status < 300, status, text }));
+      const get = (name: string): string | null => answer.headers[name.toLowerCase()]?.toString() ?? null;
+      answer.on('end', () => resolve({ ok: status >= 200 && status < 300, status, text, headers: { get } }));
     });
     request.end(body);
   });
