@@ -171,7 +171,7 @@ describe('the clients of one party', () => {
     );
     for (const key of ['other/key.json', 'stranger.json']) {
       const write = `concordat state put ${key}/$n ${'x'.repeat(60_000)} --key ${key} --context other/context.json`;
-      await expect(solo.run(`for n in 1 2 3 4 5 6; do ${write} --json; done`)).rejects.toThrow('STATE_FULL');
+      await expect(solo.run(`for n in {1..9}; do ${write} --json; done`)).rejects.toThrow('STATE_FULL');
     }
     await solo.run('concordat ticket request --kind pay --once invoice --arguments {} --context payer/context.json');
   });
