@@ -172,6 +172,7 @@ export class SharedState implements StateView {
     const effects = new ChangeEffects({
       halts,
       table: () => this.basis.tableAccess,
+      withClientIds: (request) => this.clients.withClientIds(request),
       execute: (request, time) => this.runApproved(request, time),
     });
     this.operatorChanges = new ChangeHandler({ ...parts, basis, signers, effects });
@@ -428,8 +429,7 @@ export class SharedState implements StateView {
     return refusal ?? access.describe(caller, signer.kind === 'gateway' ? signer.nodeId : undefined);
   }
 
-  private runApproved(approved: OperatorRequest, time: number): object {
-    const request = this.clients.withClientIds(approved);
+  private runApproved(request: OperatorRequest, time: number): object {
     const halt = request.op === 'resume' ? this.tickets.halts.get(request) : undefined;
     const outcome = this.run(THE_OPERATORS, request, time);
     if (halt !== undefined && !isFailure(outcome)) this.loneOperators.onResumed(halt.by, time);

@@ -10,7 +10,7 @@ import type { ChangeEffects } from './effects';
 import { PendingChanges } from './pending-changes';
 import type { Signers } from './signers';
 import { approvalBytes, changeId, withdrawalBytes } from './signing';
-import { EVERYTHING, subjectsOf } from './subject';
+import { EVERYTHING } from './subject';
 import {
   CHANGE_BOUNDS,
   type ChangeApproval,
@@ -43,7 +43,7 @@ export class ChangeHandler implements ChangeView {
   private readonly quota = new BatchQuota();
 
   constructor(private readonly parts: ChangeParts) {
-    this.pending = new PendingChanges(parts.store, parts.signers);
+    this.pending = new PendingChanges(parts.store, parts.signers, parts.effects);
     this.closed = new ClosedChanges(parts.store);
   }
 
@@ -147,7 +147,7 @@ export class ChangeHandler implements ChangeView {
   }
 
   private replayRefusal(id: string, { change, key, revision }: ChangeApproval): Failure | undefined {
-    if (subjectsOf(id, change).some((subject) => revision < this.closed.appliedAt(subject)))
+    if (this.parts.effects.subjectsOf(id, change).some((subject) => revision < this.closed.appliedAt(subject)))
       return revision < (this.closed.find(id)?.revision ?? 0)
         ? fail('ALREADY_APPLIED', 'change_applied', { id })
         : fail('STALE_APPROVAL', 'item_changed');
@@ -175,7 +175,7 @@ export class ChangeHandler implements ChangeView {
     if (store.revision === before) store.revision++;
     const names = approvers.slice(0, OPERATORS_MAX).map(({ name }) => name);
     const record = { id, revision: store.revision, time, role, approvers: names };
-    const subjects = subjectsOf(id, change);
+    const subjects = effects.subjectsOf(id, change);
     // Approvals that were too few may now suffice, and any caller could apply their change by resubmitting one.
     if (signers().threshold < threshold) subjects.push(EVERYTHING);
     for (const subject of subjects) this.closed.recordApplied(subject, record);

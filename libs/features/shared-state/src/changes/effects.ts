@@ -1,13 +1,15 @@
 import { isRefusal, type TableAccess, type Violation } from '@concordat/protocol';
 import { fail, type Failure } from '../results';
 import type { Halts } from '../tickets/halts';
-import { requestOf, type OperatorRequest } from './subject';
-import type { OperatorChange } from './types';
+import { requestOf, subjectsOf, type OperatorRequest } from './subject';
+import type { OperatorChange, StateChange } from './types';
 
 /** The components on which approved changes act. */
 export interface ChangeTargets {
   readonly table: () => TableAccess | undefined;
   readonly halts: Pick<Halts, 'get'>;
+  /** Replaces the ids of clients' later keys with the ids of their clients. */
+  readonly withClientIds: (request: OperatorRequest) => OperatorRequest;
   /** Executes a state request with operator rights. */
   readonly execute: (request: OperatorRequest, time: number) => object;
 }
@@ -25,7 +27,7 @@ export class ChangeEffects {
    */
   refusal(change: OperatorChange, revision: number): Failure | undefined {
     if (change.kind === 'override') return undefined;
-    if (change.kind === 'state') return this.resumeRefusal(requestOf(change), revision);
+    if (change.kind === 'state') return this.resumeRefusal(this.requestOf(change), revision);
     const refusal = this.targets.table()?.check(change);
     return refusal && changeRefused(refusal);
   }
@@ -33,11 +35,20 @@ export class ChangeEffects {
   /** Applies a change, and returns its result or failure. */
   apply(change: OperatorChange, time: number): object {
     if (change.kind === 'override') return {};
-    if (change.kind === 'state') return this.targets.execute(requestOf(change), time);
+    if (change.kind === 'state') return this.targets.execute(this.requestOf(change), time);
     const table = this.targets.table()?.apply(change);
     if (table === undefined) return NO_TABLE;
     if (isRefusal(table)) return changeRefused(table);
     return { effective_epoch: table.epoch, first_sequence: table.baseSequence + 1 };
+  }
+
+  /** Returns the subjects of a change. A client is one subject, whichever of its keys names it. */
+  subjectsOf(id: string, change: OperatorChange): string[] {
+    return subjectsOf(id, change.kind === 'state' ? { ...change, request: { ...this.requestOf(change) } } : change);
+  }
+
+  private requestOf(change: StateChange): OperatorRequest {
+    return this.targets.withClientIds(requestOf(change));
   }
 
   private resumeRefusal(request: OperatorRequest, revision: number): Failure | undefined {

@@ -2,9 +2,10 @@ import { namedOperators } from '@concordat/protocol';
 import { BOUNDS } from '../limits';
 import type { Store } from '../store';
 import { answerBytes } from '../work-limit';
+import type { ChangeEffects } from './effects';
 import { Records } from './records';
 import type { Signers } from './signers';
-import { EVERYTHING, subjectsOf } from './subject';
+import { EVERYTHING } from './subject';
 import type { ChangeOutcomes, ChangeProgress, OperatorChange, PendingChange } from './types';
 
 type Approvals = ChangeProgress['approvals'];
@@ -21,6 +22,7 @@ export class PendingChanges {
   constructor(
     store: Store,
     private readonly signers: () => Signers,
+    private readonly effects: Pick<ChangeEffects, 'subjectsOf'>,
   ) {
     this.records = new Records(store, 'pendingChange');
   }
@@ -84,7 +86,7 @@ export class PendingChanges {
   prune(time: number, subjects: readonly string[] = []): void {
     for (const [id, { change }] of this.records.sorted)
       if (
-        [EVERYTHING, ...subjectsOf(id, change)].some((each) => subjects.includes(each)) ||
+        [EVERYTHING, ...this.effects.subjectsOf(id, change)].some((each) => subjects.includes(each)) ||
         this.approvalsOf(id, time).length === 0
       )
         this.records.delete(id);

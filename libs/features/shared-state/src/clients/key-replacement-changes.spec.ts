@@ -1,0 +1,58 @@
+import { Committee, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
+import { approvalBytes, changeId } from '../changes/signing';
+import type { OperatorChange, StateChange } from '../changes/types';
+import { basisOf, Bench, idOf, keyOf, signatureOf } from '../testing/bench';
+import { admissionOf } from '../testing/client-bench';
+import { replacementBytes } from './client-record';
+
+type Request = StateChange['request'];
+
+const OPERATORS = ['first', 'second'];
+const single = basisOf();
+const table = { ...single.committee.table, operators: OPERATORS.map(keyOf), operatorThreshold: 2 };
+const basis = { ...single, committee: new Committee(table, single.hash) };
+
+let bench: Bench;
+
+function approve(operator: string, request: Request, revision = bench.state.revision): unknown {
+  const change: OperatorChange = { kind: 'state', request };
+  const draft = { change, revision, expires_at: 1000 };
+  const signature = toBase64Url(signatureOf(operator, approvalBytes(changeId(basis, change), draft)));
+  return bench.ask(operator, { op: 'approve_change', ...draft, key: toBase64Url(keyOf(operator)), signature });
+}
+
+const apply = (request: Request): unknown => OPERATORS.map((operator) => approve(operator, request)).at(-1);
+
+/** Returns the replacement of the key of `agent`, which the request names by the id of the key `named`. */
+const replacement = (named: string, key: string): Request => ({
+  op: 'replace_client_key',
+  id: idOf(named),
+  key: toBase64Url(keyOf(key)),
+  proof: toBase64Url(signatureOf(key, replacementBytes(ZERO_DIGEST, idOf('agent')))),
+});
+
+beforeEach(() => {
+  bench = new Bench(basis);
+  bench.ask('n0', admissionOf('n0', 'agent'));
+  apply(replacement('agent', 'renewed'));
+});
+
+describe('a change that names a client by the id of its new key', () => {
+  it("resumes the client's halt", () => {
+    const name = { scope: 'agent', name: idOf('renewed') } as const;
+    bench.ask('first', { op: 'halt', ...name });
+    expect(apply({ op: 'resume', ...name })).toMatchObject({ status: 'applied', result: { resumed: true } });
+  });
+
+  it.each([
+    ['agent', 'renewed'],
+    ['renewed', 'agent'],
+  ])('has the same subject as one with its id: approvals that name %s are cancelled by %s', (earlier, later) => {
+    const forgotten = replacement(earlier, 'stolen');
+    const { revision } = bench.state;
+    approve('first', forgotten);
+    expect(apply(replacement(later, 'third'))).toMatchObject({ status: 'applied' });
+    expect(approve('first', forgotten, revision)).toMatchObject({ error: 'STALE_APPROVAL' });
+    expect(approve('second', forgotten)).toMatchObject({ status: 'pending' });
+  });
+});
