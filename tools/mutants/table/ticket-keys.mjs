@@ -11,6 +11,7 @@ const HANDLER = `${STATE}/tickets/ticket-handler`;
 const LOOKUP = `${STATE}/tickets/ticket-lookup`;
 const SEARCH = `${STATE}/tickets/equal-search`;
 const REPLACEMENT = `${STATE}/clients/key-replacement`;
+const EFFECTS = `${STATE}/changes/effects`;
 const ACCESS = `${STATE}/clients/client-access`;
 const OWNERSHIP = `${STATE}/ownership`;
 const SUCCESSOR = `${STATE}/successor-state`;
@@ -270,6 +271,29 @@ export const TICKET_KEYS = [
       REPLACEMENT,
       'return isTaken ?',
       'return false ?',
+    ],
+  ]),
+  ...killedIn('17', `${REPLACEMENT}-changes`, [
+    [
+      'new-key-not-resumed',
+      "resumes the client's halt",
+      EFFECTS,
+      'resumeRefusal(this.requestOf(change)',
+      'resumeRefusal(requestOf(change)',
+    ],
+    [
+      'new-key-is-other-subject',
+      'has the same subject as one with its id: approvals that name agent are cancelled by renewed',
+      EFFECTS,
+      '{ ...change, request: { ...request } }',
+      'change',
+    ],
+    [
+      'replacement-undoes-revocation',
+      'cancels the earlier approvals of a replacement, which would admit the client again',
+      EFFECTS,
+      'this.targets.canReplaceKeys()',
+      'false',
     ],
   ]),
   ...killedIn('17', OWNERSHIP, [

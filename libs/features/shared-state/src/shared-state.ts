@@ -2,6 +2,7 @@ import type { Version } from '@concordat/page-tree';
 import {
   hasAdmittedClients,
   hasFailureReasons,
+  hasKeyRecords,
   hasSignatureLimits,
   invariant,
   protocolOf,
@@ -172,6 +173,7 @@ export class SharedState implements StateView {
     const effects = new ChangeEffects({
       halts,
       table: () => this.basis.tableAccess,
+      canReplaceKeys: () => hasKeyRecords(this.basis.committee.table),
       withClientIds: (request) => this.clients.withClientIds(request),
       execute: (request, time) => this.runApproved(request, time),
     });

@@ -1,13 +1,15 @@
 import { isRefusal, type TableAccess, type Violation } from '@concordat/protocol';
 import { fail, type Failure } from '../results';
 import type { Halts } from '../tickets/halts';
-import { requestOf, subjectsOf, type OperatorRequest } from './subject';
+import { clientSubject, requestOf, subjectsOf, type OperatorRequest } from './subject';
 import type { OperatorChange, StateChange } from './types';
 
 /** The components on which approved changes act. */
 export interface ChangeTargets {
   readonly table: () => TableAccess | undefined;
   readonly halts: Pick<Halts, 'get'>;
+  /** Returns true from protocol 5 on. */
+  readonly canReplaceKeys: () => boolean;
   /** Replaces the ids of clients' later keys with the ids of their clients. */
   readonly withClientIds: (request: OperatorRequest) => OperatorRequest;
   /** Executes a state request with operator rights. */
@@ -44,7 +46,12 @@ export class ChangeEffects {
 
   /** Returns the subjects of a change. A client is one subject, whichever of its keys names it. */
   subjectsOf(id: string, change: OperatorChange): string[] {
-    return subjectsOf(id, change.kind === 'state' ? { ...change, request: { ...this.requestOf(change) } } : change);
+    if (change.kind !== 'state') return subjectsOf(id, change);
+    const request = this.requestOf(change);
+    const subjects = subjectsOf(id, { ...change, request: { ...request } });
+    // A replacement admits a revoked client again, so a forgotten approval of it could undo the revocation.
+    if (request.op === 'revoke_client' && this.targets.canReplaceKeys()) subjects.push(clientSubject(request.id));
+    return subjects;
   }
 
   private requestOf(change: StateChange): OperatorRequest {

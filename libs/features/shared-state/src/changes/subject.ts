@@ -10,6 +10,8 @@ export const requestOf = ({ request }: StateChange): OperatorRequest => request 
 /** The subject of a change that lowers the threshold. It cancels the earlier approvals of all changes. */
 export const EVERYTHING = '*';
 
+export const clientSubject = (id: string): string => `client/${id}`;
+
 function subjectOfRequest(id: string, request: OperatorRequest): string | string[] {
   switch (request.op) {
     case 'put':
@@ -26,7 +28,7 @@ function subjectOfRequest(id: string, request: OperatorRequest): string | string
     case 'set_access':
       return 'access';
     case 'replace_client_key':
-      return `client/${request.id}`;
+      return clientSubject(request.id);
     case 'deploy_app':
     case 'remove_app':
       return `app/${request.app}`;

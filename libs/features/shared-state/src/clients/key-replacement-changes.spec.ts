@@ -56,3 +56,20 @@ describe('a change that names a client by the id of its new key', () => {
     expect(approve('second', forgotten)).toMatchObject({ status: 'pending' });
   });
 });
+
+describe("the operators' revocation of a client", () => {
+  const revocation: Request = { op: 'revoke_client', id: idOf('agent') };
+
+  it('cancels the earlier approvals of a replacement, which would admit the client again', () => {
+    approve('first', replacement('agent', 'stolen'));
+    apply(revocation);
+    expect(approve('second', replacement('agent', 'stolen'))).toMatchObject({ status: 'pending' });
+    expect(apply(replacement('agent', 'third'))).toMatchObject({ result: { client: { state: 'admitted' } } });
+  });
+
+  it('needs new approvals after a replacement', () => {
+    approve('first', revocation);
+    apply(replacement('agent', 'third'));
+    expect(approve('second', revocation)).toMatchObject({ status: 'pending' });
+  });
+});
