@@ -59,6 +59,7 @@ import { SIMULATED_CLIENTS } from './simulated-clients.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
 import { SIMULATED_PROOFS } from './simulated-proofs.mjs';
 import { SIMULATED_READS } from './simulated-reads.mjs';
+import { SIMULATED_TICKET_KEYS } from './simulated-ticket-keys.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
@@ -187,6 +188,7 @@ export const MUTANTS = [
   ...SIMULATED_READS,
   ...SIMULATED_APPLICATIONS,
   ...SIMULATED_CLIENTS,
+  ...SIMULATED_TICKET_KEYS,
   ...SIMULATED_PROOFS,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,

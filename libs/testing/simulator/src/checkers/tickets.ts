@@ -7,6 +7,7 @@ import {
   type TicketOperation,
   type TicketState,
 } from '@concordat/shared-state';
+import { isClientKind } from '../clients/names';
 import { largeArgumentsOf } from '../tickets/large-arguments';
 import type { Step } from '../tickets/ticket-log';
 import type { Blame } from '../watch';
@@ -73,6 +74,7 @@ export class TicketsChecker {
     if (known !== undefined && operation.op === 'start') this.checkStart(known, step, operation);
     if (
       operation.op === 'ask' &&
+      !isClientKind(operation.kind) &&
       !isFailure(result) &&
       'repeated' in result &&
       result.ticket.arguments !== (operation.arguments ?? null)

@@ -7,16 +7,16 @@ import {
   type Digest,
   type Hash,
 } from '@concordat/protocol';
-import { delegationBytes, type AdmitClient, type Delegation } from '@concordat/shared-state';
+import { delegationBytes, type AdmitClient, type Delegation, type ReplaceClientKey } from '@concordat/shared-state';
 import type { SimulatedKey } from '../keys/key-scheme';
 import type { StubSignatures } from '../keys/stub-keys';
 
-/** A key with its client id. */
+/** A key with the id of its client. */
 export interface Identity extends SimulatedKey {
   readonly id: string;
 }
 
-/** Signs admissions and delegations, and records what each key has signed, so that the checker verifies no signature. */
+/** Signs proofs and delegations, and records what each key has signed, so that the checker verifies no signature. */
 export class ClientKeys {
   private readonly proofs = new Set<string>();
   private readonly delegations = new Map<string, string>();
@@ -49,13 +49,25 @@ export class ClientKeys {
     return this.proofs.has(`${key} ${party}/${name} ${proof}`);
   }
 
+  /** Signs a new key's consent to act for the client with this id. */
+  replacementProof(key: SimulatedKey, id: string, swarm: Digest = this.signatures.swarm): string {
+    const bytes = concatBytes(asciiBytes('concordat/1 replace client key\n'), digestBytes(swarm), asciiBytes(id));
+    const proof = toBase64Url(this.signatures.signBytes(key, bytes));
+    if (swarm === this.signatures.swarm) this.proofs.add(`${toBase64Url(key.publicKey)} ${id} ${proof}`);
+    return proof;
+  }
+
+  agreesToReplace({ key, id, proof }: ReplaceClientKey): boolean {
+    return this.proofs.has(`${key} ${id} ${proof}`);
+  }
+
   delegation(owner: Identity, session: Identity): Delegation {
     const signature = toBase64Url(this.signatures.signBytes(owner, delegationBytes(this.signatures.swarm, session.id)));
-    this.delegations.set(`${session.id} ${signature}`, owner.id);
+    this.delegations.set(`${session.id} ${signature}`, this.idOf(owner.publicKey));
     return { key: toBase64Url(owner.publicKey), signature };
   }
 
-  /** Returns the id of the client for which a signer acts, or undefined if the delegation was given to another key. */
+  /** Returns the id of the key for which a signer acts, or undefined if the delegation was given to another key. */
   callerOf(signer: string, as: Delegation | undefined): string | undefined {
     return as === undefined ? signer : this.delegations.get(`${signer} ${as.signature}`);
   }

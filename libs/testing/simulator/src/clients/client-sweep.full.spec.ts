@@ -1,5 +1,6 @@
 import { runSchedule } from '../schedules/run-schedule';
-import { MIXABLE_WORKLOADS } from '../workloads/table';
+import { MIXABLE_WORKLOADS, type Clients } from '../workloads/table';
+import { OF_PROTOCOL_5 } from './draws';
 import { EVENTS_BY_FOCUS, type ClientEvent, type ClientFocus } from './reach';
 
 const ALL = Object.fromEntries(MIXABLE_WORKLOADS.map(({ option }) => [option, true]));
@@ -8,18 +9,31 @@ const firstSeedOf = (focus: ClientFocus): number => (focus === 'freeing' ? 22 : 
 const SEEDS_MAX = 200;
 const TIMEOUT_MS = 600_000;
 
+/** Runs schedules with both engines until they have reached all cases of a focus. Returns the missing cases. */
+function unreached(clientFocus: ClientFocus, workloads: Clients): ClientEvent[] {
+  const missing = new Set<ClientEvent>(EVENTS_BY_FOCUS[clientFocus]);
+  for (let seed = firstSeedOf(clientFocus); seed <= SEEDS_MAX && missing.size > 0; seed++) {
+    const engine = seed % 2 === 1 ? 'pbft' : 'hotstuff';
+    const { report, admittedClients = [] } = runSchedule(seed, { ...workloads, clientFocus, engine });
+    expect(report).toBe('');
+    for (const event of admittedClients) missing.delete(event);
+  }
+  return [...missing];
+}
+
 describe('simulations in which parties admit clients with roles and quotas', () => {
   it.each(Object.keys(EVENTS_BY_FOCUS) as ClientFocus[])(
     'violate no invariant, and reach every tracked case of the focus %s',
     (clientFocus) => {
-      const missing = new Set<ClientEvent>(EVENTS_BY_FOCUS[clientFocus]);
-      for (let seed = firstSeedOf(clientFocus); seed <= SEEDS_MAX && missing.size > 0; seed++) {
-        const engine = seed % 2 === 1 ? 'pbft' : 'hotstuff';
-        const { report, admittedClients = [] } = runSchedule(seed, { admittedClients: true, clientFocus, engine });
-        expect(report).toBe('');
-        for (const event of admittedClients) missing.delete(event);
-      }
-      expect([...missing]).toEqual([]);
+      expect(unreached(clientFocus, { admittedClients: true })).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  it.each(OF_PROTOCOL_5)(
+    'violate no invariant while all workloads run, and reach every tracked case of the focus %s',
+    (clientFocus) => {
+      expect(unreached(clientFocus, ALL)).toEqual([]);
     },
     TIMEOUT_MS,
   );

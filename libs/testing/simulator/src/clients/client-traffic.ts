@@ -7,6 +7,8 @@ import { stubKey } from '../keys/stub-keys';
 import type { Authority } from '../operators/authority';
 import { Keyring } from '../operators/keyring';
 import { LONG_LIFE_MS } from '../operators/stage';
+import type { UnorderedReads } from '../reads/unordered-reads';
+import type { Acting } from '../state/state-handler';
 import { MIXED_EVENTS } from '../workloads/reach';
 import type { Traffic, TrafficParts } from '../workloads/traffic';
 import { act, requestsOf } from './agents';
@@ -14,7 +16,10 @@ import { ClientKeys } from './client-keys';
 import type { ClientLog } from './client-log';
 import { displaceCancellations } from './focus/cancellations';
 import { freeInSteps } from './focus/freeing';
+import { crossBorders } from './focus/ownership';
 import { outliveRecords } from './focus/records';
+import { Repeats } from './focus/repeats';
+import { replaceKeys } from './focus/replacement';
 import { outliveTickets } from './focus/retention';
 import { changeTerms } from './focus/terms';
 import { upgradeEmptyState } from './focus/upgrade';
@@ -44,6 +49,8 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
   private readonly checker: ClientsChecker;
   private readonly keyring: Keyring;
   private readonly guests = new Set<string>();
+  private readonly repeats: Repeats | undefined;
+  private reader: Acting | undefined;
   private operators: Authority | undefined;
   private script: Script | undefined;
   private round = 0;
@@ -64,6 +71,12 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     this.shared = { cluster, random, keys, agents, parties: [first, second], sender: new Sender(parts), isMixed };
     this.keyring = new Keyring(cluster.signatures, hash, newKey);
     this.checker = new ClientsChecker(cluster, keys, log);
+    this.repeats = cluster.options.clientFocus === 'repeats' ? new Repeats(parts, this.shared) : undefined;
+  }
+
+  /** Adds a client that looks up ticket keys and equal actions without ordering. */
+  addReads(reads: UnorderedReads): void {
+    this.reader = this.repeats?.read(reads);
   }
 
   /** Replaces the single operator: shares, closing, upgrades and departures then need the threshold. */
@@ -88,6 +101,7 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
       this.advance(stage);
     }
     this.shared.sender.round();
+    if (!this.isDone) this.reader?.next();
   }
 
   afterInterval(): void {
@@ -103,11 +117,14 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     const { checker, guests, parts } = this;
     const stage = this.newestStage();
     if (stage?.cluster.options.clientFocus === 'records') outliveRecords(stage, parts.signer);
+    if (parts.seed % 3 === 0) this.repeats?.outliveGaps();
     checker.sample();
     checker.finish();
     for (const event of MIXED_EVENTS) if (checker.reached.has(event)) parts.interactions.add(event);
     if ([...guests].some((id) => checker.holders.has(id))) parts.interactions.add('other_workload_under_quota');
-    if (this.operators !== undefined && checker.reached.has('share_set')) parts.interactions.add('approved_set_share');
+    if (this.operators === undefined) return;
+    if (checker.reached.has('share_set')) parts.interactions.add('approved_set_share');
+    if (checker.reached.has('key_replaced')) parts.interactions.add('approved_replace_client_key');
   }
 
   private newestStage(): Stage | undefined {
@@ -153,6 +170,9 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     if (clientFocus === 'steps') this.script ??= exceedStepLimits(stage);
     if (clientFocus === 'retention') this.script ??= outliveTickets(stage);
     if (clientFocus === 'cancellations') this.script ??= displaceCancellations(stage);
+    if (clientFocus === 'replacement') this.script ??= replaceKeys(stage);
+    if (clientFocus === 'ownership') this.script ??= crossBorders(stage, this.parts.hash);
+    this.script ??= this.repeats?.script(stage);
     this.script?.next(stage);
   }
 

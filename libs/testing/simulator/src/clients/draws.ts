@@ -15,7 +15,7 @@ export const clientBasis = (random: Random): Partial<ScheduleOptions> => ({
 export const clientOptions: OptionsDraw = (random, asked, drawPlain) =>
   readOptions(random, { ...clientBasis(random), ...asked }, drawPlain);
 
-/** What each focus needs: large batches, and a swarm that is cheap to simulate while it waits for records to expire. */
+/** What each focus needs: large batches, and a swarm that is cheap to simulate while it is idle. */
 const REPLICA_BY_FOCUS: Record<ClientFocus, Partial<ScheduleOptions['replica']>> = {
   general: {},
   terms: {},
@@ -26,9 +26,15 @@ const REPLICA_BY_FOCUS: Record<ClientFocus, Partial<ScheduleOptions['replica']>>
   retention: {},
   cancellations: { batchSize: 500 },
   upgrade: {},
+  repeats: { quietAfterMs: 1000 },
+  replacement: {},
+  ownership: {},
 };
 
 const SPECIAL = (Object.keys(REPLICA_BY_FOCUS) as ClientFocus[]).filter((focus) => focus !== 'general');
+
+/** These foci need protocol 5, so their scripts upgrade a swarm with protocol 4 after it has stored some items. */
+export const OF_PROTOCOL_5: readonly ClientFocus[] = ['repeats', 'replacement', 'ownership'];
 
 /** Draws the focus of a schedule with admitted clients, unless one is asked for. */
 export function focusOptions(
@@ -36,10 +42,14 @@ export function focusOptions(
   { replica }: ScheduleOptions,
   asked?: ClientFocus,
 ): Partial<ScheduleOptions> {
-  const clientFocus = asked ?? (random.chance(0.5) ? 'general' : random.pick(SPECIAL));
+  // A schedule must be the same whether its focus is drawn or asked for.
+  const drawn = random.chance(0.5) ? 'general' : random.pick(SPECIAL);
+  const clientFocus = asked ?? drawn;
+  const startsOlder = OF_PROTOCOL_5.includes(clientFocus) && random.chance(0.35);
   return {
     clientFocus,
     replica: { ...replica, ...REPLICA_BY_FOCUS[clientFocus] },
     ...(clientFocus === 'upgrade' && { protocol: 3 }),
+    ...(startsOlder && { protocol: 4 }),
   };
 }

@@ -1,4 +1,4 @@
-import { PROTOCOL_VERSION, type MemberChange } from '@concordat/protocol';
+import { hasKeyRecords, PROTOCOL_VERSION, type MemberChange } from '@concordat/protocol';
 import { POOL, TICKET_BOUNDS, type OperatorChange, type StateOperation } from '@concordat/shared-state';
 import { asChange } from '../operators/proposals';
 import { nodeName } from '../world/epoch-history';
@@ -21,6 +21,10 @@ export function jobPolicy({ agents, cluster }: Stage): OperatorChange {
     ...(cluster.options.clientFocus === 'retention' && { keep_ms: TICKET_BOUNDS.timeMsMin }),
   });
 }
+
+/** Returns true once the swarm accepts the requests of protocol 5. */
+export const isUpgraded = ({ cluster }: Pick<Stage, 'cluster'>): boolean =>
+  hasKeyRecords(cluster.history.epochs.newest.table);
 
 /** Returns the changes that raise all members to the newest protocol. */
 export const upgrades = ({ cluster }: Pick<Stage, 'cluster'>): Extract<MemberChange, { kind: 'upgrade' }>[] =>

@@ -1,5 +1,5 @@
 import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
-import type { AdmitClient, Quota, StateRequest } from '@concordat/shared-state';
+import type { AdmitClient, AdmittedClient, Quota, StateRequest } from '@concordat/shared-state';
 import { nodeName, nodeNumber } from '../world/epoch-history';
 import type { Identity } from './client-keys';
 import { smallLimits, type Script, type Stage } from './stage';
@@ -59,18 +59,33 @@ export function admitGuest(stage: Stage, guest: Identity, number: number): void 
   send(stage, node, [{ ...admission(stage, guest, node, `guest-${number}`), role: 'proposer', quota }]);
 }
 
+/** Lets a client's party admit a new key under that client's name. */
+export function admitNamesake(stage: Stage, { party, name }: AdmittedClient): void {
+  const node = nodeNumber(party) ?? 0;
+  send(stage, node, [admission(stage, stage.keys.add(), node, name)]);
+}
+
 /** Lets the second party admit clients, and waits until they have records. */
-export function* admitProposers(first: Stage, clients: readonly Identity[], quota: Quota = {}): Script<Stage> {
+export function* admitClients(
+  first: Stage,
+  clients: readonly { readonly client: Identity; readonly role: AdmitClient['role']; readonly quota?: Quota }[],
+): Script<Stage> {
   const [, node] = first.parties;
-  const requests = clients.map((client, index): AdmitClient => {
-    const { expires_at: _, ...request } = admission(first, client, node, `proposer-${index}`);
-    return { ...request, role: 'proposer', quota };
+  const requests = clients.map(({ client, role, quota = {} }, index): AdmitClient => {
+    const { expires_at: _, ...request } = admission(first, client, node, `${role}-${index}`);
+    return { ...request, role, quota };
   });
   for (let stage = first; ; stage = yield) {
-    if (clients.every(({ id }) => stage.view.clients.get(id) !== undefined)) return stage;
+    if (clients.every(({ client }) => stage.view.clients.get(client.id) !== undefined)) return stage;
     stage.sender.asGateway(node, requests);
   }
 }
+
+export const admitProposers = (first: Stage, clients: readonly Identity[], quota: Quota = {}): Script<Stage> =>
+  admitClients(
+    first,
+    clients.map((client) => ({ client, role: 'proposer', quota })),
+  );
 
 /** Lets a Byzantine party try to take over, pose as or remove a client, or to act as the operators. */
 export function misbehave(stage: Stage, liar: number): void {

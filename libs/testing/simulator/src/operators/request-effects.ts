@@ -44,7 +44,8 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
     case 'set_limits':
       return { item: request.op, isCheckedElsewhere: true };
     case 'revoke_client':
-      return { item: `${request.op}/${request.id}`, isCheckedElsewhere: true };
+    case 'replace_client_key':
+      return { item: `client/${request.id}`, isCheckedElsewhere: true };
     case 'free_client':
       return { item: `${request.op}/${request.id}/${request.after ?? ''}`, isCheckedElsewhere: true };
     case 'deploy_app':

@@ -3,6 +3,7 @@ import {
   fromBase64Url,
   namedOperators,
   OUTCOMES,
+  protocolOf,
   utf8Text,
   violation,
   type Committee,
@@ -11,7 +12,14 @@ import {
   type TableChange,
 } from '@concordat/protocol';
 import { quickJsSandbox } from '@concordat/sandbox';
-import { SharedState, type Result } from '@concordat/shared-state';
+import {
+  encodeStateRequest,
+  isFailure,
+  isRead,
+  readStateRequest,
+  SharedState,
+  type Result,
+} from '@concordat/shared-state';
 import { orderedIn, type OrderedRequest } from '../state/executed-requests';
 import type { Cluster } from '../world/cluster';
 
@@ -36,6 +44,21 @@ function withSigners(table: EpochTable, change: TableChange): EpochTable {
   };
 }
 
+const NOBODY = { signer: { kind: 'client', publicKey: new Uint8Array(32) }, signerKey: 'c:nobody' } as const;
+
+/**
+ * Executes a write that is refused, and counts towards no work limit. The state is then the one on which the first write
+ * of a batch executes: it lacks the tickets and records whose time has passed.
+ */
+export function prepareWrite(state: SharedState, time: number): void {
+  state.executorOf(NOBODY, time)(encodeStateRequest({ op: 'expire_tickets', tickets: [] }));
+}
+
+function isWrite(value: Uint8Array, { table }: Committee): boolean {
+  const request = readStateRequest(value, protocolOf(table));
+  return !isFailure(request) && !isRead(request);
+}
+
 /** A request, its result and tree steps in the replay, and the newest decided table before it. */
 export interface ReplayedRequest {
   readonly request: OrderedRequest;
@@ -49,13 +72,14 @@ export interface Replayed {
   readonly state: SharedState;
   readonly time: number;
   readonly sequence: number;
-  /** The last request. Absent between batches. */
+  /** The last request. Absent between batches, and before a batch's first write. */
   readonly executed?: ReplayedRequest;
+  readonly isBeforeWrite?: true;
 }
 
 /**
- * Executes the log on a new state, and yields it at the start and after each request and batch. The log shows which
- * changes of the member table were refused; the operators' checker verifies those refusals.
+ * Executes the log on a new state, and yields it at the start, before each batch's first write, and after each request
+ * and batch. The log shows which changes of the member table were refused; the operators' checker verifies those refusals.
  */
 export function* replay(cluster: Cluster, blocks: readonly CommittedBlock[]): Generator<Replayed> {
   const basis = { ...cluster.signatures.basis, sandbox: quickJsSandbox };
@@ -79,8 +103,14 @@ export function* replay(cluster: Cluster, blocks: readonly CommittedBlock[]): Ge
       state.beginEpoch({ ...basis, committee, tableAccess });
     }
     const executors = new Map(batch?.envelopes.map((each) => [each, state.executorOf(each, time)]));
+    let hasWrite = false;
     for (const request of orderedIn(block)) {
       const { envelope, value, result: logged } = request;
+      if (!hasWrite && logged !== undefined && isWrite(value, committee)) {
+        hasWrite = true;
+        prepareWrite(state, time);
+        yield { state, time, sequence, isBeforeWrite: true };
+      }
       const newest = table;
       if (request.isSystem && request.outcome === OUTCOMES.decided)
         tableAccess.apply((JSON.parse(utf8Text(value)) as { operation: TableChange }).operation);

@@ -1,5 +1,5 @@
 import { isFailure, isFinal, type Ticket, type TicketOperation } from '@concordat/shared-state';
-import { JOB } from '../clients/names';
+import { isClientKind } from '../clients/names';
 import type { Acting } from '../state/state-handler';
 import { argumentsOf, costTermsOf } from './costs';
 import { BUDGET, KINDS, policyOf } from './draws';
@@ -78,7 +78,9 @@ export function* intervene(stage: Stage, afterMs: number): Acting {
   yield* calls.wait(afterMs);
   const party = random.chance(0.1) ? random.pick(roles.requesters) : roles.operator;
   const kind = random.pick(KINDS);
-  const open = [...(calls.sampleTickets()?.registry.open.values() ?? [])].filter((ticket) => ticket.kind !== JOB);
+  const open = [...(calls.sampleTickets()?.registry.open.values() ?? [])].filter(
+    (ticket) => !isClientKind(ticket.kind),
+  );
   switch (random.pick(['halt', 'halt', 'policy', 'policy', 'budget', 'revoke'] as const)) {
     case 'policy':
       calls.post(party, { op: 'set_policy', ...policyOf(random, kind, roles), ...costTermsOf(stage) });

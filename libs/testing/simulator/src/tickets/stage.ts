@@ -1,5 +1,5 @@
 import type { Ticket, TicketState } from '@concordat/shared-state';
-import { JOB } from '../clients/names';
+import { isClientKind } from '../clients/names';
 import type { Random } from '../random';
 import type { Acting } from '../state/state-handler';
 import type { Roles } from './draws';
@@ -25,7 +25,7 @@ export const OTHER_DIGEST = 'f'.repeat(64);
 export function* forEachTicket({ calls, spawn }: Stage, state: TicketState, act: (ticket: Ticket) => Acting): Acting {
   for (const seen = new Set<number>(); ; yield) {
     for (const ticket of calls.sampleTickets()?.registry.open.values() ?? []) {
-      if (seen.has(ticket.id) || ticket.state !== state || ticket.kind === JOB) continue;
+      if (seen.has(ticket.id) || ticket.state !== state || isClientKind(ticket.kind)) continue;
       seen.add(ticket.id);
       spawn(act(ticket));
     }

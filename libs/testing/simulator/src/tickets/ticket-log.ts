@@ -1,7 +1,7 @@
 import type { CommittedBlock } from '@concordat/consensus';
 import { utf8Text, type MemberIndex } from '@concordat/protocol';
 import type { Halt, Result, StateOperation, StateView, Ticket } from '@concordat/shared-state';
-import { JOB } from '../clients/names';
+import { isClientKind } from '../clients/names';
 import { resultOfChange } from '../operators/authority';
 import { requestsIn } from '../state/executed-requests';
 import { StateLog } from '../state/state-log';
@@ -38,7 +38,7 @@ export function ticketChanges(view: StateView, after: number, through: number): 
       'value' in change && isWanted(change.kind, change.key) ? ((JSON.parse(change.value) as Value | null) ?? []) : [],
     );
   return {
-    tickets: valuesOf<Ticket>((kind) => kind === 'ticket').filter(({ kind }) => kind !== JOB),
+    tickets: valuesOf<Ticket>((kind) => kind === 'ticket').filter(({ kind }) => !isClientKind(kind)),
     halts: valuesOf<Halt>((_, key) => key.startsWith('~halt/')),
   };
 }

@@ -48,7 +48,7 @@ describe('a simulation that combines several client workloads', () => {
   it(
     'violates no invariant if a cancelled call requests an unordered lease before the upgrade',
     () => {
-      expect(runSchedule(9_652_846, { ...ALL, engine: 'hotstuff' }).violations).toEqual([]);
+      expect(runSchedule(9_652_846, { ...ALL, engine: 'hotstuff', clientFocus: 'upgrade' }).violations).toEqual([]);
     },
     TIMEOUT_MS,
   );

@@ -15,6 +15,9 @@ export const MIXED_EVENTS = [
   // Admitted clients overlapped with another workload.
   'approved_set_share',
   'other_workload_under_quota',
+  'approved_replace_client_key',
+  'unordered_equal_action',
+  'unordered_key_record',
   // One operator sent `free_client` under a threshold above 1, before or after the operators had begun.
   'lone_free_refused',
   'lone_free_continued',

@@ -173,7 +173,7 @@ export type WorkloadCounts<Key extends 'name' | 'field' = 'name'> = {
 /** Lets the workloads of a run use each other. */
 export function connect({ state, tickets, operators, admittedClients, applications, reads }: Running): void {
   if (reads !== undefined)
-    for (const writer of [state, tickets, operators, applications]) writer?.addReads(reads.access);
+    for (const writer of [state, tickets, operators, admittedClients, applications]) writer?.addReads(reads.access);
   if (operators !== undefined)
     for (const governed of [state, tickets, admittedClients, applications]) governed?.addOperators(operators);
   if (applications !== undefined) state?.addApplications(applications.checker);

@@ -20,11 +20,13 @@ export class CancellationChecker {
     const { model, findings, calls, counts } = this;
     // Before protocol 4, members reject this field before they look up the call.
     if (status === 'INVALID_FIELD' && !model.isActive && 'unordered' in request) return;
-    const name = `${actor.id} ${request.call_id}`;
+    const name = `${model.ownerNameOf(actor)} ${request.call_id}`;
     const call = calls.get(name);
     const isRemembered = call !== undefined && (counts.get(call.holder) ?? 0) - call.own < REMEMBERED;
     if (request.op === 'lock') {
       findings.expect('lock-cancellation', 'whether the call is cancelled', status === 'LEASE_ENDED', isRemembered);
+      const isOfOtherParty = (party: string): boolean => calls.has(`@${party} ${request.call_id}`);
+      if (call === undefined && model.parties.some(isOfOtherParty)) findings.reach('cancellation_of_other_party');
       if (call === undefined || this.total - call.all < REMEMBERED) return;
       findings.reach(`cancellation_${isRemembered ? 'kept' : 'displaced'}`);
     } else if (!isRemembered) {

@@ -26,45 +26,59 @@ function* entriesOf(version: Version | undefined): Generator<readonly [Uint8Arra
   yield* version.entries(Uint8Array.of(CANCELLED_CALLS + 1));
 }
 
-function readLease(value: Uint8Array): { owner: string; renewer: string | undefined; account: string } {
+interface StoredLease {
+  readonly owner: string;
+  readonly renewer: string | undefined;
+  readonly account: string;
+  readonly party: string | undefined;
+}
+
+function readLease(value: Uint8Array): StoredLease {
   const reader = new Reader(value);
   const owner = reader.text();
-  const flags = reader.u32() >>> 30;
+  const flags = reader.u32() >>> 29;
   // The renewals, the number of attachments, and the epoch.
   reader.raw(8 + 2 + 8);
-  const renewer = flags & 2 ? reader.text() : undefined;
-  return { owner, renewer, account: flags & 1 ? reader.text() : POOL };
+  const renewer = flags & 4 ? reader.text() : undefined;
+  const account = flags & 2 ? reader.text() : POOL;
+  return { owner, renewer, account, party: flags & 1 ? reader.text() : undefined };
 }
 
 /**
- * Counts what each account holds, from the entries of the tree alone (Spec §14.2, §15.7, §15.9, §17.3). It ignores the
+ * Counts what each account holds, from the entries of the tree alone (Spec §14.2, §15.7, §15.9, §15.11, §17.3). It ignores the
  * balances that members keep.
  */
 export class Census {
   readonly keys = new Map<string, { readonly account: string; readonly lease: number; readonly bytes: number }>();
-  readonly leases = new Map<number, ReturnType<typeof readLease>>();
+  readonly leases = new Map<number, StoredLease>();
   /** The entries of lock queues, by lease and name. */
   readonly claims = new Map<string, { readonly account: string }>();
   readonly tickets = new Map<number, Ticket & { readonly account: string }>();
   /** The requester of each uploaded part. */
   readonly uploads = new Map<string, string>();
+  /** The ids of the tickets that have a key record, and of those in the index of actions. */
+  readonly records = new Set<number>();
+  readonly indexed = new Set<number>();
+  /** The account of each ticket and of each later key of a client, when a census first saw it. */
+  private readonly firstAccounts: Map<number | string, string>;
+  private readonly recordIds = new Map<string, number>();
+  private readonly parties = new Map<string, string>();
   private readonly ticketAccounts = new Map<number, string>();
-  private readonly groupAccounts = new Map<number, string>();
   private readonly uploadAccounts = new Map<string, string>();
   private readonly balances = new Map<string, Record<Held, number>>();
 
-  /** The tickets in `dropped` count as absent. They must have no large arguments. */
+  /** A key record names no account, so it counts against the one that its ticket had in an `earlier` census. */
   constructor(
     readonly version: Version | undefined,
-    dropped: readonly number[] = [],
+    earlier?: Census,
   ) {
+    this.firstAccounts = earlier?.firstAccounts ?? new Map<number | string, string>();
     const entries = [...entriesOf(version)].map(([key, value]) => ({
       space: String.fromCharCode(key[0] ?? 0),
       name: key.subarray(1),
       value,
     }));
     for (const { space, name, value } of entries) this.readItem(space, name, value);
-    for (const id of dropped) this.tickets.delete(id);
     for (const { space, name, value } of entries) {
       const account = this.accountOf(space, name, value);
       // The keys of large arguments always count against the pool.
@@ -77,6 +91,11 @@ export class Census {
     for (const { account } of this.keys.values()) this.add(account, 'keys', 1);
     for (const { account } of this.leases.values()) this.add(account, 'leases', 1);
     for (const { account, state } of this.tickets.values()) this.add(account, 'tickets', Number(isOpen(state)));
+  }
+
+  /** The ids of the tickets that readers can find: whole, by a key record, and by their action. */
+  get found(): number[][] {
+    return [[...this.tickets.keys()], [...this.records], [...this.indexed]];
   }
 
   /** Returns what the matching accounts hold together. */
@@ -100,13 +119,20 @@ export class Census {
       this.keys.set(utf8Text(name), { account, lease: numberAt(value, 24), bytes: 1 + name.length + value.length });
     } else if (space === 't') {
       const ticket = jsonOf(value) as Ticket;
-      this.tickets.set(ticket.id, { ...ticket, account: this.ticketAccounts.get(ticket.id) ?? POOL });
+      const account = this.ticketAccounts.get(ticket.id) ?? POOL;
+      this.tickets.set(ticket.id, { ...ticket, account });
+      this.noteAccount(ticket.id, account);
+    } else if (space === 'j') {
+      this.records.add(numberAt(value, 0));
+      this.recordIds.set(toHex(name), numberAt(value, 0));
     } else if (space === 'q') {
       const hasAccount = (new Reader(value.subarray(8)).u16() & 0x4000) !== 0;
       const account = hasAccount ? new Reader(value.subarray(18)).text() : POOL;
       this.claims.set(claimOf(value, name.subarray(0, -9)), { account });
     } else if (space === 'l') this.leases.set(numberAt(name, 0), readLease(value));
-    else if (space === 'g') this.groupAccounts.set(numberAt(name, 0), new Reader(value).text() || POOL);
+    else if (space === 'Q') this.indexed.add(ticketIdIn(name.subarray(-8)));
+    else if (space === 'I') this.parties.set(asciiText(name), (jsonOf(value) as { party: string }).party);
+    else if (space === 'K') this.noteAccount(asciiText(name), `#${this.parties.get(asciiText(value)) ?? ''}`);
     else if (space === 'T') this.ticketAccounts.set(ticketIdIn(name), asciiText(value));
     else if (space === 'E') {
       const [requester, , account = POOL] = jsonOf(value) as [string, number, string?];
@@ -115,8 +141,12 @@ export class Census {
     }
   }
 
+  private noteAccount(item: number | string, account: string): void {
+    if (!this.firstAccounts.has(item)) this.firstAccounts.set(item, account);
+  }
+
   private accountOf(space: string, name: Uint8Array, value: Uint8Array): string | undefined {
-    const { keys, leases, claims, tickets } = this;
+    const { keys, leases, claims, tickets, firstAccounts } = this;
     switch (space) {
       case 'k':
         return keys.get(utf8Text(name))?.account;
@@ -135,12 +165,17 @@ export class Census {
       case 'd':
         return tickets.get(space === 'i' ? numberAt(value, 0) : numberAt(name, 8))?.account;
       case 'g':
-        return this.groupAccounts.get(numberAt(name, 0));
-      // Members store a new group only after the batch.
+        return new Reader(value).text() || POOL;
       case 'S':
         return tickets.get(numberAt(name, 8))?.account;
       case 'Q':
-        return tickets.get(ticketIdIn(name.subarray(-8)))?.account ?? this.groupAccounts.get(numberAt(value, 9));
+        return firstAccounts.get(ticketIdIn(name.subarray(-8)));
+      case 'j':
+        return firstAccounts.get(numberAt(value, 0));
+      case 'e':
+        return firstAccounts.get(this.recordIds.get(toHex(name.subarray(8))) ?? 0);
+      case 'K':
+        return firstAccounts.get(asciiText(name));
       case 'L': {
         const ticket = tickets.get(numberAt(name, 0));
         return ticket !== undefined && isOpen(ticket.state) ? ticket.account : undefined;
@@ -149,7 +184,7 @@ export class Census {
       case 'E':
         return this.uploadAccounts.get(toHex(name.subarray(-32)));
       case 'I':
-        return `#${(jsonOf(value) as { party: string }).party}`;
+        return `#${this.parties.get(asciiText(name)) ?? ''}`;
       case 'N':
       case 'J':
         return `#${asciiText(name).replace(/\/.*/, '')}`;

@@ -45,7 +45,7 @@ export class ClientsChecker implements Findings {
     private readonly log: ClientLog,
   ) {
     this.model = new ClientModel(cluster.committee.table);
-    this.requests = new RequestChecker(this.model, this, keys);
+    this.requests = new RequestChecker(this.model, this, keys, cluster.signatures.basis.hash);
   }
 
   /** The accounts that have created an item. */
@@ -84,7 +84,7 @@ export class ClientsChecker implements Findings {
     const { cluster, model, requests } = this;
     const wasActive = model.isActive;
     let wasEmptyAtUpgrade = true;
-    for (const { state, time, sequence, executed } of replay(cluster, this.log.blocks)) {
+    for (const { state, time, sequence, executed, isBeforeWrite } of replay(cluster, this.log.blocks)) {
       if (cluster.failed) return;
       if (sequence === 0) continue;
       const committee = cluster.history.epochs.at(sequence as Sequence);
@@ -92,6 +92,11 @@ export class ClientsChecker implements Findings {
       model.time = time;
       if (!model.isActive) wasEmptyAtUpgrade = state.revision === 0;
       this.place = `sequence ${sequence}`;
+      if (isBeforeWrite === true) {
+        this.place += ', before its first write';
+        requests.checkCleanup(state);
+        continue;
+      }
       if (executed === undefined) {
         const next = this.log.blocks.find((block) => block.sequence > sequence)?.sequence ?? Infinity;
         const interval = model.table.checkpointInterval;
@@ -102,7 +107,7 @@ export class ClientsChecker implements Findings {
             model,
             this,
             { ...cluster.signatures.basis, committee },
-            { limits: state.limits, pages: state.commit() },
+            { limits: state.limits, census: requests.census },
           );
         continue;
       }

@@ -13,11 +13,14 @@ import {
 import type { ClientEvent } from '../../clients/reach';
 import type { MixedEvent } from '../../workloads/reach';
 import type { Census } from './census';
+import { TicketMemory } from './ticket-memory';
 
 /** The caller of a request, as the reference model sees it. */
 export interface Actor {
   /** The client id. It is empty for a gateway and for an approved change. */
   readonly id: string;
+  /** The id of the key, which differs from the client's after a replacement. */
+  readonly keyId: string;
   /** The party by which the request is made. */
   readonly party: string | undefined;
   readonly isOperator: boolean;
@@ -44,9 +47,14 @@ export interface Findings {
   expect(rule: string, subject: string, found: unknown, expected: unknown): void;
 }
 
+type Refusal = 'closed' | 'replaced' | 'revoked' | 'departed' | 'expired' | 'reader';
+
 /** The clients and rules that the log implies (Spec §17). The checks update the model, and share no code with members. */
 export class ClientModel {
   readonly clients = new Map<string, AdmittedClient>();
+  /** The client id for the id of each key that has replaced another. */
+  readonly laterKeys = new Map<string, string>();
+  readonly memory = new TicketMemory();
   readonly shares = new Map<string, Share>();
   readonly namespaces = new Map<string, { readonly writers: readonly string[]; readonly readers: readonly string[] }>();
   /** All versions of each policy. */
@@ -62,7 +70,7 @@ export class ClientModel {
   /** `table` is that of the current epoch. */
   constructor(public table: EpochTable) {
     this.rules = { closed: false, default_shares: this.isActive ? 'after_first_client' : 'off' };
-    const isLarge = table.members.every(({ protocol }) => protocol >= 5);
+    const isLarge = this.hasKeyRecords;
     this.limits = isLarge ? { ...DEFAULT_LIMITS, bytes: 2 ** 30 } : DEFAULT_LIMITS;
     this.clientBytesPart = isLarge ? 2 / 3 : 1 / 4;
   }
@@ -70,6 +78,11 @@ export class ClientModel {
   /** Whether the swarm's protocol has admitted clients. */
   get isActive(): boolean {
     return this.table.members.every(({ protocol }) => protocol >= 4);
+  }
+
+  /** Whether the swarm's protocol remembers ticket keys, and can replace the keys of clients. */
+  get hasKeyRecords(): boolean {
+    return this.table.members.every(({ protocol }) => protocol >= 5);
   }
 
   get parties(): string[] {
@@ -99,11 +112,32 @@ export class ClientModel {
     return /^[@#]/.test(account) ? account.slice(1) : this.clients.get(account)?.party;
   }
 
-  /** Returns the reason for which members must refuse a caller (Spec §17.2). */
-  refusalOf(id: string, isRead: boolean): 'closed' | 'revoked' | 'departed' | 'expired' | 'reader' | undefined {
-    if (id === '' || this.reserved.has(id)) return undefined;
-    const client = this.clients.get(id);
+  /** Returns the client that has or had the key with this id. */
+  clientWithKey(keyId: string): AdmittedClient | undefined {
+    return this.clients.get(this.laterKeys.get(keyId) ?? keyId);
+  }
+
+  isRestricted(id: string): boolean {
+    return this.clients.get(id)?.role === 'restricted';
+  }
+
+  /** Returns the party to which the new items of a caller without a key belong, while that rule is on (Spec §17.9). */
+  ownerPartyOf({ id, party }: Actor): string | undefined {
+    return id === '' && this.rules.owners_by_party === true ? party : undefined;
+  }
+
+  /** Returns the name under which members store a caller's uploads and cancellations. */
+  ownerNameOf(actor: Actor): string {
+    const party = this.ownerPartyOf(actor);
+    return party === undefined ? actor.id : `@${party}`;
+  }
+
+  /** Returns the reason for which members must refuse the key with this id (Spec §17.2). */
+  refusalOf(keyId: string, isRead: boolean): Refusal | undefined {
+    if (keyId === '' || this.reserved.has(keyId)) return undefined;
+    const client = this.clientWithKey(keyId);
     if (client === undefined) return this.rules.closed ? 'closed' : undefined;
+    if ((client.key_id ?? client.id) !== keyId) return 'replaced';
     if (client.state !== 'admitted') return 'revoked';
     if (!this.parties.includes(client.party)) return 'departed';
     if (this.time >= (client.expires_at ?? Infinity)) return 'expired';

@@ -67,17 +67,29 @@ export class QuotaChecker {
   check(step: Step): void {
     const { actor, request, result } = step;
     const account = request.op === 'admit_client' ? `#${request.party}` : this.model.accountOf(actor);
-    const isLimited = CREATING.includes(request.op) && !actor.hasOperatorRights;
-    const ceilings = isLimited ? this.ceilingsOf(account, step) : [];
     if (!isFailure(result)) {
       // An application's keys do not count against its caller.
       this.checkAccounts(step, request.op === 'call_app' ? POOL : account);
       if (request.op === 'call_app' && account !== POOL) this.findings.reach('app_call_by_admitted_client');
-      for (const ceiling of ceilings) this.checkWithin(step, ceiling);
-    } else if (result.holder !== undefined) this.checkFull(step, account, ceilings, result.limit as Held, result.max);
+      for (const ceiling of this.ceilingsOf(account, step)) this.checkWithin(step, ceiling);
+    } else if (result.holder !== undefined) this.checkFull(step, account, result.limit as Held, result.max);
   }
 
-  private ceilingsOf(account: string, { request, before }: Step): Ceiling[] {
+  /** Returns false if a request certainly fitted into the bytes of its quota and share. */
+  mayLackBytes(step: Step): boolean {
+    return this.exceeded(step, this.model.accountOf(step.actor), 'bytes', step.before).length > 0;
+  }
+
+  /** Returns the ceilings that a request may exceed, if it is executed on this census. */
+  private exceeded(step: Step, account: string, resource: Held, census: Census): Ceiling[] {
+    const need = needOf(step, account, resource);
+    return this.ceilingsOf(account, step).filter(
+      ({ contains, maxOf }) => need > 0 && census.sum(contains)[resource] + need > maxOf(resource),
+    );
+  }
+
+  private ceilingsOf(account: string, { actor, request, before }: Step): Ceiling[] {
+    if (!CREATING.includes(request.op) || actor.hasOperatorRights) return [];
     const { model } = this;
     const party = model.partyOf(account);
     const own = { holder: account, contains: (each: string) => each === account };
@@ -139,12 +151,10 @@ export class QuotaChecker {
     }
   }
 
-  private checkFull(step: Step, account: string, ceilings: readonly Ceiling[], resource: Held, max = 0): void {
+  private checkFull(step: Step, account: string, resource: Held, max = 0): void {
     const { findings, model } = this;
-    const need = needOf(step, account, resource);
-    const full = ceilings.filter(
-      ({ contains, maxOf }) => need > 0 && step.before.sum(contains)[resource] + need > maxOf(resource),
-    );
+    // The last attempt at the request was made after tickets had shrunk early.
+    const full = this.exceeded(step, account, resource, step.after);
     const ceiling = full.find(({ maxOf }) => maxOf(resource) === max);
     findings.expect(
       'client-room',

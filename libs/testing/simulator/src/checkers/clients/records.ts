@@ -21,7 +21,7 @@ export class RecordChecker {
     private readonly findings: Findings,
   ) {}
 
-  /** `owner` is the client for which the envelope's first request acts. It is undefined if the signer always has room. */
+  /** `owner` is the key for which the envelope's first request acts. It is undefined if the signer always has room. */
   check(signer: string, owner: string | undefined, outcome: number, census: Census): void {
     const { records, findings, model } = this;
     const known = records.get(signer)?.groups;
@@ -60,10 +60,10 @@ export class RecordChecker {
   private groupsOf(owner: string | undefined, census: Census): Group[] {
     const { model } = this;
     if (owner === undefined) return [{ kind: 'pool', name: POOL, max: Infinity }];
-    const client = model.clients.get(owner);
-    if (client?.state === 'admitted' && model.parties.includes(client.party))
+    const client = model.clientWithKey(owner);
+    if (client?.state === 'admitted' && (client.key_id ?? client.id) === owner && model.parties.includes(client.party))
       return [
-        { kind: 'client', name: owner, max: quotaOf(model, census, owner, 'records') },
+        { kind: 'client', name: client.id, max: quotaOf(model, census, client.id, 'records') },
         { kind: 'party', name: client.party, max: shareOf(model, census, client.party, 'records') },
       ];
     const pool: Group = { kind: 'pool', name: POOL, max: shareOf(model, census, POOL, 'records') };

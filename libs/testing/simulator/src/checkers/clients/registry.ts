@@ -15,8 +15,9 @@ export function checkAdmission(
 ): void {
   const { actor, request, status, result } = step;
   const { party, name, key, role, quota = {}, expires_at: expiresAt = null } = request;
-  const id = keys.idOf(fromBase64Url(key));
-  const old = model.clients.get(id);
+  const keyId = keys.idOf(fromBase64Url(key));
+  const old = model.clientWithKey(keyId);
+  const id = old?.id ?? keyId;
   const revision = old?.revision ?? 0;
   const record: AdmittedClient = {
     id,
@@ -26,6 +27,7 @@ export function checkAdmission(
     role,
     quota,
     expires_at: expiresAt,
+    ...(old?.replaced_at !== undefined && { key_id: keyId, replaced_at: old.replaced_at }),
     state: 'admitted',
     revision,
   };
@@ -35,7 +37,8 @@ export function checkAdmission(
   const isNew = old?.party !== party;
   const rows: readonly (readonly [boolean, string, ClientEvent])[] = [
     [actor.party !== party, 'NOT_PERMITTED', 'admission_for_other_party'],
-    [model.reserved.has(id), 'INVALID_FIELD', 'admission_of_reserved_key'],
+    [model.reserved.has(keyId), 'INVALID_FIELD', 'admission_of_reserved_key'],
+    [model.refusalOf(keyId, true) === 'replaced', 'CONFLICT', 'admission_of_replaced_key'],
     [canonicalJson(old ?? null) === canonicalJson(record), 'ok', 'admission_repeated'],
     [old !== undefined && old.state !== 'admitted', 'CONFLICT', 'admission_of_revoked_key'],
     [
@@ -56,12 +59,13 @@ export function checkAdmission(
   // The check of quotas verifies this failure.
   if (isNew && status === 'STATE_FULL') return;
   findings.expect(RULE, 'the result', status, 'ok');
-  const wasExpired = model.refusalOf(id, true) === 'expired';
+  const wasExpired = model.refusalOf(keyId, true) === 'expired';
   model.clients.set(id, { ...record, revision: result.revision });
   if (model.rules.default_shares === 'after_first_client') model.rules = { ...model.rules, default_shares: 'on' };
   findings.reach(actor.id === '' ? 'admitted_by_gateway' : 'admitted_by_member_key');
   if (old !== undefined) findings.reach(isNew ? 'adopted' : 'client_changed');
-  if (wasExpired && model.refusalOf(id, true) === undefined) findings.reach('expiry_extended');
+  if (id !== keyId) findings.reach('later_key_changed');
+  if (wasExpired && model.refusalOf(keyId, true) === undefined) findings.reach('expiry_extended');
   if (isNew && namesakes.length > 0) findings.reach('name_reused');
 }
 

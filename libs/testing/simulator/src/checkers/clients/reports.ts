@@ -14,7 +14,7 @@ export function reportsOf(view: StateView): object {
   return {
     rules: view.clients.rules,
     clients,
-    quotas: [undefined, ...clients].map((client) => view.clients.quotas(client)),
+    quotas: [undefined, ...clients].map((client) => view.clients.quotas(client, 0)),
     lists: questions.flatMap((question) => view.evaluate([question])).map(({ results }) => results),
   };
 }
@@ -39,16 +39,26 @@ export function checkReports(model: ClientModel, findings: Findings, { clients }
     check(holder, report, (account) => (model.partyOf(account) ?? POOL) === holder);
     checkMax(report, (resource) => shareOf(model, census, holder, resource));
   }
+  for (const [keyId, id] of model.laterKeys)
+    findings.expect('client-replacement', `the client of the key ${keyId}`, clients.get(keyId)?.id, id);
+  const { runs } = model.memory;
   for (const [id, client] of model.clients) {
     findings.expect('client-admission', `the record of ${id}`, clients.get(id), client);
-    findings.expect(
-      'client-access',
-      `whether ${id} may send keep-alives`,
-      clients.mayRenew({ id: Infinity, owner: id }, model.time),
-      model.refusalOf(id, false) === undefined,
-    );
-    const [report] = clients.quotas(client);
+    for (const lease of [1, Infinity])
+      findings.expect(
+        'client-access',
+        `whether ${id} may send keep-alives for lease ${lease}`,
+        clients.mayRenew({ id: lease, owner: id }, model.time),
+        model.refusalOf(client.key_id ?? id, false) === undefined && lease > (client.replaced_at ?? 0),
+      );
+    const [report] = clients.quotas(client, model.time);
     check(id, report, (account) => account === id);
+    findings.expect(
+      'client-balance',
+      `the number of remembered keys of ${id}`,
+      report?.forecast?.remembered_keys ?? 0,
+      runs.filter(({ account }) => account === id).length,
+    );
     if (client.state !== 'admitted' || !model.parties.includes(client.party)) continue;
     findings.expect(
       'client-admission',

@@ -1,31 +1,38 @@
-import { OUTCOMES, utf8Text, type Envelope, type EpochTable, type Request } from '@concordat/protocol';
-import {
-  isFailure,
-  type Result,
-  type SharedState,
-  type StateOperation,
-  type StateRequest,
-} from '@concordat/shared-state';
+import { OUTCOMES, utf8Text, type Envelope, type EpochTable, type Hash, type Request } from '@concordat/protocol';
+import { isFailure, type Result, type SharedState, type StateRequest } from '@concordat/shared-state';
 import type { ClientKeys } from '../../clients/client-keys';
 import { requestInChange, resultOfChange } from '../../operators/authority';
 import type { ReplayedRequest } from '../../reads/replay';
 import { CancellationChecker } from './cancellations';
 import { Census } from './census';
+import { checkEqual } from './equal-actions';
 import { checkFree } from './free';
 import type { Actor, ClientModel, Findings, Step } from './model';
+import { OwnershipChecker } from './ownership';
 import { QuotaChecker } from './quotas';
 import { RecordChecker } from './records';
 import { checkAdmission, checkRemoval } from './registry';
+import { RepeatChecker } from './repeats';
+import { checkIdentity, checkReplacement, withClientIds } from './replacements';
 import { RetentionChecker } from './retention';
 import { ScopeChecker } from './scope';
 import { checkRules } from './shares';
 import { checkPolicy } from './terms';
 import { WorkChecker } from './work';
 
-const BY_CHANGE: Actor = { id: '', party: undefined, isOperator: true, isLoneOperator: false, hasOperatorRights: true };
+const NOBODY: Actor = {
+  id: '',
+  keyId: '',
+  party: undefined,
+  isOperator: false,
+  isLoneOperator: false,
+  hasOperatorRights: false,
+};
+const BY_CHANGE: Actor = { ...NOBODY, isOperator: true, hasOperatorRights: true };
 const SELF_SIGNED: readonly string[] = ['approve_change', 'withdraw_change'];
-const READ = /^(get|list|find|query|tick)(_|$)/;
+const READ = /^(get|list|find|equal|query|tick)(_|$)/;
 const OF_PROTOCOL_4 = /_clients?$|^set_(share|access)$/;
+const OF_PROTOCOL_5: readonly string[] = ['equal_tickets', 'replace_client_key'];
 
 const parsed = (request: Pick<Request, 'category' | 'value'> | undefined): StateRequest | undefined =>
   request?.category === 'state' ? (JSON.parse(utf8Text(request.value)) as StateRequest) : undefined;
@@ -38,28 +45,37 @@ export class RequestChecker {
   /** The census after the last checked request. */
   census = new Census(undefined);
   readonly quotas: QuotaChecker;
+  private revision = 0;
   private readonly records: RecordChecker;
   private readonly work: WorkChecker;
   private readonly retention: RetentionChecker;
+  private readonly repeats: RepeatChecker;
   private readonly cancellations: CancellationChecker;
 
   constructor(
     private readonly model: ClientModel,
     private readonly findings: Findings,
     private readonly keys: ClientKeys,
+    hash: Hash,
   ) {
     this.quotas = new QuotaChecker(model, findings);
     this.records = new RecordChecker(model, findings);
     this.work = new WorkChecker(model, findings);
     this.retention = new RetentionChecker(model, findings);
+    this.repeats = new RepeatChecker(model, findings, hash);
     this.cancellations = new CancellationChecker(model, findings);
+  }
+
+  /** `state` is the state on which the first write of a batch executes. */
+  checkCleanup(state: SharedState): void {
+    this.recount(state);
+    this.retention.checkCleanup(this.census);
   }
 
   /** `hasCheckpoint` tells whether a checkpoint precedes the next batch. `state` is the state after this batch. */
   endBatch(hasCheckpoint: boolean, state: SharedState): void {
     // Members store the groups of ended tickets after the batch's last request (Spec §15.11).
-    const version = state.commit();
-    if (version?.digest !== this.census.version?.digest) this.census = new Census(version);
+    this.recount(state);
     this.records.endBatch(hasCheckpoint, this.census);
     this.work.endBatch();
   }
@@ -79,35 +95,51 @@ export class RequestChecker {
       this.checkProposal(signer, outcome);
       return;
     }
-    const before = this.recount(request, result, state);
+    const before = this.census;
+    // A census after each of thousands of cancellations would take too long. The next one shows any wrong change.
+    if (request.op !== 'cancel_lock' || !('released' in result) || result.released) this.recount(state);
     const { as, ...operation } = request;
-    const id = this.keys.callerOf(signer, as);
+    const keyId = this.keys.callerOf(signer, as);
     const status = statusOf(result);
-    const actor = id === undefined ? undefined : this.actorOf(id, envelope, newest, request);
+    const actor = keyId === undefined ? undefined : this.actorOf(keyId, envelope, newest, request);
     this.work.check(envelope, actor, request, { result, steps });
-    if (status === 'ENVELOPE_FULL') return;
-    if (!this.model.isActive && OF_PROTOCOL_4.test(request.op)) {
-      this.findings.expect('client-access', 'the result before the upgrade', status, 'INVALID_FIELD');
-      this.findings.reach('refused_before_upgrade');
-    } else if (actor === undefined)
-      this.findings.expect('client-access', "the result of another key's delegation", status, 'NOT_PERMITTED');
-    else {
-      const step = { actor, request: operation, result, status, before, after: this.census };
-      if (this.checkCaller(step)) this.checkStep(unwrapped(step), state);
-      else if (as !== undefined) this.findings.reach('refused_session');
-    }
+    const sent = { actor: actor ?? NOBODY, request: operation, result, status, before, after: this.census };
+    const inner = unwrapped(sent);
+    const step = { ...inner, request: withClientIds(this.model, inner.request) };
+    if (this.isExecuted(sent, actor !== undefined, as !== undefined)) this.checkStep(step, state);
+    this.retention.checkRequest(step, () => this.quotas.mayLackBytes(step));
   }
 
-  /** Updates the census after a request, and returns the one on which the request executed. */
-  private recount(request: StateOperation, result: Result, state: SharedState): Census {
-    const before = this.retention.censusBefore(request, this.census);
-    // A census after each of thousands of cancellations would take too long. The next one shows any wrong change.
-    if (before === this.census && request.op === 'cancel_lock' && 'released' in result && !result.released)
-      return before;
+  private recount(state: SharedState): void {
     const version = state.commit();
-    if (version?.digest !== before.version?.digest) this.census = new Census(version);
-    this.retention.check({ request: requestInChange(request) ?? request, before, after: this.census });
-    return before;
+    const { census: before, revision } = this;
+    this.revision = state.revision;
+    if (version?.digest === before.version?.digest) return;
+    this.census = new Census(version, before);
+    // Members that answer an unordered read at one revision must find the same tickets.
+    if (this.model.isActive && revision === state.revision)
+      this.findings.expect('ticket-retention', `the tickets at revision ${revision}`, this.census.found, before.found);
+  }
+
+  /** Checks the refusals that precede the execution of a request. `hasCaller` is false for another key's delegation. */
+  private isExecuted(step: Step, hasCaller: boolean, isSession: boolean): boolean {
+    const { model, findings } = this;
+    const { request, status } = step;
+    if (status === 'ENVELOPE_FULL') return false;
+    const isTooNew = model.isActive
+      ? !model.hasKeyRecords && OF_PROTOCOL_5.includes(request.op)
+      : OF_PROTOCOL_4.test(request.op) || OF_PROTOCOL_5.includes(request.op);
+    if (isTooNew) {
+      findings.expect('client-access', 'the result before the upgrade', status, 'INVALID_FIELD');
+      findings.reach('refused_before_upgrade');
+    } else if (!hasCaller)
+      findings.expect('client-access', "the result of another key's delegation", status, 'NOT_PERMITTED');
+    else if (this.checkCaller(step)) return true;
+    else if (isSession) {
+      findings.reach('refused_session');
+      if (model.refusalOf(step.actor.keyId, true) === 'replaced') findings.reach('refused_session_of_replaced_key');
+    }
+    return false;
   }
 
   private reservedIn({ operators, members }: EpochTable): Set<string> {
@@ -115,17 +147,19 @@ export class RequestChecker {
   }
 
   private actorOf(
-    id: string,
+    keyId: string,
     { signer }: Envelope,
     { members, operators, operatorThreshold = 1 }: EpochTable,
     request: StateRequest,
   ): Actor {
-    const isOwn = (key: Uint8Array): boolean => this.keys.idOf(key) === id;
+    const isOwn = (key: Uint8Array): boolean => this.keys.idOf(key) === keyId;
     const party = signer.kind === 'gateway' ? signer.nodeId : members.find(({ publicKey }) => isOwn(publicKey))?.nodeId;
     const isOperator = operators.some(isOwn);
     const continues = request.op === 'free_client' && this.model.clients.get(request.id)?.freeing === true;
     const isLoneOperator = isOperator && operatorThreshold > 1;
-    return { id, party, isOperator, isLoneOperator, hasOperatorRights: isLoneOperator ? continues : isOperator };
+    const id = this.model.clientWithKey(keyId)?.id ?? keyId;
+    const hasOperatorRights = isLoneOperator ? continues : isOperator;
+    return { id, keyId, party, isOperator, isLoneOperator, hasOperatorRights };
   }
 
   private checkProposal(signer: string, outcome: number): void {
@@ -137,7 +171,7 @@ export class RequestChecker {
   /** Returns whether members must accept the caller. */
   private checkCaller({ actor, request: { op }, status }: Step): boolean {
     const { model, findings } = this;
-    const refusal = SELF_SIGNED.includes(op) ? undefined : model.refusalOf(actor.id, READ.test(op));
+    const refusal = SELF_SIGNED.includes(op) ? undefined : model.refusalOf(actor.keyId, READ.test(op));
     if (refusal !== undefined) {
       findings.expect(
         'client-access',
@@ -148,7 +182,7 @@ export class RequestChecker {
       findings.reach(`refused_${refusal}`);
       return false;
     }
-    const readsAll = READ.test(op) && model.clients.get(actor.id)?.role !== 'restricted';
+    const readsAll = READ.test(op) && !model.isRestricted(actor.id);
     findings.expect(
       'client-access',
       'whether the caller is refused',
@@ -163,9 +197,10 @@ export class RequestChecker {
     const { model, findings } = this;
     const { actor, request, status } = step;
     this.quotas.check(step);
-    this.retention.noteRoom(step);
-    if (model.clients.get(actor.id)?.role === 'restricted')
-      new ScopeChecker(model, findings, state, actor.id).check(step);
+    this.repeats.check(step);
+    new OwnershipChecker(model, findings, step).check();
+    checkIdentity(findings, step, state);
+    if (model.isRestricted(actor.id)) new ScopeChecker(model, findings, state, actor.id).check(step);
     if (request.op === 'free_client' && status === 'ok') checkFree(model, findings, { ...step, request });
     switch (request.op) {
       case 'admit_client':
@@ -174,6 +209,12 @@ export class RequestChecker {
       case 'revoke_client':
       case 'free_client':
         checkRemoval(model, findings, { ...step, request });
+        break;
+      case 'replace_client_key':
+        checkReplacement(model, findings, { ...step, request }, this.keys);
+        break;
+      case 'equal_tickets':
+        checkEqual(model, findings, { ...step, request });
         break;
       case 'set_share':
       case 'set_limits':

@@ -1,12 +1,16 @@
 import { isFailure, isRead, type StateOperation } from '@concordat/shared-state';
-import { isOpen } from '../tickets';
-import { Census } from './census';
+import type { Census } from './census';
 import type { ClientModel, Findings, Step } from './model';
+import { hasRun, isShrunk, lifeOf, type Known } from './ticket-memory';
 
-/** Checks when members drop ended tickets (Spec §15.6). No schedule has more of them than one batch may drop. */
+const idsOf = (tickets: readonly Known[]): number[] => tickets.map(({ ticket }) => ticket.id);
+const isWhole = ({ ticket }: Known, { tickets }: Census): boolean => tickets.has(ticket.id);
+
+/**
+ * Checks when members drop or shrink ended tickets, and when they forget keys (Spec §15.6, §15.11). No schedule has more
+ * of them than one batch may visit.
+ */
 export class RetentionChecker {
-  /** The log time from which each ended ticket may be dropped. */
-  private readonly keptUntil = new Map<number, number>();
   private readonly full = new Set<string>();
   /** The accounts that lost a ticket after they had run out of bytes. */
   private readonly relieved = new Set<string>();
@@ -16,45 +20,126 @@ export class RetentionChecker {
     private readonly findings: Findings,
   ) {}
 
-  /** Returns the census on which a request executes, which lacks the tickets that members must drop first. */
-  censusBefore(request: StateOperation, census: Census): Census {
-    const old = [...census.tickets.values()].filter(({ id }) => this.isOld(id));
-    if (old.length === 0 || !this.model.isActive) return census;
-    this.findings.reach(isRead(request) ? 'old_ticket_kept_by_read' : 'old_ticket_dropped');
-    if (isRead(request)) return census;
-    for (const { account } of old) if (this.full.has(account)) this.relieved.add(account);
-    return new Census(
-      census.version,
-      old.map(({ id }) => id),
-    );
+  /** Checks the state on which the first write of a batch executes. */
+  checkCleanup(after: Census): void {
+    const { model, findings } = this;
+    const { memory } = model;
+    if (model.hasKeyRecords) {
+      const wasIndexed = memory.indexedAt !== undefined;
+      memory.onWrite(model.time);
+      if (!wasIndexed && memory.runs.length > 0) findings.reach('run_indexed_after_upgrade');
+      this.extendPeriods();
+    }
+    for (const known of this.wholeTickets) {
+      const isDue = model.isActive && this.isOld(known);
+      findings.expect('ticket-retention', `whether ticket ${known.ticket.id} is kept`, isWhole(known, after), !isDue);
+      if (isDue) this.drop(known);
+    }
+    this.checkRecords(after);
+    this.compareRecords(after);
   }
 
-  check({ request, before, after }: Pick<Step, 'request' | 'before' | 'after'>): void {
+  /** Checks what a request removed, and follows its tickets. `mayLackRoom` tells whether it can have exceeded a quota. */
+  checkRequest(step: Step, mayLackRoom: () => boolean): void {
+    const { model, findings } = this;
+    const { request, before, after } = step;
+    if (model.isActive && isRead(request) && this.wholeTickets.some((known) => this.isOld(known)))
+      findings.reach('old_ticket_kept_by_read');
+    const gone = before === after ? [] : this.wholeTickets.filter((known) => !isWhole(known, after));
+    for (const known of gone.filter((each) => this.mayDelete(request, each))) model.memory.forget(known);
+    this.checkEarly(
+      step,
+      gone.filter((known) => !this.mayDelete(request, known)),
+      mayLackRoom,
+    );
+    this.noteRoom(step);
     if (before === after) return;
-    const { model, findings, keptUntil } = this;
-    for (const id of keptUntil.keys()) {
-      const isKept = after.tickets.has(id);
-      // Before protocol 4, only ticket requests drop old tickets. `checkFree` knows which ones freeing deletes.
-      const mayDrop =
-        request.op === 'free_client' || (this.isOld(id) && ['ask', 'upload_arguments'].includes(request.op));
-      if (isKept || !mayDrop)
-        findings.expect('ticket-retention', `whether ticket ${id} is kept`, isKept, before.tickets.has(id));
-      if (!isKept) keptUntil.delete(id);
+    model.memory.follow(after, model.time, (kind) => model.policyOf(kind));
+    if (model.hasKeyRecords) this.extendPeriods();
+    this.compareRecords(after);
+    const isOwnRecord = (known: Known): boolean => isShrunk(known) && 'id' in request && known.account === request.id;
+    if (request.op === 'free_client' && step.status === 'ok' && model.memory.runs.some(isOwnRecord))
+      findings.reach('record_kept_by_free');
+  }
+
+  private get wholeTickets(): Known[] {
+    return [...this.model.memory.all.values()].filter((known) => !isShrunk(known));
+  }
+
+  private isOld({ endedAt, keepMs, ticket }: Known): boolean {
+    return this.model.time >= Math.max(endedAt + keepMs, ticket.settled_early === true ? (ticket.use_by ?? 0) : 0);
+  }
+
+  /** Before protocol 4, only ticket requests drop old tickets. `checkFree` knows which ones freeing deletes. */
+  private mayDelete({ op }: StateOperation, known: Known): boolean {
+    return op === 'free_client' || (op === 'ask' && !this.model.isActive && this.isOld(known));
+  }
+
+  private extendPeriods(): void {
+    for (const policy of this.model.currentPolicies)
+      for (const known of this.model.memory.extend(policy))
+        if (known.endedAt < Infinity) this.findings.reach(isShrunk(known) ? 'record_extended' : 'ticket_extended');
+  }
+
+  private drop(known: Known): void {
+    const { model, findings } = this;
+    findings.reach('old_ticket_dropped');
+    if (this.full.has(known.account)) this.relieved.add(known.account);
+    const isRun = model.hasKeyRecords && hasRun(known.ticket);
+    if (isRun) findings.reach(known.rememberMs > 0 ? 'ticket_shrunk' : 'key_opted_out');
+    if (isRun && known.rememberMs > 0) known.firstLifeMs = lifeOf(known);
+    else model.memory.forget(known);
+  }
+
+  private checkRecords({ records }: Census): void {
+    const { model, findings } = this;
+    const { memory, time } = model;
+    const shrunk = memory.runs.filter(isShrunk);
+    const isOverdue = (known: Known): boolean => time >= memory.latestEndOf(known, time);
+    // Members visit records in the order of their first deadlines, and wait for one whose deadline has moved a little.
+    const mayWait = shrunk.some((known) => time >= known.endedAt + (known.firstLifeMs ?? 0) && !isOverdue(known));
+    for (const known of shrunk) {
+      const { id, kind } = known.ticket;
+      const isKept = records.has(id);
+      const mustStay = time < memory.earliestEndOf(known);
+      if (mustStay || (isOverdue(known) && !mayWait))
+        findings.expect('key-retention', `whether the key of ticket ${id} is remembered`, isKept, mustStay);
+      const policy = model.policyOf(kind);
+      if (mustStay && policy !== undefined && memory.outlives(known, policy)) findings.reach('record_outlives_policy');
+      if (mustStay && time >= known.endedAt + lifeOf(known)) findings.reach('record_outlives_gap');
+      if (isKept) continue;
+      findings.reach(known.gapMs > 0 ? 'key_forgotten_after_gap' : 'key_forgotten');
+      memory.forget(known);
     }
-    for (const { id, state, policy, policy_version: version } of after.tickets.values())
-      if (!isOpen(state) && !keptUntil.has(id))
-        keptUntil.set(id, model.time + (model.policies.get(policy)?.[version - 1]?.keep_ms ?? Infinity));
+  }
+
+  private compareRecords({ records, indexed }: Census): void {
+    const { runs } = this.model.memory;
+    const sorted = (ids: ReadonlySet<number>): number[] => [...ids].sort((a, b) => a - b);
+    this.findings.expect('key-retention', 'the list of key records', sorted(records), idsOf(runs.filter(isShrunk)));
+    this.findings.expect('key-retention', 'the index of actions', sorted(indexed), idsOf(runs));
+  }
+
+  /** A write that lacks bytes shrinks its account's oldest tickets, as far as their policies allow, before it fails. */
+  private checkEarly({ actor, request, result }: Step, shrunk: readonly Known[], mayLackRoom: () => boolean): void {
+    const { model, findings } = this;
+    const isFull = isFailure(result) && result.limit === 'bytes' && request.op !== 'call_app';
+    if (!isFull && shrunk.length === 0) return;
+    const own = model.memory.runs.filter((known) => !isShrunk(known) && known.account === model.accountOf(actor));
+    const allowed = own.filter(({ ticket }) => model.policyOf(ticket.kind)?.shrink_early === true);
+    const expected = isFull ? allowed : allowed.slice(0, mayLackRoom() ? shrunk.length : 0);
+    findings.expect('ticket-retention', 'the list of tickets that shrank early', idsOf(shrunk), idsOf(expected));
+    if (isFull && own.length > allowed.length) findings.reach('full_without_shrinking');
+    if (!isFull) findings.reach('room_after_early_shrink');
+    if (shrunk.some(({ rememberMs }) => rememberMs === 0)) findings.reach('early_record_without_period');
+    for (const known of shrunk) known.firstLifeMs = lifeOf(known);
   }
 
   /** Notes the writes that fit only after a drop. The check of quotas verifies their results. */
-  noteRoom({ actor, request, result }: Step): void {
+  private noteRoom({ actor, request, result }: Step): void {
     if (request.op !== 'put') return;
     const account = this.model.accountOf(actor);
     if (isFailure(result) && result.limit === 'bytes') this.full.add(account);
     if (!isFailure(result) && this.relieved.has(account)) this.findings.reach('room_after_drop');
-  }
-
-  private isOld(ticket: number): boolean {
-    return this.model.time >= (this.keptUntil.get(ticket) ?? Infinity);
   }
 }

@@ -10,7 +10,8 @@ import {
 import { JOB } from '../../clients/names';
 import type { ClientModel, Findings, Step } from './model';
 import { keyStepsOf } from './quotas';
-import { actsUnder, checkTermsScope, watchesTerms } from './terms';
+import { takesPart } from './shown-tickets';
+import { checkTermsScope, watchesTerms } from './terms';
 
 const RULE = 'client-scope';
 /** How many revisions a restricted client's watch looks back. */
@@ -45,26 +46,20 @@ export class ScopeChecker {
   ) {}
 
   check(step: Step): void {
-    const { request, result, status } = step;
+    const { actor, request, result, status } = step;
     this.checkNames(step);
     this.checkTickets(step);
     checkTermsScope(this.model, this.findings, step, this.view);
     if (request.op === 'list_clients') this.findings.expect(RULE, 'the result', status, 'NOT_PERMITTED');
     if (request.op === 'list') this.checkList({ ...step, request });
     if (!isUnorderedRead(request)) return;
-    const [answer] = this.view.evaluate([{ nonce: ZERO_DIGEST, reads: [request], reader: this.id }]);
+    const [answer] = this.view.evaluate([{ nonce: ZERO_DIGEST, reads: [request], reader: actor.keyId }]);
     this.findings.expect(RULE, 'the unordered result', { ...answer?.results[0], revision: result.revision }, result);
-    this.checkWatch();
+    this.checkWatch(actor.keyId);
   }
 
   private mayRead(name: string): boolean {
     return ['read', 'write'].includes(this.model.rightOf(this.id, name));
-  }
-
-  private takesPart(ticket: Ticket): boolean {
-    const { model, id } = this;
-    const policies = [model.policies.get(ticket.policy)?.[ticket.policy_version - 1], model.policyOf(ticket.kind)];
-    return [ticket.requester, ticket.executor].includes(id) || policies.every((policy) => actsUnder(id, policy));
   }
 
   private checkNames({ request, status, before, after }: Step): void {
@@ -114,30 +109,26 @@ export class ScopeChecker {
     const isAsked = ({ id }: Ticket): boolean =>
       request.op === 'list_tickets' || (request.op === 'get_ticket' && request.ticket === id);
     for (const each of after.tickets.values()) {
-      const isShown = tickets.some(({ id }) => id === each.id);
+      const isShown = tickets.some(({ id, partial }) => id === each.id && partial === undefined);
       if (!isShown && !isAsked(each)) continue;
-      this.findings.expect(RULE, `whether ticket ${each.id} is shown`, isShown, this.takesPart(each));
+      this.findings.expect(RULE, `whether ticket ${each.id} is shown`, isShown, takesPart(this.model, this.id, each));
       this.findings.reach(isShown ? 'ticket_shown' : 'ticket_hidden');
     }
   }
 
   private watches(change: Change): boolean {
     if (change.kind === 'terms') return watchesTerms(this.model, this.findings, this.id, change);
-    return change.kind === 'ticket' ? this.takesPart(JSON.parse(change.value) as Ticket) : this.mayRead(change.key);
+    if (change.kind !== 'ticket') return this.mayRead(change.key);
+    return takesPart(this.model, this.id, JSON.parse(change.value) as Ticket);
   }
 
-  private checkWatch(): void {
+  private checkWatch(reader: string): void {
     const { view, findings } = this;
     for (const [watched, prefix] of WATCHES) {
       const question = { of: watched, prefix, after: Math.max(0, view.revision - WATCHED_REVISIONS) };
       const all = view.changes(question)?.changes ?? [];
       const visible = all.filter((change) => this.watches(change));
-      findings.expect(
-        RULE,
-        `the watch of ${watched}`,
-        view.changes({ ...question, reader: this.id })?.changes ?? [],
-        visible,
-      );
+      findings.expect(RULE, `the watch of ${watched}`, view.changes({ ...question, reader })?.changes ?? [], visible);
       if (visible.length > 0 && visible.length < all.length) findings.reach('watch_filtered');
     }
   }

@@ -57,8 +57,9 @@ export function checkRules(
     findings.reach('share_without_rights');
   } else if (request.op === 'set_access') {
     findings.expect(RULE, 'the result', status, 'ok');
-    const { closed = model.rules.closed, default_shares: isOn } = request;
+    const { closed = model.rules.closed, default_shares: isOn, owners_by_party: byParty } = request;
     model.rules = { ...model.rules, closed, ...(isOn !== undefined && { default_shares: isOn ? 'on' : 'off' }) };
+    if (byParty !== undefined) model.rules = { ...model.rules, owners_by_party: byParty };
   } else if (request.op === 'set_namespace') {
     if (status === 'ok')
       model.namespaces.set(request.prefix, { writers: request.writers ?? [], readers: request.readers ?? [] });

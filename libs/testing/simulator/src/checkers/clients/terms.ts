@@ -41,6 +41,10 @@ function termsScopeOf(model: ClientModel, id: string) {
   return { hasPolicy, hasBudget, hasHalt };
 }
 
+/** Returns false if a caller is restricted, and the policy of a kind is outside its scope. */
+export const hasKindInScope = (model: ClientModel, id: string, kind: string): boolean =>
+  !model.isRestricted(id) || termsScopeOf(model, id).hasPolicy(model.policyOf(kind));
+
 /** Returns whether a restricted client's watch must show a change of a policy, a budget or a halt (Spec §17.7). */
 export function watchesTerms(
   model: ClientModel,

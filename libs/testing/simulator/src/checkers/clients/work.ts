@@ -82,11 +82,11 @@ export class WorkChecker {
 
   /** A refused client counts as a caller without a key. */
   private callerOf(actor: Actor | undefined, request: StateOperation): string {
-    return actor === undefined || this.model.refusalOf(actor.id, isRead(request)) !== undefined ? '' : actor.id;
+    return actor === undefined || this.model.refusalOf(actor.keyId, isRead(request)) !== undefined ? '' : actor.id;
   }
 
   private accountOf(actor: Actor | undefined, request: StateOperation): string | undefined {
-    if (actor === undefined || this.model.refusalOf(actor.id, isRead(request)) !== undefined) return undefined;
+    if (actor === undefined || this.model.refusalOf(actor.keyId, isRead(request)) !== undefined) return undefined;
     const account = this.model.accountOf(actor);
     if (account !== POOL) return account;
     if (!this.model.isLimited(POOL)) return undefined;
