@@ -192,6 +192,7 @@ const TIME_STAMPS = [
   'libs/platform/service/src/problems/certificate-watch.ts',
   'libs/sdk/client/src/swarm/{links/access-prover,moment,signed-access,swarm-client,swarm-time}.ts',
   'libs/sdk/client/src/{state/signed-channel,testing/state-link,tickets/with-ticket}.ts',
+  'libs/sdk/client/src/tickets/{action-markers,store-upkeep}.ts',
   'apps/consensus-node/src/testing/fake-sharing.ts',
   'apps/consensus-node/src/api/local-operator.ts',
   'apps/orchestrator/src/{orchestrator,status/security-status}.ts',

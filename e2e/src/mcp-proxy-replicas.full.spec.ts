@@ -109,17 +109,17 @@ describe('MCP proxies that share a PostgreSQL store and start with empty disks',
     expect(paid).toHaveLength(2);
   });
 
-  it("delete their old rows, but no interrupted run and no other program's result", async () => {
+  it('delete their old notes, but no undelivered call and no record of a ticket', async () => {
     await payAndLose(start(), 1004);
     await pool.query(`
       UPDATE concordat_tickets SET value = regexp_replace(value, '^\\d+', '0') WHERE key LIKE 'mcp-%';
       INSERT INTO concordat_tickets SELECT 'mcp-note-' || n, '0 old' FROM generate_series(1, 2500) AS n;
       INSERT INTO concordat_tickets VALUES ('ticket-a', '"begun"'), ('mcp-result-a', '0'), ('ticket-b', '{}');
-      CREATE TABLE earlier AS SELECT * FROM concordat_tickets`);
+      CREATE TABLE earlier AS SELECT * FROM concordat_tickets WHERE key ~ '^(mcp-(note|result)-|ticket-.$)'`);
     await payAndLose(start(), 1005);
     const { rows } = await pool.query('SELECT key FROM earlier NATURAL JOIN concordat_tickets ORDER BY key');
-    expect(rows).toEqual([{ key: 'store-id' }, { key: 'ticket-a' }, { key: 'ticket-b' }]);
-    expect((await start().pay(1005)).status).toBe('stored');
+    expect(rows).toEqual([{ key: 'ticket-a' }, { key: 'ticket-b' }]);
+    for (const invoice of [1004, 1005]) expect((await start().pay(invoice)).status).toBe('stored');
   });
 
   it(`run each of ${ACTIONS} actions once under random kill -9 (CONCORDAT_SEED=${SEED})`, async () => {

@@ -210,7 +210,7 @@ class ExecutorWithFileStore(Executor):
     def test_an_exclusive_ticket_blocks_tickets_with_a_lower_fencing_token(self) -> None:
         self.ticket.update(exclusive=True, id=6, fence=8)
         self.pay(lambda *_: 1)
-        self.ticket.update(id=5, fence=7)
+        self.ticket.update(id=5, fence=7, key="invoice-18")
         self.assertIn("later ticket", self.assert_ends("NO_EFFECT", mock.Mock()).message)
 
     def test_a_generator_function_is_rejected(self) -> None:

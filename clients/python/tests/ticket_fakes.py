@@ -33,7 +33,19 @@ def started(**changed: Any) -> Any:
         "cost_max": 100,
     }
     start = {"executor": client_name(PAYER.public), "store": "s", "fence": 7, "started_at": now, "use_by": now + 60_000}
-    return {"id": 5, "revision": 7, "state": "started", "exclusive": False, **action, **start, **changed}
+    return {
+        "id": 5,
+        "revision": 7,
+        "state": "started",
+        "exclusive": False,
+        "purpose": "",
+        "reason": "",
+        "policy": "pay",
+        "policy_version": 1,
+        **action,
+        **start,
+        **changed,
+    }
 
 
 def receipt_of(ticket: Any, signers: Signers = SIGNERS[:2], epoch: Epoch = EPOCH) -> Any:
@@ -69,6 +81,13 @@ class TimedRows:
 
     def put(self, rows: dict[str, str], key: str, value: str) -> None:
         rows[key] = value
+
+    def keys(self, rows: dict[str, str], prefix: str, after: str, before: str, limit: int) -> list[str]:
+        return sorted(key for key in rows if key.startswith(prefix) and after < key < before)[:limit]
+
+    def delete(self, rows: dict[str, str], keys: list[str]) -> None:
+        for key in keys:
+            rows.pop(key, None)
 
     def clock(self, _: object) -> tuple[int, int]:
         return self.now_ms, 0

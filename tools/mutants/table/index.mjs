@@ -78,6 +78,7 @@ import { NOTIFICATIONS } from './notifications.mjs';
 import { APP_CLIENT } from './app-client.mjs';
 import { APPROVER_KEYS } from './approver-keys.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
+import { KEY_MARKERS } from './key-markers.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
 import { PASSKEY_RULES } from './passkey-rules.mjs';
 import { TICKET_PAGE } from './ticket-page.mjs';
@@ -169,6 +170,7 @@ export const MUTANTS = [
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,
   ...STORED_RESULTS,
+  ...KEY_MARKERS,
   ...TICKET_KEYS,
   ...TICKET_PAGE,
   ...APPROVER_ROUTES,

@@ -213,7 +213,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/actions/run-action',
-        'waits for a run that was wrongly settled as no_effect, and then shows it to the approvers',
+        'waits for a run that was wrongly settled as no_effect, and runs again only with `reuse` and a vote',
       ),
     ],
   },

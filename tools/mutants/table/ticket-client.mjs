@@ -218,7 +218,7 @@ export const TICKET_CLIENT = [
     patches: [
       patch(
         'client/tickets/transaction-store',
-        '(await this.isStale(transaction)) ? STALE_FENCE : await effect()',
+        '(await this.refusal(transaction)) ?? (await effect())',
         'await effect()',
       ),
     ],

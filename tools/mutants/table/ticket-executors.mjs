@@ -131,7 +131,7 @@ export const TICKET_EXECUTORS = [
     name: 'heartbeat-store-ignores-fence',
     section: '15',
     rule: 'A store without a transaction rejects a stale fence.',
-    patches: [patch('client/tickets/heartbeat-store', 'await rows.isStale(transaction)', 'false')],
+    patches: [patch('client/tickets/heartbeat-store', 'await rows.refusal(transaction)', 'undefined')],
     killers: [
       test(
         'client/tickets/ticket-store',

@@ -226,3 +226,14 @@ describe('`ticket run` beside other runs', () => {
     expect(printed.errText.match(/"busy"/g)).toHaveLength(1);
   });
 });
+
+describe('`ticket run` after the swarm has forgotten its key', () => {
+  it('returns the first exit code, and runs the command again only with --reuse', async () => {
+    await setPolicy({ rule: 0, keep_ms: 500 });
+    await run({ work: () => Promise.resolve(3) });
+    member.advance(1000);
+    await setPolicy({ rule: 0 });
+    expect([await run(), runs, await tickets()]).toEqual([3, 1, []]);
+    expect([await run({ reuse: true }), runs]).toEqual([0, 2]);
+  });
+});

@@ -30,6 +30,7 @@ export interface RunParts {
   readonly args: readonly string[];
   /** True if `--once` was given, so that the user can refer to the same ticket again. */
   readonly isNamed: boolean;
+  readonly reuse?: boolean | undefined;
   readonly store: TicketStore;
   readonly effect: Pick<Effect, 'end' | 'run'>;
   readonly signal: AbortSignal;
@@ -68,6 +69,7 @@ export class Run {
       request,
       keyedBy: isNamed ? 'user' : 'call',
       asksAgain: false,
+      reuse: this.parts.reuse,
     };
     try {
       const { ticket } = await runAction(swarm.tickets, call, this.executor(), {
@@ -86,11 +88,17 @@ export class Run {
 
   private executor(): Executor<void> {
     const { swarm, request, store, effect, args, output } = this.parts;
-    const stored = storeExecutor(swarm.tickets, request, store, (ticket) => {
-      const { id, fence, key } = ticket;
-      output.event({ event: 'started', ticket: id, fence, once: key }, `concordat: ticket ${id} has started`);
-      return effect.run(args, ticket);
-    });
+    const stored = storeExecutor(
+      swarm.tickets,
+      request,
+      store,
+      (ticket) => {
+        const { id, fence, key } = ticket;
+        output.event({ event: 'started', ticket: id, fence, once: key }, `concordat: ticket ${id} has started`);
+        return effect.run(args, ticket);
+      },
+      this.parts.reuse,
+    );
     const run: Executor<void>['run'] = (ticket, options) => {
       // The exit code matters more than the report, so an outage must not delay it.
       return stored.run(ticket, { ...options, waitMs: 0 }).catch((thrown: unknown) => {
@@ -156,6 +164,8 @@ export class Run {
         'STILL_WAITING',
         `ticket ${ticket.id} is still waiting after ${durationText(waitMs)}.`,
       );
+    // The swarm has forgotten this ticket, so it cannot be settled.
+    if (code === 'UNSURE' && ticket.partial === 'shrunk') throw new CliError(EXIT.unsure, code, `${thrown.message}.`);
     if (code === 'UNSURE') {
       const advice = settleAdvice(ticket, command, swarm.tickets.id);
       throw new CliError(

@@ -58,6 +58,8 @@ class ActionCall:
     # The call then gets that ticket's result, but not its approval.
     is_equivalent: Callable[[object], bool]
     caller: Caller | None = None
+    # If True, the action may run again once the swarm has forgotten its key.
+    reuse: bool = False
 
     @functools.cached_property
     def digest(self) -> str:

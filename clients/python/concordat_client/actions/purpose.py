@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import re
-
 from ..state.errors import refusal
 from ..tickets.answers import Ticket
+from ..tickets.marker_format import caller_id_of as caller_id_of
 from ..tickets.outcomes import REASON_BYTES_MAX
 from .action_call import ActionCall
 
@@ -34,9 +33,3 @@ def purpose_of(call: ActionCall, equal: Ticket | None) -> str:
     if call.caller:
         remarks += f" [{_shortened(call.caller.label, LABEL_BYTES_MAX)} #{call.caller.id}]"
     return _shortened(call.purpose, REASON_BYTES_MAX - _size(remarks)) + remarks if call.purpose else remarks.lstrip()
-
-
-def caller_id_of(ticket: Ticket) -> str | None:
-    """Returns the id of the caller that a ticket is bound to. It comes last, so the user's text cannot replace it."""
-    found = re.search(r" #([0-9a-f]{16})\]\Z", ticket["purpose"])
-    return found[1] if found else None

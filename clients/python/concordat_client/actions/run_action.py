@@ -10,14 +10,19 @@ from ..errors import SwarmError, VerificationError
 from ..scope import interruptible
 from ..state.errors import StateError
 from ..steps import Steps
+from ..tickets.action_markers import EarlierRun
 from ..tickets.answers import Ticket
 from ..tickets.attempt import TicketedResult
 from ..tickets.client import Tickets
+from ..tickets.ended_ticket import result_of_earlier
+from ..tickets.store_access import StoreAccess
+from ..tickets.store_upkeep import StoreUpkeep
 from ..tickets.stores import TicketStore
 from .action_call import ActionCall
 from .advice import Advice
 from .approval_loop import ApprovalLoop, LoopOptions, without_run
 from .earlier_runs import INTERRUPTED, EarlierRuns
+from .remembered_run import remembered_run
 from .store_executor import StoreExecutor
 from .ticket_choice import TicketChoice
 from .ticket_states import has_run, is_unstarted, is_withdrawn, still_running, ticket_error, withdraw
@@ -34,7 +39,17 @@ class ActionOptions(NamedTuple):
 
 
 class _ActionSteps:
-    def __init__(self, tickets: Tickets, call: ActionCall, store: TicketStore | None, options: ActionOptions) -> None:
+    def __init__(
+        self,
+        tickets: Tickets,
+        call: ActionCall,
+        store: TicketStore | None,
+        options: ActionOptions,
+        marked_store: TicketStore | None = None,
+    ) -> None:
+        self._marked_store = marked_store or store
+        # The run that the last selection has found only in the store.
+        self._remembered: EarlierRun | None = None
         self._tickets = tickets
         self._call = call
         self._options = options
@@ -55,7 +70,11 @@ class _ActionSteps:
 
     def use(self, executor: StoreExecutor, ticket: Ticket) -> Steps[TicketedResult | None]:
         earlier = self._earlier
+        if self._remembered:
+            return result_of_earlier(self._remembered, self._remembered.is_own or self._call.keyed_by == "user")
         if has_run(ticket):
+            access = StoreAccess(executor.store, self._tickets.origin_id, ticket["id"], self._timeout, 0)
+            StoreUpkeep(self._tickets, access, prunes=True).after_repeat(ticket)
             return earlier.result_of(ticket)
         if ticket["state"] == "granted":
             # An equal action may have started during the wait for votes.
@@ -68,7 +87,7 @@ class _ActionSteps:
         try:
             return (yield from executor.run(self._tickets, self._call, ticket, self._options.loop.waiting))
         except StateError as failed:
-            if failed.code != "UNSURE":
+            if failed.code != "UNSURE" or "partial" in (failed.ticket or ticket):
                 raise
             raise self._report_unsure(failed.ticket or ticket) from failed.__cause__
 
@@ -76,6 +95,9 @@ class _ActionSteps:
         call = self._call
         # A cancelled call must learn the ticket of a random key, in order to withdraw it.
         with contextlib.nullcontext() if call.keyed_by == "call" else interruptible():
+            self._remembered = remembered_run(self._tickets, call, self._marked_store, self._timeout)
+            if self._remembered:
+                return self._remembered.ticket
             try:
                 ticket = self._choice.select()
             except StateError as refused:
@@ -119,6 +141,11 @@ def run_action(
     return steps.follow(lambda ticket: steps.use(executor, ticket))
 
 
-def approve_action(tickets: Tickets, call: ActionCall, options: ActionOptions) -> Steps[Ticket]:
-    """Waits for the approval of a call, and returns a ticket that is granted or has been started."""
-    return _ActionSteps(tickets, call, None, options).follow(without_run)
+def approve_action(
+    tickets: Tickets, call: ActionCall, options: ActionOptions, store: TicketStore | None = None
+) -> Steps[Ticket]:
+    """Waits for the approval of a call, and returns a ticket that is granted or has been started.
+
+    `store` is the one that will run the action.
+    """
+    return _ActionSteps(tickets, call, None, options, store).follow(without_run)

@@ -37,7 +37,9 @@ class StoreExecutor:
             wait = min(waiting.left, PAUSE_MAX_SECONDS)
             access = StoreAccess(self.store, tickets.origin_id, ticket["id"], waiting.timeout, wait)
             try:
-                outcome = yield from Attempt(tickets, access, action, CLOCK_ERROR_SECONDS).run(self._run_effect)
+                outcome = yield from Attempt(tickets, access, action, CLOCK_ERROR_SECONDS, call.reuse, prunes=True).run(
+                    self._run_effect
+                )
                 # The effect may have run in an earlier attempt of this call, which could not report the outcome.
                 return {**outcome, "result": self._returned[0], "repeated": False} if self._returned else outcome
             except SwarmError as failed:

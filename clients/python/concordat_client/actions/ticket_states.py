@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from ..state.errors import StateError
 from ..tickets.answers import Ticket
+from ..tickets.ended_ticket import ticket_error as ticket_error
 
 if TYPE_CHECKING:
     from ..tickets.client import Tickets
@@ -58,10 +59,6 @@ def withdraw(tickets: Tickets, ticket: Ticket, why: str, timeout: float) -> Tick
         if refused.code != "WRONG_STATE":
             raise
         return refused.ticket or ticket
-
-
-def ticket_error(code: str, message: str, ticket: Ticket | None) -> StateError:
-    return StateError(408 if code == "STILL_WAITING" else 409, code, message, {"ticket": ticket})
 
 
 def _with_reason(text: str, reason: str) -> str:

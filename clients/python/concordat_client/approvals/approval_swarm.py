@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import os
 from collections.abc import Callable
@@ -14,6 +15,7 @@ from ..actions.run_action import ActionOptions, approve_action, run_action
 from ..actions.store_executor import StoreExecutor
 from ..aio.swarm import AsyncSwarm
 from ..contexts.resolver import resolve_context
+from ..errors import SwarmError
 from ..shell import shell_word
 from ..state.errors import StateError
 from ..state.requests import TIMEOUT_SECONDS
@@ -21,7 +23,9 @@ from ..steps import Steps
 from ..swarm import Swarm
 from ..tickets.answers import Ticket
 from ..tickets.attempt import TicketedResult
-from ..tickets.files import file_store, make_folder
+from ..tickets.durable_files import make_folder
+from ..tickets.files import file_store
+from ..tickets.stores import TicketStore
 from ..tickets.ticket_wait import TicketWait
 from ..user_folders import MOVE_STATE, keeping, setting, state_folder
 from .context_swarm import context_swarm
@@ -59,14 +63,17 @@ class ApprovalSwarm:
         self._waiting.check_swarm = self._local.check_present if self._local else None
 
     def request(self, call: ActionCall) -> Steps[Ticket]:
-        return approve_action(self.tickets, call, self._action_options(waits_for_votes=True))
+        store = None
+        # Another process may run the action, so this one needs no store.
+        with contextlib.suppress(OSError, SwarmError):
+            store = self._open_store()
+        return approve_action(self.tickets, call, self._action_options(waits_for_votes=True), store)
 
     def run(
         self, call: ActionCall, effect: Callable[[], object], waits_for_votes: bool = True
     ) -> Steps[TicketedResult]:
-        store = self._options.get("store") or self._default_store()
-        opened = file_store(store) if isinstance(store, (str, os.PathLike)) else without_transaction(store)
-        return run_action(self.tickets, call, StoreExecutor(opened, effect), self._action_options(waits_for_votes))
+        executor = StoreExecutor(self._open_store(), effect)
+        return run_action(self.tickets, call, executor, self._action_options(waits_for_votes))
 
     def warn(self, message: str) -> None:
         notify_once(self.tickets.swarm_id, message)
@@ -77,6 +84,10 @@ class ApprovalSwarm:
                 f"{problem}: set the option `key` to name the action, `repeat=True` to run each call, "
                 "or `repeat=False` to keep this default"
             )
+
+    def _open_store(self) -> TicketStore:
+        store = self._options.get("store") or self._default_store()
+        return file_store(store) if isinstance(store, (str, os.PathLike)) else without_transaction(store)
 
     def _default_store(self) -> Path:
         """Creates the directory. Raises OSError if it is read-only, which would otherwise show after the approval."""

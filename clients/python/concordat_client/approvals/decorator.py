@@ -158,6 +158,8 @@ def require_approval(function: Function | None = None, /, **options: Unpack[Appr
         key: The idempotency key. Default: a digest of the arguments, so an identical call returns the stored result.
         repeat: If True, each call is a new action with its own approval. It excludes `key`. False selects the default
             key without a warning.
+        reuse: If True, the function may run again for a key that the swarm has forgotten. By default, the store
+            refuses that.
         omit: The names of parameters to leave out of the ticket, such as a framework's context. `key` or a
             `resource` function must then name the user, unless `repeat` is True.
         cost: The integer to charge to the policy's budget. Count money in cents. Default: 0, with a warning.

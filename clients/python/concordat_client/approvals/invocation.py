@@ -99,6 +99,7 @@ class Invocation:
             comparable=lambda other: normalized(other, (TYPE, UNSET)),
             is_equivalent=lambda other: is_same_json(normalized(other), normalized(arguments)),
             caller=caller,
+            reuse=bool(options.get("reuse")),
         )
         # An invalid call must fail before it withdraws a ticket.
         check_name("key", action.key)

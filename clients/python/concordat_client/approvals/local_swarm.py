@@ -21,7 +21,7 @@ from ..errors import SwarmError
 from ..files import read_key
 from ..native import SEED_BYTES
 from ..swarm import Swarm
-from ..tickets.files import create_file, make_folder
+from ..tickets.durable_files import create_file, make_folder
 from ..user_folders import MOVE_CONFIG, config_folder, keeping
 
 

@@ -21,6 +21,7 @@ class ApprovalOptions(TypedDict, total=False):
     kind: str | None
     key: str | Callable[..., str] | None
     repeat: bool | None
+    reuse: bool | None
     omit: str | Sequence[str] | None
     cost: int | Callable[..., int] | None
     resource: str | Callable[..., str] | None
@@ -45,8 +46,9 @@ def check_options(kind: str, options: ApprovalOptions) -> None:
     if kind in ("", "<lambda>"):
         raise TypeError('kind: the function has no name, so pass an option such as kind="pay"')
     check_identifier("kind", kind)
-    if not isinstance(options.get("repeat"), (bool, type(None))):
-        raise TypeError("repeat: must be True or False")
+    for name in "repeat", "reuse":
+        if not isinstance(options.get(name), (bool, type(None))):
+            raise TypeError(f"{name}: must be True or False")
     if options.get("repeat") and options.get("key") is not None:
         raise TypeError("repeat: makes each call a new action, so it cannot be combined with `key`")
     swarm = options.get("swarm")

@@ -9,7 +9,7 @@ import logging
 import time
 import uuid
 from collections.abc import Callable, Mapping
-from typing import Any, NamedTuple, TypedDict
+from typing import Any, NamedTuple
 
 from .. import moment
 from ..aio.call import Interrupted
@@ -17,24 +17,29 @@ from ..errors import SwarmError, VerificationError
 from ..pools import UNLIMITED
 from ..state.errors import StateError
 from ..steps import Steps, Switch
+from .action_markers import ActionMarkers
 from .answers import Ticket, TicketReceipt
 from .arguments import action_digest
 from .client import Tickets
 from .database_errors import is_constraint_violation, is_transient, is_value_too_long, is_write_forbidden
 from .effects import effect_turn
+from .ended_ticket import DAMAGED as DAMAGED
+from .ended_ticket import TicketedResult as TicketedResult
+from .ended_ticket import result_of_earlier, ticket_error
+from .ended_ticket import result_of_ended as result_of_ended
 from .lazy_results import completed
-from .outcomes import NOT_STORED, done, failed, no_effect, read_result, without_result
+from .outcomes import done, failed, no_effect, read_result, without_result
 from .own_failures import is_own_failure
 from .receipts import grant_error
 from .store_access import StoreAccess, store_failed
-from .stores import EffectError, EndRecord, RunRecord, StoredOutcome
+from .store_upkeep import StoreUpkeep
+from .stores import KEY_TAKEN, EffectError, EndRecord, Marker, RunRecord, StoredOutcome
 
 # The reason that the ticket records if the effect raises. A fixed text is used because the reason is public, and the
 # exception's message could contain a secret.
 THREW = "the effect threw an error"
 INTERRUPTED = "the call was cancelled during the effect"
 SETTLED = "the ticket was settled before its effect began"
-DAMAGED = "its record in the store is damaged, or belongs to another action"
 LEFT_TRANSACTION = "the effect ended its transaction itself"
 # The maximum number of attempts if the transaction fails with an unrecognized error after the effect has returned. The
 # commit may have succeeded with only its acknowledgement lost. In that case, the next attempt finds the stored outcome.
@@ -62,23 +67,6 @@ class EffectContext:
         self.cost = cost
 
 
-class _Warned(TypedDict, total=False):
-    warning: str
-
-
-class TicketedResult(_Warned):
-    """The result of a function that `with_ticket` decorates.
-
-    `result` is the effect's return value. If `repeated` is True, the effect ran in an earlier call, and `result` is
-    read from the store. `warning` is present if the result could not be stored unchanged, or if the charge
-    was invalid.
-    """
-
-    result: Any
-    ticket: Ticket
-    repeated: bool
-
-
 Effect = Callable[[Any, EffectContext], object]
 
 
@@ -97,43 +85,26 @@ class _Run(NamedTuple):
     value: object = None
 
 
-def _error(code: str, message: str, ticket: Ticket) -> StateError:
-    return StateError(409, code, message, {"ticket": ticket})
-
-
 def _reason_of(raised: Exception) -> str:
     return INTERRUPTED if isinstance(raised, Interrupted) else THREW
-
-
-def result_of_ended(ticket: Ticket, record: RunRecord) -> TicketedResult:
-    """Returns the result of a ticket whose outcome the swarm has, or raises its error.
-
-    The ticket may have been settled, so its state counts even if the store's record differs.
-    """
-    state = ticket["state"]
-    summary = f"ticket {ticket['id']} is {state}"
-    stored = record if isinstance(record, dict) and record["outcome"] == "done" else None
-    result, warning = read_result(stored) if stored else (None, "")
-    if state != "done":
-        conflict = ", but the store shows that its effect completed, so check before you repeat it" if stored else ""
-        error = _error(state.upper(), f"{summary}{conflict}: {ticket['reason']}", ticket)
-        error.result = result
-        raise error
-    answer = TicketedResult(result=result, ticket=ticket, repeated=True)
-    if record == "damaged":
-        answer["warning"] = f"{summary}, but its result is not available: {DAMAGED}"
-    elif stored is None:
-        missing = f"{summary}, but this store has no result: it was settled, or ran with another store"
-        answer["warning"] = ticket["reason"] if ticket["reason"].startswith(NOT_STORED) else missing
-    elif warning:
-        answer["warning"] = warning
-    return answer
 
 
 class Attempt:
     """One call of a function that `with_ticket` decorates."""
 
-    def __init__(self, tickets: Tickets, access: StoreAccess, action: Action, clock_error: float) -> None:
+    def __init__(
+        self,
+        tickets: Tickets,
+        access: StoreAccess,
+        action: Action,
+        clock_error: float,
+        reuse: bool = False,
+        prunes: bool = False,
+    ) -> None:
+        self._markers = ActionMarkers(tickets, access, reuse)
+        self._upkeep = StoreUpkeep(tickets, access, prunes)
+        # The marker that this call's ticket claims before its effect.
+        self._marker: Marker | None = None
         self._tickets = tickets
         self._access = access
         self._store = access.store
@@ -150,6 +121,7 @@ class Attempt:
         # The error with which the store rejected the result as too long.
         self._too_long: Exception | None = None
         self._unknown_failures = 0
+        self._has_store_failed = False
 
     def run(self, effect: Effect, takes_turns: bool = False) -> Steps[TicketedResult]:
         access = self._access
@@ -168,7 +140,7 @@ class Attempt:
                 raise
             if refused.ticket["state"] in ("done", "failed", "no_effect"):
                 yield Switch(UNLIMITED, is_required=True)
-                return result_of_ended(refused.ticket, self._record_of_ended(refused.ticket))
+                return self._repeat(refused.ticket)
             if refused.ticket["store"] != self._store.id:
                 raise
             # The ticket was started earlier with this store, but members no longer allow it to run. Store the outcome
@@ -194,8 +166,11 @@ class Attempt:
             with effect_turn(self._store.id, access.timeout) if takes_turns else contextlib.nullcontext():
                 return self._act(effect, receipt, transaction, asked)
 
+        self._marker, earlier = self._markers.claim(ticket)
+        if earlier:
+            return self._keep(ticket, KEY_TAKEN)
         try:
-            stored = access.once(ticket, work, self._should_retry)
+            stored = access.once(ticket, work, self._should_retry, self._marker)
         except Exception as raised:
             if not self._has_run or access.has_timed_out:
                 raise
@@ -206,6 +181,19 @@ class Attempt:
     def _is_own(self, ticket: Ticket) -> bool:
         return (ticket["executor"], ticket["digest"]) == (self._tickets.id, self._digest)
 
+    def _repeat(self, ticket: Ticket) -> TicketedResult:
+        """Handles a ticket whose outcome the swarm already has."""
+        record = self._record_of_ended(ticket)
+        if earlier := self._earlier_result(ticket, ticket["reason"]):
+            return earlier
+        self._upkeep.after_repeat(ticket)
+        return result_of_ended(ticket, record)
+
+    def _earlier_result(self, ticket: Ticket, reason: str) -> TicketedResult | None:
+        """Returns the outcome of the run because of which the store has refused a ticket."""
+        earlier = self._markers.last_run(ticket) if reason == KEY_TAKEN["reason"] else None
+        return result_of_earlier(earlier, earlier.is_own) if earlier else None
+
     def _record_of_ended(self, ticket: Ticket) -> RunRecord:
         if ticket["store"] != self._store.id or self._access.inspect(ticket) == "running":
             return None
@@ -214,7 +202,9 @@ class Attempt:
 
     def _keep(self, ticket: Ticket, stored: StoredOutcome) -> EndRecord:
         """Stores the outcome, unless the store already has a record of the ticket."""
-        return self._access.once(ticket, lambda _: stored)
+        # A rollback has removed the marker, which an action that has failed needs.
+        marker = self._marker if stored["outcome"] == "failed" else None
+        return self._access.once(ticket, lambda _: stored, marker=marker)
 
     def _act(self, effect: Effect, receipt: TicketReceipt, transaction: Any, asked: moment.Moment) -> StoredOutcome:
         """Checks that the ticket is still valid, and runs the effect.
@@ -287,6 +277,7 @@ class Attempt:
         Raises if no outcome can be recorded. The ticket then stays open, and a later call can finish it.
         """
         if not self._store.rolls_back:
+            self._has_store_failed = True
             return None if self._own is None else without_result(self._own.stored, raised)
         if self._raised is None:
             if not is_constraint_violation(raised):
@@ -319,9 +310,16 @@ class Attempt:
         own = self._run_of(stored)
         ticket = self._finish(known, stored, None if own is None else own.value)
         reason = stored.get("reason") or ""
+        # Only a run of this call proves that the marker is the ticket's. A rollback may have removed it again.
+        is_claimed = self._has_run and not self._store.rolls_back
+        # A database that has just failed would hold back the result again.
+        if not self._has_store_failed:
+            self._upkeep.after_report(ticket, stored, self._marker if is_claimed else None)
+        if earlier := self._earlier_result(ticket, reason):
+            return earlier
         if stored["outcome"] != "done":
             message = f"ticket {known['id']} is {stored['outcome']}: {reason}"
-            raise _error(stored["outcome"].upper(), message, ticket) from self._raised
+            raise ticket_error(stored["outcome"].upper(), message, ticket) from self._raised
         result, reason = read_result(stored) if own is None else (own.value, reason)
         answer = TicketedResult(result=result, ticket=ticket, repeated=own is None)
         if reason:
@@ -334,10 +332,10 @@ class Attempt:
         """Handles an effect that began and is no longer running, but has no usable outcome in the store."""
         name = f"ticket {known['id']}"
         if not self._has_run and not is_damaged:
-            raise _error("UNSURE", f"the effect of {name} has begun, but this store has no outcome for it", known)
+            raise ticket_error("UNSURE", f"the effect of {name} has begun, but this store has no outcome for it", known)
         why = DAMAGED if is_damaged else LEFT_TRANSACTION if self._raised is None else _reason_of(self._raised)
         ticket = self._finish(known, {"outcome": "unsure", "reason": why}, None)
-        raise _error("UNSURE", f"{why}: inspect the resource, then settle {name}", ticket) from self._raised
+        raise ticket_error("UNSURE", f"{why}: inspect the resource, then settle {name}", ticket) from self._raised
 
     def _finish(self, known: Ticket, end: Mapping[str, Any], result: object) -> Ticket:
         fields: Any = {field: end.get(field) for field in ("outcome", "cost", "result", "reason")}
@@ -351,6 +349,6 @@ class Attempt:
             message = (
                 f"ticket {known['id']} is {end['outcome']} in the store, but the swarm has not recorded that: {refused}"
             )
-            error = _error("UNREPORTED", message, now or known)
+            error = ticket_error("UNREPORTED", message, now or known)
             error.result = result
             raise error from refused

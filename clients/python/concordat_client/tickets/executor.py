@@ -72,6 +72,7 @@ def with_ticket(
     resource: str | Callable[[Any], str] = ...,
     cost: Callable[[Any], int] | None = ...,
     clock_error: float = ...,
+    reuse: bool = ...,
 ) -> _Decorator: ...
 
 
@@ -84,6 +85,7 @@ def with_ticket(
     resource: str | Callable[[Any], str] = ...,
     cost: Callable[[Any], int] | None = ...,
     clock_error: float = ...,
+    reuse: bool = ...,
 ) -> Callable[[Effect], AsyncTicketedCall]: ...
 
 
@@ -95,6 +97,7 @@ def with_ticket(
     resource: str | Callable[[Any], str] = "",
     cost: Callable[[Any], int] | None = None,
     clock_error: float = CLOCK_ERROR_SECONDS,
+    reuse: bool = False,
 ) -> Any:
     """Decorates `effect(arguments, context)` so that it runs only with a granted ticket, and at most once per ticket.
 
@@ -110,6 +113,7 @@ def with_ticket(
         resource: The ticket's resource, or a function that computes it from the arguments.
         cost: Computes the cost from the arguments. A ticket with a lower `cost_max` does not start.
         clock_error: The seconds by which this machine's clock may be behind.
+        reuse: If True, a new ticket may run although the store has run its kind and key before.
 
     The decorated function raises StateError, with the effect's exception as `__cause__`. The code is that of a
     rejected `start`, or one of these:
@@ -154,7 +158,7 @@ def with_ticket(
             check_cost("cost", price)
         action = Action(kind, resource(copied) if callable(resource) else resource, copied, salt, price)
         access = StoreAccess(store, client.tickets.origin_id, id_of(ticket), timeout, wait)
-        return Attempt(client.tickets, access, action, clock_error)
+        return Attempt(client.tickets, access, action, clock_error, reuse is True)
 
     def decorate(effect: Effect) -> TicketedCall | AsyncTicketedCall:
         def call(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import contextlib
-import errno
 import json
 import os
 import re
-import sys
 import time
 import uuid
 from collections.abc import Callable
@@ -15,10 +12,14 @@ from pathlib import Path
 from typing import cast
 
 from ..files import read_bytes
+from .durable_files import create_file, discard, make_folder, sync, text_of
+from .file_pruning import FilePruning
+from .marker_files import MarkerFiles
 from .outcomes import without_result
 from .record_check import parse_record
 from .run_marker import is_running, run_marker
 from .stores import (
+    KEY_TAKEN,
     STALE_FENCE,
     Fence,
     StoredGrant,
@@ -27,77 +28,13 @@ from .stores import (
     TicketStore,
     accepts_deprecated_keyword,
     check_same_store,
+    marker_of,
 )
 from .waiting import next_pause
 
 
-def _sync(descriptor: int) -> None:
-    os.fsync(descriptor)
-    if sys.platform == "darwin":
-        import fcntl
-
-        # On macOS, fsync leaves the data in the drive's cache. Not every file system supports F_FULLFSYNC.
-        with contextlib.suppress(OSError):
-            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
-
-
-def _sync_folder(folder: Path) -> None:
-    # Windows cannot open a directory.
-    if sys.platform == "win32":
-        return
-    try:
-        descriptor = os.open(folder, os.O_RDONLY)
-        try:
-            _sync(descriptor)
-        finally:
-            os.close(descriptor)
-    except OSError as error:
-        # Some file systems cannot sync a directory. Any other error may be a lost write.
-        if error.errno not in (errno.EPERM, errno.EISDIR, errno.EINVAL, errno.ENOTSUP):
-            raise
-
-
-def make_folder(folder: Path) -> None:
-    for missing in [each for each in (*reversed(folder.parents), folder) if not each.is_dir()]:
-        missing.mkdir(0o700, exist_ok=True)
-        _sync_folder(missing.parent)
-
-
-def _discard(file: Path) -> None:
-    """Deletes a file that is harmless if it stays. Windows refuses while the file is open under any of its names."""
-    with contextlib.suppress(FileNotFoundError, PermissionError):
-        file.unlink()
-
-
-def create_file(file: Path, text: str) -> bool:
-    """Creates a file atomically and durably, and returns False if it already exists.
-
-    If several processes try concurrently, exactly one succeeds.
-    """
-    draft = file.with_name(f".{uuid.uuid4()}")
-    try:
-        with open(draft, "xb", opener=lambda path, flags: os.open(path, flags, 0o600)) as written:
-            written.write(text.encode())
-            written.flush()
-            _sync(written.fileno())
-        os.link(draft, file)
-        return True
-    except FileExistsError:
-        return False
-    finally:
-        _discard(draft)
-        _sync_folder(file.parent)
-
-
 def _id_in(folder: Path) -> str:
     return read_bytes(folder / "store-id").decode().strip()
-
-
-def _text_of(file: Path) -> str | None:
-    try:
-        return read_bytes(file).decode(errors="replace")
-    except FileNotFoundError:
-        return None
 
 
 def _is_stale(folder: Path, fence: Fence) -> bool:
@@ -111,7 +48,7 @@ def _is_stale(folder: Path, fence: Fence) -> bool:
     create_file(fences / str(fence.value), "")
     seen = [int(name) for name in os.listdir(fences) if re.fullmatch("[0-9]+", name)]
     for lower in (each for each in seen if each < fence.value):
-        _discard(fences / str(lower))
+        discard(fences / str(lower))
     return any(each > fence.value for each in seen)
 
 
@@ -128,6 +65,7 @@ class _TicketFiles:
     def __init__(self, folder: Path, grant: StoredGrant) -> None:
         self._folder = folder
         self._fence = grant.fence
+        self._claim = marker_of(grant)
         self._begun = folder / f"{grant.ticket}.begun"
         self._outcome_file = folder / f"{grant.ticket}.json"
 
@@ -155,7 +93,7 @@ class _TicketFiles:
         return self._read_end()
 
     def _marker(self) -> str | None:
-        text = _text_of(self._begun)
+        text = text_of(self._begun)
         return None if text is None else text.partition("\n")[0]
 
     def _try_run(self, work: Callable[[None], StoredOutcome]) -> StoredOutcome | None:
@@ -163,11 +101,15 @@ class _TicketFiles:
         with run_marker(self._folder) as marker:
             if not create_file(self._begun, f"{marker}\n"):
                 return None
-            return self._write_end(STALE_FENCE if self._is_stale() else work(None))
+            return self._write_end(self._refusal() or work(None))
 
-    def _is_stale(self) -> bool:
+    def _refusal(self) -> StoredOutcome | None:
+        """Records the fence and claims the marker. Returns the ticket's outcome if either forbids the run."""
+        claim = self._claim
         try:
-            return self._fence is not None and _is_stale(self._folder, self._fence)
+            if self._fence is not None and _is_stale(self._folder, self._fence):
+                return STALE_FENCE
+            return KEY_TAKEN if claim and MarkerFiles(self._folder).add(claim) != claim.text else None
         except OSError:
             # The effect has not begun, so a later call may run it.
             self._begun.unlink()
@@ -183,13 +125,13 @@ class _TicketFiles:
             with open(self._begun, "ab") as begun:
                 begun.write(f"{json.dumps(stored)}\n.".encode())
                 begun.flush()
-                _sync(begun.fileno())
+                sync(begun.fileno())
         return stored
 
     def _read_end(self) -> StoredOutcome | None:
-        text = _text_of(self._outcome_file)
+        text = text_of(self._outcome_file)
         if text is None:
-            line = re.search(r"\n(.+)\n\.$", _text_of(self._begun) or "")
+            line = re.search(r"\n(.+)\n\.$", text_of(self._begun) or "")
             text = line[1] if line else None
         return None if text is None else cast(StoredOutcome, parse_record(text))
 
@@ -203,6 +145,8 @@ class _FileStore:
         if not (folder / "store-id").exists():
             create_file(folder / "store-id", str(uuid.uuid4()))
         self.id, self._folder = _id_in(folder), folder
+        self.markers = MarkerFiles(folder)
+        self.pruning = FilePruning(folder, self.markers)
 
     @accepts_deprecated_keyword
     def once(self, grant: StoredGrant, work: Callable[[None], StoredOutcome]) -> StoredOutcome | None:

@@ -18,7 +18,8 @@ from typing import Any, Protocol, cast
 from .database_errors import is_transient
 from .outcomes import without_result
 from .record_check import parse_record
-from .stores import BEGUN, STALE_FENCE, StoredGrant, StoredOutcome, TicketRecord, TicketRows, TicketTable
+from .stores import BEGUN, StoredGrant, StoredOutcome, TableMarkers, TicketRecord, TicketRows
+from .table_pruning import PrunableTable, TablePruning
 from .waiting import Calls, next_pause
 
 HEARTBEAT_SECONDS = 2.0
@@ -36,7 +37,7 @@ _tickets = Calls()
 _unused_runs: collections.deque[str] = collections.deque(maxlen=10_000)
 
 
-class TimedTable(TicketTable, Protocol):
+class TimedTable(PrunableTable, Protocol):
     """A ticket table whose database has a clock. Its transactions raise if the table was emptied."""
 
     def clock(self, transaction: Any, /) -> tuple[int, int]:
@@ -87,9 +88,9 @@ class _Run:
                 known = self._read(transaction)
                 if known is not None:
                     return known
-                if self._rows.is_stale(transaction):
-                    self._table.put(transaction, self._rows.key, json.dumps(STALE_FENCE))
-                    return STALE_FENCE
+                if refusal := self._rows.refusal(transaction):
+                    self._table.put(transaction, self._rows.key, json.dumps(refusal))
+                    return refusal
                 self._table.put(transaction, self._rows.key, BEGUN)
                 self._write_heartbeat(transaction)
                 has_written = True
@@ -158,6 +159,8 @@ class HeartbeatStore:
 
     def __init__(self, table: TimedTable) -> None:
         self.id = table.id
+        self.markers = TableMarkers(table)
+        self.pruning = TablePruning(table)
         self._table = table
 
     def once(self, grant: StoredGrant, work: Callable[[None], StoredOutcome]) -> StoredOutcome | None:

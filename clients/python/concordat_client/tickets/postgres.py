@@ -145,6 +145,14 @@ class _Table:
         insert = f"INSERT INTO {self._name} (key, value) VALUES (%s, %s)"
         _execute(connection, f"{insert} ON CONFLICT (key) DO UPDATE SET value = excluded.value", key, value)
 
+    def keys(self, connection: Any, prefix: str, after: str, before: str, limit: int) -> list[str]:
+        found = f"SELECT key FROM {self._name} WHERE key > %s AND key < %s AND key LIKE %s ORDER BY key LIMIT {limit}"
+        query = f"SELECT array_to_json(ARRAY({found}))::text"
+        return list(json.loads(_execute(connection, query, after, before, f"{prefix}%")))
+
+    def delete(self, connection: Any, keys: list[str]) -> None:
+        _execute(connection, f"DELETE FROM {self._name} WHERE key = ANY (string_to_array(%s, ' '))", " ".join(keys))
+
     def clock(self, connection: Any) -> tuple[int, int]:
         now_ms, started_ms = json.loads(_execute(connection, CLOCK))
         return now_ms, started_ms

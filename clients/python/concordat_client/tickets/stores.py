@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import abc
 import functools
 import json
 from collections.abc import Callable
@@ -70,7 +71,36 @@ class StoredGrant(NamedTuple):
     fence: Fence | None = None
 
 
+class Marker(NamedTuple):
+    """A short text that a store keeps for ever, so that it runs an action once also under different tickets."""
+
+    name: str
+    text: str
+
+
+class MarkedGrant(StoredGrant):
+    """A grant with the marker to claim before the effect. It still has two items, which a user's store may unpack."""
+
+    marker: Marker
+
+
+def marker_of(grant: StoredGrant) -> Marker | None:
+    return grant.marker if isinstance(grant, MarkedGrant) else None
+
+
+class StoreMarkers(abc.ABC):
+    """The attribute `markers` of a built-in store. Any other store receives its markers through `once`."""
+
+    @abc.abstractmethod
+    def read(self, name: str) -> str | None: ...
+
+    @abc.abstractmethod
+    def add(self, marker: Marker) -> str | None:
+        """Writes a marker durably, unless its name has one. Returns the text that counts."""
+
+
 STALE_FENCE = StoredOutcome(outcome="no_effect", cost=0, reason="the resource has seen a later ticket")
+KEY_TAKEN = StoredOutcome(outcome="no_effect", cost=0, reason="the store has run this key under another ticket")
 
 
 def stored_grant(swarm_id: str, ticket: Ticket) -> StoredGrant:
@@ -171,6 +201,28 @@ class TicketTable(Protocol):
         """Inserts or updates the row, which stays locked until the transaction ends."""
 
 
+def _claim(table: TicketTable, transaction: Any, marker: Marker) -> str:
+    """Writes a marker unless its row exists, and returns the row's text. The transaction must hold its lock."""
+    known = table.get(transaction, marker.name)
+    if known is None:
+        table.put(transaction, marker.name, marker.text)
+    return marker.text if known is None else known
+
+
+class TableMarkers(StoreMarkers):
+    def __init__(self, table: TicketTable) -> None:
+        self._table = table
+
+    def read(self, name: str) -> str | None:
+        with self._table.transaction() as transaction:
+            return self._table.get(transaction, name)
+
+    def add(self, marker: Marker) -> str:
+        with self._table.transaction() as transaction:
+            self._table.put(transaction, f"lock-{marker.name}", "1")
+            return _claim(self._table, transaction, marker)
+
+
 class TicketRows:
     """The database operations of one `once` call. The TypeScript client writes the same rows in the same order."""
 
@@ -202,18 +254,20 @@ class TicketRows:
         return None if known == BEGUN else cast(StoredOutcome, parse_record(known))
 
     def lock(self, transaction: Any) -> None:
-        """Locks the ticket and its resource by writing a row for each.
+        """Locks the ticket, its resource and its marker by writing a row for each.
 
         A read would not lock a row, but a write waits for all other transactions that wrote the same row.
         Afterwards, either reads see the commits of those transactions, or the database aborts this transaction.
 
-        Both writes must precede the first read, because some databases take their snapshot at the first read.
+        All writes must precede the first read, because some databases take their snapshot at the first read.
         """
         ticket, fence = self._grant
         self._may_have_lost = True
         self._table.put(transaction, f"lock-{ticket}", "1")
         if fence:
             self._table.put(transaction, f"lock-{fence.resource}", str(fence.value))
+        if marker := marker_of(self._grant):
+            self._table.put(transaction, f"lock-{marker.name}", "1")
         self._may_have_lost = False
 
     def _run(self, transaction: Any, work: Callable[[Any], StoredOutcome]) -> str:
@@ -225,7 +279,7 @@ class TicketRows:
         own_row = self.key if self._marks_begun else f"lock-{self._grant.ticket}"
         before = table.get(transaction, own_row)
         try:
-            text = json.dumps(STALE_FENCE if self.is_stale(transaction) else work(transaction))
+            text = json.dumps(self.refusal(transaction) or work(transaction))
         except Exception as raised:
             classify_failure(raised, transaction, lambda: table.get(transaction, own_row) == before)
             raise
@@ -241,7 +295,14 @@ class TicketRows:
         table.put(transaction, self.key, text)
         return text
 
-    def is_stale(self, transaction: Any) -> bool:
+    def refusal(self, transaction: Any) -> StoredOutcome | None:
+        """Records the fence and claims the marker. Returns the ticket's outcome if either forbids the run."""
+        if self._is_stale(transaction):
+            return STALE_FENCE
+        marker = marker_of(self._grant)
+        return KEY_TAKEN if marker and _claim(self._table, transaction, marker) != marker.text else None
+
+    def _is_stale(self, transaction: Any) -> bool:
         fence = self._grant.fence
         if not fence:
             return False
@@ -270,6 +331,7 @@ class TransactionStore:
     ) -> None:
         self._keeping_settings = keeping_settings
         self.id = table.id
+        self.markers = TableMarkers(table)
         self._table = table
         self._marks_begun = marks_begun
 

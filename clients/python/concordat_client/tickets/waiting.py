@@ -57,10 +57,14 @@ class Calls:
     def __contains__(self, key: Hashable) -> bool:
         return key in self._calls
 
+    def calls(self, key: Hashable) -> list[object]:
+        with self._changed:
+            return list(self._calls.get(key, ()))
+
     @contextlib.contextmanager
-    def entered(self, key: Hashable) -> Iterator[object]:
+    def entered(self, key: Hashable, described: object = None) -> Iterator[object]:
         """Registers a call for the duration of the block."""
-        call = object()
+        call = described or object()
         with self._changed:
             calls = self._calls.setdefault(key, [])
             calls.append(call)

@@ -57,6 +57,7 @@ export type { ActionCall, ActionOptions, Caller, CommandOf, Executor } from './a
 export { revokeCommand, settleAdvice } from './actions/advice';
 export { equalTickets, LATEST_MAX } from './actions/equal-tickets';
 export { currentPolicy, hasReplacedApprovers } from './actions/replaced-approvers';
+export { hasBegunKey } from './actions/remembered-run';
 export { runAction } from './actions/run-action';
 export { storeExecutor } from './actions/store-executor';
 export { linkAudience, type LinkCache, linksText, type VoteLink, voteLinks } from './approvals/vote-links';

@@ -19,6 +19,7 @@ import { ticketLinks } from '../../ticket/links';
 
 interface RunOptions extends AskOptions {
   readonly once?: string;
+  readonly reuse?: boolean;
   readonly wait?: number;
   readonly store?: string;
 }
@@ -44,6 +45,10 @@ export function registerTicketRun(ticket: Command, session: Session): void {
     .option(
       '--once <key>',
       'ticket key: your name for this action, such as release-1.2; a second run with the same name does not run the command again (default: a random name)',
+    )
+    .option(
+      '--reuse',
+      'run the command again if the swarm has forgotten the key of --once, and only the store remembers it',
     )
     .addOption(waitOption())
     .option(
@@ -148,6 +153,7 @@ async function askAndRun(job: Job, swarm: StateClient, signal: AbortSignal, sess
     ...{ swarm, args, store, signal, linkOf },
     request: await withAgain(swarm.tickets, ask, options),
     isNamed: options.once !== undefined,
+    reuse: options.reuse,
     effect: new Effect(session.env, signal),
     waitMs: options.wait,
     timeoutMs: options.timeoutMs,

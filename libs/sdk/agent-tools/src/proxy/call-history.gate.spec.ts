@@ -204,3 +204,38 @@ describe('a repeated call through the MCP proxy', () => {
     },
   );
 });
+
+describe('an identical call after the swarm has forgotten its ticket', () => {
+  const FORGETFUL = { keep_ms: 500 };
+
+  /** Deletes the ended tickets, and starts a proxy whose policy does not allow reuse. */
+  async function later(proxy: TestProxy): Promise<TestProxy> {
+    await proxy.stop();
+    scene.member.advance(1000);
+    expect(await scene.states()).toEqual([]);
+    return start();
+  }
+
+  it('returns the stored result if it was not delivered, and then is a new action', async () => {
+    const first = await start({}, FORGETFUL);
+    await first.lose();
+    const proxy = await later(first);
+    expect([(await proxy.call()).status, proxy.calls]).toEqual(['stored', []]);
+    expect([(await proxy.call()).result, proxy.calls]).toEqual([DONE, [{ to: 'on' }]]);
+  });
+
+  it('is a new action if the result was delivered', async () => {
+    const first = await start({}, FORGETFUL);
+    await first.call();
+    const proxy = await later(first);
+    expect([(await proxy.call()).result, proxy.calls]).toEqual([DONE, [{ to: 'on' }]]);
+  });
+
+  it('reports an interrupted run once, because its ticket can no longer be settled', async () => {
+    const first = await start({}, FORGETFUL);
+    await scene.client.tickets.finish(await interrupt(first), { outcome: 'done' });
+    const proxy = await later(first);
+    expect([(await proxy.call()).status, proxy.calls]).toEqual(['settled', []]);
+    expect((await proxy.call()).result).toEqual(DONE);
+  });
+});

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type CallOptions, StateError, type SwarmTickets, type Ticket } from '@concordat/client';
-import { equalTickets, hasRun, isUnstarted, isUnused, LATEST_MAX } from '@concordat/client/internal';
+import { equalTickets, hasBegunKey, hasRun, isUnstarted, isUnused, LATEST_MAX } from '@concordat/client/internal';
 import { type CallIdentity } from './call-identity';
 import { type CallRecord, type CallRecords, keyOf, recordIn } from './call-records';
 import { type ProxyStore, type RecordId } from './proxy-store';
@@ -101,7 +101,10 @@ export class CallHistory {
       .filter((ticket) => identity.ownsTicket(ticket))
       .sort((a, b) => b.id - a.id);
     if (newest !== undefined && (await this.mayBeUndelivered(newest))) return recordIn(newest.key) ?? first;
-    if (firstTicket === null || isUnused(firstTicket)) return first;
+    // The store remembers the first action for longer than the swarm. It has no record, so its result was delivered.
+    const isFree = async (): Promise<boolean> =>
+      !(await hasBegunKey(tickets, identity.callWith(keyOf(first)), this.store.results, this.options));
+    if (firstTicket === null ? await isFree() : isUnused(firstTicket)) return first;
     return { ...first, nonce: first.nonce + randomBytes(12).toString('hex') };
   }
 

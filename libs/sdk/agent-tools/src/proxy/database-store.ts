@@ -7,24 +7,17 @@ const PRUNED_ROWS_MAX = 1000;
 const VALUE = "concat_ws(' ', (extract(epoch FROM now()) * 1000)::bigint, $2::text, $3::text)";
 const IS_RECORD = "key = $1 AND split_part(value, ' ', 2) = $2";
 
-/** Deletes some expired rows of the proxy, and the rows of their tickets. CASE keeps the cast away from other rows. */
+/** Deletes some expired notes, and the marks of results that version 0.4.0 wrote. CASE keeps the cast away from other rows. */
 const pruneStatement = (table: string): string => `
-  WITH expired AS (
-    DELETE FROM ${table} WHERE key IN (
-      SELECT key FROM ${table}
-      WHERE CASE WHEN key LIKE 'mcp-%' THEN split_part(value, ' ', 1)::bigint END
+  DELETE FROM ${table} WHERE key IN (
+    SELECT key FROM ${table}
+    WHERE key > 'mcp-' AND key < 'mcq'
+      AND CASE WHEN key ~ '^mcp-(note|result)-' THEN split_part(value, ' ', 1)::bigint END
         < extract(epoch FROM now()) * 1000 - ${KEEP_MS}
-      LIMIT ${PRUNED_ROWS_MAX} FOR UPDATE SKIP LOCKED)
-    RETURNING substring(key FROM '^mcp-result-(.+)') AS ticket),
-  results AS (
-    DELETE FROM ${table} WHERE value <> '"begun"' AND key IN (
-      SELECT prefix || ticket FROM expired, unnest(ARRAY['ticket-', 'lock-', 'run-']) AS prefix))
-  SELECT FROM expired`;
+    LIMIT ${PRUNED_ROWS_MAX} FOR UPDATE SKIP LOCKED)
+  RETURNING key`;
 
-/**
- * Keeps records as `mcp-call-<name>` and notes as `mcp-note-<name>` in the table of `postgresStore`. Other programs may
- * share the table, so `mcp-result-<ticket>` marks the results that the proxy may delete.
- */
+/** Keeps records as `mcp-call-<name>` and notes as `mcp-note-<name>` in the table of `postgresStore`. */
 export class DatabaseStore implements ProxyStore {
   readonly results: TicketStore;
 
@@ -32,14 +25,7 @@ export class DatabaseStore implements ProxyStore {
     private readonly table: PostgresTable,
     readonly secret: Uint8Array,
   ) {
-    const results = heartbeatStore(table);
-    this.results = {
-      ...results,
-      once: async (grant, work, signal) => {
-        await this.put(`mcp-result-${grant.ticket}`, '');
-        return results.once(grant, work, signal);
-      },
-    };
+    this.results = heartbeatStore(table);
   }
 
   async read(name: string): ReturnType<ProxyStore['read']> {

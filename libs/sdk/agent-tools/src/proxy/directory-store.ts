@@ -10,8 +10,8 @@ import { KEEP_MS, type ProxyStore, type RecordId } from './proxy-store';
 export const RECORDS_MAX = 5000;
 const SENT = 's';
 const NOT_SENT = '-';
-/** The store's own results and notes. The user may have chosen a directory that has other files. */
-const EXPIRING = /^[0-9a-f]{32}(-\d+\.json|\.last)$/;
+/** The user may have chosen a directory that has other files. */
+const NOTE = /^[0-9a-f]{32}\.last$/;
 
 /** How often an operation is retried that Windows refuses because another process has the file open or is deleting it. */
 const BUSY_RETRIES = 40;
@@ -38,8 +38,8 @@ async function moveUnlessFilled(from: string, to: string): Promise<void> {
   await rename(from, to);
 }
 
-const isOld = async (path: string): Promise<boolean> =>
-  ((await unlessRaced(() => stat(path)))?.mtimeMs ?? Infinity) < Date.now() - KEEP_MS;
+const changedMs = async (path: string): Promise<number> => (await unlessRaced(() => stat(path)))?.mtimeMs ?? Infinity;
+const isOld = (ms: number): boolean => ms < Date.now() - KEEP_MS;
 
 /**
  * A record is the file `calls/<name>/<nonce>`, and a note is `<name>.last`. Processes need no lock: a directory can be
@@ -111,14 +111,13 @@ export class DirectoryStore implements ProxyStore {
   }
 
   async prune(): Promise<void> {
+    const records: (RecordId & { readonly ms: number })[] = [];
     for (const name of (await readdir(this.calls)).filter((each) => /^([0-9a-f]{32}$|\.draft-)/.test(each)))
       for (const nonce of (await unlessRaced(() => readdir(join(this.calls, name)))) ?? [])
-        if (await isOld(join(this.calls, name, nonce))) await this.remove({ name, nonce });
-    for (const name of await readdir(this.folder)) {
-      const file = join(this.folder, name);
-      if (!EXPIRING.test(name) || !(await isOld(file))) continue;
-      await rm(file.replace(/json$/, 'begun'), { force: true });
-      await rm(file, { force: true });
-    }
+        records.push({ name, nonce, ms: await changedMs(join(this.calls, name, nonce)) });
+    for (const record of records.sort((a, b) => b.ms - a.ms).slice(RECORDS_MAX / 2))
+      if (isOld(record.ms)) await this.remove(record);
+    for (const name of (await readdir(this.folder)).filter((each) => NOTE.test(each)))
+      if (isOld(await changedMs(join(this.folder, name)))) await rm(join(this.folder, name), { force: true });
   }
 }

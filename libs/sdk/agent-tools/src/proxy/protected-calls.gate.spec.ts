@@ -257,16 +257,25 @@ describe("the MCP proxy's on-disk records of tool calls with undelivered results
     expect(await records.find('a')).toEqual({ name: 'a', nonce: '2' });
   });
 
-  it('are deleted when they are too old, and cannot be added beyond a maximum count', async () => {
-    const proxy = await scene.proxy();
-    await proxy.lose();
-    await proxy.stop();
-    writeFileSync(join(scene.folder, 'invoice-17.json'), 'a file of the user');
-    const files = (): string[] => readdirSync(scene.folder, { recursive: true, encoding: 'utf8' }).sort();
-    for (const file of files()) utimesSync(join(scene.folder, file), 0, 0);
+  it('are deleted only if they are old and more than half of the room is used, unlike old notes', async () => {
+    const store = await scene.store();
+    const names = Array.from({ length: RECORDS_MAX / 2 + 1 }, (_, at) => at.toString(16).padStart(32, '0'));
+    for (const [at, name] of names.entries()) {
+      mkdirSync(join(scene.folder, 'calls', name));
+      writeFileSync(join(scene.folder, 'calls', name, '1'), '-');
+      utimesSync(join(scene.folder, 'calls', name, '1'), at, at);
+    }
+    for (const file of ['invoice-17.last', `${names[0]}.last`]) {
+      writeFileSync(join(scene.folder, file), 'text');
+      utimesSync(join(scene.folder, file), 0, 0);
+    }
+    await store.prune();
+    expect(readdirSync(scene.folder).sort()).toEqual(['calls', 'invoice-17.last', 'secret', 'store-id']);
+    expect(readdirSync(join(scene.folder, 'calls')).sort()).toEqual(names.slice(1));
+  });
+
+  it('cannot be added beyond a maximum count', async () => {
     const records = new CallRecords(await scene.store());
-    await records.store.prune();
-    expect(files()).toEqual(['calls', 'invoice-17.json', 'secret', 'store-id']);
     for (let count = 1; count < RECORDS_MAX; count++) mkdirSync(join(scene.folder, 'calls', String(count)));
     const last = await records.create({ name: 'a', nonce: '1' });
     const next = { name: 'b', nonce: '1' };

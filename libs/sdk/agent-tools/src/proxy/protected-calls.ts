@@ -105,7 +105,7 @@ export class ProtectedCalls {
     if (this.records?.store.results.id !== store.results.id) this.records = new CallRecords(store);
     if (performance.now() - this.prunedMs > DAY_MS) {
       this.prunedMs = performance.now();
-      this.pruning = store.prune().catch((thrown: unknown) => log(`cannot delete old results: ${messageOf(thrown)}`));
+      this.pruning = store.prune().catch((thrown: unknown) => log(`cannot delete old notes: ${messageOf(thrown)}`));
     }
     return this.records;
   }
@@ -202,6 +202,8 @@ export class ProtectedCalls {
     if (!(thrown instanceof StateError) || thrown.ticket === undefined) throw thrown;
     const { code, ticket } = thrown;
     if (code === 'UNREPORTED' && executor.stored !== undefined) this.lateWrites.report(ticket.id, executor.stored);
+    // A ticket that the swarm has forgotten cannot be settled, so the answer must end the call.
+    if (code === 'UNSURE' && ticket.partial === 'shrunk') return { ticket, result: null };
     const result = executor.reply() ?? (thrown.result as Reply | undefined) ?? null;
     if (code !== 'FAILED' && (result === null || code === 'NO_EFFECT')) throw thrown;
     return { ticket, result };

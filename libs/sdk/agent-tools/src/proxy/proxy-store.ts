@@ -1,7 +1,7 @@
 import { type TicketStore } from '@concordat/client';
 import { DAY_MS } from '@concordat/protocol';
 
-/** How long a store keeps a result, a note, or a record that no retry uses. */
+/** How long a store keeps a note, and the least time for which it keeps a record that no retry uses. */
 export const KEEP_MS = 30 * DAY_MS;
 
 /** The record of a call whose result has not been delivered. Identical calls have the same name. */
@@ -29,6 +29,6 @@ export interface ProxyStore {
   /** Reads a short text without spaces, which is empty if none was written. */
   note(name: string): Promise<string>;
   setNote(name: string, text: string): Promise<void>;
-  /** Deletes what is older than KEEP_MS, except for the evidence that an interrupted run had begun. */
+  /** Deletes old notes. A record makes a later call a retry, so it is deleted only to make room. Calls prune `results`. */
   prune(): Promise<void>;
 }

@@ -33,6 +33,8 @@ export interface ActionCall {
   readonly checkEarlier?: ((ticket: Ticket) => unknown) | undefined;
   /** If false, a ticket that lapsed or had no effect ends the call with `WRONG_STATE`, unless `request.again` names it. */
   readonly asksAgain?: boolean | undefined;
+  /** If true, the action may run again once the swarm has forgotten its key. */
+  readonly reuse?: boolean | undefined;
 }
 
 /** Runs the action of one call. */

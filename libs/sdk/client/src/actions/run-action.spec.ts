@@ -144,7 +144,7 @@ describe('a retry', () => {
     await expect(pay({ arguments: { invoice: 18 } })).rejects.toThrow('choose a new ticket key');
   });
 
-  it('waits for a run that was wrongly settled as no_effect, and then shows it to the approvers', async () => {
+  it('waits for a run that was wrongly settled as no_effect, and runs again only with `reuse` and a vote', async () => {
     let during: unknown;
     effect.mockImplementationOnce(async ({ id }) => {
       await scene.payer.tickets.finish(id, { outcome: 'no_effect' });
@@ -152,7 +152,8 @@ describe('a retry', () => {
     });
     const { id } = await ticketOf(pay());
     expect(during).toBe('STILL_RUNNING');
-    expect((await asked()).purpose).toBe(`[equal action: ticket ${id}, done]`);
+    expect(await pay(NO_VOTE)).toMatchObject({ result: null, repeated: true, ticket: { id, state: 'done' } });
+    expect((await asked({ reuse: true })).purpose).toBe(`[equal action: ticket ${id}, done]`);
   });
 });
 

@@ -2,12 +2,17 @@ import type { Ticket } from '@concordat/shared-state';
 import { withPolicyAdvice } from '../approvals/local-setup';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
+import type { EarlierRun } from '../tickets/action-markers';
+import { resultOfEarlier } from '../tickets/earlier-result';
+import { StoreAccess } from '../tickets/store-access';
+import { StoreUpkeep } from '../tickets/store-upkeep';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketedResult } from '../tickets/with-ticket';
 import type { ActionCall, ActionOptions, Executor } from './action-call';
 import { ApprovalLoop, type LoopSteps } from './approval-loop';
 import { EarlierRuns, INTERRUPTED, stillRunning } from './earlier-runs';
+import { rememberedRun } from './remembered-run';
 import { TicketChoice } from './ticket-choice';
 import { hasRun, isUnstarted, isWithdrawn, withdraw } from './ticket-states';
 
@@ -16,12 +21,15 @@ class ActionSteps {
   private readonly earlier: EarlierRuns;
   private readonly choice: TicketChoice;
   private hasWarned = false;
+  /** The run that the last selection has found only in the store. */
+  private remembered: EarlierRun | undefined;
 
   constructor(
     private readonly tickets: SwarmTickets,
     private readonly call: ActionCall,
     store: TicketStore | undefined,
     private readonly options: ActionOptions,
+    private readonly markedStore = store,
   ) {
     this.earlier = new EarlierRuns(tickets, call, store, options);
     this.choice = new TicketChoice(tickets, call, this.earlier, options.command);
@@ -43,7 +51,13 @@ class ActionSteps {
     waitMs: number,
   ): Promise<TicketedResult<Result> | undefined> {
     const { earlier, options } = this;
-    if (hasRun(ticket)) return earlier.resultOf(ticket);
+    const { remembered } = this;
+    if (remembered !== undefined)
+      return resultOfEarlier(remembered, remembered.isOwn || this.call.keyedBy === 'user') as TicketedResult<Result>;
+    if (hasRun(ticket)) {
+      await this.updateStore(ticket);
+      return earlier.resultOf(ticket);
+    }
     if (ticket.state === 'granted') {
       await executor.beforeStart?.(ticket);
       // An equal action may have started during the wait for votes.
@@ -55,7 +69,8 @@ class ActionSteps {
       return await executor.run(ticket, { timeoutMs: options.timeoutMs, signal: options.signal, waitMs });
     } catch (thrown) {
       const now = thrown instanceof StateError ? thrown.ticket : undefined;
-      if (hasCode(thrown, 'UNSURE')) throw await this.reportUnsure(now ?? ticket, (thrown as Error).cause);
+      if (hasCode(thrown, 'UNSURE') && now?.partial === undefined)
+        throw await this.reportUnsure(now ?? ticket, (thrown as Error).cause);
       options.signal?.throwIfAborted();
       if (hasCode(thrown, 'WRONG_STATE') && now !== undefined && now.state !== ticket.state) return undefined;
       throw thrown;
@@ -65,6 +80,8 @@ class ActionSteps {
   private async select(limits: CallOptions): Promise<Ticket> {
     const { ensurePolicy, onTicket, warn } = this.options;
     const { kind, costMax } = this.call.request;
+    this.remembered = await rememberedRun(this.tickets, this.call, this.markedStore, limits);
+    if (this.remembered !== undefined) return this.remembered.ticket;
     const ticket = await this.choice.select(limits).catch(async (thrown: unknown) => {
       if (!hasCode(thrown, 'NO_POLICY') || ensurePolicy === undefined) throw thrown;
       await ensurePolicy(kind);
@@ -77,6 +94,13 @@ class ActionSteps {
       warn(`the call of ${kind} declares no cost, so the budget ${ticket.budget} does not limit it: set its cost`);
     }
     return ticket;
+  }
+
+  private async updateStore(ticket: Ticket): Promise<void> {
+    const { tickets, markedStore: store } = this;
+    const access =
+      store && new StoreAccess(store, tickets.originId ?? '', ticket.id, { timeoutMs: this.options.timeoutMs });
+    if (access !== undefined) await new StoreUpkeep(tickets, access, true).afterRepeat(ticket);
   }
 
   /** Marks the ticket of a crashed run as `unsure` now, so that it can be settled before the policy's `settle_ms`. */
@@ -113,7 +137,12 @@ export async function runAction<Result>(
   return steps.follow((ticket, waitMs) => steps.use(executor, ticket, waitMs));
 }
 
-/** Waits for the approval of a call, and resolves with a ticket that is granted or has been started. */
-export async function approveAction(tickets: SwarmTickets, call: ActionCall, options: ActionOptions): Promise<Ticket> {
-  return new ActionSteps(tickets, call, undefined, options).follow((ticket) => Promise.resolve(ticket));
+/** Waits for the approval of a call, and resolves with a ticket that is granted or has been started. `store` is the one that will run it. */
+export async function approveAction(
+  tickets: SwarmTickets,
+  call: ActionCall,
+  options: ActionOptions,
+  store?: TicketStore,
+): Promise<Ticket> {
+  return new ActionSteps(tickets, call, undefined, options, store).follow((ticket) => Promise.resolve(ticket));
 }

@@ -4,19 +4,20 @@ import { pause, PAUSE_MS } from '../swarm/waiting';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { EffectError, type TicketStore } from '../tickets/ticket-store';
 import type { TicketRequest } from '../tickets/types';
-import { withTicket } from '../tickets/with-ticket';
+import { PRUNES, withTicket } from '../tickets/with-ticket';
 import type { Executor } from './action-call';
 import { endOfWait, isOutage } from './approval-loop';
 
 /**
- * Returns the executor that runs an effect with `withTicket`, on a store that does not roll back. Within `waitMs`, it
- * repeats a start or a report that an outage has interrupted.
+ * Returns the executor that runs an effect with `withTicket`, on a store that does not roll back, and prunes the store.
+ * Within `waitMs`, it repeats a start or a report that an outage has interrupted.
  */
 export function storeExecutor<Result>(
   tickets: SwarmTickets,
   request: TicketRequest,
   store: TicketStore,
   effect: (ticket: Ticket) => Result | Promise<Result>,
+  reuse?: boolean,
 ): Executor<Result> {
   const { kind, resource = '', salt, costMax } = request;
   const run: Executor<Result>['run'] = async (ticket, { waitMs, timeoutMs, signal }) => {
@@ -24,7 +25,8 @@ export function storeExecutor<Result>(
     const pauseMs = (): number => Math.max(0, Math.min(endMs - performance.now(), PAUSE_MS.most));
     const own: { hasRun?: true; returned?: { readonly result: Result } } = {};
     const cost = (): number => Math.min(costMax ?? Infinity, ticket.cost_max);
-    const call = withTicket({ tickets }, { kind, store, resource, cost }, async (_: unknown, context) => {
+    const config = { kind, store, resource, cost, reuse, [PRUNES]: true };
+    const call = withTicket({ tickets }, config, async (_: unknown, context) => {
       if (signal?.aborted === true) throw new EffectError('no_effect', 'the call was cancelled');
       own.hasRun = true;
       own.returned = { result: await effect(context.ticket) };

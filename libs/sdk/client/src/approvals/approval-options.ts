@@ -23,6 +23,8 @@ export interface RequireApprovalOptions<Arguments extends unknown[]> extends Awa
    * `key`. False selects the default key without a warning.
    */
   readonly repeat?: boolean | undefined;
+  /** If true, the function may run again for a key that the swarm has forgotten. By default, the store refuses that. */
+  readonly reuse?: boolean | undefined;
   /** The amount to charge to the policy's budget, as an integer: count money in cents. Default: 0, with a warning. */
   readonly cost?: PerCall<Arguments, number> | undefined;
   /** The object that the action affects, such as an account. */
@@ -46,7 +48,7 @@ export interface RequireApprovalOptions<Arguments extends unknown[]> extends Awa
 }
 
 const NAMES: readonly string[] = [
-  ...['kind', 'key', 'repeat', 'cost', 'resource', 'purpose', 'again'],
+  ...['kind', 'key', 'repeat', 'reuse', 'cost', 'resource', 'purpose', 'again'],
   ...['context', 'swarm', 'store', 'waitMs', 'timeoutMs', 'signal', 'onWaiting'],
 ];
 
@@ -62,6 +64,7 @@ export function checkOptions<Arguments extends unknown[]>(
       `kind: must be 1 to 64 letters, digits or _ . : -, not ${JSON.stringify(kind)}; pass an option such as { kind: 'pay' }`,
     );
   if (!['boolean', 'undefined'].includes(typeof options.repeat)) throw new TypeError('repeat: must be true or false');
+  if (!['boolean', 'undefined'].includes(typeof options.reuse)) throw new TypeError('reuse: must be true or false');
   if (options.repeat === true && options.key !== undefined)
     throw new TypeError('repeat: makes each call a new action, so it cannot be combined with `key`');
   endOfWait(options.waitMs);

@@ -44,5 +44,5 @@ export function describeCall<Arguments extends unknown[]>(
   };
   const checkEarlier: ActionCall['checkEarlier'] =
     keyedBy === 'default' && !readsSecond ? (ticket) => checkNotRunByAccident(fn, ticket) : undefined;
-  return { call: { request, keyedBy, comparable: intendedArguments, checkEarlier }, copy };
+  return { call: { request, keyedBy, comparable: intendedArguments, checkEarlier, reuse: options.reuse }, copy };
 }

@@ -129,7 +129,7 @@ function protect<Arguments extends unknown[], Result>(
     prepare(receiver, args, async ({ tickets, call, copy, openStore, waiting }) => {
       const effect = (ticket: Ticket): Promise<Result> =>
         insideTicket(ticket, async () => completed(await fn.apply(receiver, copy())));
-      const executor = storeExecutor(tickets, call.request, await openStore(), effect);
+      const executor = storeExecutor(tickets, call.request, await openStore(), effect, call.reuse);
       const outcome = await runAction(tickets, call, executor, waiting);
       if (outcome.repeated && options[TOOL] === undefined)
         notifyOfClosure(tickets.swarmId, call.request, { fn, receiver });
@@ -147,7 +147,10 @@ function protect<Arguments extends unknown[], Result>(
     async request(...args: Arguments): Promise<Ticket> {
       if (options.repeat === true)
         throw new TypeError('request: with `repeat: true`, no later call could use the ticket; set `key` instead');
-      return prepare(undefined, args, ({ tickets, call, waiting }) => approveAction(tickets, call, waiting));
+      return prepare(undefined, args, async ({ tickets, call, openStore, waiting }) =>
+        // Another process may run the action, so this one needs no store.
+        approveAction(tickets, call, waiting, await openStore().catch(() => undefined)),
+      );
     },
     with(changed: RequireApprovalOptions<Arguments>): ProtectedFunction<Arguments, Result> {
       const defined = Object.entries(changed).filter(([, value]) => value !== undefined);

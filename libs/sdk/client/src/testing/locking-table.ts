@@ -66,5 +66,8 @@ export const timed = <Transaction>(table: TicketTable<Transaction>, startedMs = 
   transaction: (work) => table.transaction(work),
   get: (transaction, key) => table.get(transaction, key),
   put: (transaction, key, value) => table.put(transaction, key, value),
+  // Pruning is tested with PostgreSQL.
+  keys: () => Promise.resolve([]),
+  delete: () => Promise.resolve(),
   clock: () => Promise.resolve({ nowMs: performance.now(), startedMs }),
 });

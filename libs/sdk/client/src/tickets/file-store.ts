@@ -1,60 +1,18 @@
 import { randomUUID } from 'node:crypto';
-import { appendFile, link, mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { appendFile, readdir, readFile, rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { SwarmError } from '../swarm/errors';
 import { pause } from '../swarm/waiting';
+import { create, discard, makeFolder, textOf } from './durable-files';
+import { FilePruning } from './file-pruning';
+import { MarkerFiles } from './marker-files';
 import { withoutResult } from './outcomes';
 import { parseRecord } from './record-check';
-import { createRunMarker, hasCode, isRunning } from './run-marker';
-import { type StoredOutcome, STALE_FENCE, type StoredGrant, type TicketStore } from './ticket-store';
+import { createRunMarker, isRunning } from './run-marker';
+import { KEY_TAKEN, type StoredOutcome, STALE_FENCE, type StoredGrant, type TicketStore } from './ticket-store';
 
 /** The interval at which a call checks whether a concurrent call for the same ticket has ended. */
 const POLL_MS = 50;
-
-async function syncFolder(folder: string): Promise<void> {
-  try {
-    const handle = await open(folder, 'r');
-    await handle.sync().finally(() => handle.close());
-  } catch (thrown) {
-    // Windows and some file systems cannot sync a directory. Any other error may be a lost write.
-    if (!hasCode(thrown, 'EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP')) throw thrown;
-  }
-}
-
-async function makeFolder(folder: string): Promise<void> {
-  const first = await mkdir(folder, { recursive: true, mode: 0o700 });
-  for (let made = folder; first !== undefined && made.length >= first.length; made = dirname(made))
-    await syncFolder(dirname(made));
-}
-
-/** Deletes a file that is harmless if it stays. Windows may refuse while the file is open under any of its names. */
-async function discard(file: string): Promise<void> {
-  await rm(file, { force: true }).catch((thrown: unknown) => {
-    if (!hasCode(thrown, 'EPERM', 'EBUSY')) throw thrown;
-  });
-}
-
-/**
- * Creates a file atomically and durably, and returns false if it already exists. If several processes try concurrently,
- * exactly one succeeds.
- */
-async function create(file: string, text: string): Promise<boolean> {
-  const draft = join(dirname(file), `.${randomUUID()}`);
-  const handle = await open(draft, 'wx', 0o600);
-  try {
-    await handle.writeFile(text);
-    await handle.sync();
-    await link(draft, file);
-    return true;
-  } catch (thrown) {
-    if (hasCode(thrown, 'EEXIST')) return false;
-    throw thrown;
-  } finally {
-    await handle.close();
-    await discard(draft);
-    await syncFolder(dirname(file));
-  }
-}
 
 /**
  * Records the fence on disk, then returns whether a higher fence is recorded. Writing before reading makes concurrent
@@ -68,15 +26,6 @@ async function isStale(folder: string, { resource, value }: NonNullable<StoredGr
   const seen = (await readdir(fences)).filter((name) => /^\d+$/.test(name)).map(Number);
   for (const lower of seen.filter((each) => each < value)) await discard(join(fences, String(lower)));
   return seen.some((each) => each > value);
-}
-
-async function textOf(file: string): Promise<string | undefined> {
-  try {
-    return (await readFile(file, 'utf8')).trim();
-  } catch (thrown) {
-    if (hasCode(thrown, 'ENOENT')) return undefined;
-    throw thrown;
-  }
 }
 
 /**
@@ -127,16 +76,18 @@ class TicketFiles {
     const marker = await createRunMarker(this.folder);
     try {
       if (!(await create(this.begun, `${marker.name}\n`))) return undefined;
-      return await this.writeEnd((await this.isStale()) ? STALE_FENCE : await work());
+      return await this.writeEnd((await this.refusal()) ?? (await work()));
     } finally {
       await marker.remove();
     }
   }
 
-  private async isStale(): Promise<boolean> {
-    const { fence } = this.grant;
+  /** Records the fence and claims the marker. Resolves with the ticket's outcome if either forbids the run. */
+  private async refusal(): Promise<StoredOutcome | undefined> {
+    const { fence, marker } = this.grant;
     try {
-      return fence !== undefined && (await isStale(this.folder, fence));
+      if (fence !== undefined && (await isStale(this.folder, fence))) return STALE_FENCE;
+      return marker && (await new MarkerFiles(this.folder).add(marker)) !== marker.text ? KEY_TAKEN : undefined;
     } catch (thrown) {
       // The effect has not begun, so a later call may run it.
       await rm(this.begun, { force: true });
@@ -186,9 +137,12 @@ export async function fileStore(path: string): Promise<TicketStore> {
   // Open an existing store without writing, so that this also works on a full disk.
   if ((await textOf(idFile)) === undefined) await create(idFile, randomUUID());
   const id = (await readFile(idFile, 'utf8')).trim();
+  const markers = new MarkerFiles(folder);
   return {
     id,
     rollsBack: false,
+    markers,
+    pruning: new FilePruning(folder, markers),
     inspect: (grant) => new TicketFiles(folder, grant).inspect(),
     async once(grant, work, signal) {
       // If the directory was emptied, its ticket records are lost. Continuing with the old store id could repeat an

@@ -2,12 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { pause, TIMEOUT_MS } from '../swarm/waiting';
 import { isTransient } from './database-errors';
 import { withoutResult } from './outcomes';
-import { STALE_FENCE, type StoredGrant, type StoredOutcome, type TicketStore } from './ticket-store';
-import { BEGUN, TicketRows, type TicketTable } from './transaction-store';
+import { type PrunableTable, tablePruning } from './table-pruning';
+import type { StoredGrant, StoredOutcome, TicketStore } from './ticket-store';
+import { BEGUN, markersIn, TicketRows } from './transaction-store';
 import { Turns } from './turns';
 
 /** A ticket table whose database has a clock. Its transactions reject if the table was emptied. */
-export interface TimedTable<Transaction> extends TicketTable<Transaction> {
+export interface TimedTable<Transaction> extends PrunableTable<Transaction> {
   /** Returns the database's current time and the time at which it started, in milliseconds. */
   clock(transaction: Transaction): Promise<{ readonly nowMs: number; readonly startedMs: number }>;
 }
@@ -81,9 +82,10 @@ class Run<Transaction> {
         await rows.lock(transaction);
         const known = await this.read(transaction);
         if (known !== undefined) return known;
-        if (await rows.isStale(transaction)) {
-          await table.put(transaction, rows.key, JSON.stringify(STALE_FENCE));
-          return STALE_FENCE;
+        const refusal = await rows.refusal(transaction);
+        if (refusal !== undefined) {
+          await table.put(transaction, rows.key, JSON.stringify(refusal));
+          return refusal;
         }
         await table.put(transaction, rows.key, BEGUN);
         await this.writeHeartbeat(transaction);
@@ -166,6 +168,8 @@ function inTime<T>(write: Promise<T>): Promise<T> {
 export const heartbeatStore = <Transaction>(table: TimedTable<Transaction>): TicketStore => ({
   id: table.id,
   rollsBack: false,
+  markers: markersIn(table),
+  pruning: tablePruning(table),
   once: (grant, work, signal) =>
     tickets.run(`${table.id}/${grant.ticket}`, () => new Run(table, grant).once(() => work(undefined), signal), signal),
   inspect: (grant) => new Run(table, grant).inspect(),

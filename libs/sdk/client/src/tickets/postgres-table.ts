@@ -124,6 +124,16 @@ const rowsOf = (name: string): Pick<PostgresTable, 'get' | 'put'> => ({
     ),
 });
 
+const prunableRowsOf = (name: string): Pick<PostgresTable, 'keys' | 'delete'> => ({
+  async keys(client, { prefix, after, before }, limit) {
+    const range = `key > $1 AND key < $2 AND key LIKE $3 ORDER BY key LIMIT ${limit}`;
+    const { rows } = await client.query(`SELECT key FROM ${name} WHERE ${range}`, [after, before, `${prefix}%`]);
+    return (rows as readonly { readonly key: string }[]).map(({ key }) => key);
+  },
+  delete: (client, keys) =>
+    client.query(`DELETE FROM ${name} WHERE key = ANY (string_to_array($1, ' '))`, [keys.join(' ')]),
+});
+
 const clock: PostgresTable['clock'] = async (client) => {
   const [{ times }] = (await client.query(CLOCK)).rows as [{ readonly times: string }];
   const [nowMs, startedMs] = JSON.parse(times) as [number, number];
@@ -158,6 +168,7 @@ export async function postgresTable(source: PostgresConnection): Promise<Postgre
       ...rowsOf(name),
       transaction: (work) => transact(source, BEGIN_SHORT, work),
     }),
+    ...prunableRowsOf(name),
     name,
     clock,
     effectTransaction: (work) => transact(source, BEGIN, work),

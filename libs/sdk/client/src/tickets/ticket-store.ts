@@ -29,6 +29,42 @@ export interface StoredGrant {
   readonly ticket: string;
   /** The resource's storage key and the ticket's fence. Present only if the policy makes the resource exclusive. */
   readonly fence?: { readonly resource: string; readonly value: number };
+  /** The marker to claim before the effect runs. Only a store with `markers` uses it. */
+  readonly marker?: Marker;
+}
+
+/** A short text that a store keeps for ever, so that it runs an action once also under different tickets. */
+export interface Marker {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** The markers of a built-in store. */
+export interface StoreMarkers {
+  read(name: string): Promise<string | undefined>;
+  /** Writes a marker durably, unless its name has one. Resolves with the text that counts. */
+  add(marker: Marker): Promise<string | undefined>;
+}
+
+/** A record that may be deleted from `dueMs` on. */
+export interface DueRecord {
+  readonly dueMs: number;
+  /** The ticket's key in the store. */
+  readonly ticket: string;
+  /** If true, only the outcome is deleted, because no marker shows that the effect began. */
+  readonly keepsBegun: boolean;
+}
+
+/** What a store needs for its records to be pruned. Each step may be repeated, also by several processes at once. */
+export interface StorePruning {
+  /** Schedules a record's deletion, and writes the marker that keeps its outcome. */
+  schedule(record: DueRecord, end?: Marker): Promise<void>;
+  /** Deletes up to `limit` records that are due. */
+  prune(nowMs: number, limit: number): Promise<void>;
+  /** Lists the keys of recorded tickets that start with `prefix`, in a fixed order, and after the key `after`. */
+  tickets(prefix: string, after: string, limit: number): Promise<readonly string[]>;
+  note(name: string): Promise<string | undefined>;
+  setNote(name: string, text: string): Promise<void>;
 }
 
 /**
@@ -84,6 +120,10 @@ export interface TicketStore<Transaction = undefined> {
   inspect?(grant: StoredGrant): Promise<StoredOutcome | 'begun' | 'running' | undefined>;
   /** The same database as a store that runs effects outside transactions. `requireApproval` uses it. */
   readonly withoutTransaction?: TicketStore;
+  /** Set by the built-in stores. Any other store receives its markers through `once`, like the records of tickets. */
+  readonly markers?: StoreMarkers;
+  /** Set by the built-in stores that `requireApproval` accepts. */
+  readonly pruning?: StorePruning;
 }
 
 /** The outcome that a store records for a ticket whose resource has already seen a higher fence. */
@@ -92,3 +132,10 @@ export const STALE_FENCE: StoredOutcome = {
   cost: 0,
   reason: 'the resource has seen a later ticket',
 };
+
+/** The outcome of a ticket whose kind and key the store has run under another ticket. */
+export const KEY_TAKEN = {
+  outcome: 'no_effect',
+  cost: 0,
+  reason: 'the store has run this key under another ticket',
+} as const satisfies StoredOutcome;

@@ -2,7 +2,15 @@ import { SwarmError } from '../swarm/errors';
 import { classifyingFailure } from './own-failures';
 import { parseRecord } from './record-check';
 import { keptApart } from './shared-connection';
-import { type StoredOutcome, STALE_FENCE, type StoredGrant, type TicketStore } from './ticket-store';
+import {
+  KEY_TAKEN,
+  type Marker,
+  STALE_FENCE,
+  type StoredGrant,
+  type StoredOutcome,
+  type StoreMarkers,
+  type TicketStore,
+} from './ticket-store';
 import { Turns } from './turns';
 
 /** A key-value table of strings in the database that the effect writes to. The key column must be the primary key. */
@@ -49,6 +57,26 @@ async function textAt<Transaction>(
   );
 }
 
+/** Writes a marker unless its row exists, and returns the row's text. The transaction must hold the marker's lock. */
+async function claim<Transaction>(
+  table: TicketTable<Transaction>,
+  transaction: Transaction,
+  marker: Marker,
+): Promise<string> {
+  const known = await textAt(table, transaction, marker.name);
+  if (known === undefined) await table.put(transaction, marker.name, marker.text);
+  return known ?? marker.text;
+}
+
+export const markersIn = <Transaction>(table: TicketTable<Transaction>): StoreMarkers => ({
+  read: (name) => table.transaction((transaction) => textAt(table, transaction, name)),
+  add: (marker) =>
+    table.transaction(async (transaction) => {
+      await table.put(transaction, `lock-${marker.name}`, '1');
+      return claim(table, transaction, marker);
+    }),
+});
+
 /** The database operations of one `once` call. The Python client writes the same rows in the same order. */
 export class TicketRows<Transaction> {
   readonly key: string;
@@ -88,17 +116,18 @@ export class TicketRows<Transaction> {
   }
 
   /**
-   * Locks the ticket and its resource by writing a row for each. A read would not lock a row, but a write waits for all
+   * Locks the ticket, its resource and its marker by writing a row for each. A read would not lock a row, but a write waits for all
    * other transactions that wrote the same row. Afterwards, either reads see the commits of those transactions, or the
    * database aborts this transaction.
    *
-   * Both writes must precede the first read, because some databases take their snapshot at the first read.
+   * All writes must precede the first read, because some databases take their snapshot at the first read.
    */
   async lock(transaction: Transaction): Promise<void> {
-    const { ticket, fence } = this.grant;
+    const { ticket, fence, marker } = this.grant;
     this.mayHaveLost = true;
     await this.table.put(transaction, `lock-${ticket}`, '1');
     if (fence !== undefined) await this.table.put(transaction, `lock-${fence.resource}`, String(fence.value));
+    if (marker !== undefined) await this.table.put(transaction, `lock-${marker.name}`, '1');
     this.mayHaveLost = false;
   }
 
@@ -117,7 +146,7 @@ export class TicketRows<Transaction> {
     const before = await readOwnRow();
     const isIntact = async (): Promise<boolean> => (await readOwnRow()) === before;
     const effect = (): Promise<StoredOutcome> => classifyingFailure(transaction, () => work(transaction), isIntact);
-    const stored = (await this.isStale(transaction)) ? STALE_FENCE : await effect();
+    const stored = (await this.refusal(transaction)) ?? (await effect());
     if (!marksBegun && (await this.read(transaction)) !== undefined) {
       // Another call has stored an outcome despite the lock rows. This happens if that call runs version 0.2.0, which
       // ignores them, or if the table has no primary key.
@@ -131,7 +160,14 @@ export class TicketRows<Transaction> {
     return kept;
   }
 
-  async isStale(transaction: Transaction): Promise<boolean> {
+  /** Records the fence and claims the marker. Resolves with the ticket's outcome if either forbids the run. */
+  async refusal(transaction: Transaction): Promise<StoredOutcome | undefined> {
+    const { marker } = this.grant;
+    if (await this.isStale(transaction)) return STALE_FENCE;
+    return marker && (await claim(this.table, transaction, marker)) !== marker.text ? KEY_TAKEN : undefined;
+  }
+
+  private async isStale(transaction: Transaction): Promise<boolean> {
     const { fence } = this.grant;
     if (fence === undefined) return false;
     const key = `fence-${fence.resource}`;
@@ -144,6 +180,7 @@ export class TicketRows<Transaction> {
 const storeIn = <Transaction>(table: TicketTable<Transaction>, marksBegun: boolean): TicketStore<Transaction> => ({
   id: table.id,
   rollsBack: true,
+  markers: markersIn(table),
   once: (grant, work, signal) =>
     tickets.run(`${table.id}/${grant.ticket}`, () => new TicketRows(table, grant, marksBegun).once(work), signal),
   async check() {

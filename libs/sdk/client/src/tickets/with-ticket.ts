@@ -4,15 +4,18 @@ import type { Ticket } from '@concordat/shared-state';
 import { StateError } from '../state/state-error';
 import { ageMs, type Moment, now } from '../swarm/moment';
 import { grantErrorOf, type TicketReceipt } from './ticket-receipt';
+import { ActionMarkers } from './action-markers';
 import { isConstraintViolation, isTransient, isValueTooLong, isWriteForbidden } from './database-errors';
+import { resultOfEarlier } from './earlier-result';
 import { CODES, DAMAGED, hasOutcome, resultOfEnded } from './ended-ticket';
 import { checkNoGenerator, completed } from './lazy-results';
 import { done, failed, noEffect, withoutResult } from './outcomes';
 import { isOwnFailure } from './own-failures';
 import { type EndRecord, StoreAccess, storeFailed, type StoreWaitOptions } from './store-access';
+import { StoreUpkeep } from './store-upkeep';
 import { argumentsText, actionDigest, type SwarmTickets } from './swarm-tickets';
 import { type TicketId, ticketIdOf } from './ticket-id';
-import { EffectError, type StoredOutcome, type TicketStore } from './ticket-store';
+import { EffectError, KEY_TAKEN, type Marker, type StoredOutcome, type TicketStore } from './ticket-store';
 import type { TicketEnd, TicketStart } from './types';
 
 /**
@@ -33,6 +36,8 @@ export interface WithTicketOptions<Arguments, Transaction> {
   readonly cost?: (args: Arguments) => number;
   /** How far this machine's clock may be behind, in milliseconds. Default: 250. */
   readonly clockErrorMs?: number;
+  /** If true, a new ticket may run although the store has run its kind and key before. Default: false. */
+  readonly reuse?: boolean | undefined;
 }
 
 /** The second argument of an effect, the function that {@link withTicket} wraps. */
@@ -95,6 +100,9 @@ const LEFT_TRANSACTION = 'the effect ended its transaction itself';
  */
 const UNKNOWN_FAILURES_MAX = 3;
 
+/** The option with which the approval loop's executors have their store pruned. */
+export const PRUNES = Symbol('prunes');
+
 /** One call of a `withTicket` function. */
 class Attempt<Arguments, Result, Transaction> {
   private hasRun = false;
@@ -107,13 +115,20 @@ class Attempt<Arguments, Result, Transaction> {
   /** The error with which the store rejected the result as too long. */
   private tooLong: unknown;
   private unknownFailures = 0;
+  /** The marker that this call's ticket claims before its effect. */
+  private marker: Marker | undefined;
+  private readonly markers: ActionMarkers<Transaction>;
+  private readonly upkeep: StoreUpkeep<Transaction>;
 
   constructor(
     private readonly tickets: SwarmTickets,
     private readonly config: WithTicketOptions<Arguments, Transaction>,
     private readonly start: TicketStart & { readonly arguments: Arguments },
     private readonly access: StoreAccess<Transaction>,
-  ) {}
+  ) {
+    this.markers = new ActionMarkers(tickets, access, config.reuse === true);
+    this.upkeep = new StoreUpkeep(tickets, access, PRUNES in config);
+  }
 
   async run(id: number, effect: Effect<Arguments, Result, Transaction>): Promise<TicketedResult<Result>> {
     const { tickets, start, access } = this;
@@ -137,9 +152,12 @@ class Attempt<Arguments, Result, Transaction> {
       return this.report(own, await this.keep(own, noEffect((thrown as StateError).message)));
     }
     const receipt = await tickets.receipt(ticket, access.options);
+    const { marker, earlier } = await this.markers.claim(ticket);
+    if (earlier !== undefined) return this.report(ticket, await this.keep(ticket, KEY_TAKEN));
+    this.marker = marker;
     const work = (transaction: Transaction): Promise<StoredOutcome> => this.act(effect, receipt, transaction, askedAt);
     const stored = await access
-      .once(ticket, work, (thrown) => this.shouldRetry(thrown))
+      .once(ticket, work, (thrown) => this.shouldRetry(thrown), marker)
       .catch((thrown: unknown) => this.recover(ticket, thrown));
     // A user's own store may change the record that this call has just passed to it.
     return this.report(ticket, stored === 'damaged' && this.hasJustRun ? (this.own?.ended ?? stored) : stored);
@@ -150,7 +168,16 @@ class Attempt<Arguments, Result, Transaction> {
     const isReadable = ticket.store === this.start.store && (await this.access.inspect(ticket)) !== 'running';
     // If the store has no record, write one, so that a stalled call cannot run the effect of a settled ticket.
     const record = isReadable ? await this.keep(ticket, noEffect(SETTLED)) : undefined;
+    const earlier = ticket.reason === KEY_TAKEN.reason ? await this.earlierResult(ticket) : undefined;
+    if (earlier !== undefined) return earlier;
+    await this.upkeep.afterRepeat(ticket);
     return { ...resultOfEnded(ticket, record), ticket, repeated: true } as TicketedResult<Result>;
+  }
+
+  /** Returns the outcome of the run because of which the store has refused a ticket. */
+  private async earlierResult(ticket: Ticket): Promise<TicketedResult<Result> | undefined> {
+    const earlier = await this.markers.lastRun(ticket);
+    return earlier && (resultOfEarlier(earlier, earlier.isOwn) as TicketedResult<Result>);
   }
 
   /**
@@ -231,7 +258,9 @@ class Attempt<Arguments, Result, Transaction> {
 
   /** Stores the outcome, unless the store already has a record of the ticket. */
   private keep(ticket: Ticket, stored: StoredOutcome): Promise<EndRecord> {
-    return this.access.once(ticket, () => Promise.resolve(stored));
+    // A rollback has removed the marker, which an action that has failed needs.
+    const marker = stored.outcome === 'failed' ? this.marker : undefined;
+    return this.access.once(ticket, () => Promise.resolve(stored), isTransient, marker);
   }
 
   private async report(known: Ticket, stored: EndRecord): Promise<TicketedResult<Result>> {
@@ -243,6 +272,11 @@ class Attempt<Arguments, Result, Transaction> {
     const own = isOwn || !this.config.store.rollsBack ? this.own : undefined;
     const value = own === undefined ? (JSON.parse(stored.result ?? 'null') as Result) : (own.value as Result);
     const ticket = await this.finish(known, stored, value);
+    // Only a run of this call proves that the marker is the ticket's. A rollback may have removed it again.
+    const isClaimed = this.hasRun && !this.config.store.rollsBack;
+    await this.upkeep.afterReport(ticket, stored, isClaimed ? this.marker : undefined);
+    const earlier = stored.reason === KEY_TAKEN.reason ? await this.earlierResult(ticket) : undefined;
+    if (earlier !== undefined) return earlier;
     if (stored.outcome !== 'done')
       throw new StateError(CODES[stored.outcome], `ticket ${known.id} is ${stored.outcome}: ${stored.reason ?? ''}`, {
         ticket,

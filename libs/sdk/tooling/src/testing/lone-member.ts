@@ -49,7 +49,7 @@ export class LoneMember {
   /** An executor compares receipts with its own clock, so it needs the current time as `logTimeMs`. */
   constructor(
     protocol = PROTOCOL_VERSION,
-    private readonly logTimeMs = 0,
+    private logTimeMs = 0,
     sandbox?: Sandbox,
   ) {
     const operator = suite.generate();
@@ -94,6 +94,12 @@ export class LoneMember {
       key: toBase64Url(publicKey),
       proof: toBase64Url(proof),
     });
+  }
+
+  /** Advances log time with a write, at which the member deletes the tickets whose time is over. */
+  advance(ms: number): void {
+    this.logTimeMs += ms;
+    this.order({ op: 'put', key: 'time', value: String(this.logTimeMs) });
   }
 
   /** Executes an operation that the member itself would order, such as the expiry of a lease. */
