@@ -59,7 +59,14 @@ export class StateChecker {
   private readonly calls = new Map<string, number | 'cancelled'>();
   private readonly written: Written[] = [];
 
-  constructor(private readonly blame: Blame) {}
+  /**
+   * With `displacesCancellations`, another workload cancels more lock calls than members remember. Its checker then
+   * decides whether a cancelled call may get a lease.
+   */
+  constructor(
+    private readonly blame: Blame,
+    private readonly displacesCancellations = false,
+  ) {}
 
   asked(envelope: Digest, operation: StateOperation, atMs: number): void {
     this.questions.set(envelope, { operation, atMs });
@@ -161,7 +168,8 @@ export class StateChecker {
 
   private noteLock(call: string, id: number, { ttlMs, untilMs }: Promised): void {
     const earlier = this.calls.get(call) ?? id;
-    if (earlier === 'cancelled') this.blame('lease-outlives', SWARM, `the cancelled call ${call} got lease ${id}`);
+    if (earlier === 'cancelled' && !this.displacesCancellations)
+      this.blame('lease-outlives', SWARM, `the cancelled call ${call} got lease ${id}`);
     else this.calls.set(call, id);
     const known = this.leases.get(id) ?? {
       ttlMs,

@@ -48,6 +48,14 @@ describe('simulations in which parties admit clients with roles and quotas', () 
     TIMEOUT_MS,
   );
 
+  it(
+    "violate no invariant if another workload's cancellation is displaced before its lock request arrives",
+    () => {
+      expect(runSchedule(126, { ...ALL, engine: 'hotstuff', clientFocus: 'cancellations' }).report).toBe('');
+    },
+    TIMEOUT_MS,
+  );
+
   it.each(['pbft', 'hotstuff'] as const)(
     'upgrade a swarm from protocol 3 while all workloads run, with %s',
     (engine) => {

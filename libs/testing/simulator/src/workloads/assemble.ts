@@ -35,7 +35,7 @@ export function assemble(seed: number, options: ScheduleOptions, hash: Hash, sch
   };
   const listeners = entries.length === 0 ? [] : [results, ...logged.map(({ log }) => log)];
   const cluster: Cluster = new Cluster(seed, options, hash, listeners, scheme);
-  const stateChecker = new StateChecker(cluster.blame);
+  const stateChecker = new StateChecker(cluster.blame, options.clientFocus === 'cancellations');
   const signer = new StateSigner(cluster);
   const interactions = new Set<MixedEvent>();
   const shared = { seed, cluster, hash, scheme, signer, stateChecker, interactions, isMixed: isMixed(options) };
