@@ -20,10 +20,17 @@ export const PAGE_TREE = [
     name: 'version-written-over',
     section: '9',
     rule: 'A change copies the pages of a committed version instead of modifying them.',
-    patches: [patch('page-tree/page-tree', 'children: [...children]', 'children')],
+    patches: [patch('page-tree/page-tree', '[...children], starts', 'children, starts')],
     killers: [
       test('page-tree/page-tree', 'matches a Map, keeps valid page sizes, and leaves earlier versions unchanged'),
     ],
+  },
+  {
+    name: 'changed-child-keeps-digest',
+    section: '9',
+    rule: 'A commit writes the new digest of each changed child into its parent.',
+    patches: [patch('page-tree/page-tree', 'markStale(own.bytes, starts, index);', '')],
+    killers: [test('page-tree/page-tree', 'has the same root hash however often it is saved and reloaded')],
   },
   {
     name: 'shape-follows-commits',
@@ -32,8 +39,8 @@ export const PAGE_TREE = [
     patches: [
       patch(
         'page-tree/page-tree',
-        'const bytesBefore = sizeOf(child);',
-        'const bytesBefore = child.digest === undefined ? sizeOf(child) : 0;',
+        'const bytesBefore = child.bytes.length;',
+        'const bytesBefore = child.digest === undefined ? child.bytes.length : 0;',
       ),
     ],
     killers: [test('page-tree/page-tree', 'has the same root hash however often it is saved and reloaded')],
@@ -42,7 +49,7 @@ export const PAGE_TREE = [
     name: 'small-leaf-treated-as-large',
     section: '9',
     rule: 'Adding a key beside a large value gives the same pages as splitting their common leaf.',
-    patches: [patch('page-tree/balance', 'bytes.length <= PAGE_BYTES)', 'bytes.length <= PAGE_BYTES_MIN)')],
+    patches: [patch('page-tree/balance', '|| bytes.length <= PAGE_BYTES)', '|| bytes.length <= PAGE_BYTES_MIN)')],
     killers: [
       test(
         'page-tree/page-tree',

@@ -1,43 +1,45 @@
-import { branchBytes, childBytes, type Branch } from './branch';
+import { branchWith, joinBranches, separatorAfter, SINGLE_BRANCH, splitBranch, startsIn } from './branch';
 import { EMPTY_LEAF, firstKeyIn, joinLeaves, leafWith, separatorOf, splitLeaf } from './leaf';
-import { branchNode, childAt, leafNode, type Node } from './node';
+import { branchNode, childAt, leafNode, type BranchNode, type Node } from './node';
 import { compareKey, PAGE_BYTES, PAGE_BYTES_MIN } from './page';
 
 // The shape of the tree must depend only on the entries and the order of changes, and never on when versions were
 // committed. Otherwise a member that received the state by state transfer would later compute different digests than
 // the members that executed every request.
 
-/** Splits an oversized node into two nodes and a separator. Returns undefined if the node fits or cannot be split. */
-function split(node: Node): readonly [Node, Uint8Array, Node] | undefined {
-  const { branch } = node;
+/** Two adjacent nodes, and the separator between them. */
+type Pair = readonly [Node, Uint8Array, Node];
+
+/** Splits an oversized node. Returns undefined if the node fits or cannot be split. */
+function split({ bytes, branch }: Node): Pair | undefined {
   if (branch === undefined) {
-    const halves = splitLeaf(node.bytes);
+    const halves = splitLeaf(bytes);
     return halves && [leafNode(halves[0]), halves[1], leafNode(halves[2])];
   }
-  let left = sizeOf(node) / 2;
-  if (left <= PAGE_BYTES / 2) return undefined;
-  const { separators, children } = branch;
-  const at = separators.findIndex((separator) => (left -= childBytes(separator)) <= 0);
-  const [separator = new Uint8Array(0), ...above] = separators.slice(at);
-  return [
-    branchNode({ separators: separators.slice(0, at), children: children.slice(0, at + 1) }),
-    separator,
-    branchNode({ separators: above, children: children.slice(at + 1) }),
-  ];
+  if (bytes.length <= PAGE_BYTES) return undefined;
+  const [left, separator, right] = splitBranch(bytes, branch.starts);
+  const { length } = startsIn(left);
+  const { children } = branch;
+  return [branchNode(left, children.slice(0, length)), separator, branchNode(right, children.slice(length))];
+}
+
+/** Replaces one child of an uncommitted branch with two. */
+function replaceWithPair(parent: BranchNode, index: number, [left, separator, right]: Pair): void {
+  parent.bytes = branchWith(parent.bytes, parent.branch.starts, [index, index], [separator]);
+  parent.branch.starts = startsIn(parent.bytes);
+  parent.branch.children.splice(index, 1, left, right);
 }
 
 /**
  * Splits a child repeatedly until each part fits into a page. A leaf with a large value in the middle is split into
- * three parts. Returns false if no split was needed.
+ * three parts.
  */
-function splitChild(parent: Branch<Node>, index: number): boolean {
-  const parts = split(childAt(parent, index));
-  if (parts === undefined) return false;
-  parent.children.splice(index, 1, parts[0], parts[2]);
-  parent.separators.splice(index, 0, parts[1]);
+function splitChild(parent: BranchNode, index: number): void {
+  const pair = split(childAt(parent.branch, index));
+  if (pair === undefined) return;
+  replaceWithPair(parent, index, pair);
   splitChild(parent, index + 1);
   splitChild(parent, index);
-  return true;
 }
 
 /**
@@ -46,19 +48,19 @@ function splitChild(parent: Branch<Node>, index: number): boolean {
  * again. Returns false, and changes nothing, for any other child or if the key is not new.
  */
 export function addBesideLargeLeaf(
-  parent: Branch<Node>,
+  parent: BranchNode,
   index: number,
   key: Uint8Array,
   parts: readonly Uint8Array[],
 ): boolean {
-  const { branch, bytes } = childAt(parent, index);
+  const child = childAt(parent.branch, index);
+  const { branch, bytes } = child;
   if (branch !== undefined || bytes.length <= PAGE_BYTES) return false;
   const order = compareKey(firstKeyIn(bytes), key);
   if (order === 0) return false;
-  const added = leafWith(EMPTY_LEAF, key, parts);
-  const [left, right] = order < 0 ? [bytes, added] : [added, bytes];
-  parent.children.splice(order < 0 ? index + 1 : index, 0, leafNode(added));
-  parent.separators.splice(index, 0, separatorOf(firstKeyIn(left), firstKeyIn(right)));
+  const added = leafNode(leafWith(EMPTY_LEAF, key, parts));
+  const [left, right] = order < 0 ? [child, added] : [added, child];
+  replaceWithPair(parent, index, [left, separatorOf(firstKeyIn(left.bytes), firstKeyIn(right.bytes)), right]);
   return true;
 }
 
@@ -70,35 +72,28 @@ function joinLeafNodes(left: Node, right: Node): Node {
 }
 
 /** Merges a child with its right sibling. */
-function joinChildren(parent: Branch<Node>, index: number): void {
-  const [left, right] = [childAt(parent, index), childAt(parent, index + 1)];
-  const between = parent.separators.splice(index, 1);
+function joinChildren(parent: BranchNode, index: number): void {
+  const { bytes, branch } = parent;
+  const [left, right] = [childAt(branch, index), childAt(branch, index + 1)];
+  const between = separatorAfter(bytes, branch.starts, index);
   const joined =
     left.branch === undefined || right.branch === undefined
       ? joinLeafNodes(left, right)
-      : branchNode({
-          separators: [...left.branch.separators, ...between, ...right.branch.separators],
-          children: [...left.branch.children, ...right.branch.children],
-        });
-  parent.children.splice(index, 2, joined);
+      : branchNode(joinBranches(left.bytes, between, right.bytes), [...left.branch.children, ...right.branch.children]);
+  parent.bytes = branchWith(bytes, branch.starts, [index, index + 1], []);
+  branch.starts = startsIn(parent.bytes);
+  branch.children.splice(index, 2, joined);
 }
 
-/** Returns the size of a node's page in bytes. */
-export const sizeOf = ({ digest, bytes, replaced, branch }: Node): number =>
-  branch === undefined || digest !== undefined || replaced !== undefined ? bytes.length : branchBytes(branch);
-
-/**
- * Splits or merges a child whose size was `bytesBefore` before a change. The parent must not belong to a committed
- * version. Returns true if the parent's separators changed.
- */
-export function balanceChild(parent: Branch<Node>, index: number, bytesBefore: number): boolean {
-  const bytes = sizeOf(childAt(parent, index));
+/** Splits or merges a child whose size was `bytesBefore` before a change. The parent must be uncommitted. */
+export function balanceChild(parent: BranchNode, index: number, bytesBefore: number): void {
+  const bytes = childAt(parent.branch, index).bytes.length;
   // Merge only a child that has shrunk. Otherwise a small leaf next to a large value would be merged and split again on
   // every write.
-  const joins = bytes < PAGE_BYTES_MIN && bytes < bytesBefore && parent.children.length > 1;
+  const joins = bytes < PAGE_BYTES_MIN && bytes < bytesBefore && parent.branch.children.length > 1;
   const first = joins ? Math.max(0, index - 1) : index;
   if (joins) joinChildren(parent, first);
-  return splitChild(parent, first) || joins;
+  splitChild(parent, first);
 }
 
 /**
@@ -106,8 +101,10 @@ export function balanceChild(parent: Branch<Node>, index: number, bytesBefore: n
  * child.
  */
 export function balanceRoot(root: Node): Node {
-  const above: Branch<Node> = { separators: [], children: [root] };
-  splitChild(above, 0);
-  if (above.children.length > 1) return branchNode(above);
+  if (root.bytes.length > PAGE_BYTES) {
+    const above = branchNode(SINGLE_BRANCH.slice(), [root]);
+    splitChild(above, 0);
+    if (above.branch.children.length > 1) return above;
+  }
   return root.branch?.children.length === 1 ? balanceRoot(childAt(root.branch, 0)) : root;
 }

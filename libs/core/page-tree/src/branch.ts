@@ -1,74 +1,101 @@
-import { digestBytes, Reader, Writer, type Digest } from '@concordat/protocol';
-import { compareKey, KEY_BYTES_MAX, PAGE_KINDS } from './page';
+import { digestBytes, digestOfBytes, LayoutError, Writer, type Digest } from '@concordat/protocol';
+import { compareKey, isLeaf, KEY_BYTES_MAX, PAGE_KINDS } from './page';
 
-/**
- * An inner page of the tree. Child i contains the keys from separator i - 1 (inclusive) to separator i (exclusive). The
- * encoding is the page kind, the first child's digest, and then for each further child its separator (with a u16
- * length) and its digest.
- */
-export interface Branch<Child> {
-  readonly separators: Uint8Array[];
-  readonly children: Child[];
+// A branch is an inner page of the tree. Child i contains the keys from separator i - 1 (inclusive) to separator i
+// (exclusive). The encoding is the page kind, the first child's digest, and then for each further child its separator
+// (with a u16 length) and its digest. Branches stay encoded in memory, like leaves, so that a change copies bytes and
+// the garbage collector has no object to visit for each separator.
+
+/** The offset of each child's digest in a branch page. */
+export type Starts = readonly number[];
+
+const FIRST = 1;
+const DIGEST_BYTES = 32;
+const LENGTH_BYTES = 2;
+/** Stands for the digest of a child that is not committed yet. */
+const STALE_DIGEST = new Uint8Array(DIGEST_BYTES);
+
+/** The page of a branch with one child that is not committed yet. */
+export const SINGLE_BRANCH = new Writer(FIRST + DIGEST_BYTES).u8(PAGE_KINDS.branch).raw(STALE_DIGEST).bytes();
+
+const digestEnd = (starts: Starts, index: number): number => (starts[index] ?? 0) + DIGEST_BYTES;
+
+/** Finds the digests in a branch page. Throws a LayoutError if the page is malformed. */
+export function startsIn(page: Uint8Array): Starts {
+  const starts = [FIRST];
+  let end = FIRST + DIGEST_BYTES;
+  while (end < page.length) {
+    const length = (page[end] ?? 0) * 0x100 + (page[end + 1] ?? 0);
+    if (length > KEY_BYTES_MAX) throw new LayoutError(`a branch page has a separator of ${length} bytes`);
+    starts.push(end + LENGTH_BYTES + length);
+    end += LENGTH_BYTES + length + DIGEST_BYTES;
+  }
+  if (end > page.length) throw new LayoutError('a branch page is truncated');
+  return starts;
 }
 
-const DIGEST_BYTES = 32;
-
-/** Returns the number of bytes that one additional child, with its separator, adds to an encoded branch. */
-export const childBytes = (separator: Uint8Array): number => 2 + separator.length + DIGEST_BYTES;
-
-/** Returns the encoded size of a branch. */
-export const branchBytes = ({ separators }: Branch<unknown>): number =>
-  separators.reduce((sum, separator) => sum + childBytes(separator), 1 + DIGEST_BYTES);
-
 /** Returns the index of the child whose key range includes the key. */
-export function childIndex({ separators }: Branch<unknown>, key: Uint8Array): number {
-  let [low, high] = [0, separators.length];
+export function childIndex(page: Uint8Array, starts: Starts, key: Uint8Array): number {
+  let low = 0;
+  let high = starts.length - 1;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (compareKey(separators[middle] ?? key, key) <= 0) low = middle + 1;
+    if (compareKey(page, key, digestEnd(starts, middle) + LENGTH_BYTES, starts[middle + 1]) <= 0) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
-export function encodeBranch(branch: Branch<Digest>): Uint8Array {
-  const writer = new Writer(branchBytes(branch)).u8(PAGE_KINDS.branch);
-  for (const [index, child] of branch.children.entries()) {
-    const separator = branch.separators[index - 1];
-    if (separator !== undefined) writer.short(separator);
-    writer.digest(child);
-  }
-  return writer.bytes();
+/** Returns a view of the separator that follows a child. */
+export const separatorAfter = (page: Uint8Array, starts: Starts, index: number): Uint8Array =>
+  page.subarray(digestEnd(starts, index) + LENGTH_BYTES, starts[index + 1]);
+
+/** Returns the child digests of a page whose digest was already verified; none for a leaf. */
+export const childrenOf = (page: Uint8Array): readonly Digest[] =>
+  isLeaf(page) ? [] : startsIn(page).map((start) => digestOfBytes(page.subarray(start, start + DIGEST_BYTES)));
+
+/** Notes in an uncommitted page that a child has changed, by clearing the first byte of its digest. */
+export function markStale(page: Uint8Array, starts: Starts, index: number): void {
+  page[starts[index] ?? 0] = 0;
 }
 
 /**
- * Returns a copy of a branch page in which the digests of some children are replaced. The child indexes must be in
- * ascending order.
+ * Writes the digests of the changed children into an uncommitted page. Most unchanged children are skipped, because each
+ * would cause a CPU cache miss in a large tree. One whose digest starts with a zero gets the same digest again.
  */
-export function withChildren(page: Uint8Array, children: Iterable<readonly [number, Digest]>): Uint8Array {
-  const changed = page.slice();
-  let [position, at] = [0, 1];
-  for (const [index, digest] of children) {
-    for (; position < index; position++) {
-      at += DIGEST_BYTES;
-      at += 2 + (page[at] ?? 0) * 0x100 + (page[at + 1] ?? 0);
-    }
-    changed.set(digestBytes(digest), at);
-  }
-  return changed;
+export function refreshDigests(page: Uint8Array, starts: Starts, digestOf: (index: number) => Digest): void {
+  starts.forEach((start, index) => {
+    if (page[start] === 0) page.set(digestBytes(digestOf(index)), start);
+  });
 }
 
-/** Decodes a page whose digest was already verified. Returns undefined for a leaf. */
-export function decodeBranch(page: Uint8Array): Branch<Digest> | undefined {
-  const reader = new Reader(page);
-  if (reader.u8() === PAGE_KINDS.leaf) return undefined;
-  const branch: Branch<Digest> = { separators: [], children: [reader.digest()] };
-  while (reader.left > 0) {
-    branch.separators.push(reader.short(KEY_BYTES_MAX).slice());
-    branch.children.push(reader.digest());
-  }
-  return branch;
+/** Returns a copy of a page in which new children, with these separators between them, replace `first` to `last`. */
+export function branchWith(
+  page: Uint8Array,
+  starts: Starts,
+  [first, last]: readonly [number, number],
+  separators: readonly Uint8Array[],
+): Uint8Array {
+  const before = page.subarray(0, starts[first]);
+  const after = page.subarray(digestEnd(starts, last));
+  const added = separators.reduce((sum, { length }) => sum + LENGTH_BYTES + length + DIGEST_BYTES, DIGEST_BYTES);
+  const writer = new Writer(before.length + added + after.length).raw(before).raw(STALE_DIGEST);
+  for (const separator of separators) writer.short(separator).raw(STALE_DIGEST);
+  return writer.raw(after).bytes();
 }
 
-/** Returns the child digests of a page whose digest was already verified; none for a leaf. */
-export const childrenOf = (page: Uint8Array): readonly Digest[] => decodeBranch(page)?.children ?? [];
+/** Merges two adjacent branches, and the separator between them. */
+export const joinBranches = (left: Uint8Array, separator: Uint8Array, right: Uint8Array): Uint8Array =>
+  new Writer(left.length + LENGTH_BYTES + separator.length + right.length - FIRST)
+    .raw(left)
+    .short(separator)
+    .raw(right.subarray(FIRST))
+    .bytes();
+
+/** Splits a branch into two of about equal size, with the separator between them. */
+export function splitBranch(page: Uint8Array, starts: Starts): readonly [Uint8Array, Uint8Array, Uint8Array] {
+  const last = starts.findIndex((start) => start - FIRST >= page.length / 2) - 1;
+  const right = page.slice((starts[last + 1] ?? 0) - FIRST);
+  right[0] = PAGE_KINDS.branch;
+  return [page.slice(0, digestEnd(starts, last)), separatorAfter(page, starts, last), right];
+}

@@ -1,65 +1,73 @@
 import { invariant, type Digest } from '@concordat/protocol';
-import { childIndex, decodeBranch, type Branch } from './branch';
+import { childIndex, childrenOf, separatorAfter, startsIn, type Starts } from './branch';
 import { entriesIn, valueIn } from './leaf';
-import { type Page } from './page';
+import { isLeaf, type Page } from './page';
+
+/** The children of an inner page. */
+export interface Branch {
+  starts: Starts;
+  readonly children: Node[];
+}
 
 /** A page in memory. A node that has a digest belongs to a committed version and is immutable. */
 export interface Node {
   digest: Digest | undefined;
-  /**
-   * The encoded page. For an uncommitted branch, this is the page of the branch that it was copied from, or empty if
-   * there is none.
-   */
+  /** The encoded page. In an uncommitted branch, the digests of the changed children are marked as stale. */
   bytes: Uint8Array;
-  /**
-   * The indexes of the children that were replaced since this branch was copied from a committed branch. Undefined if
-   * the node is not such a copy, or if its separators have changed, because the whole page must then be encoded again.
-   */
-  replaced: Set<number> | undefined;
-  readonly branch: Branch<Node> | undefined;
+  readonly branch: Branch | undefined;
 }
 
-const NO_PAGE = new Uint8Array(0);
+export type BranchNode = Node & { readonly branch: Branch };
 
 /** Creates an uncommitted leaf node. */
-export const leafNode = (bytes: Uint8Array): Node => ({
+export const leafNode = (bytes: Uint8Array): Node => ({ digest: undefined, bytes, branch: undefined });
+
+/** Creates an uncommitted branch node, which may modify `bytes` and `children`. */
+export const branchNode = (bytes: Uint8Array, children: Node[], starts = startsIn(bytes)): BranchNode => ({
   digest: undefined,
   bytes,
-  replaced: undefined,
-  branch: undefined,
+  branch: { starts, children },
 });
 
-/** Creates an uncommitted branch node. */
-export const branchNode = (branch: Branch<Node>): Node => ({
-  digest: undefined,
-  bytes: NO_PAGE,
-  replaced: undefined,
-  branch,
-});
+export const isBranch = (node: Node): node is BranchNode => node.branch !== undefined;
 
 /** Returns the child at an index, which must exist. */
-export function childAt({ children }: Branch<Node>, index: number): Node {
+export function childAt({ children }: Branch, index: number): Node {
   const child = children[index];
   invariant(child !== undefined, 'a branch must have one more child than separators');
   return child;
 }
 
+const childFor = ({ bytes, branch }: BranchNode, key: Uint8Array): Node =>
+  childAt(branch, childIndex(bytes, branch.starts, key));
+
 /** Returns the nodes from `root` to the leaf whose key range includes the key. */
-export function pathTo(root: Node, key: Uint8Array): Node[] {
-  const path = [root];
-  for (let node = root; node.branch !== undefined; path.push(node))
-    node = childAt(node.branch, childIndex(node.branch, key));
-  return path;
-}
+export const pathTo = (root: Node, key: Uint8Array): Node[] =>
+  isBranch(root) ? [root, ...pathTo(childFor(root, key), key)] : [root];
 
 /** Returns a view of the key's value, or undefined if the key is absent. */
-export const valueBelow = (root: Node, key: Uint8Array): Uint8Array | undefined =>
-  valueIn((pathTo(root, key).at(-1) ?? root).bytes, key);
+export function valueBelow(root: Node, key: Uint8Array): Uint8Array | undefined {
+  let node = root;
+  while (isBranch(node)) node = childFor(node, key);
+  return valueIn(node.bytes, key);
+}
 
 /** Yields views of the keys and values in ascending order, starting at the key `from`. */
-export function* entriesBelow({ bytes, branch }: Node, from: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
-  if (branch === undefined) yield* entriesIn(bytes, from);
-  else for (const child of branch.children.slice(childIndex(branch, from))) yield* entriesBelow(child, from);
+export function* entriesBelow(root: Node, from: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
+  // Descending again for each leaf is cheaper than passing each entry through a generator for each level.
+  for (let start = from; ;) {
+    let node = root;
+    let fork: BranchNode | undefined;
+    let forkIndex = 0;
+    while (isBranch(node)) {
+      const index = childIndex(node.bytes, node.branch.starts, start);
+      if (index < node.branch.children.length - 1) [fork, forkIndex] = [node, index];
+      node = childAt(node.branch, index);
+    }
+    yield* entriesIn(node.bytes, start);
+    if (fork === undefined) return;
+    start = separatorAfter(fork.bytes, fork.branch.starts, forkIndex);
+  }
 }
 
 /** Returns the number of levels from a node down to its leaves. All leaves have the same depth. */
@@ -80,9 +88,9 @@ export function pageOf({ digest, bytes }: Node): Page {
 
 /** Builds the node for a page whose digest was already verified. `nodeOf` resolves the digests of its children. */
 export function committedNode({ digest, bytes }: Page, nodeOf: (digest: Digest) => Node): Node {
-  const branch = decodeBranch(bytes);
   // Use a plain Uint8Array, because `slice` on a Buffer does not copy.
   const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
-  const children = branch?.children.map((child) => nodeOf(child)) ?? [];
-  return { digest, bytes: plain, replaced: undefined, branch: branch && { separators: branch.separators, children } };
+  if (isLeaf(plain)) return { digest, bytes: plain, branch: undefined };
+  const children = childrenOf(plain).map((child) => nodeOf(child));
+  return { digest, bytes: plain, branch: { starts: startsIn(plain), children } };
 }

@@ -5,6 +5,7 @@ import {
   ENTRY_BYTES_MAX,
   KEY_BYTES_MAX,
   PAGE_BYTES,
+  pageDigest,
   PageTree,
   verifyProof,
   type Version,
@@ -178,6 +179,15 @@ describe('a Merkle B-tree stored in pages', () => {
     );
     expect(() => tree.put(keyOf(1), new Uint8Array(ENTRY_BYTES_MAX + 1))).toThrow(RangeError);
     expect([tree.get(new Uint8Array(0))?.length, tree.commit().pagesBeyond(before)]).toEqual([ENTRY_BYTES_MAX, []]);
+  });
+
+  it.each([
+    ['is empty', new Uint8Array(0)],
+    ['ends within a digest', new Uint8Array(40).fill(1, 0, 1)],
+    ['has a separator above the key limit', new Uint8Array(33 + 2 + 1028 + 32).fill(1, 0, 1).fill(4, 33, 35)],
+  ])('fails to load a branch that matches its digest, but %s', (_, bytes) => {
+    const root = pageDigest(hash, bytes);
+    expect(() => versionLoader(hash, (digest) => (digest === root ? bytes : undefined))(root)).toThrow('a branch page');
   });
 
   it('fails to load if a page is missing or corrupted', () => {

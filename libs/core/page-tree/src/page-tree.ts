@@ -1,8 +1,8 @@
 import { type Digest, type Hash } from '@concordat/protocol';
-import { addBesideLargeLeaf, balanceChild, balanceRoot, sizeOf } from './balance';
-import { childIndex, encodeBranch, withChildren } from './branch';
+import { addBesideLargeLeaf, balanceChild, balanceRoot } from './balance';
+import { childIndex, markStale, refreshDigests } from './branch';
 import { EMPTY_LEAF, leafWith, lengthOf } from './leaf';
-import { branchNode, childAt, entriesBelow, leafNode, valueBelow, type Node } from './node';
+import { branchNode, childAt, entriesBelow, isBranch, leafNode, valueBelow, type Node } from './node';
 import { ENTRY_BYTES_MAX, KEY_BYTES_MAX, pageDigest } from './page';
 import { Version } from './version';
 
@@ -59,18 +59,9 @@ export class PageTree {
   commit(): Version {
     const commitNode = (node: Node): Digest => {
       if (node.digest !== undefined) return node.digest;
-      const { branch, replaced } = node;
-      if (branch !== undefined && replaced !== undefined) {
-        // Visit only the replaced children. In a large tree, each unchanged child would cause a CPU cache miss.
-        const indexes = [...replaced].sort((a, b) => a - b);
-        node.bytes = withChildren(
-          node.bytes,
-          indexes.map((index) => [index, commitNode(childAt(branch, index))]),
-        );
-        node.replaced = undefined;
-      } else if (branch !== undefined)
-        node.bytes = encodeBranch({ separators: branch.separators, children: branch.children.map(commitNode) });
-      node.digest = pageDigest(this.hash, node.bytes);
+      const { bytes, branch } = node;
+      if (branch !== undefined) refreshDigests(bytes, branch.starts, (index) => commitNode(childAt(branch, index)));
+      node.digest = pageDigest(this.hash, bytes);
       return node.digest;
     };
     return new Version(commitNode(this.root), this.root);
@@ -82,17 +73,15 @@ export class PageTree {
  * other node is copied. The result may need rebalancing.
  */
 function changed(node: Node, key: Uint8Array, parts: readonly Uint8Array[] | undefined): Node {
-  if (node.branch === undefined) return leafNode(leafWith(node.bytes, key, parts));
-  const { separators, children } = node.branch;
-  const branch = node.digest === undefined ? node.branch : { separators: [...separators], children: [...children] };
-  const index = childIndex(branch, key);
-  if (parts !== undefined && addBesideLargeLeaf(branch, index, key, parts)) return branchNode(branch);
-  const child = childAt(branch, index);
-  const bytesBefore = sizeOf(child);
-  branch.children[index] = changed(child, key, parts);
-  const own: Node =
-    branch === node.branch ? node : { digest: undefined, bytes: node.bytes, replaced: new Set(), branch };
-  if (balanceChild(branch, index, bytesBefore)) own.replaced = undefined;
-  else own.replaced?.add(index);
+  if (!isBranch(node)) return leafNode(leafWith(node.bytes, key, parts));
+  const { starts, children } = node.branch;
+  const own = node.digest === undefined ? node : branchNode(node.bytes.slice(), [...children], starts);
+  const index = childIndex(own.bytes, starts, key);
+  if (parts !== undefined && addBesideLargeLeaf(own, index, key, parts)) return own;
+  const child = childAt(own.branch, index);
+  const bytesBefore = child.bytes.length;
+  own.branch.children[index] = changed(child, key, parts);
+  markStale(own.bytes, starts, index);
+  balanceChild(own, index, bytesBefore);
   return own;
 }

@@ -1,7 +1,7 @@
 import { type Digest, type Hash } from '@concordat/protocol';
-import { childIndex, decodeBranch } from './branch';
+import { childIndex, childrenOf, startsIn } from './branch';
 import { valueIn } from './leaf';
-import { pageDigest } from './page';
+import { isLeaf, pageDigest } from './page';
 
 /**
  * The result of verifying a proof: the key's value (undefined if the key is absent), or the reason why the proof is
@@ -19,9 +19,8 @@ export function verifyProof(hash: Hash, root: Digest, key: Uint8Array, pages: re
   for (const [depth, page] of pages.entries()) {
     if (pageDigest(hash, page) !== wanted)
       return { holds: false, reason: `page ${depth} is not on the path from the root to the key` };
-    const branch = decodeBranch(page);
-    if (branch === undefined && depth === pages.length - 1) return { holds: true, value: valueIn(page, key) };
-    wanted = branch?.children[childIndex(branch, key)];
+    if (isLeaf(page) && depth === pages.length - 1) return { holds: true, value: valueIn(page, key) };
+    wanted = isLeaf(page) ? undefined : childrenOf(page)[childIndex(page, startsIn(page), key)];
   }
   return { holds: false, reason: 'the pages end before they reach a leaf' };
 }
