@@ -51,9 +51,11 @@ members:
   storage: { size: 10Gi, className: '' }
   # The volume for a member's keys, and for the file that binds its key to its vote log.
   keyStorage: { size: 64Mi, className: '' }
+  # The request is enough for a small shared state, and the limit for one of the default 1 GiB. Raise the request as the
+  # state grows: see docs/operating/capacity.md.
   resources:
     requests: { cpu: 500m, memory: 512Mi }
-    limits: { memory: 2Gi }
+    limits: { memory: 4Gi }
   priorityClassName: ''
   # The minimum grace period. The chart raises it if SHUTDOWN_DELAY_MS and DRAIN_TIMEOUT_MS require more.
   terminationGracePeriodSeconds: 60

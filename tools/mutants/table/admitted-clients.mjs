@@ -101,7 +101,7 @@ export const ADMITTED_CLIENTS = [
     'limit-below-shares': [SHARES, 'this.excess(shares, limits)', 'undefined'],
   }),
   ...killedBy(QUOTAS, 'leave out what a departed party still holds', {
-    'departed-holdings-divided': [SHARES, ' - this.heldByDeparted(resource)', ''],
+    'departed-holdings-divided': [SHARES, ' + this.heldByDeparted(resource)', ''],
   }),
   ...killedBy(QUOTAS, 'include the keys that it wrote last', {
     'overwrite-is-free': [`${STATE}/keys`, 'write.accountBefore === account', 'true'],

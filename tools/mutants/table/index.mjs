@@ -48,6 +48,7 @@ import { OUTCOMES } from './outcomes.mjs';
 import { OPERATOR_APPROVALS } from './operator-approvals.mjs';
 import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
+import { ROOM } from './room.mjs';
 import { SANDBOX } from './sandbox.mjs';
 import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
@@ -184,6 +185,7 @@ export const MUTANTS = [
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,
   ...PAGE_TREE,
+  ...ROOM,
   ...SANDBOX,
   ...HOSTILE_OPERATORS,
   ...SIMULATED_OPERATORS,

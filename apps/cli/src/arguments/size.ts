@@ -16,7 +16,11 @@ export function sizeText(bytes: number): string {
   return `${bytes / unitBytes} ${unit}`;
 }
 
-/** Parses a size such as `64MiB` to bytes. A number without a unit counts bytes, as in `concordat state limits`. */
+/** Formats a size in MiB or GiB, with one decimal. */
+export const roundedSizeText = (bytes: number): string =>
+  bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+
+/** Parses a size such as `64MiB` to bytes. A number without a unit counts bytes. */
 export function size(text: string): number {
   const [, amount, unit = 'B'] = /^(\d+(?:\.\d+(?= ?[kmg]))?) ?([a-z]+)?$/i.exec(text) ?? [];
   const [, unitBytes = NaN] = UNITS.find(([name]) => name.toLowerCase() === unit.toLowerCase()) ?? [];

@@ -1,6 +1,7 @@
 import { type AccessRules, type QuotaReport } from '@concordat/client';
-import { POOL, type Resource, SHARE_NAMES } from '@concordat/shared-state';
+import { limitingHolder, POOL, type Resource, SHARE_NAMES } from '@concordat/shared-state';
 import { renderFields, renderTable } from '@concordat/tooling';
+import { daysText, remedyFor } from './room-text';
 
 const DEFAULT_SHARES: Readonly<Record<AccessRules['default_shares'], string>> = {
   on: 'on',
@@ -28,8 +29,17 @@ export const rulesText = (rules: AccessRules): string =>
     ],
   ]);
 
-export const sharesText = (quotas: readonly QuotaReport[]): string =>
-  renderTable(
-    ['share', ...SHARE_NAMES],
-    quotas.map((report) => [report.holder, ...SHARE_NAMES.map((resource) => useText(report, resource))]),
+/** Formats the shares. If tickets have run, it adds how long each share lasts, and how to raise those that do not. */
+export function sharesText(quotas: readonly QuotaReport[]): string {
+  const hasForecast = quotas.some(({ forecast }) => forecast !== undefined);
+  const table = renderTable(
+    ['share', ...SHARE_NAMES, ...(hasForecast ? ['ticket days left'] : [])],
+    quotas.map((report) => [
+      report.holder,
+      ...SHARE_NAMES.map((resource) => useText(report, resource)),
+      ...(hasForecast ? [report.forecast === undefined ? null : daysText(report.forecast)] : []),
+    ]),
   );
+  const ending = quotas.filter(({ forecast }) => typeof forecast?.days_left === 'number');
+  return [table, ...new Set(ending.map((report) => `For more room: ${remedyFor(limitingHolder(report))}.`))].join('\n');
+}

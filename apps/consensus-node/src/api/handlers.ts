@@ -12,6 +12,7 @@ import { MembershipApi } from './membership-api';
 import { NodeApi } from './node-api';
 import { RelayApi } from './relay-api';
 import { scheduled } from './scheduled';
+import { readerOf } from './scoped-reads';
 import { SnapshotApi } from './snapshot-api';
 import { stateHandlers } from './state-handlers';
 import { clusterStatusAnswer, healthAnswer } from './status-answers';
@@ -45,7 +46,7 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
       if (answer.status === 'partitioned' || answer.status === 'halted') http?.reply.status(503);
       return answer;
     },
-    get_cluster_status: () => clusterStatusAnswer(member),
+    get_cluster_status: (_, call) => clusterStatusAnswer(member, readerOf(call)),
     get_certified_state: () => membership.certified(),
     get_snapshot: () => snapshots.offer(),
     list_snapshot_records: (request) => load.fromDisk(() => snapshots.records(request)),

@@ -28,7 +28,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
   const [tickets, attested] = [new TicketsApi(member, state), new AttestedApi(member, api)];
   const clients = new ClientViews(member);
   const own: Partial<Record<ApiEndpoint, (question: object) => unknown>> = {
-    'cluster.status': () => clusterStatusAnswer(member),
+    'cluster.status': () => clusterStatusAnswer(member, UNFILTERED),
     'cluster.log-heads': () => heads.list(),
     history: (question) => api.history(parsed(OPERATIONS.get_history.request, question)),
     consensus: (question) => api.consensus(parsed(OPERATIONS.get_proposal.request, question).proposal_id),

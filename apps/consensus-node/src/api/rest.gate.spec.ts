@@ -294,6 +294,8 @@ describe('the REST interface', () => {
     const { body } = await call('GET', '/api/v1/cluster/status');
     expect(body).toEqual({
       fast_path_share: 0.75,
+      memory: { limit_bytes: 2 ** 33, state_bytes_max: 2560 * 2 ** 20 },
+      ticket_room: null,
       disk: {
         accepts_writes: true,
         bytes_per_day: 2000,

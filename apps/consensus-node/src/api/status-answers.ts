@@ -15,8 +15,10 @@ import { type Connectivity, type Link, type MemberView } from '@concordat/gatewa
 import { type DecisionStatistics } from '@concordat/storage';
 import { type DiskReport } from '../disk/member-disk';
 import { type MemberPort } from '../member/member-port';
+import { stateBytesMax } from '../member/memory-budget';
 import { timeProblems } from '../member/time-problems';
 import { brokerProblemOf, ownView, whyIdle } from '../member/unready';
+import { type ReaderId } from './scoped-reads';
 
 type ClusterStatus = AnswerOf<'get_cluster_status'>;
 
@@ -81,7 +83,7 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
 }
 
 /** Builds the response of `get_cluster_status`: the swarm as this member sees it. */
-export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
+export function clusterStatusAnswer(member: MemberPort, reader: ReaderId): ClusterStatus {
   const { committee } = member;
   const state = member.state();
   const swarm = member.swarm();
@@ -127,6 +129,9 @@ export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
     stable_sequence: state.stable,
     fast_path_share: committee.hasFastPath ? (member.fastPathShare() ?? null) : null,
     disk: diskAnswer(member.disk.report()),
+    memory: { limit_bytes: member.memory.bytes, state_bytes_max: stateBytesMax(member.memory) },
+    // The forecast names a client, and shows its use.
+    ...(reader === undefined && { ticket_room: member.quotas.room ?? null }),
     oldest_waiting: member.lookup.oldestWaiting() ?? null,
   };
 }

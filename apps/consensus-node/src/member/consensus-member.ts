@@ -62,6 +62,8 @@ import { canHandOn, Regroup } from './hand-on';
 import { type SnapshotBase, withInitialState } from './initial-state';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
 import { BusNetwork, checkBroker, createRelay, packerOf } from './network-port';
+import { processMemory } from './memory-budget';
+import { QuotaWatch } from './quota-watch';
 import { sampleMetrics } from './sample-metrics';
 import { readableDecisions, recoverFolder, StoredDecisions, storedPages, storedVotes } from './storage-ports';
 import { type Earlier, SwarmWatch } from './swarm-watch';
@@ -83,6 +85,8 @@ export class ConsensusMember implements MemberPort {
   readonly epochs: Epochs;
   readonly decisions: MemberPort['decisions'];
   readonly disk: MemberDisk;
+  readonly memory = processMemory();
+  readonly quotas: QuotaWatch;
   readonly gateway: Gateway;
   readonly proposals: Proposals;
   readonly lookup: ProposalLookup;
@@ -242,6 +246,7 @@ export class ConsensusMember implements MemberPort {
       config: { groupCommit: settings.local.GROUP_COMMIT === 'sync' ? 'sync' : 'async' },
     });
     this.disk = buildDisk(this, options, order, () => this.host.retained());
+    this.quotas = new QuotaWatch(this, logger);
     this.relay = createRelay(this.network, this.host);
     this.totals = new DecidedTotals(this.state().executed, this.state().totalDecided, TOTALS_SEQUENCES_MAX);
     this.watch = this.watchSwarm();

@@ -36,6 +36,8 @@ import { type MemberBallots } from '../ballots/member-ballots';
 import { type LiveEvents } from '../events/live-events';
 import { type MemberDisk } from '../disk/member-disk';
 import { type RetentionLimits } from '../disk/retention-limits';
+import { type TicketForecast } from '@concordat/shared-state';
+import { type MemoryBounds } from './memory-budget';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
@@ -48,6 +50,11 @@ import { type MemberLogger } from '../telemetry/member-log';
 import { type ProposalTraces } from '../telemetry/proposal-traces';
 import { type ExecutionHalt } from './execution-halt';
 import { type SnapshotBase } from './initial-state';
+
+/** The forecast for the bytes of a client, a party or the pool. `holder` is null if the limit of the state applies. */
+export interface TicketRoom extends TicketForecast {
+  readonly holder: string | null;
+}
 
 /** The number of failed views in the current epoch. */
 export interface ViewCounts {
@@ -86,6 +93,8 @@ export interface MemberPort {
   readonly proposals: Pick<Proposals, 'executionOf' | 'onEnded' | 'hasRoomForWaiter' | 'estimatedMs'>;
   readonly lookup: Pick<ProposalLookup, 'find' | 'executionOf' | 'oldestWaiting'>;
   readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;
+  readonly memory: MemoryBounds;
+  readonly quotas: { readonly room: TicketRoom | undefined };
   readonly decisions: DecisionsView & {
     /** The member has pruned all decisions below this sequence. */
     readonly firstSequence: number;

@@ -1,25 +1,67 @@
 import { QuotaWatch } from './quota-watch';
 
-interface Client {
+interface Holder {
   name: string;
   used: Record<string, number>;
+  party?: string;
   status?: string;
+  reclaimable?: number;
+  days?: number | null;
 }
 
-/** Returns a watch over clients whose limits are all 100, and of whom each page lists one. */
-function watchOf(all: Client[]) {
+const forecastOf = ({ reclaimable = 0, days = null }: Partial<Holder>) => ({
+  reclaimable_bytes: reclaimable,
+  days_left: days,
+});
+
+const reportOf = (holder: Holder) => ({
+  holder: holder.name,
+  used: { bytes: 0, ...holder.used },
+  max: { bytes: 100, keys: 100, leases: 100 },
+  forecast: forecastOf(holder),
+});
+
+/** Returns a watch at acme over clients and shares whose limits are all 100. Each page lists one client. */
+function watchOf(all: Holder[], shares: Holder[] = [], whole: Partial<Holder> = {}) {
   const clients = {
-    list: ({ party, after }: { party: string; after: string }) => {
+    list: ({ after }: { after: string }) => {
       const index = all.findIndex(({ name }) => name > after);
-      return { clients: [{ ...all[index], party }], next: index + 1 < all.length ? all[index]!.name : null };
+      return { clients: [{ party: 'acme', ...all[index] }], next: index + 1 < all.length ? all[index]!.name : null };
     },
-    status: ({ status = 'active' }: Client) => status,
-    quotas: ({ used }: Client) => [{ used, max: { bytes: 100, keys: 100, leases: 100 } }],
+    status: ({ status = 'active' }: Holder) => status,
+    quotas: (client?: Holder) => (client === undefined ? shares : [client]).map(reportOf),
+    forecast: () => forecastOf(whole),
   };
   const logged: object[] = [];
-  const member = { nodeId: 'acme', now: () => 0, shared: { view: { clients } } };
+  const committee = { table: { members: [{ nodeId: 'acme' }] } };
+  const member = { nodeId: 'acme', now: () => 0, committee, shared: { view: { clients } } };
   return { logged, watch: new QuotaWatch(member as never, { warn: (fields) => logged.push(fields) }) };
 }
+
+it.each([
+  [0, ['share_nearly_full', 'quota_nearly_full']],
+  [20, []],
+])('reports a full share and quota with %i reclaimable bytes as %j', (reclaimable, codes) => {
+  const full = { used: { bytes: 100 }, reclaimable };
+  const { watch } = watchOf([{ name: 'payer', ...full }], [{ name: 'acme', ...full }]);
+  watch.check(0);
+  expect(watch.problems().map(({ code }) => code)).toEqual(codes);
+});
+
+it.each([
+  [[null, null, null], null],
+  [[5, 9, null], 'payer'],
+  [[5, 5, 9], 'acme'],
+  [[5, 5, 5], null],
+])('with %j days for a client, its share and the state, names %j as the room that ends first', (days, holder) => {
+  const [client = null, share = null, whole = null] = days;
+  const payer = { name: 'payer', party: 'globex', used: { bytes: 99 }, days: client };
+  const { watch } = watchOf([payer], [{ name: 'acme', used: {}, days: share }], { days: whole });
+  watch.check(0);
+  expect(watch.room).toMatchObject({ holder, days_left: client });
+  // Only the client's own party can raise its quota.
+  expect(watch.count).toBe(0);
+});
 
 it.each([
   [{ bytes: 80 }, 'active', 0],

@@ -65,7 +65,7 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     const stages = member.ballots.log?.all.map((ballot) => ballot.stageAt(state.logTime)) ?? [];
     for (const stage of BALLOT_STAGES) metrics.ballots.set(stage, stages.filter((each) => each === stage).length);
     metrics.state.sample(member.shared.view);
-    metrics.shares.sample(sharesOfMembers(member.shared.view.clients, member.committee.table));
+    metrics.shares.sample(sharesOfMembers(member.shared.view.clients, member.committee.table, member.now()));
     metrics.tickets.sample(member.shared.view.tickets, member.now(), member.shared.view.clients.hasRestricted);
     sampleSwarm(metrics, member);
     counts.traffic.publish(metrics);

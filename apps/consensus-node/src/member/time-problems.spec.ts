@@ -28,7 +28,7 @@ it.each([
   const member = memberWith(ageMs, aheadMs);
   expect(timeProblems(member).map(({ code }) => code)).toEqual(codes);
   expect(healthAnswer(member)).toMatchObject({ status, oldest_waiting_ms: ageMs });
-  expect(clusterStatusAnswer(member).status).toBe(status);
+  expect(clusterStatusAnswer(member, undefined).status).toBe(status);
   expect(unreadyBecause(member)).toEqual([]);
 });
 

@@ -8,8 +8,7 @@ import { watchServers } from '../member/broker-trouble';
 import { ConsensusMember } from '../member/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
 import { ExpiryWatch } from '../member/expiry-watch';
-import { QuotaWatch } from '../member/quota-watch';
-import { shareProblems } from '../member/share-problems';
+import { memoryProblems } from '../member/memory-budget';
 import { timeProblems } from '../member/time-problems';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
@@ -28,7 +27,6 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private takesPart = false;
   private readonly expiryWatch: ExpiryWatch;
   private readonly genesisWatch: GenesisWatch;
-  private readonly quotaWatch: QuotaWatch;
 
   constructor(
     @Inject(CONFIG) private readonly config: NodeConfig,
@@ -51,11 +49,10 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     problems.add(() => this.expiryWatch.problems());
     metrics.sampleBeforeScrape(() => metrics.shares.clientsExpiring.set(this.expiryWatch.count));
     problems.add(() => member.disk.problems());
-    problems.add(() => shareProblems(member));
+    problems.add(() => memoryProblems(member.memory, member.shared.view.limits.bytes));
     problems.add(() => timeProblems(member));
-    this.quotaWatch = new QuotaWatch(member, logger);
-    problems.add(() => this.quotaWatch.problems());
-    metrics.sampleBeforeScrape(() => metrics.shares.clientsNearQuota.set(this.quotaWatch.count));
+    problems.add(() => member.quotas.problems());
+    metrics.sampleBeforeScrape(() => metrics.shares.clientsNearQuota.set(member.quotas.count));
   }
 
   onApplicationBootstrap(): void {
@@ -91,7 +88,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private check(): void {
     this.member.sweep();
     if (this.member.halt === undefined) this.genesisWatch.check();
-    this.quotaWatch.check(performance.now());
+    this.member.quotas.check(performance.now());
     this.expiryWatch.check(performance.now());
     if ((absentBecause(this.member).length === 0) === this.takesPart) return;
     this.takesPart = !this.takesPart;

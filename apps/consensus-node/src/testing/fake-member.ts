@@ -139,6 +139,8 @@ export class FakeMember implements MemberPort {
       daysLeft: 3.5,
     }),
   };
+  readonly memory = { bytes: 2 ** 33, heapBytes: 2 ** 31 };
+  quotas: MemberPort['quotas'] = { room: undefined };
   oldestWait: MemberPort['oldestWait'] = () => ({ ageMs: 0, limitMs: 5_000 });
   problems: MemberPort['problems'] = () => [];
   subscriptions: MemberPort['subscriptions'] = { problem: () => undefined, isServing: () => true };

@@ -437,19 +437,23 @@ FAILURE_MESSAGES = {
         ),
         "pool_share_reached": (
             "the callers that no party admitted may hold at most {max} {limit}: free some, or ask the "
-            "operators to raise the share with `concordat state quota`"
+            "operators to raise the share with `concordat state quota`. If ended tickets fill the "
+            "bytes, the policy option --shrink-early makes room"
         ),
         "keyless_share_reached": (
             "the callers without a key at {holder} may hold at most {max} {limit}: free some, or ask "
-            "the operators to raise the share with `concordat state quota`"
+            "the operators to raise the share with `concordat state quota`. If ended tickets fill the "
+            "bytes, the policy option --shrink-early makes room"
         ),
         "party_share_reached": (
             "the party {holder} may hold at most {max} {limit}: free some, or ask the operators to "
-            "raise the share with `concordat state quota`"
+            "raise the share with `concordat state quota`. If ended tickets fill the bytes, the policy "
+            "option --shrink-early makes room"
         ),
         "client_quota_reached": (
             "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's "
-            "quota with `concordat party update`"
+            "quota with `concordat party update`. If ended tickets fill the bytes, the policy option "
+            "--shrink-early makes room"
         ),
     },
     "THRESHOLD_REQUIRED": {

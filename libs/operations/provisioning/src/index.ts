@@ -11,7 +11,7 @@ export { provision, type ProvisionOptions } from './provision';
 export { updatePermissions } from './update-permissions';
 export { isSignedReplacement, signRequest } from './clients/admission';
 export { freeClient, revokeClient, updateClient, updatedTerms, type ClientUpdate } from './clients/change-client';
-export { openAccessWarning, poolWarning } from './clients/client-warnings';
+export { openAccessWarning, poolCut, poolWarning } from './clients/client-warnings';
 export { followRevocations } from './clients/follow-revocations';
 export { grantClient, revokedNamesake } from './clients/grant-client';
 export { refreshClient } from './clients/refresh-client';

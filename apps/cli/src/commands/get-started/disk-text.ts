@@ -1,10 +1,9 @@
 import { type AnswerOf } from '@concordat/api';
 import { DAY_MS } from '@concordat/protocol';
+import { roundedSizeText as size } from '../../arguments/size';
 
 type Disk = NonNullable<AnswerOf<'get_cluster_status'>['disk']>;
 
-const size = (bytes: number): string =>
-  bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 const days = (count: number): number => Number(count.toPrecision(3));
 
 function daysLeft(disk: Disk): string {

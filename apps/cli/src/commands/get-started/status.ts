@@ -1,6 +1,7 @@
 import { type AnswerOf } from '@concordat/api';
 import { EXIT, renderFields, renderTable } from '@concordat/tooling';
 import { type Command } from 'commander';
+import { roomFields } from '../../clients/room-text';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { diskFields } from './disk-text';
@@ -29,6 +30,7 @@ function describeEpoch({ epoch, next_epoch: next }: AnswerOf<'get_cluster_status
 
 function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
   const links = status.connectivity.links_down;
+  const room = status.ticket_room;
   const idle = status.node_statuses.flatMap(({ node_id: node, not_voting_because: why }) =>
     typeof why === 'string' ? [`${node}: ${why}`] : [],
   );
@@ -46,6 +48,7 @@ function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
     ['not voting', idle.length === 0 ? undefined : idle],
     ['links down', links.length === 0 ? undefined : links.map(({ from, to }) => `${from} to ${to}`)],
     ...(status.disk === undefined ? [] : diskFields(status.disk)),
+    ...(room ? roomFields(room.holder, room) : []),
     ...(status.problems ?? []).map(({ message }) => ['problem', message] as const),
   ]);
   const members = renderTable(

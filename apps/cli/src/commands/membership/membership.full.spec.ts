@@ -205,6 +205,14 @@ describe("the CLI's membership commands", () => {
     expect(await ask('upgrade')).toMatchObject({ exitCode: EXIT.no, err: expect.stringContaining(outdated) as string });
   });
 
+  it('`upgrade` says what remembered keys need, only on the way to protocol 5', async () => {
+    known = 4;
+    expect((await ask('upgrade')).err).not.toContain('remember');
+    known = 5;
+    expect((await ask('upgrade')).err).toMatch(/for 400 days.*1,000 tickets a day add 45\.8 MiB.*`concordat status`/);
+    expect((await ask('upgrade')).err).not.toContain('remember');
+  });
+
   it("`isolate` (suspend a member's voting rights) by default uses the newest proof of misbehaviour that the contacted server has", async () => {
     expect((await ask('isolate', '--node-id', 'node-3')).exitCode).toBe(EXIT.done);
     expect(server.requests.some(({ url }) => url === `/api/v1/evidence/${'2'.repeat(64)}`)).toBe(true);

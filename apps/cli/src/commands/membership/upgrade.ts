@@ -1,8 +1,19 @@
+import { DAY_MS } from '@concordat/protocol';
+import { RECORD_BYTES, REMEMBER_MS } from '@concordat/shared-state';
 import { ChangeRequester, CliError, EXIT } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { changeRequestOptions, requestChange, type ChangeRequestOptions } from './change-request';
+import { roundedSizeText } from '../../arguments/size';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
+
+/** The first protocol in which members remember the keys of tickets. */
+const KEY_RECORDS = 5;
+const REMEMBER_DAYS = REMEMBER_MS / DAY_MS;
+const KEYS_NOTE =
+  `once all members have protocol ${KEY_RECORDS}, they remember the key of each ticket that has run for ${REMEMBER_DAYS} days, unless its policy has \`--remember 0\` or keeps tickets for less than 30 days. ` +
+  `A key takes ${RECORD_BYTES} bytes, so 1,000 tickets a day add ${roundedSizeText(1000 * REMEMBER_DAYS * RECORD_BYTES)}. The upgrade raises no limit, share or quota, and a full one refuses new tickets. ` +
+  '`concordat status` then shows how many days the room lasts, and how to make more.';
 
 /**
  * Registers `concordat upgrade`. The command asks a member for the newest protocol version that it supports, and
@@ -21,6 +32,8 @@ export function registerUpgrade(program: Command, session: Session): void {
         asking.api.call('get_cluster_status'),
       ]);
       const recorded = members.find(({ node_id: name }) => name === node)?.protocol ?? 1;
+      if (recorded < KEY_RECORDS && protocol >= KEY_RECORDS)
+        session.output.event({ event: 'keys_remembered', message: KEYS_NOTE }, `note: ${KEYS_NOTE}`);
       if (recorded < protocol)
         return requestChange(asking, () => ({ kind: 'upgrade', node_id: node, protocol }), options, session);
       if (recorded > protocol)

@@ -4,6 +4,7 @@ import { CLIENT_ROLES, QUOTA_NAMES } from '@concordat/shared-state';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { duration } from '../../arguments/duration';
 import { httpUrl, integer, subjectToken } from '../../arguments/options';
+import { size } from '../../arguments/size';
 import { acceptContext } from '../../discovery/context-option';
 import { swarmOption } from '../../discovery/swarm-option';
 
@@ -34,7 +35,8 @@ function quota(text: string, earlier: TermOptions['quota']): TermOptions['quota'
     const [, name = '', max = ''] = /^(\w+)=(.+)$/.exec(item.trim()) ?? [];
     if (!QUOTA_NAMES.some((known) => known === name))
       throw new InvalidArgumentError(`It must be a list such as keys=100,leases=10, with ${QUOTA_NAMES.join(', ')}.`);
-    return [name, max === 'default' ? null : integer(0, Number.MAX_SAFE_INTEGER)(max)] as const;
+    const parse = name === 'bytes' ? size : integer(0, Number.MAX_SAFE_INTEGER);
+    return [name, max === 'default' ? null : parse(max)] as const;
   });
   return { ...earlier, ...Object.fromEntries(limits) };
 }
@@ -58,7 +60,11 @@ export const sponsorOptions = (command: Command): Command =>
 export const termOptions = (command: Command): Command =>
   command
     .addOption(new Option('--role <role>', 'what the client may read and write').choices(CLIENT_ROLES))
-    .option('--quota <name=n,...>', `limits for ${QUOTA_NAMES.join(', ')}; each is a number or "default"`, quota)
+    .option(
+      '--quota <name=n,...>',
+      `limits for ${QUOTA_NAMES.join(', ')}; each is a number, a size such as 1GiB for bytes, or "default"`,
+      quota,
+    )
     .option('--expires <duration>', 'time after which members refuse the client, such as 30d, or "never"', (text) =>
       text === 'never' ? text : duration(1_000, EXPIRY_MAX_MS)(text),
     );

@@ -26,6 +26,7 @@ import { type Output } from '../../output/output';
 import { type Session } from '../../session';
 import { type NamedClient, type Report, runForClient, splitName } from './client-command';
 import { type SponsorOptions, sponsorOptions, type TermOptions, termOptions, updateIn } from './client-options';
+import { announcePoolCut } from './first-admission';
 import { warnOfMissingPorts } from './party-summary';
 
 interface ClientOptions extends SponsorOptions, TermOptions {
@@ -106,6 +107,7 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
   const limits = updateIn(options);
   const terms = limits && updatedTerms({ role: 'proposer', quota: {}, expires_at: null }, limits);
   const revoked = await revokedNamesake(sponsor, name);
+  await announcePoolCut(sponsor, 'this admission', output);
   const result = await grantClient(sponsor, { ...options, name, out, terms });
   if (revoked !== undefined)
     output.warning(

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { DEFAULT_GUARDS_PORT, type GuardName, GUARDS } from '@concordat/local-swarm';
-import { type EpochTable, operatorThresholdOf, OPERATORS_MAX } from '@concordat/protocol';
+import { type EpochTable, hasAdmittedClients, operatorThresholdOf, OPERATORS_MAX } from '@concordat/protocol';
 import {
   type FoundingTerms,
   foundParty,
@@ -102,13 +102,16 @@ async function found(
   options: FoundingTerms,
   { output }: Session,
 ): Promise<ExitCode> {
-  const { table } = await foundParty(folder, files.map(readPublicFile), options);
+  const { table, predecessor } = await foundParty(folder, files.map(readPublicFile), options);
   const warning = warningOf(table);
   if (warning !== undefined) output.event({ event: 'warning', message: warning }, `warning: ${warning}.`);
   return printParty(
     folder,
     output,
     `A change needs ${operatorThresholdOf(table)} of ${table.operators.length} operators.`,
+    ...(hasAdmittedClients(table) && predecessor === undefined
+      ? ['The parties share three quarters of the state, and keys that no party admits get one quarter.']
+      : []),
     'Compare the swarm fingerprint with every other party. If all are equal, start with `concordat run`.',
     `To use the swarm: export CONCORDAT_CONTEXT=${shellWord(resolve(folder.path(CONTEXT_FILE)))}`,
   );

@@ -7,6 +7,7 @@ import { type Output } from '../../output/output';
 import { type Session } from '../../session';
 import { type NamedClient, type Report, runForClient } from './client-command';
 import { type SponsorOptions, sponsorOptions } from './client-options';
+import { announcePoolCut } from './first-admission';
 
 interface InviteOptions extends SponsorOptions {
   readonly url?: string;
@@ -64,6 +65,7 @@ async function invite(
   options: InviteOptions,
   output: Output,
 ): Promise<InviteReport> {
+  await announcePoolCut(sponsor, "the passkey's admission", output);
   const expiresAtSeconds = Math.ceil((Date.now() + options.expires) / 1_000);
   const {
     link,

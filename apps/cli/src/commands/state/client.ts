@@ -1,11 +1,19 @@
 import { type AdmittedClient, type QuotaReport, StateError } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { clientStatus, type ClientStatus, expiresSoon, fullName, QUOTA_NAMES } from '@concordat/shared-state';
+import {
+  clientStatus,
+  type ClientStatus,
+  expiresSoon,
+  fullName,
+  limitingHolder,
+  QUOTA_NAMES,
+} from '@concordat/shared-state';
 import { EXIT, renderFields, renderTable, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { timeText } from '../../changes/change-text';
 import { CLIENT_FORMS, ClientArguments, unknownClient } from '../../clients/client-arguments';
 import { useText } from '../../clients/quota-text';
+import { roomFields } from '../../clients/room-text';
 import { type Session } from '../../session';
 import { operatorOptions, stateOptions, type StateOptions, withRead, withWrite } from '../../state/connection';
 
@@ -98,7 +106,7 @@ async function show(text: string, options: StateOptions, session: Session): Prom
     if (client === null) throw unknownClient(id);
     const report = await quotaOf(swarm, id, timeoutMs);
     const status = statusOf(swarm, client);
-    session.output.result({ ...client, status, max: report?.max, used: report?.used }, () =>
+    session.output.result({ ...client, status, max: report?.max, used: report?.used, forecast: report?.forecast }, () =>
       renderFields([
         ['client', fullName(client)],
         ['status', client.state === 'freed' ? 'revoked and freed' : statusText(client, status)],
@@ -110,6 +118,7 @@ async function show(text: string, options: StateOptions, session: Session): Prom
         ['key replaced', replacedText(client)],
         ['own prefix', client.passkey === undefined ? `~${client.id}/` : undefined],
         ...QUOTA_NAMES.map((name) => [name, report && useText(report, name)] as const),
+        ...(report?.forecast ? roomFields(limitingHolder(report), report.forecast) : []),
       ]),
     );
     return EXIT.done;

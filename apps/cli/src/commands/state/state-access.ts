@@ -1,5 +1,6 @@
 import { type Resource, SHARE_NAMES } from '@concordat/shared-state';
 import { type Command, Option } from 'commander';
+import { size } from '../../arguments/size';
 import type * as Access from '../../clients/access-rules';
 import { type Session } from '../../session';
 import { keyOption, type OfflineOptions, operatorOptions } from '../../state/connection';
@@ -9,7 +10,7 @@ import { count } from '../../state/user-input';
 const loadAccess = (): Promise<typeof Access> => import('../../clients/access-rules');
 
 const RESOURCES: Readonly<Record<Resource, string>> = {
-  bytes: 'bytes',
+  bytes: 'bytes, such as 1GiB',
   keys: 'keys',
   leases: 'leases',
   tickets: 'open tickets',
@@ -17,7 +18,10 @@ const RESOURCES: Readonly<Record<Resource, string>> = {
   clients: 'admitted clients',
 };
 
-const limitOf = (text: string): number | 'default' => (text === 'default' ? text : count(text));
+const limitOf =
+  (name: Resource) =>
+  (text: string): number | 'default' =>
+    text === 'default' ? text : (name === 'bytes' ? size : count)(text);
 
 /** Registers `concordat state quota`, `close` and `open`. */
 export function registerStateAccess(state: Command, session: Session): void {
@@ -27,7 +31,7 @@ export function registerStateAccess(state: Command, session: Session): void {
     .argument('[party]', "node id of the party's member")
     .option('--pool', 'select the share of the keys that no party admitted');
   for (const name of SHARE_NAMES)
-    quota.option(`--${name} <n>`, `maximum number of ${RESOURCES[name]}, or "default"`, limitOf);
+    quota.option(`--${name} <n>`, `maximum number of ${RESOURCES[name]}, or "default"`, limitOf(name));
   quota.addOption(
     new Option('--defaults <on|off>', 'whether the shares that are not set have default limits').choices(['on', 'off']),
   );

@@ -5,6 +5,7 @@ import { displayName } from '@concordat/shared-state/display-names';
 import { type Command, Option } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { integer, repeated } from '../../arguments/options';
+import { size } from '../../arguments/size';
 import { type Session } from '../../session';
 import { clientKeyFile, type KeyOptions, readKeyFor } from '../../state/client-key';
 import {
@@ -17,6 +18,7 @@ import {
   withSwarm,
   withWrite,
 } from '../../state/connection';
+import { warnOfMemory } from '../../state/memory-warning';
 import { check, count } from '../../state/user-input';
 import { CLIENT_FORMS, ClientArguments, unknownClient } from '../../clients/client-arguments';
 import { clientTexts, namesIn } from '../../clients/shown-names';
@@ -35,7 +37,7 @@ interface NamespaceOptions extends StateOptions {
 }
 
 const LIMITS: Readonly<Record<keyof Limits, string>> = {
-  bytes: 'maximum total bytes of keys, values, leases and locks',
+  bytes: 'maximum total size of keys, values, leases, locks and tickets, such as 2GiB',
   keys: 'maximum number of keys',
   value_bytes: 'maximum bytes of one value',
   leases: 'maximum number of leases',
@@ -44,7 +46,7 @@ const LIMITS: Readonly<Record<keyof Limits, string>> = {
 };
 
 const limitOption = (name: keyof Limits): Option =>
-  new Option(`--${name.replace('_', '-')} <n>`, LIMITS[name]).argParser(count);
+  new Option(`--${name.replace('_', '-')} <n>`, LIMITS[name]).argParser(name.endsWith('bytes') ? size : count);
 
 /** Registers the administrative commands `concordat state id`, `revoke`, `limits` and `namespace`. */
 export function registerStateAdmin(state: Command, session: Session): void {
@@ -120,6 +122,8 @@ async function setLimits(command: Command, options: StateOptions, session: Sessi
     );
   check({ op: 'set_limits', ...newLimits });
   const { timeoutMs } = options;
+  // The warning comes first, because the command ends early if the change needs other operators.
+  if (newLimits.bytes !== undefined) await warnOfMemory(newLimits.bytes, options, session);
   const done = await withWrite(options, session, ({ state }) => state.setLimits(newLimits, { timeoutMs }), 'operator');
   session.output.result(done, () => renderFields(LIMIT_NAMES.map((name) => [name, done.limits[name]])));
   return EXIT.done;

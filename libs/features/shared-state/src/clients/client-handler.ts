@@ -25,6 +25,7 @@ import {
   type ClientsView,
   type Holdings,
   type QuotaReport,
+  type TicketForecast,
 } from './types';
 
 type RequestOf<Op> = Extract<ClientOperation, { op: Op }>;
@@ -94,6 +95,10 @@ export class ClientHandler implements ClientsView {
     const holders = [...new Set([...members, ...store.accounts.parties, POOL])];
     const reports = holders.map((holder) => quotas.reportOfShare(holder));
     return forecasts?.ofShares(reports) ?? reports;
+  }
+
+  forecast(time: number): TicketForecast | undefined {
+    return new Forecasts(this.parts, this.holders().tickets, time).ofState();
   }
 
   /** Returns true if the request continues one that the operators have approved. */

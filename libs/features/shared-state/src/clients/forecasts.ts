@@ -2,7 +2,7 @@ import { forecastOf, trendOf } from '../retention/forecast';
 import type { TicketHandler } from '../tickets/ticket-handler';
 import { POOL_ACCOUNT, type Account } from './accounts';
 import type { ClientParts } from './client-parts';
-import { POOL, type AdmittedClient, type QuotaReport } from './types';
+import { POOL, type AdmittedClient, type QuotaReport, type TicketForecast } from './types';
 
 /** The work of including one group in a forecast, in tree steps. */
 const GROUP_STEPS = 2;
@@ -28,15 +28,23 @@ export class Forecasts {
     return reports.map((report) => this.with(report, byHolder.get(report.holder) ?? []));
   }
 
+  ofState(): TicketForecast | undefined {
+    return this.of([...this.tickets.retention.groups.accounts], Infinity);
+  }
+
   private with(report: QuotaReport, accounts: readonly Account[], freeInShare = Infinity): QuotaReport {
+    const forecast = this.of(accounts, Math.min(freeBytesIn(report), freeInShare));
+    return forecast === undefined ? report : { ...report, forecast };
+  }
+
+  private of(accounts: readonly Account[], freeBytes: number): TicketForecast | undefined {
     const { store } = this.parts;
     const { retention, policies } = this.tickets;
     const groups = accounts.flatMap((account) => [...retention.groups.of(account)]).sort((a, b) => a.id - b.id);
-    if (groups.length === 0) return report;
+    if (groups.length === 0) return undefined;
     store.steps += GROUP_STEPS * groups.length;
     const clock = retention.clock.at(this.time);
     const trends = groups.map((group) => trendOf(group, policies.of(group.kind), clock));
-    const freeBytes = Math.min(freeBytesIn(report), freeInShare, store.limits.bytes - store.bytes);
-    return { ...report, forecast: forecastOf(trends, freeBytes) };
+    return forecastOf(trends, Math.min(freeBytes, store.limits.bytes - store.bytes));
   }
 }

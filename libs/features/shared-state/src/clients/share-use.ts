@@ -1,11 +1,22 @@
 import type { EpochTable } from '@concordat/protocol';
 import { POOL, type ClientsView, type Holdings, type QuotaReport } from './types';
 
-/** Returns the shares of the current members and the pool. The number of parties that have left has no limit. */
-export function sharesOfMembers(clients: Pick<ClientsView, 'quotas'>, { members }: EpochTable): QuotaReport[] {
+/**
+ * Returns the shares of the current members and the pool, with their forecasts at the log time `time`. The number of
+ * parties that have left has no limit.
+ */
+export function sharesOfMembers(
+  clients: Pick<ClientsView, 'quotas'>,
+  { members }: EpochTable,
+  time: number,
+): QuotaReport[] {
   const holders = new Set<string>([POOL, ...members.map(({ nodeId }) => nodeId)]);
-  return clients.quotas().filter(({ holder }) => holders.has(holder));
+  return clients.quotas(undefined, time).filter(({ holder }) => holders.has(holder));
 }
+
+/** Returns the holder of a report, or null if only the limit of the whole state applies to its bytes. */
+export const limitingHolder = ({ holder, max }: QuotaReport): string | null =>
+  max.bytes === undefined ? null : holder;
 
 /** The fraction of one limit of a share that is used. */
 export interface ShareUse {
@@ -14,12 +25,16 @@ export interface ShareUse {
   readonly ratio: number;
 }
 
-/** Returns the use of each resource, which is 0 without a limit. A limit of 0 counts as 1, to avoid dividing by zero. */
+/**
+ * Returns the use of each resource, which is 0 without a limit. Bytes that tickets free by shrinking early count as
+ * unused. A limit of 0 counts as 1, to avoid dividing by zero.
+ */
 export const shareUse = (reports: readonly QuotaReport[]): ShareUse[] =>
-  reports.flatMap(({ holder, max, used }) =>
-    (Object.keys(used) as (keyof Holdings)[]).map((resource) => ({
+  reports.flatMap(({ holder, max, used, forecast }) => {
+    const needed = { ...used, bytes: used.bytes - (forecast?.reclaimable_bytes ?? 0) };
+    return (Object.keys(needed) as (keyof Holdings)[]).map((resource) => ({
       holder,
       resource,
-      ratio: used[resource] / Math.max(1, max[resource] ?? Infinity),
-    })),
-  );
+      ratio: needed[resource] / Math.max(1, max[resource] ?? Infinity),
+    }));
+  });

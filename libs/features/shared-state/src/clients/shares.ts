@@ -15,6 +15,14 @@ export const RESERVED_RECORDS = 1 / 16;
 /** The parts of the limits that default shares leave out. The bytes are for the large arguments of ended tickets. */
 const UNDIVIDED: Partial<Record<Resource, number>> = { bytes: ARGUMENT_SHARES.ended, records: RESERVED_RECORDS };
 
+/** Returns what the default shares divide, if `taken` of a limit is assigned or held by parties that have left. */
+const restOf = (resource: Resource, limit: number, taken: number): number =>
+  Math.max(0, Math.ceil(limit * (1 - (UNDIVIDED[resource] ?? 0))) - taken);
+
+/** Returns the pool's share under the default shares. */
+export const defaultPoolShare = (resource: Resource, limit: number, taken: number): number =>
+  Math.floor(restOf(resource, limit, taken) * POOL_PART);
+
 /** Divides the swarm's limits among the parties and the pool (Spec §17.4). */
 export class Shares {
   constructor(
@@ -89,12 +97,13 @@ export class Shares {
 
   private defaultOf(holder: string, resource: Resource): number {
     const set = this.current.filter(([, share]) => share[resource] !== undefined);
-    const divided = Math.ceil(this.limitOf(resource) * (1 - (UNDIVIDED[resource] ?? 0)));
-    const rest = Math.max(0, divided - sumOf(set, resource) - this.heldByDeparted(resource));
+    const limit = this.limitOf(resource);
+    const taken = sumOf(set, resource) + this.heldByDeparted(resource);
+    const rest = restOf(resource, limit, taken);
     const isPoolSet = set.some(([name]) => name === POOL);
     const parties = this.table().members.length - set.length + Number(isPoolSet);
     if (parties === 0) return rest;
-    const ofPool = isPoolSet || resource === 'clients' ? 0 : Math.floor(rest * POOL_PART);
+    const ofPool = isPoolSet || resource === 'clients' ? 0 : defaultPoolShare(resource, limit, taken);
     return holder === POOL ? ofPool : Math.floor((rest - ofPool) / parties);
   }
 

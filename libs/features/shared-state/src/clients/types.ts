@@ -183,4 +183,6 @@ export interface ClientsView {
   list(question: { readonly party?: string; readonly after?: string }): ClientOutcomes['list_clients'];
   /** Returns the quota of one client, or else the shares of all parties and the pool. With `time`, they have forecasts. */
   quotas(client?: AdmittedClient, time?: number): QuotaReport[];
+  /** Returns how long the limit `bytes` lasts for the tickets of all accounts, or undefined if none has run. */
+  forecast(time: number): TicketForecast | undefined;
 }

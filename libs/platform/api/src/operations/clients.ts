@@ -39,19 +39,21 @@ const client = named(
   }),
 );
 
+/** How long the bytes of a limit, share or quota last for tickets. */
+export const ticketForecast = z.object({
+  tickets_per_day: whole.describe('The `done` and `failed` tickets per day, over about the last two weeks.'),
+  remembered_keys: whole.describe('The number of such tickets that are stored, whole or as a record.'),
+  reclaimable_bytes: whole.describe('The used bytes that tickets free by shrinking early.'),
+  days_left: whole.nullable().describe('The days until new tickets are refused, or null if the room lasts.'),
+});
+
 const quotaReport = named(
   'QuotaReport',
   z.object({
     holder: text.describe(`A client as \`party/name\`, a party, or \`${POOL}\` for the keys that no party admitted.`),
     max: limits(SHARE_NAMES).describe("Only the swarm's own limit applies to a resource that is absent."),
     used: counts(SHARE_NAMES.filter((name) => name !== 'records')),
-    forecast: z
-      .object({
-        tickets_per_day: whole.describe('The `done` and `failed` tickets per day, over about the last two weeks.'),
-        remembered_keys: whole.describe('The number of such tickets that are stored, whole or as a record.'),
-        reclaimable_bytes: whole.describe('The used bytes that tickets free by shrinking early.'),
-        days_left: whole.nullable().describe('The days until new tickets are refused, or null if the room lasts.'),
-      })
+    forecast: ticketForecast
       .exactOptional()
       .describe('Present from protocol 5 on, if the holder has `done` or `failed` tickets.'),
   }),

@@ -16,6 +16,7 @@ import {
 } from '../answer-fields';
 import { topic } from '../operation';
 import { anyText, bytes, fields, hexDigest, id, integer, limit } from '../request-fields';
+import { ticketForecast } from './clients';
 import { attestation, WAITING_MAX } from './state-fields';
 
 const PROBLEM_CODES = [
@@ -34,6 +35,7 @@ const PROBLEM_CODES = [
   'share_nearly_full',
   'quota_nearly_full',
   'client_expiring',
+  'limit_exceeds_memory',
 ] as const;
 /** The kinds of problem that a process reports. */
 export type ProblemCode = (typeof PROBLEM_CODES)[number];
@@ -141,6 +143,13 @@ const disk = z.object({
       'The time until the member rejects new writes at that rate. Null if a limit or a rate of 0 prevents that.',
     ),
 });
+const memory = z.object({
+  limit_bytes: whole.describe("The memory limit of the member's control group, or the memory of its machine."),
+  state_bytes_max: whole.describe("The largest shared state that fits into that memory, and into the member's heap."),
+});
+const ticketRoom = ticketForecast.extend({
+  holder: text.nullable().describe('A client as `party/name`, a party, `~pool`, or null for the limit of the state.'),
+});
 const clusterStatus = z.object({
   ...common,
   healthy_nodes: whole,
@@ -170,6 +179,12 @@ const clusterStatus = z.object({
       "The fraction of this member's last 100 sequences that were decided on the fast path. Null before the first sequence, and in an epoch without the fast path.",
     ),
   disk: added('0.4.0', disk, 'The disk use of the responding member.'),
+  memory: added('0.5.0', memory, 'The memory of the responding member.'),
+  ticket_room: added(
+    '0.5.0',
+    ticketRoom.nullable(),
+    'The limit, share or quota that tickets fill first. Null if no ticket has run. Absent for a restricted client.',
+  ),
   oldest_waiting: text.nullable().describe('The id of the proposal that has waited longest at this member.'),
 });
 

@@ -1,0 +1,26 @@
+import { patch, test } from './build.mjs';
+
+/** Mutants of the reports on the room in the shared state, and on a member's memory. */
+export const ROOM = [
+  {
+    name: 'room-shown-to-restricted-client',
+    section: '17.7',
+    rule: "The status does not show other clients' use to a restricted client.",
+    patches: [patch('node/api/status-answers', 'reader === undefined && { ticket_room', 'true && { ticket_room')],
+    killers: [test('node/api/status-answers', 'shows the room for tickets to every caller except a restricted client')],
+  },
+  {
+    name: 'reclaimable-bytes-count-as-full',
+    section: '17.8',
+    rule: 'Bytes that tickets free by shrinking early do not make a share or quota nearly full.',
+    patches: [patch('shared-state/clients/share-use', 'used.bytes - (forecast?.reclaimable_bytes ?? 0)', 'used.bytes')],
+    killers: [test('node/member/quota-watch', 'reports a full share and quota with 20 reclaimable bytes as []')],
+  },
+  {
+    name: 'container-limit-ignored',
+    section: '14.4',
+    rule: "A member compares the limit of the state with its control group's memory, not only with its machine's.",
+    patches: [patch('node/member/memory-budget', 'process.constrainedMemory() || Infinity', 'Infinity')],
+    killers: [test('node/member/memory-budget', 'uses a control group that reports 536870912 bytes as 536870912')],
+  },
+];
