@@ -84,6 +84,12 @@ export const BENCHMARKS = {
     processes: true,
   },
   tickets: { file: 'swarm/tickets.ts', about: 'the latency and throughput of tickets', processes: true },
+  'ticket-year': {
+    file: 'ticket-year/main.ts',
+    about: '400 days of tickets on virtual time, and real members that open the resulting state (Linux)',
+    args: '[all | defaults | busy] [DAYS]',
+    processes: true,
+  },
   'mcp-proxy': {
     file: 'swarm/mcp-proxy.ts',
     about: 'the time that the MCP proxy adds to an unprotected call',

@@ -22,6 +22,11 @@ function nameOf([program = '', ...args]: readonly string[]): string {
 /** Lists `concordat up` and its children, once its guards listen. */
 export async function processesOf(up: LocalUp): Promise<UpProcess[]> {
   for (const guard of GUARDS) await until(`the ${guard} listens`, () => fetch(`${up.urlOf(guard)}/livez`));
+  return currentProcessesOf(up);
+}
+
+/** Lists `concordat up` and its children as they run now. */
+export function currentProcessesOf(up: LocalUp): UpProcess[] {
   const supervisor = JSON.parse(readFileSync(join(up.folder, 'addresses.json'), 'utf8')) as { pid: number };
   return execFileSync('ps', ['-A', '-ww', '-o', 'pid=,ppid=,rss=,args='], { encoding: 'utf8' })
     .split('\n')
