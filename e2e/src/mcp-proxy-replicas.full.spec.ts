@@ -28,6 +28,8 @@ let onPayment: ((receipt: string) => Promise<void>) | undefined;
 const receiptOf = (token: string, invoice: number): string => `receipt-${token}-${invoice}.`;
 const fingerprintOf = (ticket: Ticket): string => /"fingerprint":"(\w+)"/.exec(ticket.arguments ?? '')![1]!;
 
+const newestTicket = async (): Promise<Ticket> => (await executor.tickets.list({ kind: 'mcp.pay' })).tickets[0]!;
+
 async function respond(request: IncomingMessage): Promise<object> {
   const { id, params } = (await json(request)) as { id: unknown; params?: { arguments?: { invoice: number } } };
   const invoice = params?.arguments?.invoice;
@@ -122,9 +124,17 @@ describe('MCP proxies that share a PostgreSQL store and start with empty disks',
     for (const invoice of [1004, 1005]) expect((await start().pay(invoice)).status).toBe('stored');
   });
 
+  it("make fingerprints with the client's stored secret, and not with that of its current key", async () => {
+    await start().pay(1009);
+    const before = fingerprintOf(await newestTicket());
+    await pool.query("UPDATE concordat_tickets SET value = 'abcd' WHERE key LIKE 'secret-%'");
+    await start().pay(1010);
+    expect(fingerprintOf(await newestTicket())).not.toBe(before);
+  });
+
   it(`run each of ${ACTIONS} actions once under random kill -9 (CONCORDAT_SEED=${SEED})`, async () => {
     await payAndLose(start('alice'), 1006);
-    const alice = fingerprintOf((await executor.tickets.list({ kind: 'mcp.pay' })).tickets[0]!);
+    const alice = fingerprintOf(await newestTicket());
     paid = [];
     const random = new Random(SEED);
     const counts: Record<string, number> = {};

@@ -171,6 +171,17 @@ class ExecutorWithFileStore(Executor):
         self.assertEqual(self.pay(effect), {"result": 1, "ticket": self.ticket, "repeated": True})
         self.assertEqual((effect.call_count, self.response()), (1, ("done", 90)))
 
+    def test_a_ticket_that_has_shrunk_returns_the_stored_result_if_its_key_verifies_that(self) -> None:
+        effect = mock.Mock(return_value=1)
+        whole = self.pay(effect)["ticket"]
+        self.ticket = {**whole, "partial": "shrunk", "state": "done", "key": "", "executor": None, "reason": ""}
+        self.refusals = {"start": "WRONG_STATE"}
+        retry: Any = with_ticket(self.swarm, kind="pay", store=self.store)(effect)
+        self.assertEqual(
+            (retry(whole, PAYMENT)["result"], retry(5, PAYMENT)["result"], effect.call_count), (1, None, 1)
+        )
+        self.assertIn("has no result", retry(5, PAYMENT)["warning"])
+
     def test_the_action_never_runs_after_a_repeated_start_is_rejected_by_a_halt(self) -> None:
         effect, self.refusals = mock.Mock(), {"start": "HALTED"}
         self.assert_ends("NO_EFFECT", effect)

@@ -36,6 +36,7 @@ import { FAST_PATH } from './fast-path.mjs';
 import { FOUNDING_OPERATORS } from './founding-operators.mjs';
 import { HOST } from './host.mjs';
 import { HOSTILE_OPERATORS } from './hostile-operators.mjs';
+import { LASTING_ACTIONS } from './lasting-actions.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
 import { QUIET } from './quiet.mjs';
@@ -152,6 +153,7 @@ export const MUTANTS = [
   ...DEPLOYMENTS,
   ...PROCESSES,
   ...PROTECTED_FUNCTIONS,
+  ...LASTING_ACTIONS,
   ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,

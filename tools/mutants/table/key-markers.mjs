@@ -88,7 +88,11 @@ export const KEY_MARKERS = [
   mutant(
     'proxy-reuses-its-first-key',
     'A deliberate repeat gets a key that has no marker.',
-    patch('agent-tools/proxy/call-history', '? await isFree() :', '? true :'),
-    test('agent-tools/proxy/call-history', 'is a new action if the result was delivered'),
+    patch(
+      'agent-tools/proxy/call-history',
+      '? (await this.lastBegun(identity.keyOf(first))) === undefined :',
+      '? true :',
+    ),
+    test('agent-tools/proxy/older-protocols', 'is a new action if the result was delivered'),
   ),
 ];

@@ -107,14 +107,19 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-restart-runs-again',
     section: '15',
     rule: 'A retry after a renewed token does not run again.',
-    patches: [patch('agent-tools/proxy/call-identity', ', comparable: withoutServer', '')],
-    killers: [test('agent-tools/proxy/call-history', 'does not run until an interrupted call is settled')],
+    patches: [patch('agent-tools/proxy/call-identity', 'tolerance: ANY_SERVER,', '')],
+    killers: [
+      test(
+        'agent-tools/proxy/call-history',
+        "does not start after another caller's equal call has become unsure during the wait",
+      ),
+    ],
   },
   {
     name: 'mcp-proxy-lost-result-runs-again',
     section: '15',
     rule: 'A lost result blocks an equal call with other credentials.',
-    patches: [patch('agent-tools/proxy/call-history', 'throw new EqualRunError(ticket)', 'return')],
+    patches: [patch('agent-tools/proxy/call-history', 'throw new EqualRunError(run)', 'return')],
     killers: [
       test('agent-tools/proxy/call-history', 'is blocked once by a lost result, which only the first caller receives'),
     ],
@@ -123,7 +128,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-later-run-hides-lost-result',
     section: '15',
     rule: "A lost result blocks an equal call also after another caller's run.",
-    patches: [patch('agent-tools/proxy/call-history', ' || ticket.store === this.store.results.id', '')],
+    patches: [patch('agent-tools/proxy/deliveries', 'lost.add(each);', 'lost.clear();')],
     killers: [
       test(
         'agent-tools/proxy/call-history',
@@ -153,7 +158,7 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-empty-disk-runs-again',
     section: '15',
     rule: 'A result in another store may not have been delivered.',
-    patches: [patch('agent-tools/proxy/call-history', 'results.id) return true', 'results.id) return false')],
+    patches: [patch('agent-tools/proxy/deliveries', 'return store === this.store.results.id;', 'return true;')],
     killers: [test('agent-tools/proxy/call-history', 'reports a finished action as done once, and then runs a repeat')],
   },
   {

@@ -195,7 +195,7 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-beside-started-one',
     section: '15',
     rule: 'Equal actions are checked again before a start.',
-    patches: [patch('client/actions/run-action', 'await earlier.checkEqual(ticket.key, options, false);', '')],
+    patches: [patch('client/actions/run-action', 'await earlier.checkEqual(ticket.key, options, ticket);', '')],
     killers: [test('client/actions/run-action', 'blocks a call that was approved before the equal action started')],
   },
   {
@@ -245,7 +245,7 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-repeats-array-call',
     section: '15',
     rule: 'A call that ran from an array method does not run again after its correction.',
-    patches: [patch('client/approvals/describe-call', 'checkNotRunByAccident(fn, ticket)', 'ticket')],
+    patches: [patch('client/approvals/describe-call', 'checkNotRunByAccident(fn, runs)', 'runs')],
     killers: [
       test(
         'client/approvals/require-approval',
@@ -257,7 +257,7 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-ignores-added-parameter',
     section: '15',
     rule: 'An additional positional argument does not hide an unsure action.',
-    patches: [patch('client/approvals/accidental-arguments', 'Object.fromEntries(list.entries())', 'list')],
+    patches: [patch('client/approvals/describe-call', 'byPosition: true', 'byPosition: false')],
     killers: [
       test('client/approvals/require-approval', 'does not retry an unsure call that has gained a positional argument'),
     ],
@@ -284,10 +284,10 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-reads-stale-list',
     section: '15',
     rule: 'A call sees every equal action that started before it.',
-    patches: [patch('client/actions/shared-lists', 'reads.unsent.delete(name);', '')],
+    patches: [patch('client/actions/shared-reads', 'reads.unsent.delete(name);', '')],
     killers: [
       test(
-        'client/actions/shared-lists',
+        'client/actions/shared-reads',
         'concurrent lists share one read, but never a read that was sent before they began',
       ),
     ],

@@ -22,12 +22,12 @@ export class ProxyDatabase {
   }
 
   /** Rejects if the database is unavailable. A table that was emptied or dropped becomes a new store. */
-  async open(secret: Uint8Array): Promise<DatabaseStore> {
+  async open(clientId: string, secret: Uint8Array): Promise<DatabaseStore> {
     const known = this.table;
     try {
       const unchanged = await known?.transaction(() => Promise.resolve(known)).catch(() => undefined);
       this.table = unchanged ?? (await postgresTable(this.pool));
-      return new DatabaseStore(this.table, secret);
+      return await DatabaseStore.open(this.table, clientId, secret);
     } catch (thrown) {
       const reason = messageOf(thrown) || (systemCode(thrown) ?? 'unknown error');
       throw new Error(`the proxy cannot use its PostgreSQL store: ${reason}`, { cause: thrown });

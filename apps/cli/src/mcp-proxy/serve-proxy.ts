@@ -54,7 +54,8 @@ export async function serveProxy(
       timeoutMs,
       waitMs: flags.wait,
       onRoot: (path) => home.warnIfExposed([path]),
-      openStore: () => database?.open(secret()) ?? DirectoryStore.open(folder ?? home.storeFolder, secret()),
+      openStore: (clientId) =>
+        database?.open(clientId, secret()) ?? DirectoryStore.open(folder ?? home.storeFolder, secret()),
       ensurePolicy: (tickets, kind) => home.ensurePolicy(tickets, kind, timeoutMs, http !== undefined),
       async howToVote(ticket, client, signal) {
         const links = linksText(await voteLinks(client, ticket, linkOf(ticket.id), { signal }));

@@ -134,6 +134,8 @@ export class Run {
         ticket,
         `another process has started ticket ${ticket.id}: waiting for it to finish`,
       );
+      // This client receives no changes of a hidden ticket.
+      if (ticket.partial !== undefined) return false;
       const end = ticket.store === store.id ? { until: [], waitMs: RECHECK_MS } : { until: ['unsure'] as const };
       await swarm.tickets.wait(ticket, { ...end, signal, timeoutMs });
       return true;

@@ -7,7 +7,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Literal, NamedTuple
 
+from ..tickets.answers import TicketAction
 from ..tickets.arguments import action_digest
+from .tolerance import Path
 
 KeyedBy = Literal["user", "default", "call"]
 ID_DIGITS = 16
@@ -22,7 +24,7 @@ class Caller(NamedTuple):
     function: str = ""
     # The digest of a conversation. The call of another conversation is another action, and gets its own key.
     conversation: str = ""
-    # Whether a ticket that names no caller, as those of version 0.3.0, is this caller's.
+    # Whether a ticket that names no caller, as a hidden one or those of version 0.3.0, is this caller's.
     owns_unmarked: bool = True
     # A resumed call does not withdraw another function's ticket, because two runs would take turns for ever.
     is_resumed: bool = False
@@ -54,12 +56,18 @@ class ActionCall:
     again: int | None
     # Removes from a ticket's arguments what must not hide an equal action. It may receive any JSON.
     comparable: Callable[[object], object]
+    # The values that `comparable` removes or converts. The members' search ignores them.
+    ignored: tuple[Path, ...]
     # Returns whether other arguments of the key's ticket are equal values, such as one instant in another time zone.
     # The call then gets that ticket's result, but not its approval.
     is_equivalent: Callable[[object], bool]
     caller: Caller | None = None
     # If True, the action may run again once the swarm has forgotten its key.
     reuse: bool = False
+
+    @property
+    def action(self) -> TicketAction:
+        return {"kind": self.kind, "resource": self.resource, "arguments": self.arguments}
 
     @functools.cached_property
     def digest(self) -> str:

@@ -70,11 +70,14 @@ class EarlierRuns(NamedTuple):
             return None
         return {**ticket, "state": record["outcome"]}
 
-    def check_equal(self, key: str, with_latest: bool) -> list[Ticket]:
-        """Returns the equal tickets under other keys. Raises UNSURE or STILL_RUNNING if one of them blocks the call."""
+    def check_equal(self, key: str, granted: Ticket | None = None) -> list[Ticket]:
+        """Returns the equal tickets under other keys, before a new ticket or before the start of the `granted` one.
+
+        Raises UNSURE or STILL_RUNNING if one of them blocks the call.
+        """
         call = self.call
         checked = []
-        for ticket in equal_tickets(self.tickets, call, self.timeout, with_latest):
+        for ticket in equal_tickets(self.tickets, call, self.timeout, granted):
             # With keys of their own, users declare that equal calls are different actions.
             blocks = is_unfinished(ticket) and (call.keyed_by != "user" or ticket["key"] == call.default_key)
             if ticket["key"] != key:

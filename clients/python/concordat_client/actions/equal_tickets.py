@@ -9,9 +9,10 @@ from collections.abc import Iterator
 from ..state.errors import StateError
 from ..tickets.answers import Ticket, TicketState
 from ..tickets.arguments import arguments_text
-from ..tickets.client import Tickets
+from ..tickets.client import KEY_RECORDS_PROTOCOL, Tickets
 from .action_call import ActionCall
 from .ticket_states import is_rejected, is_unfinished, is_unused
+from .tolerance import accepted_pointers
 
 # The number of a kind's latest tickets among which a call looks for equal actions that are not running.
 LATEST_MAX = 100
@@ -41,38 +42,65 @@ def parsed_arguments(tickets: Tickets, ticket: Ticket, timeout: float) -> object
         return None
 
 
-def _candidates(tickets: Tickets, call: ActionCall, timeout: float, with_latest: bool) -> Iterator[Ticket]:
-    def all_in(state: TicketState) -> Iterator[Ticket]:
+def _has_search(tickets: Tickets) -> bool:
+    return (tickets._session().protocol or 0) >= KEY_RECORDS_PROTOCOL
+
+
+def _listed(tickets: Tickets, call: ActionCall, timeout: float) -> Iterator[Ticket]:
+    # The reads follow the order of the states, so a ticket that changes its state between them is not missed.
+    states: list[TicketState] = ["unsure"] if call.keyed_by == "user" else ["started", "unsure"]
+    for state in states:
         before = None
         while True:
             page = tickets.list(kind=call.kind, state=state, before=before, timeout=timeout)
             yield from page["tickets"]
             if (before := page["next"]) is None:
-                return
-
-    if call.keyed_by == "user":
-        yield from all_in("unsure") if with_latest else ()
-        if by_default := tickets.find(call.kind, call.default_key, timeout=timeout):
-            yield by_default
-        return
-    # The reads follow the order of the states, so a ticket that changes its state between them is not missed.
-    yield from all_in("started")
-    yield from all_in("unsure")
-    if with_latest:
-        yield from tickets.list(kind=call.kind, limit=LATEST_MAX, timeout=timeout)["tickets"]
+                break
 
 
-def equal_tickets(tickets: Tickets, call: ActionCall, timeout: float, with_latest: bool) -> list[Ticket]:
-    """Returns the tickets of equal actions that have run or may still run, newest first.
+def _search_or_list(tickets: Tickets, call: ActionCall, timeout: float, own: Ticket | None) -> list[Ticket]:
+    """Returns the result of the members' search, or that of lists in older protocols."""
 
-    These are all that are started or unsure, and with `with_latest` those among the kind's latest tickets. For a key
-    that the user chose, they are only the unsure tickets and that of the default key.
+    def latest() -> list[Ticket]:
+        is_needed = own is None and call.keyed_by != "user"
+        return tickets.list(kind=call.kind, limit=LATEST_MAX, timeout=timeout)["tickets"] if is_needed else []
+
+    if not _has_search(tickets):
+        listed = [*_listed(tickets, call, timeout), *latest()]
+        # The responses name the current protocol, so the first call after an upgrade does not rely on lists.
+        if not _has_search(tickets):
+            return listed
+    found = tickets.equal(own or call.action, ignore=accepted_pointers(call.ignored), timeout=timeout)
+    return found["tickets"] if found["indexed"] else [*found["tickets"], *latest()]
+
+
+def _despite_key(tickets: Tickets, call: ActionCall, timeout: float, own: Ticket | None) -> list[Ticket]:
+    """With keys of their own, users declare that equal calls are different actions."""
+    found = [] if own else _search_or_list(tickets, call, timeout, None)
+    # The result of a search shows the default key's ticket, unless that is partial.
+    shows_keys = own is None and _has_search(tickets) and not any("partial" in each for each in found)
+    by_default = None if shows_keys else tickets.find(call.kind, call.default_key, timeout=timeout)
+    kept = [each for each in found if each["state"] == "unsure" or each["key"] == call.default_key]
+    return [*kept, by_default] if by_default else kept
+
+
+def equal_tickets(tickets: Tickets, call: ActionCall, timeout: float, granted: Ticket | None) -> list[Ticket]:
+    """Returns the tickets of equal actions, newest first.
+
+    These are all that are started or unsure, and the newest that have run or wait. With the call's `granted` ticket,
+    only the first group is certain. For a key that the user chose, they are only the unsure tickets and that of the
+    default key.
     """
     own = call.comparable(call.arguments)
     size = len(arguments_text(call.arguments).encode())
 
     def is_equal(ticket: Ticket) -> bool:
-        if is_unused(ticket) or is_rejected(ticket) or ticket["resource"] != call.resource:
+        if is_unused(ticket) or is_rejected(ticket):
+            return False
+        # The members cannot convert time zones, so their result is compared again where that is possible.
+        if "partial" in ticket:
+            return True
+        if ticket["resource"] != call.resource:
             return False
         if ticket["digest"] == call.digest:
             return True
@@ -82,5 +110,6 @@ def equal_tickets(tickets: Tickets, call: ActionCall, timeout: float, with_lates
         other = call.comparable(parsed_arguments(tickets, ticket, timeout))
         return _extends(own, other) or _extends(other, own)
 
-    by_id = {ticket["id"]: ticket for ticket in _candidates(tickets, call, timeout, with_latest)}
+    read = _despite_key if call.keyed_by == "user" else _search_or_list
+    by_id = {ticket["id"]: ticket for ticket in read(tickets, call, timeout, granted)}
     return [ticket for _, ticket in sorted(by_id.items(), reverse=True) if is_equal(ticket)]

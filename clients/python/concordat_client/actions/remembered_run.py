@@ -24,8 +24,9 @@ def remembered_run(tickets: Tickets, call: ActionCall, store: TicketStore | None
         return None
     if last is None:
         return None
-    current = tickets.find(call.kind, call.key, timeout=timeout)
     run = parse_marker(last.marker.text)
+    found = [tickets.find(call.kind, key, timeout=timeout) for key in dict.fromkeys([call.key, *action.keys])]
+    current = next((each for each in found if each and run and each["id"] == run.id), found[0])
     # The marker says more about its own run than a partial ticket does.
     is_marked = current and run and "partial" in current and has_run(current) and current["id"] == run.id
     if current and not is_marked and (has_run(current) or is_unfinished(current)):
@@ -33,6 +34,9 @@ def remembered_run(tickets: Tickets, call: ActionCall, store: TicketStore | None
     markers = ActionMarkers(tickets, StoreAccess(store, tickets.origin_id, 0, timeout, 0))
     earlier = markers.earlier_run(action, last.marker)
     if earlier is None or "partial" not in earlier.ticket:
+        return None
+    # The arguments may differ only in generated values, which the key of a shrunk ticket can show.
+    if current and is_marked and current["partial"] == "shrunk" and not earlier.is_same:
         return None
     if current and is_unstarted(current) and current["requester"] == tickets.id and action_of(current) == action:
         withdraw(tickets, current, f"the store has run its key under ticket {earlier.ticket['id']}", timeout)

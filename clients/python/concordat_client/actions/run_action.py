@@ -64,7 +64,9 @@ class _ActionSteps:
             error = raised if isinstance(raised, StateError) else None
             if self._call.keyed_by == "call":
                 self._abandon(error)
-            if error and error.code in ("NO_POLICY", "NOT_PERMITTED"):
+            # With these reasons, the policy lists this client, and the key is in the way.
+            is_about_key = error and error.reason in ("ticket_key_hidden", "ticket_key_held")
+            if error and error.code in ("NO_POLICY", "NOT_PERMITTED") and not is_about_key:
                 raise self._options.advice.about_policy(error, self._call.kind) from None
             raise
 
@@ -79,7 +81,7 @@ class _ActionSteps:
         if ticket["state"] == "granted":
             # An equal action may have started during the wait for votes.
             with interruptible():
-                earlier.check_equal(ticket["key"], with_latest=False)
+                earlier.check_equal(ticket["key"], granted=ticket)
         elif earlier.record_of(ticket) == "running":
             raise still_running(ticket)
         elif not earlier.is_started_here(ticket):

@@ -12,10 +12,12 @@ from .purpose import caller_id_of, purpose_of
 from .ticket_states import (
     effective_cost,
     has_run,
+    hidden_open_ticket,
     is_rejected,
     is_unfinished,
     is_unstarted,
     is_unused,
+    is_voted_down,
     ticket_error,
     withdraw,
 )
@@ -32,11 +34,11 @@ def _key_reused(ticket: Ticket, text: str) -> StateError:
 def find_ticket(tickets: Tickets, call: ActionCall, timeout: float) -> tuple[str, Ticket | None]:
     """Returns the call's key and its ticket. The first conversation gets the key that version 0.3.0 uses."""
     caller = call.caller
-    known = tickets.find(call.kind, call.key, timeout=timeout)
+    known = tickets.find(call.kind, call.key, action=call.action, timeout=timeout)
     if caller is None or not caller.conversation:
         return call.key, known
     key = f"{call.key}/{caller._replace(function='').id}"
-    if own := tickets.find(call.kind, key, timeout=timeout):
+    if own := tickets.find(call.kind, key, action=call.action, timeout=timeout):
         return key, own
     other = caller_id_of(known) if known else None
     if known is None or (other.startswith(caller.conversation) if other else caller.owns_unmarked):
@@ -87,16 +89,17 @@ class TicketChoice:
         if not is_rejected(ticket):
             return is_unused(ticket)
         is_corrected = not self._is_same(ticket) or effective_cost(ticket, call.cost) < ticket["cost_max"]
-        return (
-            ticket["id"] == call.again
-            or is_corrected
-            or self._has_other_caller(ticket)
-            or self._is_of_other_client(ticket)
-        )
+        # Only the members know why a hidden ticket ended: see `_request`.
+        if ticket["id"] == call.again or is_corrected or self._has_other_caller(ticket) or "partial" in ticket:
+            return True
+        # The user's key names the same action for every client, such as the one that replaces a revoked client.
+        return not (call.keyed_by == "user" and is_voted_down(ticket)) and self._is_of_other_client(ticket)
 
     def _examine(self, ticket: Ticket) -> bool:
         """Returns True if the call uses the ticket, and False if it has changed it. Raises if the ticket blocks it."""
         is_same = self._is_same(ticket)
+        if "partial" in ticket:
+            self._check_partial(ticket, is_same)
         if not is_same and not self._is_equivalent(ticket):
             raise _key_reused(ticket, OTHER_ACTION)
         has_other_caller = self._has_other_caller(ticket)
@@ -122,7 +125,26 @@ class TicketChoice:
         withdraw(self._tickets, ticket, f"the same call now {why}", self._timeout)
         return False
 
+    def _check_partial(self, ticket: Ticket, is_same: bool) -> None:
+        state = ticket["state"]
+        if not is_same:
+            raise _key_reused(
+                ticket,
+                f"which is {state}, and whose arguments are not available and were not exactly those of this call. "
+                "This call did not run: only for a new action, choose a new ticket key",
+            )
+        if is_unstarted(ticket):
+            raise _key_reused(
+                ticket,
+                f"which another client requested, and which is {state}. This restricted client can neither see nor "
+                f"use it. If that client will not run it, an operator must run {self._earlier.advice.revoke(ticket)}. "
+                "Then repeat this call",
+            )
+
     def _is_same(self, ticket: Ticket) -> bool:
+        """A partial ticket has no arguments to compare, but a default key is derived from its action."""
+        if "partial" in ticket and self._call.keyed_by == "default":
+            return True
         return (ticket["digest"], ticket["resource"]) == (self._call.digest, self._call.resource)
 
     def _is_equivalent(self, ticket: Ticket) -> bool:
@@ -170,10 +192,12 @@ class TicketChoice:
     def _request(self, key: str, known: Ticket | None) -> Ticket | None:
         """Requests a new ticket. Returns None if a different call has taken the key in the meantime."""
         call = self._call
-        equal = self._earlier.check_equal(key, with_latest=True)
+        equal = self._earlier.check_equal(key)
         if known and (misjudged := self._earlier.ran_despite_settlement(known)):
             equal = [misjudged]
         purpose = purpose_of(call, max(equal, key=lambda each: (is_unfinished(each), has_run(each)), default=None))
+        # Without `again`, members replace a hidden ticket unless its approvers have rejected this action.
+        may_be_rejected = known and "partial" in known and known["state"] == "refused" and call.keyed_by == "user"
         try:
             ticket = self._tickets.request(
                 call.kind,
@@ -182,11 +206,13 @@ class TicketChoice:
                 resource=call.resource,
                 purpose=purpose,
                 cost_max=call.cost or 0,
-                again=known,
+                again=call.again if may_be_rejected else known,
                 timeout=self._timeout,
             )
         except StateError as refused:
-            if refused.code != "KEY_REUSED":
+            if refused.code != "KEY_REUSED" and not hidden_open_ticket(refused):
                 raise
             return None
+        if known and may_be_rejected and ticket["id"] == known["id"]:
+            return ticket
         return ticket if (ticket["purpose"], ticket["requester"]) == (purpose, self._tickets.id) else None

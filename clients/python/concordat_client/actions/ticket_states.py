@@ -34,6 +34,10 @@ def is_rejected(ticket: Ticket) -> bool:
     return ticket["state"] in ("refused", "revoked") and not is_unused(ticket)
 
 
+def is_voted_down(ticket: Ticket) -> bool:
+    return ticket["state"] == "refused" and not is_over_budget(ticket)
+
+
 def is_unstarted(ticket: Ticket) -> bool:
     return ticket["state"] in ("asked", "granted")
 
@@ -44,6 +48,11 @@ def is_unfinished(ticket: Ticket) -> bool:
 
 def has_run(ticket: Ticket) -> bool:
     return ticket["state"] in ("done", "failed")
+
+
+def hidden_open_ticket(refused: StateError) -> Ticket | None:
+    """Returns the ticket because of which a restricted client's request has failed: it is open, and hidden."""
+    return refused.ticket if refused.reason == "hidden_ticket_open" else None
 
 
 def effective_cost(ticket: Ticket, declared: int | None) -> int:
@@ -67,11 +76,10 @@ def _with_reason(text: str, reason: str) -> str:
 
 def rejection(ticket: Ticket) -> StateError:
     what = _with_reason(ticket["state"], ticket["reason"])
-    if ticket["state"] == "refused" and not is_over_budget(ticket):
+    if is_voted_down(ticket):
         against = [vote for vote in ticket["votes"] if not vote["approve"]]
-        what = "rejected by " + " and ".join(
-            _with_reason(vote["name"] or vote["voter"], vote["reason"]) for vote in against
-        )
+        names = " and ".join(_with_reason(vote["name"] or vote["voter"], vote["reason"]) for vote in against)
+        what = f"rejected by {names or 'its approvers'}"
     return ticket_error("REJECTED", f"ticket {ticket['id']} was {what}. The action did not run.", ticket)
 
 

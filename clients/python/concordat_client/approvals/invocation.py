@@ -13,7 +13,7 @@ from ..actions.action_call import ActionCall, Caller
 from ..actions.equal_tickets import is_same_json
 from ..actions.purpose import check_purpose
 from ..state.requests import check_name
-from ..tickets.argument_types import TYPE, UNSET, normalized
+from ..tickets.argument_types import TYPE, UNSET, normalized, normalized_paths
 from ..tickets.arguments import arguments_text, check_cost, digest_of_text, id_of
 from .captured_values import Callee
 from .options import ApprovalOptions, omitted_names
@@ -97,6 +97,7 @@ class Invocation:
             again=None if again is None else id_of(again),
             # A deployment may have renamed a class.
             comparable=lambda other: normalized(other, (TYPE, UNSET)),
+            ignored=tuple(normalized_paths(arguments)),
             is_equivalent=lambda other: is_same_json(normalized(other), normalized(arguments)),
             caller=caller,
             reuse=bool(options.get("reuse")),

@@ -21,6 +21,8 @@ from .pauses import WaitingCall
 from .tool_input import ToolInput
 
 DIGEST_ROUNDS = 50_000
+# The first protocol that a client of version 0.3.0 cannot use.
+AFTER_0_3_0 = 4
 
 
 class ToolCall(NamedTuple):
@@ -64,6 +66,7 @@ class CallLookup:
         return replace(
             action,
             comparable=lambda other: action.comparable(without(other, self._defaults)),
+            ignored=(*action.ignored, *self._defaults),
             is_equivalent=lambda other: any(is_same_json(without(other, paths), each) for each in forms),
         )
 
@@ -91,6 +94,8 @@ class CallLookup:
         return (self._search_released(action.kind) if self._defaults and self._owns_unmarked else None) or key
 
     def _search_released(self, kind: str) -> str | None:
+        if self._tickets._session().first_protocol >= AFTER_0_3_0:
+            return None
         own = without(self._input.released, self._defaults)
         same = [
             ticket

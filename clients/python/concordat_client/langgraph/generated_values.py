@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import copy
 import re
-from typing import Any, Union
+from typing import Any
 
-Path = tuple[Union[str, int], ...]
+from ..actions.tolerance import Path as Path
 
 # Matches a date, a time of day, or a Unix time. A second parse does not reveal a clock that has not advanced.
 TIME = re.compile(

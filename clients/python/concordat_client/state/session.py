@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 
 from ..answers import Json
 from ..ed25519 import Key
-from ..epochs import swarm_id_of
+from ..epochs import Epoch, swarm_id_of
 from ..errors import FalseProof, SwarmError, VerificationError, must
 from ..members import Members
 from ..pools import Pools
@@ -79,6 +79,8 @@ class Session:
         self.batch_bytes_max: int = genesis["batch_bytes_max"] if genesis else 0
         predecessor = genesis.get("predecessor") if genesis else None
         self.origin_id: str = predecessor["origin_id"] if predecessor else self.swarm_id
+        # The oldest protocol of a ticket. A successor inherits tickets, and its genesis does not name their protocol.
+        self.first_protocol = 0 if not genesis or predecessor else Epoch(genesis, swarm_id_of(genesis)).protocol
         self.pools = Pools()
         # Interleaved uploads of large arguments could use up the requester's room before any of them is complete.
         self.upload_lock = threading.Lock()

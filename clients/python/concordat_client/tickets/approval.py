@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from ..actions.approval_loop import ApprovalLoop, LoopOptions, without_run
 from ..actions.approval_loop import OnWaiting as OnWaiting
-from ..actions.ticket_states import is_rejected, is_unused
+from ..actions.ticket_states import hidden_open_ticket, is_rejected, is_unfinished, is_unused
 from ..scope import interruptible
 from ..state.errors import StateError
 from ..steps import Steps
@@ -28,6 +28,8 @@ def _current_ticket(request: Callable[..., Ticket]) -> Ticket:
             if not is_unused(ticket):
                 return ticket
         except StateError as refused:
+            if (hidden := hidden_open_ticket(refused)) and is_unfinished(hidden):
+                return hidden
             other = refused.ticket
             if refused.code != "KEY_REUSED" or not other or not (is_unused(other) or is_rejected(other)):
                 raise

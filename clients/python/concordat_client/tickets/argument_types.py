@@ -122,3 +122,12 @@ def normalized(value: object, omitted: tuple[str, ...] = (UNSET,)) -> object:
         with contextlib.suppress(ValueError, OverflowError):
             return datetime.datetime.fromisoformat(value).astimezone(datetime.timezone.utc).isoformat()
     return value
+
+
+def normalized_paths(value: object) -> list[tuple[str | int, ...]]:
+    """Returns the paths of the values in a ticket's arguments that `normalized` can omit or convert."""
+    if not isinstance(value, (list, dict)):
+        return [()] if isinstance(value, str) and _ZONED_TIME.fullmatch(value) else []
+    children = value.items() if isinstance(value, dict) else enumerate(value)
+    below = [(name, *path) for name, each in children for path in normalized_paths(each)]
+    return [(TYPE,), (UNSET,), *below] if isinstance(value, dict) and TYPE in value else below

@@ -100,7 +100,10 @@ class Attempt:
         clock_error: float,
         reuse: bool = False,
         prunes: bool = False,
+        key: str = "",
     ) -> None:
+        """`key` is the ticket's key, or empty if the caller has passed only an id."""
+        self._key = key
         self._markers = ActionMarkers(tickets, access, reuse)
         self._upkeep = StoreUpkeep(tickets, access, prunes)
         # The marker that this call's ticket claims before its effect.
@@ -136,6 +139,10 @@ class Attempt:
                 access.number, **self._action._asdict(), store=self._store.id, timeout=access.timeout
             )
         except StateError as refused:
+            # Members return a partial ticket only if it has run this call's action.
+            if refused.ticket and "partial" in refused.ticket:
+                yield Switch(UNLIMITED, is_required=True)
+                return self._repeat_partial({**refused.ticket, "key": self._key})
             if refused.ticket is None or refused.code == "ARGUMENTS_DIFFER" or not self._is_own(refused.ticket):
                 raise
             if refused.ticket["state"] in ("done", "failed", "no_effect"):
@@ -180,6 +187,11 @@ class Attempt:
 
     def _is_own(self, ticket: Ticket) -> bool:
         return (ticket["executor"], ticket["digest"]) == (self._tickets.id, self._digest)
+
+    def _repeat_partial(self, ticket: Ticket) -> TicketedResult:
+        """The swarm has no digest of the result, so only the record's check verifies it, and that covers the key."""
+        record = self._access.inspect(ticket) if ticket["key"] else None
+        return result_of_ended(ticket, None if isinstance(record, dict) and "check" not in record else record)
 
     def _repeat(self, ticket: Ticket) -> TicketedResult:
         """Handles a ticket whose outcome the swarm already has."""

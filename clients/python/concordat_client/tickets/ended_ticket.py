@@ -49,7 +49,7 @@ def result_of_ended(ticket: Ticket, record: RunRecord, missing: str = "") -> Tic
     result, warning = read_result(stored) if stored else (None, "")
     if state != "done":
         conflict = ", but the store shows that its effect completed, so check before you repeat it" if stored else ""
-        error = ticket_error(state.upper(), f"{summary}{conflict}: {ticket['reason']}", ticket)
+        error = ticket_error(state.upper(), ": ".join(filter(None, (summary + conflict, ticket["reason"]))), ticket)
         error.result = result
         raise error
     answer = TicketedResult(result=result, ticket=ticket, repeated=True)

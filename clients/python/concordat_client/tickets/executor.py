@@ -158,7 +158,8 @@ def with_ticket(
             check_cost("cost", price)
         action = Action(kind, resource(copied) if callable(resource) else resource, copied, salt, price)
         access = StoreAccess(store, client.tickets.origin_id, id_of(ticket), timeout, wait)
-        return Attempt(client.tickets, access, action, clock_error, reuse is True)
+        key = ticket.get("key", "") if isinstance(ticket, dict) else ""
+        return Attempt(client.tickets, access, action, clock_error, reuse is True, key=key)
 
     def decorate(effect: Effect) -> TicketedCall | AsyncTicketedCall:
         def call(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:

@@ -55,9 +55,11 @@ export { heartbeatStore } from './tickets/heartbeat-store';
 export { type PostgresTable, postgresTable } from './tickets/postgres-table';
 export type { ActionCall, ActionOptions, Caller, CommandOf, Executor } from './actions/action-call';
 export { revokeCommand, settleAdvice } from './actions/advice';
-export { equalTickets, LATEST_MAX } from './actions/equal-tickets';
+export { equalTickets } from './actions/equal-tickets';
+export { LATEST_MAX, latestTickets } from './actions/listed-tickets';
+export { hasEqualSearch, SEARCH_PROTOCOL } from './actions/loop-client';
 export { currentPolicy, hasReplacedApprovers } from './actions/replaced-approvers';
-export { hasBegunKey } from './actions/remembered-run';
+export { lastBegunId } from './actions/remembered-run';
 export { runAction } from './actions/run-action';
 export { storeExecutor } from './actions/store-executor';
 export { linkAudience, type LinkCache, linksText, type VoteLink, voteLinks } from './approvals/vote-links';
@@ -69,5 +71,8 @@ export {
   isUnused,
   isWithdrawn,
   withdraw,
+  hiddenOpenTicket,
+  isUnfinished,
+  newestFirst,
 } from './actions/ticket-states';
 export { MOVE_STATE, writableStore } from './approvals/default-files';

@@ -233,6 +233,7 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
   });
 
   it('continues a series with the keys of version 0.3.0 whose first tickets are no longer stored', async () => {
+    await found(3);
     const input = { command: 'git push' };
     const action = { kind: 'act', arguments: { tool: 'Bash', cwd: '/repo', input } };
     const prefix = `hook/${sha256(JSON.stringify([hook.tickets.id, 's', actionDigest(action), 0]))}`;
@@ -251,6 +252,37 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
       Array.from({ length: 100 }, (_, at) => hook.tickets.request({ kind: 'act', key: `${at}`, arguments: at })),
     );
     expect(await before(callOf('Pay'))).toMatchObject({ decision: 'deny', ticket });
+  });
+
+  describe.each(['unrestricted', 'restricted'])('after its key was exchanged for that of a new %s client', (role) => {
+    async function changeClient(terms: Partial<PolicyTerms> = {}): Promise<void> {
+      hook = role === 'restricted' ? await member.restricted('new') : member.client();
+      await setPolicy(terms);
+    }
+
+    it('denies a call that has run in the session, whatever has run since', async () => {
+      await setPolicy({ rule: 0 });
+      const sessions = ['s', 'a', 'b', 'c', 'd'];
+      for (const session of sessions) {
+        const { ticket = 0 } = await before(callOf('Pay', {}, { session_id: session }));
+        await hook.tickets.finish(ticket, { outcome: 'done' });
+      }
+      await changeClient({ rule: 0 });
+      const denial = { decision: 'deny', ticket: (await tickets()).at(-1)?.id };
+      expect(await before(callOf('Pay'), costing(6))).toMatchObject(denial);
+      member.shrink();
+      expect(await before(callOf('Pay'))).toMatchObject(denial);
+      expect(await before(callOf('Pay', {}, { session_id: 'new' }))).toMatchObject({ decision: 'allow' });
+    });
+
+    it('names the waiting ticket of the old client, and asks again once that is revoked', async () => {
+      const { ticket = 0 } = await before(callOf('Pay'));
+      await changeClient();
+      const reason = expect.stringContaining(`ticket revoke ${ticket} as operator`) as string;
+      expect(await before(callOf('Pay'))).toMatchObject({ decision: 'deny', ticket, reason });
+      await member.operator.tickets.revoke(ticket);
+      expect(await before(callOf('Pay'))).toMatchObject({ decision: 'wait' });
+    });
   });
 
   it('requests a new ticket after the approver was replaced', async () => {

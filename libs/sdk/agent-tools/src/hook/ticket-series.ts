@@ -10,14 +10,19 @@ import {
 import {
   type ActionCall,
   effectiveCost,
+  equalTickets,
+  hasEqualSearch,
   hasRun,
   isUnstarted,
   isUnused,
-  LATEST_MAX,
+  latestTickets,
+  newestFirst,
+  SEARCH_PROTOCOL,
   withdraw,
 } from '@concordat/client/internal';
 import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { pagesOf, sha256 } from '@concordat/tooling';
+import { lastTurn, type Turn } from '../key-series';
 import { type TicketTerms } from './rules';
 import { actionsOf, approvedBy, type CallActions, type ToolCall } from './tool-call';
 
@@ -47,10 +52,12 @@ export async function openTicketOf(
   return undefined;
 }
 
+const LARGE_ARGUMENTS_PROTOCOL = 3;
+
 const PURPOSE = "a coding agent's call of a tool";
 
 /** The tool of an MCP server does not run in the agent's working directory. */
-const inAnyDirectory = (args: unknown): unknown => ({ ...(args as object), cwd: '' });
+const ANY_DIRECTORY = { ignored: [['cwd']] };
 
 /** What the swarm stores of a series. */
 interface Found {
@@ -59,12 +66,13 @@ interface Found {
   /** The ticket that determines what happens to the next call. */
   readonly ticket: Ticket | undefined;
   /** The last ticket with the current prefix, and the number in its key. */
-  readonly last: { readonly ticket: Ticket | null; readonly turn: number };
+  readonly last: Turn;
 }
 
 /**
  * The tickets for repetitions of one tool call in one session. Their ticket keys are `<prefix>/0`, `<prefix>/1`, and so
- * on. The prefix changes with the hook's key and the rule's cost, as in version 0.3.0, but the series stays the same.
+ * on. Before protocol 5, the prefix changes with the hook's key and the rule's cost, as in version 0.3.0. From then on,
+ * every client has the same prefix, and finds the series by its keys, also if its tickets have shrunk or are hidden.
  */
 export class TicketSeries {
   private readonly actions: CallActions;
@@ -84,9 +92,9 @@ export class TicketSeries {
   /** Describes the call to `run`. A new ticket has the preview only if the swarm cannot store large arguments at all. */
   async withCall<T>(options: CallOptions, run: (call: ActionCall) => Promise<T>): Promise<T> {
     const request = { ...(await this.request(options)), purpose: PURPOSE };
-    const comparable = this.call.tool_name.startsWith('mcp__') ? inAnyDirectory : undefined;
+    const tolerance = this.call.tool_name.startsWith('mcp__') ? ANY_DIRECTORY : undefined;
     const runWith = (action: TicketAction): Promise<T> =>
-      run({ request: { ...request, ...action }, keyedBy: 'default', comparable });
+      run({ request: { ...request, ...action }, keyedBy: 'default', tolerance });
     try {
       return await runWith(request);
     } catch (thrown) {
@@ -110,7 +118,7 @@ export class TicketSeries {
   }
 
   /** With `cost_from`, no ticket records the rule's cost, so a prefix with it would be lost when the rule changes. */
-  private async currentPrefix(options: CallOptions): Promise<string> {
+  private async clientsPrefix(options: CallOptions): Promise<string> {
     const { kind, cost = 0 } = this.terms;
     const policies = cost === 0 ? [] : await this.tickets.policies(options);
     const isDerived = policies.some((policy) => policy.kinds.includes(kind) && policy.cost_from !== undefined);
@@ -142,30 +150,37 @@ export class TicketSeries {
     return cost >= ticket.cost_max;
   }
 
-  /** The kind's latest tickets show the series also under another prefix, and after its oldest tickets were deleted. */
   private async find(options: CallOptions): Promise<Found> {
-    const { terms } = this;
-    const prefix = await this.currentPrefix(options);
-    const latest = await this.tickets.list({ kind: terms.kind, limit: LATEST_MAX }, options);
-    const listed = latest.tickets.filter(({ key, requester, cost_max: cost }) =>
-      [...new Set([cost, terms.cost ?? 0, 0])].some((each) => key.startsWith(this.prefixFor(requester, each))),
+    const { tickets, terms } = this;
+    const shared = `hook/${sha256(JSON.stringify([this.call.session_id, this.digest]))}/`;
+    const recent = await this.recentTickets(options);
+    const listed = recent.filter(({ key, requester, cost_max: cost }) =>
+      [shared, ...[cost, terms.cost ?? 0, 0].map((each) => this.prefixFor(requester, each))].some((prefix) =>
+        key.startsWith(prefix),
+      ),
     );
-    const turns = listed.filter(({ key }) => key.startsWith(prefix)).map(({ key }) => Number(key.slice(prefix.length)));
-    const last = await this.lastFrom(prefix, Math.max(0, ...turns), options);
-    const known = [...(last.ticket === null ? [] : [last.ticket]), ...listed].sort((a, b) => b.id - a.id);
+    const lastWith = (prefix: string): Promise<Turn> => {
+      const turns = listed
+        .filter(({ key }) => key.startsWith(prefix))
+        .map(({ key }) => Number(key.slice(prefix.length)));
+      return lastTurn((turn) => tickets.find(terms.kind, `${prefix}${turn}`, options), Math.max(0, ...turns));
+    };
+    const own = tickets.loopParts.firstProtocol < SEARCH_PROTOCOL ? await this.clientsPrefix(options) : shared;
+    const ownLast = await lastWith(own);
+    const prefix = hasEqualSearch(tickets) ? shared : own;
+    const last = prefix === own ? ownLast : await lastWith(prefix);
+    const known = newestFirst([...listed, ...[ownLast, last].flatMap(({ ticket }) => ticket ?? [])]);
     return { prefix, ticket: (terms.repeat === true ? undefined : known.find(hasRun)) ?? known[0], last };
   }
 
-  /** A session may repeat a call a thousand times, so this is an exponential search. */
-  private async lastFrom(prefix: string, first: number, options: CallOptions): Promise<Found['last']> {
-    const find = (turn: number): Promise<Ticket | null> =>
-      this.tickets.find(this.terms.kind, `${prefix}${turn}`, options);
-    let found = { ticket: await find(first), turn: first };
-    for (let step = 1; found.ticket !== null && step > 0;) {
-      const ticket = await find(found.turn + step);
-      if (ticket !== null) found = { ticket, turn: found.turn + step };
-      step = ticket === null ? step >> 1 : 2 * step;
-    }
-    return found;
+  /** Returns tickets that show the series also under an older prefix, and after its oldest keys were forgotten. */
+  private async recentTickets(options: CallOptions): Promise<readonly Ticket[]> {
+    const { tickets, terms, actions } = this;
+    // A large input may have a ticket of protocol 2, with a preview in place of the arguments.
+    const mayHavePreview = actions.preview !== undefined && tickets.loopParts.firstProtocol < LARGE_ARGUMENTS_PROTOCOL;
+    const latest = hasEqualSearch(tickets) && !mayHavePreview ? [] : await latestTickets(tickets, terms.kind, options);
+    if (!hasEqualSearch(tickets)) return latest;
+    const call: ActionCall = { request: { ...actions.whole, key: '' }, keyedBy: 'default' };
+    return [...latest, ...(await equalTickets(tickets, call, options))];
   }
 }

@@ -1,5 +1,5 @@
 import { type CallOptions, StateError, type SwarmTickets, type Ticket } from '@concordat/client';
-import { type CommandOf, hasRun, isOverBudget, isUnused, settleAdvice } from '@concordat/client/internal';
+import { type CommandOf, hasRun, isOverBudget, isUnstarted, isUnused, settleAdvice } from '@concordat/client/internal';
 import { inSignedOrder } from '@concordat/tooling';
 
 /**
@@ -61,7 +61,7 @@ export class Verdicts {
   /** Returns the verdict for an error that a ticket's state explains, and throws any other error. */
   async ofError(thrown: unknown, options: CallOptions): Promise<Verdict> {
     if (!(thrown instanceof StateError) || thrown.ticket === undefined) throw thrown;
-    const { code, ticket } = thrown;
+    const { code, message, ticket } = thrown;
     if (code === 'STILL_WAITING')
       return verdictFor(
         ticket,
@@ -69,7 +69,9 @@ export class Verdicts {
         'is waiting for votes from its approvers. Nothing has run. Repeat exactly this call to keep waiting.',
       );
     if (code === 'RESOURCE_BUSY') return this.busy(ticket, thrown, options);
-    if (ticket.state === 'asked' || ticket.state === 'granted') throw thrown;
+    if (code === 'KEY_REUSED' && isUnstarted(ticket))
+      return { decision: 'deny', reason: `${message}. Nothing has run. Leave this to your user.`, ticket: ticket.id };
+    if (isUnstarted(ticket)) throw thrown;
     return this.refusal(ticket);
   }
 

@@ -7,6 +7,11 @@ import { CONTENT_BYTES_MAX, fittingPart, sizeOf } from './answer-size';
 
 const READINGS_MAX = 1024;
 
+const PARTIAL = {
+  shrunk: 'This ticket is old. Only its outcome is kept, and other tools cannot read it.',
+  hidden: 'This ticket belongs to another client. You can learn only its state, and other tools cannot read it.',
+} as const;
+
 export function warningsOf(ticket: Ticket): Answer {
   const warnings = ticketWarnings(ticket);
   return warnings.length === 0 ? {} : { warnings };
@@ -44,6 +49,8 @@ function verdictsOf({ arguments_bytes: bytes, votes, reason }: Ticket): Answer {
  * because a model could mistake an excerpt for the whole text.
  */
 export function shownTicket(ticket: Ticket): Answer {
+  if (ticket.partial !== undefined)
+    return { id: ticket.id, kind: ticket.kind, state: ticket.state, partial: PARTIAL[ticket.partial] };
   if (!isTooLarge(ticket)) return wholeTicket(ticket);
   const { id, state, kind, requester, digest, cost_max, cost } = ticket;
   return {

@@ -60,3 +60,26 @@ it("the MCP list of tickets serves an approver's second key, and names the appro
     names: { [id]: 'n0/alice' },
   });
 });
+
+it('the MCP tool for requests gives the state of a hidden or shrunk ticket, and never advises to wait for it', async () => {
+  const member = new LoneMember();
+  const { tickets: first } = member.client();
+  const terms = { name: 'pay', kinds: ['pay'], rule: 0, requesters: 'anybody', executors: [first.id!] } as const;
+  await member.operator.tickets.setPolicy(terms);
+  const action = { kind: 'pay', arguments: {} };
+  const { id } = await first.request({ ...action, key: 'k' });
+  const other = await member.restricted('other');
+  const tool = ticketTools().find(({ name }) => name === 'ticket_ask')!;
+  const limits = { timeoutMs: 60_000, signal: new AbortController().signal };
+  const ask = (swarm = other) => tool.run({ ...action, idempotency_key: 'k' }, limits, swarm);
+  const answer = (state: string, why: string, next: string) => ({
+    ticket: { id, kind: 'pay', state, partial: expect.stringContaining(why) as string },
+    next: expect.stringContaining(next) as string,
+  });
+  expect(await ask()).toEqual(answer('granted', 'another client', 'an operator can revoke'));
+  await first.start(id, { ...action, store: 'disk' });
+  expect(await ask()).toEqual(answer('started', 'another client', 'repeat this call'));
+  await first.finish(id, { outcome: 'done' });
+  member.shrink();
+  expect(await ask(member.client())).toEqual(answer('done', 'old', 'Do not do it again'));
+});

@@ -1,6 +1,6 @@
 import { costField } from '@concordat/api';
 import { type Ticket, type TicketState } from '@concordat/client';
-import { isOverBudget, type LinkCache } from '@concordat/client/internal';
+import { hiddenOpenTicket, isOverBudget, type LinkCache } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
 import { needsNewRequest, requestTicket } from '@concordat/tooling';
 import { z } from 'zod';
@@ -37,7 +37,22 @@ const OVER_BUDGET =
   'The budget had too little left. Do not act. Tell your user. When the budget has room, call ticket_ask with the argument "again" set to the id of this ticket.';
 const REPLACED = 'The approvers were replaced. Do not act yet: repeat your call of ticket_ask to get a new ticket.';
 
-const nextOf = (ticket: Ticket): string => (isOverBudget(ticket) ? OVER_BUDGET : NEXT[ticket.state]);
+const HIDDEN_UNSTARTED =
+  'Another client has requested this action, and you cannot use its ticket. Do not act, and do not request it under another idempotency_key. Tell your user: an operator can revoke the ticket. Repeat this call after it has ended.';
+
+/** The steps that differ for a ticket that ticket_wait cannot read. */
+const NEXT_IF_PARTIAL: Partial<typeof NEXT> = {
+  asked: HIDDEN_UNSTARTED,
+  granted: HIDDEN_UNSTARTED,
+  started:
+    'The action is running. Do not request it under another idempotency_key: repeat this call to learn its outcome.',
+  refused: 'The approvers rejected this action. Do not act. Tell your user.',
+};
+
+function nextOf(ticket: Ticket): string {
+  if (ticket.partial !== undefined) return NEXT_IF_PARTIAL[ticket.state] ?? NEXT[ticket.state];
+  return isOverBudget(ticket) ? OVER_BUDGET : NEXT[ticket.state];
+}
 
 const answerOf = (ticket: Ticket, shown = shownTicket(ticket)): Answer => ({ ticket: shown, next: nextOf(ticket) });
 
@@ -95,7 +110,12 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         .describe('To request the action again after its ticket ended without effect: the id of that ticket.'),
     }),
     run: async ({ idempotency_key: key, cost_max: costMax, ...ask }, limits, swarm) => {
-      const ticket = await requestTicket(swarm.tickets, { ...ask, key, costMax }, limits);
+      const ticket = await requestTicket(swarm.tickets, { ...ask, key, costMax }, limits).catch((thrown: unknown) => {
+        const hidden = hiddenOpenTicket(thrown);
+        if (hidden === undefined) throw thrown;
+        return hidden;
+      });
+      if (ticket.partial !== undefined) return answerOf(ticket);
       return answerOf(ticket, await shownWithLinks(swarm, ticket, linkOf, limits));
     },
   }),

@@ -1,9 +1,21 @@
 import { randomBytes } from 'node:crypto';
 import { type CallOptions, StateError, type SwarmTickets, type Ticket } from '@concordat/client';
-import { equalTickets, hasBegunKey, hasRun, isUnstarted, isUnused, LATEST_MAX } from '@concordat/client/internal';
+import {
+  type ActionCall,
+  equalTickets,
+  hasEqualSearch,
+  hasRun,
+  isUnused,
+  lastBegunId,
+  latestTickets,
+  newestFirst,
+  SEARCH_PROTOCOL,
+} from '@concordat/client/internal';
 import { type CallIdentity } from './call-identity';
-import { type CallRecord, type CallRecords, keyOf, recordIn } from './call-records';
+import { type CallRecords, recordIn } from './call-records';
+import { Deliveries } from './deliveries';
 import { type ProxyStore, type RecordId } from './proxy-store';
+import { type Claim, claimIn, mayRun, nonceOf, readSeries, sharedKey, turnIn } from './shared-keys';
 
 /** An equal action has run for what may be another caller, and its result may have been lost. */
 export class EqualRunError extends StateError {
@@ -12,11 +24,12 @@ export class EqualRunError extends StateError {
   }
 }
 
-const hasBegun = (ticket: Ticket): boolean => ticket.store !== null && !isUnused(ticket);
-
 /** Decides whether a call is a retry. The swarm knows what has run, and the store knows what was delivered. */
 export class CallHistory {
   readonly store: ProxyStore;
+  readonly deliveries: Deliveries;
+  /** True if the swarm may have tickets whose keys name their caller. */
+  private readonly hasCallersKeys: boolean;
 
   constructor(
     private readonly tickets: SwarmTickets,
@@ -25,6 +38,8 @@ export class CallHistory {
     private readonly options: CallOptions,
   ) {
     this.store = records.store;
+    this.deliveries = new Deliveries(records, identity, (key) => this.lastBegun(key));
+    this.hasCallersKeys = tickets.loopParts.firstProtocol < SEARCH_PROTOCOL;
   }
 
   /** Returns the call's record, which names its ticket key. Creates the record if the store has none. */
@@ -42,85 +57,86 @@ export class CallHistory {
     return identity.owns(created) ? created : chosen;
   }
 
-  /** Throws an EqualRunError if the call may be the retry of this equal ticket, which has run. */
-  async checkEarlier(ticket: Ticket): Promise<void> {
-    if (await this.mayBeUndelivered(ticket)) throw new EqualRunError(ticket);
+  /** Describes the call to the approval loop. It fails with an EqualRunError if it may be the retry of another ticket. */
+  async actionFor(record: RecordId): Promise<ActionCall> {
+    const { identity } = this;
+    const forgotten = claimIn(record.nonce)?.forgotten;
+    return {
+      ...identity.callWith(record),
+      reuse: forgotten !== undefined && forgotten === (await this.lastBegun(identity.keyOf(record))),
+      findEqual: () => this.findEqual(),
+      checkEarlier: async (runs) => {
+        for (const run of runs) if (await this.deliveries.isInDoubt(run, run === runs[0])) throw new EqualRunError(run);
+      },
+      checksRunsBefore: SEARCH_PROTOCOL,
+    };
   }
 
-  /**
-   * Before a new ticket, checks the runs that the approval loop misses. The loop checks only the newest run, only among
-   * the latest tickets, and cannot compare large arguments after a run.
-   */
-  async checkOtherRuns(key: string): Promise<void> {
-    const own = await this.find(key);
-    if (own !== null && !isUnused(own)) return;
+  /** Returns the action's tickets that a search by arguments misses, because those name another server or are large. */
+  private async findEqual(): Promise<Ticket[]> {
     const { request, actionName } = this.identity;
-    const latest = await this.tickets.list({ kind: request.kind, limit: LATEST_MAX }, this.options);
-    const runs = latest.tickets
-      .filter((ticket) => hasBegun(ticket) && recordIn(ticket.key)?.nonce.startsWith(actionName) === true)
-      .filter((ticket, index) => index === 0 || ticket.store === this.store.results.id);
-    for (const run of [await this.lastRun(), ...runs])
-      if (run !== null && run.key !== key && hasRun(run)) await this.checkEarlier(run);
+    const latest = this.hasCallersKeys ? await latestTickets(this.tickets, request.kind, this.options) : [];
+    const listed = latest.filter(({ key }) => recordIn(key)?.nonce.startsWith(actionName) === true);
+    return [...listed, ...(await this.findByKeys()).tickets].filter(mayRun);
   }
 
-  async markRun({ id, key }: Ticket): Promise<void> {
-    // A proxy of version 0.3.0 on this store may give the record another name, and then finds it through this note.
-    await this.store.setNote(this.identity.oldCallName(), `${key}/${id}`);
-    await this.store.setNote(this.identity.actionName, key);
-    await this.store.setNote(this.identity.fingerprint, key);
-  }
-
-  /** Returns true if another protected call may have reached the server after this one. */
-  async isOvertaken(key: string): Promise<boolean> {
-    return (await this.store.note(this.identity.fingerprint).catch(() => undefined)) !== key;
-  }
-
-  /** Returns how to record the delivery of a final answer about `ticket`, which may be that of an equal action. */
-  delivery(record: RecordId, ticket: Ticket | undefined): CallRecord {
-    const isOwn = ticket === undefined || ticket.key === keyOf(record);
-    const needsNote = ticket !== undefined && hasRun(ticket) && !(isOwn && ticket.store === this.store.results.id);
-    return this.records.delivery(record, needsNote ? this.identity.reportName(ticket) : undefined, isOwn);
+  /** Reads the runs that the store has noted, and from protocol 5 on the action's series of keys. */
+  private async findByKeys(): Promise<{ readonly tickets: readonly Ticket[]; readonly free?: Claim }> {
+    const reads = new Map<string, Promise<Ticket | null>>();
+    const find = (key: string): Promise<Ticket | null> => {
+      const read = reads.get(key) ?? this.find(key);
+      reads.set(key, read);
+      return read;
+    };
+    const keys = await this.deliveries.runKeys();
+    const noted = (await Promise.all(keys.map(find))).filter((ticket) => ticket !== null);
+    if (!hasEqualSearch(this.tickets)) return { tickets: noted };
+    const series = await readSeries(
+      (turn) => find(sharedKey(this.identity.actionName, turn)),
+      turnIn(keys[0] ?? '') ?? 0,
+    );
+    return { ...series, tickets: [...noted, ...series.tickets] };
   }
 
   /**
-   * Continues the caller's newest ticket, after an empty disk or a changed cost, or begins a new action. The first
-   * action has a fixed nonce, so that replicas with separate stores request the same ticket. Each nonce starts with the
-   * action's name, by which other callers recognise the ticket.
+   * Continues the caller's newest ticket, after an empty disk or a changed cost, or begins a new action. Before protocol
+   * 5, each nonce starts with the action's name, by which other callers recognise the ticket.
    */
   private async chooseRecord(): Promise<RecordId> {
     const { tickets, identity } = this;
-    const first = { name: identity.name, nonce: identity.actionName };
-    const [firstTicket, last, equal] = await Promise.all([
-      this.find(keyOf(first)),
-      this.lastRun(),
-      equalTickets(tickets, identity.callWith(keyOf(first)), this.options),
+    const first = identity.firstRecord;
+    const [firstTicket, equal] = await Promise.all([
+      this.hasCallersKeys ? this.find(identity.keyOf(first)) : null,
+      equalTickets(tickets, identity.callWith(first), this.options),
     ]);
-    const [newest] = [firstTicket, last, ...equal]
-      .filter((ticket) => ticket !== null)
-      .filter((ticket) => isUnstarted(ticket) || hasBegun(ticket))
-      .filter((ticket) => identity.ownsTicket(ticket))
-      .sort((a, b) => b.id - a.id);
-    if (newest !== undefined && (await this.mayBeUndelivered(newest))) return recordIn(newest.key) ?? first;
+    const { tickets: byKeys, free } = await this.findByKeys();
+    const newest = newestFirst([...(firstTicket === null ? [] : [firstTicket]), ...equal, ...byKeys]).find(
+      (ticket) => mayRun(ticket) && identity.ownsTicket(ticket),
+    );
+    if (newest !== undefined && (!hasRun(newest) || (await this.deliveries.isInDoubt(newest, true))))
+      return this.recordFor(newest);
+    if (free !== undefined) return this.recordWith(free);
     // The store remembers the first action for longer than the swarm. It has no record, so its result was delivered.
-    const isFree = async (): Promise<boolean> =>
-      !(await hasBegunKey(tickets, identity.callWith(keyOf(first)), this.store.results, this.options));
-    if (firstTicket === null ? await isFree() : isUnused(firstTicket)) return first;
+    if (firstTicket === null ? (await this.lastBegun(identity.keyOf(first))) === undefined : isUnused(firstTicket))
+      return first;
     return { ...first, nonce: first.nonce + randomBytes(12).toString('hex') };
   }
 
-  /** Only the store in which a ticket ran knows whether its result was delivered. */
-  private async mayBeUndelivered(ticket: Ticket): Promise<boolean> {
-    const record = recordIn(ticket.key);
-    if (record === undefined || (await this.store.note(this.identity.reportName(ticket))) !== '') return false;
-    if (ticket.store !== this.store.results.id) return true;
-    return (await this.records.find(record.name))?.nonce === record.nonce;
+  private async recordFor({ id, key }: Ticket): Promise<RecordId> {
+    const turn = turnIn(key);
+    return turn === undefined ? (recordIn(key) ?? this.identity.firstRecord) : this.recordWith({ turn }, id);
   }
 
-  private async lastRun(): Promise<Ticket | null> {
-    const { store, identity } = this;
-    const key =
-      (await store.note(identity.actionName)) || (await store.note(identity.oldCallName())).replace(/\/\d+$/, '');
-    return key === '' ? null : this.find(key);
+  /** `ticket` is the id of the caller's own ticket under the key, if it has one. */
+  private async recordWith(claim: Claim, ticket?: number): Promise<RecordId> {
+    const { name, actionName } = this.identity;
+    const begun = await this.lastBegun(sharedKey(actionName, claim.turn));
+    return { name, nonce: nonceOf({ ...claim, forgotten: begun === ticket ? undefined : begun }) };
+  }
+
+  private lastBegun(key: string): Promise<number | undefined> {
+    const call: ActionCall = { request: { ...this.identity.request, key }, keyedBy: 'default' };
+    return lastBegunId(this.tickets, call, this.store.results, this.options);
   }
 
   private find(key: string): Promise<Ticket | null> {

@@ -1,11 +1,12 @@
 import { createHmac } from 'node:crypto';
 import { actionDigest, type Ticket } from '@concordat/client';
 import { type ActionCall, hasRun } from '@concordat/client/internal';
+import { callerIdOf } from '@concordat/shared-state';
 import { sha256 } from '@concordat/tooling';
 import { recordIn } from './call-records';
-import { isFields } from './json-rpc';
 import { type RecordId } from './proxy-store';
 import { type ProtectedCall } from './screening';
+import { claimIn, sharedKey, turnIn } from './shared-keys';
 
 /** The server that a ticket is for. */
 export interface ServerDescription {
@@ -25,7 +26,7 @@ const OLD_NONCE = /^[0-9a-f]{16}$/;
 export const shortHash = (...parts: readonly unknown[]): string => sha256(JSON.stringify(parts)).slice(0, 32);
 
 /** Even the server's name is left out, because its default contains a version or an address. */
-const withoutServer = (args: unknown): unknown => (isFields(args) ? { ...args, server: null } : args);
+const ANY_SERVER = { ignored: [['server']] };
 
 /** What identifies a tool call and its caller, who is a client key with a server and that server's credentials. */
 export class CallIdentity {
@@ -39,6 +40,8 @@ export class CallIdentity {
   readonly names: readonly string[];
   readonly request: Omit<ActionCall['request'], 'key'>;
   private readonly digest: string;
+  /** Names this caller in the purpose of a ticket with a shared key. It outlasts the ticket. */
+  private readonly callerId: string;
 
   constructor(
     private readonly clientId: string | undefined,
@@ -51,13 +54,30 @@ export class CallIdentity {
     const purpose = `a tool call for the MCP server ${server.shown.name}`;
     this.request = { kind, resource, arguments: args, costMax: cost, purpose };
     this.digest = actionDigest(this.request);
-    this.actionName = shortHash(actionDigest({ kind, resource, arguments: withoutServer(args) }));
+    this.actionName = shortHash(actionDigest({ kind, resource, arguments: { ...args, server: null } }));
     this.name = this.boundTo(this.oldNameAt(0), server.credentials);
+    this.callerId = this.name.slice(0, 16);
     this.names = [...new Set([this.oldNameAt(cost ?? 0), this.name])];
   }
 
-  callWith(key: string): ActionCall {
-    return { request: { ...this.request, key }, keyedBy: 'default', comparable: withoutServer };
+  /** Before protocol 5, the first action has a fixed nonce, so that replicas with separate stores request one ticket. */
+  get firstRecord(): RecordId {
+    return { name: this.name, nonce: this.actionName };
+  }
+
+  keyOf({ name, nonce }: RecordId): string {
+    const claim = claimIn(nonce);
+    return claim === undefined ? `mcp/${name}/${nonce}` : sharedKey(this.actionName, claim.turn);
+  }
+
+  callWith(record: RecordId): ActionCall {
+    const claim = claimIn(record.nonce);
+    return {
+      request: { ...this.request, key: this.keyOf(record), again: claim?.again },
+      keyedBy: 'default',
+      tolerance: ANY_SERVER,
+      caller: claim && { label: 'caller', id: this.callerId, others: 'excluded', ownsUnmarked: false },
+    };
   }
 
   /** Returns true if this caller has made the record for this call. `cost` is that of the rule at the time. */
@@ -66,11 +86,18 @@ export class CallIdentity {
   }
 
   ownsTicket(ticket: Ticket): boolean {
-    const { key, requester, digest, cost_max: cost } = ticket;
+    const { key, requester, digest, cost_max: cost, partial } = ticket;
     const record = recordIn(key);
-    if (record === undefined || requester !== this.clientId || digest !== this.digest) return false;
+    const isSame = partial !== undefined || (requester === this.clientId && digest === this.digest);
+    if (record === undefined || !isSame) return false;
+    if (turnIn(key) !== undefined) return callerIdOf(ticket) === this.callerId;
     // A ticket that has not run may be replaced by one with the new cost, and no retry would then recognise its key.
     return this.owns(record) || (hasRun(ticket) && this.owns(record, cost));
+  }
+
+  /** Returns true if another caller has taken a shared key. */
+  isTaken(ticket: Ticket): boolean {
+    return turnIn(ticket.key) !== undefined && !this.ownsTicket(ticket);
   }
 
   /** Returns the name of the note which says that this caller has learnt the ticket's outcome. */

@@ -6,8 +6,6 @@ import { type ProxyStore, type RecordId } from './proxy-store';
 export const CONFIRM_MS = 1000;
 const POLL_MS = 50;
 
-export const keyOf = ({ name, nonce }: RecordId): string => `mcp/${name}/${nonce}`;
-
 /** Returns the record that a ticket key names. Other clients choose keys too, and the parts become file names. */
 export function recordIn(key: string): RecordId | undefined {
   const [, name, nonce] = /^mcp\/([0-9a-f]{32})\/(\w+)$/.exec(key) ?? [];
@@ -50,22 +48,32 @@ export class CallRecords {
   }
 
   /**
-   * Returns the steps of an answer's delivery. The delivery sets `note`, if there is one. It leaves the record in place
-   * unless `endsCall` is true.
+   * Returns the steps of an answer's delivery. The delivery sets `note`, if there is one. It leaves the records in place
+   * unless `endsCall` is true, and otherwise removes them in their order.
    */
-  delivery(id: RecordId, note: string | undefined, endsCall: boolean): CallRecord {
+  delivery(ids: readonly RecordId[], note: string | undefined, endsCall: boolean): CallRecord {
     const { store, turns } = this;
+    const inTurns = (step: () => Promise<void>): Promise<void> =>
+      ids.reduce(
+        (inner, { name }) =>
+          () =>
+            turns.run(name, inner),
+        step,
+      )();
     return {
-      markSent: () => turns.run(id.name, () => store.markSent(id, true)),
+      markSent: () =>
+        inTurns(async () => {
+          for (const id of ids) await store.markSent(id, true);
+        }),
       release: () =>
-        turns.run(id.name, async () => {
+        inTurns(async () => {
           if (note !== undefined) await store.setNote(note, 'delivered');
-          await (endsCall ? store.remove(id) : store.markSent(id, false));
+          for (const id of ids) await (endsCall ? store.remove(id) : store.markSent(id, false));
         }),
       keep: () =>
-        turns.run(id.name, async () => {
-          this.unsaved.set(id.name, id);
-          await this.restore(id.name);
+        inTurns(async () => {
+          for (const id of ids) this.unsaved.set(id.name, id);
+          for (const id of ids) await this.restore(id.name);
           if (note !== undefined) await store.setNote(note, '');
         }),
     };

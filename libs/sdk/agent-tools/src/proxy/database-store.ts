@@ -17,15 +17,26 @@ const pruneStatement = (table: string): string => `
     LIMIT ${PRUNED_ROWS_MAX} FOR UPDATE SKIP LOCKED)
   RETURNING key`;
 
-/** Keeps records as `mcp-call-<name>` and notes as `mcp-note-<name>` in the table of `postgresStore`. */
+/** Keeps `mcp-call-<name>`, `mcp-note-<name>` and `secret-mcp-<client>` in the table of `postgresStore`. */
 export class DatabaseStore implements ProxyStore {
   readonly results: TicketStore;
 
-  constructor(
+  private constructor(
     private readonly table: PostgresTable,
     readonly secret: Uint8Array,
   ) {
     this.results = heartbeatStore(table);
+  }
+
+  /** Opens a client's store. It keeps the first secret, so that the client's tickets outlast a replacement of its key. */
+  static async open(table: PostgresTable, clientId: string, secret: Uint8Array): Promise<DatabaseStore> {
+    const key = `secret-mcp-${clientId}`;
+    const kept = await table.transaction(async (client) => {
+      const statement = `INSERT INTO ${table.name} (key, value) VALUES ($1, $2) ON CONFLICT (key) DO NOTHING`;
+      await client.query(statement, [key, Buffer.from(secret).toString('hex')]);
+      return table.get(client, key);
+    });
+    return new DatabaseStore(table, typeof kept === 'string' ? Buffer.from(kept, 'hex') : secret);
   }
 
   async read(name: string): ReturnType<ProxyStore['read']> {

@@ -4,7 +4,7 @@ import { StateError, type StoredOutcome, type SwarmTickets } from '@concordat/cl
 import { isUnstarted, withdraw } from '@concordat/client/internal';
 import { messageOf } from '@concordat/tooling';
 import { type SwarmSource } from '../lasting-connection';
-import { shortHash } from './call-identity';
+import { type CallIdentity, shortHash } from './call-identity';
 import { type ProxyStore } from './proxy-store';
 
 /** The interval at which a waiting call renews its claim on its ticket. */
@@ -56,7 +56,7 @@ export class LateWrites {
   }
 
   /** Withdraws the key's ticket after `graceMs`, unless a call claims it or it starts. */
-  async withdrawAfter(graceMs: number, store: ProxyStore, kind: string, key: string): Promise<void> {
+  async withdrawAfter(graceMs: number, store: ProxyStore, identity: CallIdentity, key: string): Promise<void> {
     const { timeoutMs, log } = this.options;
     const mark = randomUUID();
     const isMarked = await store.setNote(cancellationOf(key), mark).then(
@@ -67,8 +67,8 @@ export class LateWrites {
       clearTimeout(timer);
       this.scheduled.delete(key);
       this.start('withdraw the ticket of a cancelled call', async (tickets) => {
-        const ticket = await tickets.find(kind, key, { timeoutMs });
-        if (ticket === null || !isUnstarted(ticket)) return;
+        const ticket = await tickets.find(identity.request.kind, key, { timeoutMs });
+        if (ticket === null || !isUnstarted(ticket) || identity.isTaken(ticket)) return;
         if (isMarked && (await store.note(cancellationOf(key))) !== mark) return;
         const { id, state } = await withdraw(tickets, ticket, 'the host cancelled the call', { timeoutMs });
         log(`the host cancelled the call, and ticket ${id} is ${state}`);

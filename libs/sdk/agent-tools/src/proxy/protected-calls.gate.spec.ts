@@ -249,7 +249,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
 describe("the MCP proxy's on-disk records of tool calls with undelivered results", () => {
   it('stay intact for a new call when the record of an earlier identical call is deleted or restored', async () => {
     const records = new CallRecords(await scene.store());
-    const earlier = records.delivery(await records.create({ name: 'a', nonce: '1' }), undefined, true);
+    const earlier = records.delivery([await records.create({ name: 'a', nonce: '1' })], undefined, true);
     await earlier.release();
     await records.create({ name: 'a', nonce: '2' });
     await earlier.release();

@@ -6,7 +6,7 @@ import { messageOf } from '@concordat/tooling';
 import { notice, REPEAT, stillRunning, storedReply, withoutResult } from './answers';
 import { CallHistory } from './call-history';
 import { CallIdentity, type ServerDescription } from './call-identity';
-import { CallRecords, keyOf } from './call-records';
+import { CallRecords } from './call-records';
 import { type Permit } from './call-sender';
 import { type Answer, type AnswerOptions, answerToError } from './error-answers';
 import { type HostCall } from './host-call';
@@ -25,7 +25,7 @@ export interface ProtectionOptions extends Pick<AnswerOptions, 'log'>, LateWrite
   /** How long one request of the host waits for votes. */
   readonly waitMs: number;
   /** Opens the store for one call. The swarm has been found by then. */
-  readonly openStore: () => Promise<ProxyStore>;
+  readonly openStore: (clientId: string) => Promise<ProxyStore>;
   /** Creates the policy of a kind, if the swarm is local. */
   readonly ensurePolicy: (tickets: SwarmTickets, kind: string) => Promise<void>;
   readonly command: CommandOf;
@@ -44,6 +44,12 @@ const failure = (reason: string): Reply =>
     'error',
     `this tool needs approval, and the call could not be completed: ${reason.replace(/\.$/, '')}. ${REPEAT} when that is resolved. It will not run twice.`,
   );
+
+const isKeyTaken = (thrown: unknown, identity: CallIdentity, key: string): boolean =>
+  thrown instanceof StateError &&
+  thrown.code === 'KEY_REUSED' &&
+  thrown.ticket?.key === key &&
+  identity.isTaken(thrown.ticket);
 
 /** Handles the calls that need a ticket. Any error ends a call without running its tool again. */
 export class ProtectedCalls {
@@ -99,9 +105,9 @@ export class ProtectedCalls {
     await Promise.all([this.lateWrites.stop(), this.pruning]);
   }
 
-  private async openRecords(): Promise<CallRecords> {
+  private async openRecords(clientId: string): Promise<CallRecords> {
     const { openStore, log } = this.options;
-    const store = await openStore();
+    const store = await openStore(clientId);
     if (this.records?.store.results.id !== store.results.id) this.records = new CallRecords(store);
     if (performance.now() - this.prunedMs > DAY_MS) {
       this.prunedMs = performance.now();
@@ -111,41 +117,53 @@ export class ProtectedCalls {
   }
 
   private async withClient(client: SwarmClient, call: HostCall, wanted: ProtectedCall): Promise<void> {
+    while (!(await this.attempt(client, call, wanted))) call.signal.throwIfAborted();
+  }
+
+  /** Resolves with false if the call must choose another key, because another caller has taken the one in its record. */
+  private async attempt(client: SwarmClient, call: HostCall, wanted: ProtectedCall): Promise<boolean> {
     const { server, timeoutMs, log } = this.options;
     const { tickets } = client;
     const answering: AnswerOptions = {
       log,
       howToVote: (ticket) => this.options.howToVote(ticket, client, call.signal),
     };
-    const records = await this.openRecords();
+    const records = await this.openRecords(tickets.id ?? '');
     const identity = new CallIdentity(tickets.id, server, records.store.secret, wanted);
     const history = new CallHistory(tickets, records, identity, { timeoutMs });
     const record = await history.open();
-    const key = keyOf(record);
+    const key = identity.keyOf(record);
+    const action = await history.actionFor(record);
     const running = this.runs.get(key);
     running?.join(call);
-    if (running !== undefined) return;
+    if (running !== undefined) return true;
 
     const createRun = (permit: Permit): ToolRun => {
       const run = new ToolRun(this.own, permit, this.stopping.signal);
       this.runs.set(key, run);
       return run;
     };
-    const action = { ...identity.callWith(key), checkEarlier: (ticket: Ticket) => history.checkEarlier(ticket) };
-    const parts = { tickets, history, request: action.request, call, wanted, serverCheck: this.serverCheck, createRun };
+    const parts = {
+      tickets,
+      history,
+      request: action.request,
+      reuse: action.reuse,
+      call,
+      wanted,
+      serverCheck: this.serverCheck,
+      createRun,
+    };
     const executor = new ToolExecutor(parts);
     try {
-      const {
-        reply,
-        retryReply = reply,
-        isFinal,
-        ticket,
-      } = await this.outcome(action, executor, parts, answering).then(
+      const answer = await this.outcome(action, executor, parts, answering).then(
         (outcome) => this.answerTo(outcome, parts),
-        (thrown: unknown) => answerToError(thrown, answering),
+        (thrown: unknown) => (isKeyTaken(thrown, identity, key) ? undefined : answerToError(thrown, answering)),
       );
+      if (answer === undefined) return await records.store.remove(record).then(() => false);
+      const { reply, retryReply = reply, isFinal, ticket } = answer;
       for (const [each, isRetry] of executor.toolRun?.calls ?? [[call, true] as const])
-        each.answer(isRetry ? retryReply : reply, isFinal ? history.delivery(record, ticket) : undefined);
+        each.answer(isRetry ? retryReply : reply, isFinal ? history.deliveries.delivery(record, ticket) : undefined);
+      return true;
     } catch (thrown) {
       for (const each of executor.toolRun?.calls.keys() ?? []) each.answer(failure(messageOf(thrown)));
       throw thrown;
@@ -174,7 +192,6 @@ export class ProtectedCalls {
     const timer = setInterval(tick, CLAIM_MS);
     tick();
     try {
-      await history.checkOtherRuns(request.key);
       return await runAction(tickets, action, executor, {
         waitMs: Math.max(0, call.endMs - performance.now()),
         timeoutMs,
@@ -210,14 +227,16 @@ export class ProtectedCalls {
   }
 
   private async answerTo({ ticket, result }: Outcome, { history, wanted }: ExecutorParts): Promise<Answer> {
-    const isOvertaken = await history.isOvertaken(ticket.key);
+    const isOvertaken = await history.deliveries.isOvertaken(ticket.key);
     if (result !== null)
       return { reply: result, retryReply: storedReply(result, ticket.id, isOvertaken), isFinal: true, ticket };
     return { reply: withoutResult(ticket, this.outputSchemas.get(wanted.tool), isOvertaken), isFinal: true, ticket };
   }
 
-  private keepOrWithdraw({ call, history: { store }, request: { kind, key } }: ExecutorParts): Promise<void> {
+  private keepOrWithdraw({ call, history: { store, identity }, request: { key } }: ExecutorParts): Promise<void> {
     const graceMs = call.cancelReason === undefined ? undefined : graceMsAfter(call.cancelReason);
-    return graceMs === undefined ? claimTicket(store, key) : this.lateWrites.withdrawAfter(graceMs, store, kind, key);
+    return graceMs === undefined
+      ? claimTicket(store, key)
+      : this.lateWrites.withdrawAfter(graceMs, store, identity, key);
   }
 }

@@ -21,6 +21,7 @@ export interface ExecutorParts {
   readonly tickets: SwarmTickets;
   readonly history: CallHistory;
   readonly request: TicketRequest;
+  readonly reuse: boolean | undefined;
   readonly call: HostCall;
   readonly wanted: ProtectedCall;
   readonly serverCheck: ServerCheck;
@@ -67,9 +68,9 @@ export class ToolExecutor implements Executor<Reply | null> {
   }
 
   run(ticket: Ticket, { timeoutMs }: Parameters<Run>[1]): ReturnType<Run> {
-    const { tickets, request } = this.parts;
+    const { tickets, request, reuse } = this.parts;
     this.signal.throwIfAborted();
-    const executor = storeExecutor(tickets, request, this.store, (started) => this.runTool(started, timeoutMs));
+    const executor = storeExecutor(tickets, request, this.store, (started) => this.runTool(started, timeoutMs), reuse);
     // Without a wait, an outage of the swarm does not hold back a result.
     return executor.run(ticket, { timeoutMs, waitMs: 0 });
   }
@@ -81,7 +82,7 @@ export class ToolExecutor implements Executor<Reply | null> {
 
   private async runTool(ticket: Ticket, timeoutMs: number | undefined): Promise<Reply> {
     const { tickets, history, request, call, wanted, serverCheck, createRun } = this.parts;
-    const markRun = (): Promise<void> => history.markRun(ticket);
+    const markRun = (): Promise<void> => history.deliveries.markRun(ticket);
     await markRun().catch((thrown: unknown) => {
       const code = systemCode(thrown) ?? 'unknown error';
       throw new EffectError('no_effect', `the proxy cannot write to its store (${code})`);

@@ -3,7 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
-import { type PolicyTerms, type Ticket, type TicketState } from '@concordat/client';
+import {
+  type PolicyTerms,
+  type SwarmClient,
+  type SwarmTickets,
+  type Ticket,
+  type TicketState,
+} from '@concordat/client';
 import { LoneMember } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
 import { STATUS_KEY } from '../proxy/answers';
@@ -78,6 +84,7 @@ export class TestProxy {
   private lastId = 1000;
 
   constructor(scene: ProxyScene, options: Partial<ProxyOptions>) {
+    const { client } = scene;
     this.ended = runProxy({
       input: this.host.toProxy,
       output: this.host.fromProxy,
@@ -85,7 +92,7 @@ export class TestProxy {
       signal: this.stopping.signal,
       rules: rulesForTools(['set']),
       requiredTools: ['set'],
-      swarm: { use: (work) => work(scene.client) },
+      swarm: { use: (work) => work(client) },
       server: { shown: { name: 'lamp' }, identity: 'lamp --password hunter2' },
       openStore: () => scene.store(),
       waitMs: 20_000,
@@ -149,11 +156,18 @@ export class TestProxy {
 
 /** A swarm and a store that several proxies share. */
 export class ProxyScene {
-  readonly member = new LoneMember(undefined, Math.round(performance.timeOrigin + performance.now()));
-  readonly client = this.member.client();
-  readonly approver = this.member.client().tickets;
+  readonly member: LoneMember;
+  /** The client of the proxies that start from now on. */
+  client: SwarmClient;
+  readonly approver: SwarmTickets;
   readonly folder = mkdtempSync(join(tmpdir(), 'concordat-proxy-'));
   private readonly proxies: TestProxy[] = [];
+
+  constructor(protocol?: number) {
+    this.member = new LoneMember(protocol, Math.round(performance.timeOrigin + performance.now()));
+    this.client = this.member.client();
+    this.approver = this.member.client().tickets;
+  }
 
   /** Starts a proxy. By default, its tickets need no votes. */
   async proxy(options: Partial<ProxyOptions> = {}, terms: Partial<PolicyTerms> = {}): Promise<TestProxy> {
@@ -167,7 +181,10 @@ export class ProxyScene {
 
   /** Opens the shared store, or that of another disk. */
   store(disk = ''): Promise<DirectoryStore> {
-    return DirectoryStore.open(join(this.folder, disk), Buffer.from('derived from the key'));
+    return DirectoryStore.open(
+      join(this.folder, disk),
+      Buffer.from(`derived from the key ${this.client.tickets.id ?? ''}`),
+    );
   }
 
   /** Resolves with the states of all tickets, oldest first. */

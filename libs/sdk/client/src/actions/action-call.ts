@@ -4,6 +4,7 @@ import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketRequest } from '../tickets/types';
 import type { TicketedResult } from '../tickets/with-ticket';
 import type { LoopOptions } from './approval-loop';
+import type { CallTolerance } from './tolerance';
 
 /** What an approval is bound to, although the arguments do not show it: a function or a conversation. */
 export interface Caller {
@@ -13,10 +14,13 @@ export interface Caller {
   readonly id: string;
   /**
    * What happens if the key has another caller's ticket. With `blocked`, the call may be a retry after a deployment, and
-   * fails. With `separate`, it is another action, and gets its own key.
+   * fails. With `separate`, it is another action, and gets its own key. With `excluded`, the call fails without
+   * touching that ticket, and the entry point chooses another key.
    */
-  readonly others: 'blocked' | 'separate';
-  /** Whether a ticket that names no caller, as those of version 0.3.0, is this caller's. Default: true. */
+  readonly others: 'blocked' | 'separate' | 'excluded';
+  /** With `separate`, the end of the caller's own key. Default: `id`. */
+  readonly keySuffix?: string | undefined;
+  /** Whether a ticket that names no caller, as a hidden one or those of version 0.3.0, is this caller's. Default: true. */
   readonly ownsUnmarked?: boolean | undefined;
 }
 
@@ -27,10 +31,16 @@ export interface ActionCall {
   /** Whether the `user` chose the key, the entry point derived it by `default`, or it is random for each `call`. */
   readonly keyedBy: 'user' | 'default' | 'call';
   readonly caller?: Caller | undefined;
-  /** Removes from a ticket's arguments what the entry point added about its surroundings. It may receive any JSON. */
-  readonly comparable?: ((args: unknown) => unknown) | undefined;
-  /** Receives the newest equal ticket that has run, before a new ticket is requested. It may throw to prevent that. */
-  readonly checkEarlier?: ((ticket: Ticket) => unknown) | undefined;
+  readonly tolerance?: CallTolerance | undefined;
+  /** Returns further tickets of equal actions, which the entry point finds by their keys, before a new ticket. */
+  readonly findEqual?: ((options: CallOptions) => Promise<readonly Ticket[]>) | undefined;
+  /** Receives the equal tickets that have run, newest first, before a new ticket. It may throw to prevent that ticket. */
+  readonly checkEarlier?: ((runs: readonly Ticket[]) => unknown) | undefined;
+  /**
+   * Members find a finished run only by its exact arguments. If `checkEarlier` needs similar runs from before this
+   * protocol, the call also lists the kind's latest tickets in a swarm that may have such runs.
+   */
+  readonly checksRunsBefore?: number | undefined;
   /** If false, a ticket that lapsed or had no effect ends the call with `WRONG_STATE`, unless `request.again` names it. */
   readonly asksAgain?: boolean | undefined;
   /** If true, the action may run again once the swarm has forgotten its key. */

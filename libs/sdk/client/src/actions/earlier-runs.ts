@@ -12,7 +12,7 @@ import type { TicketedResult } from '../tickets/with-ticket';
 import type { ActionCall, ActionOptions } from './action-call';
 import { settleAdvice } from './advice';
 import { defaultKey, equalTickets } from './equal-tickets';
-import { hasRun, isUnfinished, isUnused } from './ticket-states';
+import { hasRun, isUnfinished, isUnused, newestFirst } from './ticket-states';
 
 export const INTERRUPTED: TicketEnd = { outcome: 'unsure', reason: 'the effect was interrupted' };
 
@@ -69,11 +69,15 @@ export class EarlierRuns {
       : undefined;
   }
 
-  /** Returns the equal tickets under other keys. Throws `UNSURE` or `STILL_RUNNING` if one of them blocks the call. */
-  async checkEqual(key: string, options: CallOptions, withLatest: boolean): Promise<Ticket[]> {
+  /**
+   * Returns the equal tickets under other keys, before a new ticket or before the start of the `granted` one. Throws
+   * `UNSURE` or `STILL_RUNNING` if one of them blocks the call.
+   */
+  async checkEqual(key: string, options: CallOptions, granted?: Ticket): Promise<Ticket[]> {
     const { tickets, call } = this;
+    const byKeys = granted === undefined ? ((await call.findEqual?.(options)) ?? []) : [];
     const checked: Ticket[] = [];
-    for (const ticket of await equalTickets(tickets, call, options, withLatest)) {
+    for (const ticket of newestFirst([...byKeys, ...(await equalTickets(tickets, call, options, granted))])) {
       // With keys of their own, users declare that equal calls are different actions.
       const blocks = isUnfinished(ticket) && (call.keyedBy !== 'user' || ticket.key === defaultKey(call.request));
       if (ticket.key !== key)

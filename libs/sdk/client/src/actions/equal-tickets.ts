@@ -1,90 +1,77 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Ticket } from '@concordat/shared-state';
-import { hasCode } from '../state/state-error';
 import type { CallOptions } from '../state/types';
-import { actionDigest, argumentsText, type SwarmTickets } from '../tickets/swarm-tickets';
-import type { TicketAction } from '../tickets/types';
+import { actionDigest, type SwarmTickets } from '../tickets/swarm-tickets';
+import type { EqualTickets, TicketAction } from '../tickets/types';
 import type { ActionCall } from './action-call';
-import { listShared } from './shared-lists';
-import { isRejected, isUnfinished, isUnused } from './ticket-states';
-
-/** The number of a kind's latest tickets among which a call looks for equal actions that are not running. */
-export const LATEST_MAX = 100;
-/** The most by which surroundings can change the size of arguments. Larger differences save a download. */
-const SURROUNDINGS_BYTES_MAX = 4096;
+import { equalAmong, latestTickets, listCandidates } from './listed-tickets';
+import { hasEqualSearch } from './loop-client';
+import { readShared } from './shared-reads';
+import { newestFirst } from './ticket-states';
+import { acceptedPointers } from './tolerance';
 
 /** Returns the key that a protected function uses by default. */
 export const defaultKey = (action: TicketAction): string => `call/${actionDigest(action)}`;
 
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-/** Returns true if `wider` differs only by additional fields, as after a deployment that adds an optional parameter. */
-function extendsValue(wider: unknown, value: unknown): boolean {
-  if (!isRecord(wider) || !isRecord(value) || Object.keys(value).length === 0) return isDeepStrictEqual(wider, value);
-  return Object.entries(value).every(([name, each]) => Object.hasOwn(wider, name) && extendsValue(wider[name], each));
+function search(tickets: SwarmTickets, call: ActionCall, options: CallOptions, own?: Ticket): Promise<EqualTickets> {
+  const { request, tolerance: { ignored = [], byPosition } = {} } = call;
+  const comparison = { ignore: ignored.length === 0 ? undefined : acceptedPointers(ignored), byPosition };
+  const read = (subject: TicketAction | Ticket, limits: CallOptions): Promise<EqualTickets> =>
+    tickets.equal(subject, { ...limits, ...comparison });
+  // Deliberate repeats run side by side. Each would download the tickets of all others, unless they share a read.
+  const mayShare = call.keyedBy === 'call' && own?.arguments_bytes === undefined;
+  if (own !== undefined && !mayShare) return read(own, options);
+  return readShared(tickets, [actionDigest(request), comparison], options, (limits) => read(request, limits));
 }
 
-async function candidates(
+/** Returns the result of the members' search, or that of lists in older protocols. */
+async function searchOrList(
   tickets: SwarmTickets,
-  { request, keyedBy }: ActionCall,
+  call: ActionCall,
   options: CallOptions,
-  withLatest: boolean,
+  own?: Ticket,
 ): Promise<readonly Ticket[]> {
-  const { kind } = request;
-  if (keyedBy === 'user') {
-    const [byDefault, unsure] = await Promise.all([
-      tickets.find(kind, defaultKey(request), options),
-      withLatest ? listShared(tickets, { kind, state: 'unsure' }, options) : [],
-    ]);
-    return byDefault === null ? unsure : [...unsure, byDefault];
+  if (!hasEqualSearch(tickets)) {
+    const listed = await listCandidates(tickets, call, options, own === undefined);
+    // The responses name the current protocol, so the first call after an upgrade does not rely on lists.
+    if (!hasEqualSearch(tickets)) return equalAmong(listed, tickets, call, options);
   }
-  // The reads follow the order of the states, so a ticket that changes its state between them is not missed.
+  const { tickets: found, indexed } = await search(tickets, call, options, own);
+  const hasOlderRuns = !indexed || tickets.loopParts.firstProtocol < (call.checksRunsBefore ?? 0);
+  if (own !== undefined || call.keyedBy === 'user' || !hasOlderRuns) return found;
+  const latest = await latestTickets(tickets, call.request.kind, options);
+  return [...found, ...(await equalAmong(latest, tickets, call, options))];
+}
+
+/** With keys of their own, users declare that equal calls are different actions. */
+async function equalDespiteKey(
+  tickets: SwarmTickets,
+  call: ActionCall,
+  options: CallOptions,
+  own?: Ticket,
+): Promise<readonly Ticket[]> {
+  const { request } = call;
+  const key = defaultKey(request);
+  const found = own === undefined ? await searchOrList(tickets, call, options) : [];
+  // The result of a search shows the default key's ticket, unless that is partial.
+  const showsKeys = own === undefined && hasEqualSearch(tickets) && found.every((each) => each.partial === undefined);
+  const byDefault = showsKeys ? null : await tickets.find(request.kind, key, { ...options, action: request });
   return [
-    ...(await listShared(tickets, { kind, state: 'started' }, options)),
-    ...(await listShared(tickets, { kind, state: 'unsure' }, options)),
-    ...(withLatest ? await listShared(tickets, { kind, limit: LATEST_MAX }, options) : []),
+    ...found.filter((each) => each.state === 'unsure' || each.key === key),
+    ...(await equalAmong(byDefault === null ? [] : [byDefault], tickets, call, options)),
   ];
 }
 
 /**
- * Reads the tickets of equal actions that have run or may still run, newest first: all that are started or unsure, and
- * with `withLatest` those among the kind's latest tickets. For a key that the user chose, it reads only the unsure
- * tickets and that of the default key.
+ * Reads the tickets of equal actions, newest first: all that are started or unsure, and the newest that have run or
+ * wait. With `own`, the call's granted ticket, only the first group is certain. For a key that the user chose, it
+ * returns only the unsure tickets and that of the default key.
  */
 export async function equalTickets(
   tickets: SwarmTickets,
   call: ActionCall,
   options: CallOptions,
-  withLatest = true,
+  own?: Ticket,
 ): Promise<Ticket[]> {
-  const { request, comparable } = call;
-  const digest = actionDigest(request);
-  const text = argumentsText(request.arguments);
-  const parse = (json: string): unknown => (comparable ?? ((args) => args))(JSON.parse(json));
-  const own = parse(text);
-
-  async function largeArguments(ticket: Ticket): Promise<string | null> {
-    const difference = Math.abs((ticket.arguments_bytes ?? Infinity) - Buffer.byteLength(text));
-    if (difference > SURROUNDINGS_BYTES_MAX || !isUnfinished(ticket)) return null;
-    return tickets.argumentsOf(ticket, options).catch((thrown: unknown) => {
-      if (hasCode(thrown, 'ARGUMENTS_DROPPED')) return null;
-      throw thrown;
-    });
-  }
-
-  async function isEqual(ticket: Ticket): Promise<boolean> {
-    if (isUnused(ticket) || isRejected(ticket) || ticket.resource !== (request.resource ?? '')) return false;
-    if (ticket.digest === digest) return true;
-    // A remark about a public ticket would reveal private arguments.
-    const json = request.salt === undefined ? (ticket.arguments ?? (await largeArguments(ticket))) : null;
-    if (json === null) return false;
-    const other = parse(json);
-    return extendsValue(own, other) || extendsValue(other, own);
-  }
-
-  const byId = new Map((await candidates(tickets, call, options, withLatest)).map((ticket) => [ticket.id, ticket]));
-  const equal: Ticket[] = [];
-  for (const ticket of byId.values()) if (await isEqual(ticket)) equal.push(ticket);
-  return equal.sort((a, b) => b.id - a.id);
+  const read = call.keyedBy === 'user' ? equalDespiteKey : searchOrList;
+  return newestFirst(await read(tickets, call, options, own)).filter(({ id }) => id !== own?.id);
 }

@@ -7,7 +7,19 @@ import type { TicketRequest } from '../tickets/types';
 export interface LoopParts {
   readonly feeds: TicketFeeds;
   readonly closed: AbortSignal;
+  /** The oldest protocol under which a ticket of this swarm may have been requested. */
+  readonly firstProtocol: number;
+  /** Returns the protocol of the newest verified epoch. Every response updates it. */
+  readonly protocol: () => number;
 }
+
+/** The first protocol that a client of version 0.3.0 cannot use. */
+export const AFTER_0_3_0 = 4;
+/** The first protocol whose members search for equal actions, and return partial tickets. */
+export const SEARCH_PROTOCOL = 5;
+
+export const hasEqualSearch = ({ loopParts }: Pick<LoopClient, 'loopParts'>): boolean =>
+  loopParts.protocol() >= SEARCH_PROTOCOL;
 
 /** What the approval loop needs of `SwarmTickets`, which itself uses the loop. */
 export interface LoopClient {

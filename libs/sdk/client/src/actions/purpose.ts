@@ -23,6 +23,3 @@ export function purposeOf({ request: { purpose = '' }, caller }: ActionCall, equ
   if (purpose === '') return remarks.trimStart();
   return shortened(purpose, TICKET_BOUNDS.reasonBytes - utf8Length(remarks)) + remarks;
 }
-
-/** Returns the id of the caller that a ticket is bound to. It comes last, so the user's text cannot replace it. */
-export const callerIdOf = ({ purpose }: Ticket): string | undefined => / #([0-9a-f]{16})\]$/.exec(purpose)?.[1];

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
 import type { StateError } from '../state/state-error';
 import { ApprovalScene } from '../testing/approval-scene';
+import { linkOfProtocol } from '../testing/state-link';
 import { PAYMENT } from '../testing/ticket-scene';
 import { fileStore } from '../tickets/file-store';
 import type { TicketRequest } from '../tickets/types';
 import type { ActionCall, ActionOptions } from './action-call';
-import { LATEST_MAX } from './equal-tickets';
+import { LATEST_MAX } from './listed-tickets';
 import { runAction } from './run-action';
 import { storeExecutor } from './store-executor';
 
@@ -82,7 +83,9 @@ describe('a call whose key has the ticket of another caller', () => {
   });
 });
 
-describe('an equal action under another key', () => {
+describe.each([4, 5])('an equal action under another key in protocol %d', (protocol) => {
+  beforeEach(() => void (scene = new ApprovalScene(linkOfProtocol(protocol))));
+
   it('blocks a call while it is unsure, however many tickets have followed', async () => {
     const { id } = await unsure();
     for (let index = 0; index < LATEST_MAX; index++)
@@ -110,6 +113,14 @@ describe('an equal action under another key', () => {
       expect(await pay({ key: 'second', ...fields })).toMatchObject({ repeated: false });
     },
   );
+
+  it('blocks a call whose large arguments differ in more generated values than members accept', async () => {
+    const withIds = (id: string) => ({ items: Array.from({ length: 300 }, () => ({ id: id.repeat(60) })) });
+    const tolerance = { ignored: withIds('').items.map((_, index) => ['items', String(index), 'id']) };
+    const { id } = await unsure({ arguments: withIds('a') });
+    const retry = pay({ key: 'second', arguments: withIds('b'), tolerance });
+    await expect(retry).rejects.toMatchObject({ code: 'UNSURE', ticket: { id } });
+  });
 
   it('is shown to the approvers after it has run', async () => {
     const { ticket } = await pay();

@@ -61,7 +61,7 @@ class ActionSteps {
     if (ticket.state === 'granted') {
       await executor.beforeStart?.(ticket);
       // An equal action may have started during the wait for votes.
-      await earlier.checkEqual(ticket.key, options, false);
+      await earlier.checkEqual(ticket.key, options, ticket);
     } else if ((await earlier.recordOf(ticket)) === 'running') throw stillRunning(ticket);
     else if (!earlier.isStartedHere(ticket))
       throw ticket.state === 'unsure' ? earlier.unsure(ticket) : stillRunning(ticket);

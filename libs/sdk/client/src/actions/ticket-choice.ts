@@ -1,15 +1,28 @@
-import type { Ticket } from '@concordat/shared-state';
+import { callerIdOf, type Ticket } from '@concordat/shared-state';
 import { checkedRequest, hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { actionDigest, type SwarmTickets } from '../tickets/swarm-tickets';
 import type { ActionCall, CommandOf } from './action-call';
 import { revokeCommand } from './advice';
 import type { EarlierRuns } from './earlier-runs';
-import { callerIdOf, purposeOf } from './purpose';
-import { effectiveCost, hasRun, isRejected, isUnfinished, isUnstarted, isUnused, withdraw } from './ticket-states';
+import { purposeOf } from './purpose';
+import {
+  effectiveCost,
+  hasRun,
+  hiddenOpenTicket,
+  isRejected,
+  isUnfinished,
+  isUnstarted,
+  isUnused,
+  isVotedDown,
+  withdraw,
+} from './ticket-states';
 
 const OTHER_ACTION =
   'for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key';
+
+const notComparable = ({ state }: Ticket): string =>
+  `which is ${state}, and whose arguments are not available and were not exactly those of this call. This call did not run: only for a new action, choose a new ticket key`;
 
 const keyReused = (ticket: Ticket, text: string): StateError =>
   new StateError('KEY_REUSED', `the key has ticket ${ticket.id}, ${text}`, { ticket });
@@ -48,10 +61,12 @@ export class TicketChoice {
   /** Returns the call's key and its ticket. The first caller gets the key that version 0.3.0 uses. */
   private async find(options: CallOptions): Promise<{ readonly key: string; readonly known: Ticket | null }> {
     const { request, caller } = this.call;
-    const known = await this.tickets.find(request.kind, request.key, options);
+    const ticketOf = (key: string): Promise<Ticket | null> =>
+      this.tickets.find(request.kind, key, { ...options, action: request });
+    const known = await ticketOf(request.key);
     if (caller?.others !== 'separate') return { key: request.key, known };
-    const key = `${request.key}/${caller.id}`;
-    const own = await this.tickets.find(request.kind, key, options);
+    const key = `${request.key}/${caller.keySuffix ?? caller.id}`;
+    const own = await ticketOf(key);
     if (own !== null) return { key, known: own };
     if (known === null || !this.hasOtherCaller(known)) return { key: request.key, known };
     if (callerIdOf(known) !== undefined || !hasRun(known)) return { key, known: null };
@@ -76,17 +91,30 @@ export class TicketChoice {
     if (caller === undefined) return false;
     const id = callerIdOf(ticket);
     if (id !== undefined) return id !== caller.id;
-    if (caller.ownsUnmarked === false) return true;
+    // A caller's own key shows whose ticket it is.
+    if (caller.ownsUnmarked === false) return ticket.key === request.key;
     // Without a caller's id, only the purpose can show that the approvers agreed to something else.
     return caller.others === 'blocked' && isUnstarted(ticket) && ticket.purpose !== (request.purpose ?? '');
   }
 
+  /** A partial ticket has no arguments to compare generated values with, but a default key is derived from its action. */
+  private isForCall({ digest, resource, partial }: Ticket): boolean {
+    const { request, keyedBy } = this.call;
+    if (partial !== undefined && keyedBy === 'default') return true;
+    return digest === this.digest && resource === (request.resource ?? '');
+  }
+
   /** Decides whether the call uses or replaces the key's ticket, or has changed it. Throws if the ticket blocks the call. */
   private async examine(ticket: Ticket, options: CallOptions): Promise<'use' | 'replace' | 'changed'> {
-    const { resource = '', costMax } = this.call.request;
-    const isSame = ticket.digest === this.digest && ticket.resource === resource;
+    const { costMax } = this.call.request;
+    const isSame = this.isForCall(ticket);
     if (isUnused(ticket) || isRejected(ticket)) return this.examineEnded(ticket, isSame, options);
-    if (!isSame) throw keyReused(ticket, OTHER_ACTION);
+    if (!isSame) throw keyReused(ticket, ticket.partial === undefined ? OTHER_ACTION : notComparable(ticket));
+    if (ticket.partial !== undefined && isUnstarted(ticket))
+      throw keyReused(
+        ticket,
+        `which another client requested, and which is ${ticket.state}. This restricted client can neither see nor use it. If that client will not run it, an operator must run ${this.revoke(ticket)}. Then repeat this call`,
+      );
     if (this.hasOtherCaller(ticket)) return this.examineOtherFunction(ticket, options);
     if (!isUnstarted(ticket)) return 'use';
     if (await this.isOfOtherClient(ticket, options))
@@ -108,11 +136,16 @@ export class TicketChoice {
       throw new StateError('WRONG_STATE', `ticket ${ticket.id} is ${ticket.state}`, { ticket });
     const isCorrected = !isSame || effectiveCost(ticket, request.costMax) < ticket.cost_max;
     if (isUnused(ticket) || (asksAgain && isCorrected) || this.hasOtherCaller(ticket)) return 'replace';
+    // Only the members know why a hidden ticket ended: see `request`.
+    if (ticket.partial !== undefined) return 'replace';
+    // The user's key names the same action for every client, such as the one that replaces a revoked client.
+    if (this.call.keyedBy === 'user' && isVotedDown(ticket)) return 'use';
     return (await this.isOfOtherClient(ticket, options)) ? 'replace' : 'use';
   }
 
   /** The other function may be an earlier version of this one, so the call must not run beside it or after it. */
   private async examineOtherFunction(ticket: Ticket, options: CallOptions): Promise<'changed'> {
+    if (this.call.caller?.others === 'excluded') throw keyReused(ticket, "which is another caller's");
     if (isUnfinished(ticket)) await this.earlier.requireEnded(ticket, options);
     else if (ticket.state === 'asked' && this.mayWithdraw(ticket))
       await withdraw(this.tickets, ticket, 'another function or version has made the same call', options);
@@ -144,16 +177,20 @@ export class TicketChoice {
   /** Requests a new ticket. Resolves with null if a different call has taken the key in the meantime. */
   private async request(key: string, known: Ticket | null, options: CallOptions): Promise<Ticket | null> {
     const { tickets, call } = this;
-    const equal = await this.earlier.checkEqual(key, options, true);
-    const ended = equal.find(hasRun);
-    if (ended !== undefined) await call.checkEarlier?.(ended);
+    const equal = await this.earlier.checkEqual(key, options);
+    const runs = equal.filter(hasRun);
+    await call.checkEarlier?.(runs);
     const misjudged = known && (await this.earlier.ranDespiteSettlement(known));
-    const purpose = purposeOf(call, misjudged ?? equal.find(isUnfinished) ?? ended ?? equal[0]);
+    const purpose = purposeOf(call, misjudged ?? equal.find(isUnfinished) ?? runs[0] ?? equal[0]);
+    // Without `again`, members replace a hidden ticket unless its approvers have rejected this action.
+    const mayBeRejected = known?.partial !== undefined && known.state === 'refused' && call.keyedBy === 'user';
+    const again = mayBeRejected ? call.request.again : known?.id;
     try {
-      const ticket = await tickets.request({ ...call.request, key, purpose, again: known?.id }, options);
+      const ticket = await tickets.request({ ...call.request, key, purpose, again }, options);
+      if (mayBeRejected && ticket.id === known.id) return ticket;
       return ticket.purpose === purpose && ticket.requester === tickets.id ? ticket : null;
     } catch (thrown) {
-      if (hasCode(thrown, 'KEY_REUSED')) return null;
+      if (hasCode(thrown, 'KEY_REUSED') || hiddenOpenTicket(thrown) !== undefined) return null;
       throw thrown;
     }
   }

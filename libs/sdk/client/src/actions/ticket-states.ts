@@ -21,9 +21,22 @@ export const isUnused = (ticket: Ticket): boolean =>
 export const isRejected = (ticket: Ticket): boolean =>
   (ticket.state === 'refused' || ticket.state === 'revoked') && !isUnused(ticket);
 
+export const isVotedDown = (ticket: Ticket): boolean => ticket.state === 'refused' && !isOverBudget(ticket);
+
 export const isUnstarted = ({ state }: Ticket): boolean => state === 'asked' || state === 'granted';
 export const isUnfinished = ({ state }: Ticket): boolean => state === 'started' || state === 'unsure';
 export const hasRun = ({ state }: Ticket): boolean => state === 'done' || state === 'failed';
+
+/** Returns the ticket because of which a restricted client's request has failed: it is open, and hidden from that client. */
+export const hiddenOpenTicket = (thrown: unknown): Ticket | undefined =>
+  thrown instanceof StateError && thrown.reason === 'hidden_ticket_open' ? thrown.ticket : undefined;
+
+/** Sorts tickets, and keeps one version of each: the last one, unless only an earlier one has the key. */
+export function newestFirst(tickets: readonly Ticket[]): Ticket[] {
+  const byId = new Map<number, Ticket>();
+  for (const ticket of tickets) if (ticket.key !== '' || !byId.has(ticket.id)) byId.set(ticket.id, ticket);
+  return [...byId.values()].sort((a, b) => b.id - a.id);
+}
 
 /**
  * Revokes a ticket of this client in such a way that the next call requests a new one. Resolves with the ticket, which
@@ -51,8 +64,9 @@ export function rejection(ticket: Ticket): StateError {
   const against = votes
     .filter(({ approve }) => !approve)
     .map((vote) => withReason(vote.name || vote.voter, vote.reason));
-  const isByVotes = state === 'refused' && !isOverBudget(ticket);
-  const what = isByVotes ? `rejected by ${against.join(' and ')}` : withReason(state, reason);
+  const what = isVotedDown(ticket)
+    ? `rejected by ${against.join(' and ') || 'its approvers'}`
+    : withReason(state, reason);
   return new StateError('REJECTED', `ticket ${id} was ${what}. The action did not run.`, { ticket });
 }
 

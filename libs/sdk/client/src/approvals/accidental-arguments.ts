@@ -38,19 +38,10 @@ export function checkIntended(kind: string, fn: AnyFunction, args: readonly unkn
     );
 }
 
-/**
- * Returns a ticket's arguments by position, so that an additional parameter is an additional field. Version 0.3.0
- * accepted calls from array methods, and their tickets count as equal to the corrected call.
- */
-export function intendedArguments(args: unknown): unknown {
-  const list: unknown[] = Array.isArray(args) ? args : [args];
-  return list.length === 3 && isFromArrayMethod(list) ? { 0: list[0] } : Object.fromEntries(list.entries());
-}
-
 /** Throws `KEY_REUSED` if version 0.3.0 ran an equal action from an array method. The corrected call is its retry. */
-export function checkNotRunByAccident(fn: AnyFunction, ticket: Ticket): void {
-  const args: unknown = JSON.parse(ticket.arguments ?? 'null');
-  if (Array.isArray(args) && (hasUndeclaredArray(fn, args) || hasUnreadIndex(fn, args)))
+export function checkNotRunByAccident(fn: AnyFunction, [ticket]: readonly Ticket[]): void {
+  const args: unknown = JSON.parse(ticket?.arguments ?? 'null');
+  if (ticket !== undefined && Array.isArray(args) && (hasUndeclaredArray(fn, args) || hasUnreadIndex(fn, args)))
     throw new StateError(
       'KEY_REUSED',
       `an array method has made this call before, and its ticket ${ticket.id} is ${ticket.state}. This call did not run: to run it again, set the option \`key\``,

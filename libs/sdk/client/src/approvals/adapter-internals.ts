@@ -1,4 +1,6 @@
-import { callerIdOf } from '../actions/purpose';
+import { callerIdOf } from '@concordat/shared-state';
+import { AFTER_0_3_0, hasEqualSearch, SEARCH_PROTOCOL } from '../actions/loop-client';
+import { listShared } from '../actions/shared-reads';
 import { hasRun, isUnfinished, isUnstarted, isUnused } from '../actions/ticket-states';
 import { completed, itemsOr } from '../tickets/lazy-results';
 import { resultJson } from '../tickets/result-json';
@@ -9,6 +11,7 @@ import { notifyOnce } from './recent-calls';
 /** What the adapters need besides the public API. They are separate bundles, and read it from `requireApproval`. */
 export const ADAPTER_INTERNALS = {
   ...{ callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused },
+  ...{ AFTER_0_3_0, hasEqualSearch, listShared, SEARCH_PROTOCOL },
   ...{ callingPath, notifyOnce, withApprovalSwarm },
   ...{ completed, itemsOr, resultJson },
 };

@@ -1,10 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import type { ActionCall } from '../actions/action-call';
-import { defaultKey, isRecord } from '../actions/equal-tickets';
+import { defaultKey } from '../actions/equal-tickets';
+import { AFTER_0_3_0 } from '../actions/loop-client';
 import { invalid } from '../state/state-error';
 import { argumentsText } from '../tickets/swarm-tickets';
-import { checkIntended, checkNotRunByAccident, intendedArguments } from './accidental-arguments';
+import { checkIntended, checkNotRunByAccident } from './accidental-arguments';
 import type { PerCall, RequireApprovalOptions } from './approval-options';
+
+const isRecord = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
  * Returns the description of a call, and a function that returns new copies of the call's arguments. The caller can
@@ -42,7 +45,8 @@ export function describeCall<Arguments extends unknown[]>(
     purpose: valueOf('purpose', options.purpose),
     again: options.again,
   };
-  const checkEarlier: ActionCall['checkEarlier'] =
-    keyedBy === 'default' && !readsSecond ? (ticket) => checkNotRunByAccident(fn, ticket) : undefined;
-  return { call: { request, keyedBy, comparable: intendedArguments, checkEarlier, reuse: options.reuse }, copy };
+  const call: ActionCall = { request, keyedBy, tolerance: { byPosition: true }, reuse: options.reuse };
+  if (keyedBy !== 'default' || readsSecond) return { call, copy };
+  const checkEarlier: ActionCall['checkEarlier'] = (runs) => checkNotRunByAccident(fn, runs);
+  return { call: { ...call, checkEarlier, checksRunsBefore: AFTER_0_3_0 }, copy };
 }

@@ -87,6 +87,8 @@ function listingCommand({ reason, params }: StateError, id: string, command?: Co
 export function withPolicyAdvice(thrown: unknown, kind: string, id: string, command?: CommandOf): unknown {
   if (!hasCode(thrown, 'NO_POLICY') && !hasCode(thrown, 'NOT_PERMITTED')) return thrown;
   const { code, message, ticket, reason, params } = thrown as StateError;
+  // The policy lists this client, and the key is in the way.
+  if (reason === 'ticket_key_hidden' || reason === 'ticket_key_held') return thrown;
   const advice =
     code === 'NO_POLICY'
       ? `The swarm's operators must run \`${policyCommand(kind, id, command)}\`, with the client id of an approver in place of APPROVER_ID`

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
 import { StateError } from '../state/state-error';
 import { ApprovalScene } from '../testing/approval-scene';
+import { linkOfProtocol } from '../testing/state-link';
 import { MemoryTable, type Payment, PAYMENT } from '../testing/ticket-scene';
 import { fileStore } from '../tickets/file-store';
 import { EffectError } from '../tickets/ticket-store';
@@ -121,6 +122,8 @@ describe('a function wrapped by requireApproval', () => {
   });
 
   it('does not run a corrected call that version 0.3.0 ran from an array method', async () => {
+    scene = new ApprovalScene(linkOfProtocol(3, 5));
+    scene.link.upgrade();
     await Promise.all([PAYMENT].map(requireApproval((_each: Payment, _at: number, _all: Payment[]) => 1, base())));
     await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'KEY_REUSED', ticket: { state: 'done' } });
     expect(await pay({ key: 'again' })(PAYMENT)).toBe('paid');

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { ApprovalScene } from '../testing/approval-scene';
+import { linkOfProtocol } from '../testing/state-link';
 import { PAYMENT } from '../testing/ticket-scene';
 import { findGenerated } from './generated-values';
 import type { ToolCall } from './tool-call';
@@ -58,6 +59,31 @@ describe('the ticket of a tool call', () => {
   it('does not repeat a resumed call whose history has changed since it ran', async () => {
     await gateWith().run(callIn('whole'), effect);
     await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
+  });
+
+  it("does not repeat such a call if its run has shrunk, and had a conversation's own key", async () => {
+    const first = await gateWith(pausing).waitingTicket(callIn('first'));
+    await gateWith().run(callIn('whole'), effect);
+    await scene.payer.tickets.revoke(first!);
+    scene.shrink();
+    await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
+  });
+
+  it("finds a conversation's run from another version of the tool after it has shrunk", async () => {
+    for (const user of ['a', 'b']) await gateWith().run(callIn(user), effect);
+    scene.shrink();
+    expect(await gateWith().run(callIn('b'), effect)).toMatchObject({ result: PAYMENT, repeated: true });
+    store = mkdtempSync(join(store, 'empty-'));
+    await expect(gateWith({}, 'Pays now.').run(callIn('b'), effect)).rejects.toMatchObject(REUSED);
+    expect(await gateWith({ kind: 'pay' }).run(callIn('b'), effect)).toMatchObject({ repeated: true });
+    expect(await gateWith().run(callIn('c'), effect)).toMatchObject({ repeated: false });
+  });
+
+  it('does not repeat a call with a random default after its ticket has shrunk', async () => {
+    for (const key of [undefined, 'key']) await gateWith({ key }).run(await callWith(withReference), effect);
+    scene.shrink();
+    expect(await gateWith().run(await callWith(withReference), effect)).toMatchObject({ repeated: true });
+    await expect(gateWith({ key: 'key' }).run(await callWith(withReference), effect)).rejects.toThrow('which is done');
   });
 
   it('asks again, and runs once, if the history changed during the pause', async () => {
@@ -133,6 +159,8 @@ describe('the ticket of a tool call', () => {
   });
 
   it('finds the run of version 0.3.0, whose key includes a random default', async () => {
+    scene = new ApprovalScene(linkOfProtocol(3, 5));
+    scene.link.upgrade();
     await gateWith().run({ id: RANDOM_ID, input: withReference(PAYMENT), conversation: null }, () => 'old');
     expect(await gateWith().run(await callWith(withReference), effect)).toMatchObject({ result: 'old' });
   });
@@ -150,12 +178,9 @@ describe('the ticket of a tool call', () => {
     // The other conversation calls during the effect, but not from inside it.
     const meanwhile = AsyncResource.bind(async () => {
       await expect(gateWith().wait(callIn('b'), { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_WAITING' });
-      const list = jest.spyOn(scene.payer.tickets, 'list');
+      const search = jest.spyOn(scene.payer.tickets, 'equal');
       paused = gateWith(pausing).waitingTicket(callIn('b'));
-      await until(
-        'the call has looked for running actions twice',
-        () => list.mock.calls.filter(([filter]) => filter?.state === 'started').length > 1,
-      );
+      await until('the call has looked for running actions twice', () => search.mock.calls.length > 1);
     });
     const { ticket } = await gateWith().run(callIn('a'), meanwhile);
     expect(await paused).toBeGreaterThan(ticket.id);

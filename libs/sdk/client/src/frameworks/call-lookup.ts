@@ -10,9 +10,10 @@ import type { ToolCall } from './tool-call';
 import type { ToolIdentity } from './tool-identity';
 
 const { callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused } = internals;
+const { AFTER_0_3_0, hasEqualSearch, listShared, SEARCH_PROTOCOL } = internals;
 
 /** A tool call in the terms of the approval loop. */
-export interface ToolAction extends Pick<ActionCall, 'keyedBy' | 'caller' | 'comparable'> {
+export interface ToolAction extends Pick<ActionCall, 'keyedBy' | 'caller' | 'tolerance'> {
   /** Undefined if each call gets a random key. */
   readonly key: string | undefined;
   readonly input: unknown;
@@ -35,6 +36,8 @@ const CONVERSATION_DIGITS = 12;
 const ANY_TOOL = '0000';
 
 const hasStarted = (ticket: Ticket): boolean => hasRun(ticket) || isUnfinished(ticket);
+
+const suffixOf = (ticket: Ticket, key: string): string | undefined => ticket.key.slice(key.length + 1) || undefined;
 
 const valueOf = (option: ProtectedTool['options']['key'], input: unknown): string | undefined =>
   typeof option === 'function' ? option(JSON.parse(JSON.stringify(input ?? null))) : option;
@@ -69,7 +72,7 @@ export class CallLookup {
     if (!this.isLost(found)) return this.actionOf(found);
     const all = await this.ticketsOfKey(found.key);
     // The call had a ticket when it paused. If that may still be open, the approvers decide again.
-    const earlier = all.some(isUnstarted) ? undefined : all.find(hasStarted);
+    const earlier = all.some(isUnstarted) ? undefined : (all.find(hasStarted) ?? (await this.possibleRun(found.key)));
     if (earlier === undefined) return this.actionOf(pause?.id ? await this.findOwn(found.key, pause.id) : found);
     throw new StateError(
       'KEY_REUSED',
@@ -89,7 +92,8 @@ export class CallLookup {
     const undecided = open.some(({ state }) => state === 'granted') ? [] : open;
     const actions = (all.length === 1 ? all : undecided).map((ticket) => {
       const id = callerIdOf(ticket);
-      return this.actionOf({ key: found.key, ticket, caller: id === undefined ? undefined : this.callerWith(id) });
+      const caller = id === undefined ? undefined : { ...this.callerWith(id), keySuffix: suffixOf(ticket, found.key) };
+      return this.actionOf({ key: found.key, ticket, caller });
     });
     return { actions: await Promise.all(actions), isCertain: false };
   }
@@ -120,6 +124,7 @@ export class CallLookup {
 
   /** Version 0.3.0 derived the key from the generated values too, so only a search of the latest tickets finds it. */
   private async findUnmarked(generated: GeneratedValues): Promise<Found | undefined> {
+    if (this.tickets.loopParts.firstProtocol >= AFTER_0_3_0) return undefined;
     const { tickets } = await this.tickets.list({ kind: this.tool.options.kind }, this.limits);
     const paths = defaultPaths(generated);
     const same = tickets.filter(
@@ -154,19 +159,28 @@ export class CallLookup {
   /** Finds the ticket of one conversation. */
   private async findOwn(key: string, conversation: string): Promise<Found> {
     const prefix = (await publicDigest(conversation, key, this.call.id)).slice(0, CONVERSATION_DIGITS);
-    const caller = this.callerWith(prefix + (this.toolDigest?.slice(0, ANY_TOOL.length) ?? ANY_TOOL));
-    const ownKey = `${key}/${caller.id}`;
-    const [first, own] = await Promise.all([this.ticketOf(key), this.ticketOf(ownKey)]);
-    if (own !== null || first === null) return { key, caller, ticket: own };
+    const id = prefix + (this.toolDigest?.slice(0, ANY_TOOL.length) ?? ANY_TOOL);
+    const suffixes = [...new Set([id, prefix + ANY_TOOL])];
+    const [first, ...bySuffix] = await Promise.all([
+      this.ticketOf(key),
+      ...suffixes.map((suffix) => this.ticketOf(`${key}/${suffix}`)),
+    ]);
+    // From protocol 5 on, a conversation has one key for all versions of a tool, so that no list has to find it.
+    const keySuffix = hasEqualSearch(this.tickets) ? prefix + ANY_TOOL : id;
+    const caller = { ...this.callerWith(id), keySuffix };
+    // A tool with the option `kind` may use the ticket of any tool of that name.
+    const idFor = (ticket: Ticket): string => (this.toolDigest === undefined ? (callerIdOf(ticket) ?? id) : id);
+    const own = bySuffix.find((each) => each !== null);
+    if (own) return { key, ticket: own, caller: { ...caller, id: idFor(own), keySuffix: suffixOf(own, key) } };
+    if (first === null) return { key, caller, ticket: null };
     const firstId = callerIdOf(first);
-    if (firstId === undefined ? caller.ownsUnmarked : firstId === caller.id) return { key, caller, ticket: first };
-    const ticket = (await this.ticketsOfKey(key)).find((each) => callerIdOf(each)?.startsWith(prefix)) ?? null;
+    if (firstId === undefined ? caller.ownsUnmarked : firstId === id) return { key, caller, ticket: first };
+    const others = this.tickets.loopParts.firstProtocol < SEARCH_PROTOCOL ? await this.ticketsOfKey(key) : [first];
+    const ticket = others.find((each) => callerIdOf(each)?.startsWith(prefix));
     // The same call has reached another tool of this name, or another version of this tool.
-    if (ticket !== null) {
-      const id = this.toolDigest === undefined ? (callerIdOf(ticket) ?? '') : caller.id;
-      return { key: ticket.key, ticket, caller: { ...caller, id, others: 'blocked' } };
-    }
-    return { key: firstId === undefined && this.tool.options.repeat === true ? ownKey : key, caller, ticket };
+    if (ticket) return { key: ticket.key, ticket, caller: { ...caller, id: idFor(ticket), others: 'blocked' } };
+    const isRepeat = firstId === undefined && this.tool.options.repeat === true;
+    return { key: isRepeat ? `${key}/${keySuffix}` : key, caller, ticket: null };
   }
 
   private callerWith(id: string): Caller {
@@ -193,7 +207,7 @@ export class CallLookup {
     return {
       ...{ key, caller, input: await this.approvedInput(ticket) },
       keyedBy: this.userKey === undefined ? 'default' : 'user',
-      ...(generated && { comparable: (args: unknown) => without(args, defaultPaths(generated)) }),
+      ...(generated && { tolerance: { ignored: defaultPaths(generated) } }),
     };
   }
 
@@ -211,17 +225,25 @@ export class CallLookup {
     return this.tickets.find(this.tool.options.kind, key, this.limits);
   }
 
+  /** Returns a run of the call's input that is for this call in any conversation, or of which that cannot be excluded. */
+  private async possibleRun(key: string): Promise<Ticket | undefined> {
+    if (!hasEqualSearch(this.tickets)) return undefined;
+    const { kind, resource } = this.tool.options;
+    const { input = null } = this.call;
+    const action = { kind, resource: valueOf(resource, input), arguments: input };
+    const { tickets, more } = await this.tickets.equal(action, this.limits);
+    return tickets.filter(hasRun).find((run) => more || run.key === '' || run.key.startsWith(key));
+  }
+
   /** Returns the newest ticket of each conversation that made the same call: the first, the open and the recent ones. */
   private async ticketsOfKey(key: string): Promise<Ticket[]> {
     const { tickets, limits } = this;
     const { kind } = this.tool.options;
-    const all: (Ticket | null)[] = [];
-    for (let before: number | null | undefined; before !== null;) {
-      const page = await tickets.list({ kind, state: 'open', ...(before !== undefined && { before }) }, limits);
-      all.push(...page.tickets);
-      before = page.next;
-    }
-    all.push(...(await tickets.list({ kind }, limits)).tickets, await this.ticketOf(key));
+    const all = [
+      ...(await listShared(tickets, { kind, state: 'open' }, limits)),
+      ...(await tickets.list({ kind }, limits)).tickets,
+      await this.ticketOf(key),
+    ];
     const ofKey = all.filter((each): each is Ticket => each?.key.startsWith(key) === true).sort((a, b) => a.id - b.id);
     return [...new Map(ofKey.map((each) => [each.key, each])).values()].reverse();
   }

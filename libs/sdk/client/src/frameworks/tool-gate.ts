@@ -190,14 +190,14 @@ export class ToolGate implements ProtectedTool {
   }
 
   private protect<Result>(
-    { key, keyedBy, caller, comparable }: ToolAction,
+    { key, keyedBy, caller, tolerance }: ToolAction,
     effect: (input: unknown) => Result | Promise<Result>,
     { waitMs = this.options.waitMs, onWaiting = this.options.onWaiting, signal }: Waiting,
   ): ProtectedFunction<[unknown], Result> {
     return requireApproval(effect, {
       ...this.options,
       ...{ key, repeat: keyedBy === 'call', waitMs, onWaiting, signal: anyOf(signal, this.options.signal) },
-      [Symbol.for('concordat.identity')]: { keyedBy, caller, comparable },
+      [Symbol.for('concordat.identity')]: { keyedBy, caller, tolerance },
       [Symbol.for('concordat.tool')]: this.callee,
     });
   }

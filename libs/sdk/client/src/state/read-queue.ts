@@ -33,6 +33,9 @@ const REPEATED_READS_MIN = 4;
 /** A read is sent again after its question has timed out only if it had this much more time than the question. */
 const LONGER_MS = 100;
 
+/** The maximum length of one question's searches for equal actions as JSON. Members reject a much larger question. */
+const SEARCHES_LENGTH_MAX = 100_000;
+
 /** Summarizes which reads some writes may affect. */
 class Writes {
   private readonly keys = new Set<string>();
@@ -61,6 +64,7 @@ class Writes {
  */
 export class ReadQueue {
   private queued: Queued[] = [];
+  private searchesLength = 0;
   private writes: Writes | undefined;
   private readonly window = new SendWindow({
     requestsMax: QUESTIONS_IN_FLIGHT_MAX,
@@ -94,8 +98,11 @@ export class ReadQueue {
       queued.reject(queued.limits.signal.reason as Error);
       return;
     }
-    if (this.queued.length === READ_BOUNDS.reads) void this.send();
+    const length = queued.read.op === 'equal_tickets' ? JSON.stringify(queued.read).length : 0;
+    if (this.queued.length === READ_BOUNDS.reads || this.searchesLength + length > SEARCHES_LENGTH_MAX)
+      void this.send();
     if (this.queued.length === 0) afterTurn(() => void this.send());
+    this.searchesLength = length + (this.queued.length === 0 ? 0 : this.searchesLength);
     this.queued.push(queued);
   }
 

@@ -1,6 +1,6 @@
 import type { Ticket } from '@concordat/shared-state';
 import { ApprovalLoop } from '../actions/approval-loop';
-import { isRejected, isUnused } from '../actions/ticket-states';
+import { hiddenOpenTicket, isRejected, isUnfinished, isUnused } from '../actions/ticket-states';
 import { StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { LoopClient } from '../actions/loop-client';
@@ -14,6 +14,8 @@ async function currentTicket(tickets: LoopClient, action: TicketRequest, options
       if (!isUnused(ticket)) return ticket;
       again = ticket.id;
     } catch (thrown) {
+      const hidden = hiddenOpenTicket(thrown);
+      if (hidden !== undefined && isUnfinished(hidden)) return hidden;
       const other = thrown instanceof StateError && thrown.code === 'KEY_REUSED' ? thrown.ticket : undefined;
       if (other === undefined || !(isUnused(other) || isRejected(other))) throw thrown;
       again = other.id;

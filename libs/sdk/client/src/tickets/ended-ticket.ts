@@ -27,7 +27,10 @@ export function resultOfEnded(
   if (state === 'failed' || state === 'no_effect') {
     const isDone = stored?.outcome === 'done';
     const conflict = isDone ? ', but the store shows that its effect completed, so check before you repeat it' : '';
-    throw new StateError(CODES[state], `ticket ${id} is ${state}${conflict}: ${reason}`, { ticket, result });
+    throw new StateError(CODES[state], `ticket ${id} is ${state}${conflict}${reason && `: ${reason}`}`, {
+      ticket,
+      result,
+    });
   }
   if (stored !== undefined) return { result, ...(stored.reason ? { warning: stored.reason } : {}) };
   if (record === 'damaged')

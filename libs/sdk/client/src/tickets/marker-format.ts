@@ -33,7 +33,9 @@ export const needsMarker = ({ key }: Pick<Ticket, 'key'>): boolean => !RANDOM_KE
 /** Returns the ticket keys that the action may have had. The first conversation with a tool call gets the shorter one. */
 export function keysOf({ key, callerId }: MarkedAction): readonly [string, ...string[]] {
   const shared = TOOL_KEY.exec(key)?.[1];
-  return shared === undefined || callerId === undefined ? [key] : [shared, `${shared}/${callerId}`];
+  if (shared === undefined || callerId === undefined) return [key];
+  const ofAnyTool = callerId.slice(0, CONVERSATION_DIGITS).padEnd(callerId.length, '0');
+  return [shared, `${shared}/${ofAnyTool}`, `${shared}/${callerId}`];
 }
 
 export function markerName(originId: string, action: MarkedAction, version: number): string {

@@ -136,7 +136,14 @@ export class SwarmTickets {
       policyOf: (ticket, signal) => currentPolicy(this, ticket, { signal }),
       watch: (prefix, after, signal) => this.changes(prefix, after, signal),
     });
-    this.loopParts = { feeds, closed: parts.closed };
+    // A successor inherits tickets, and its genesis does not name their protocol.
+    const isFirst = trust !== undefined && this.swarmId === this.originId;
+    this.loopParts = {
+      feeds,
+      closed: parts.closed,
+      firstProtocol: isFirst ? protocolOf(trust.genesis.table) : 0,
+      protocol: () => (parts.checks === undefined ? 0 : protocolOf(parts.checks.proofs.epochs.newest.table)),
+    };
   }
 
   /** This client's id, as listed in policies, or undefined without a genesis. */

@@ -1,5 +1,5 @@
 import { NO_DIGEST, type Ticket } from '@concordat/shared-state';
-import { linkOfProtocol, OPERATOR } from '../testing/state-link';
+import { linkOfProtocol, OPERATOR, requestsIn } from '../testing/state-link';
 import { PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { actionDigest } from './swarm-tickets';
 import type { TicketRequest } from './types';
@@ -56,6 +56,12 @@ describe('tickets.equal', () => {
     const large = { arguments: 'x'.repeat(16_000) };
     for (let index = 0; index < 12; index++) await started(`key-${index}`, large);
     expect(await equalIds({ ...ACTION, ...large })).toHaveLength(12);
+  });
+
+  it('splits concurrent searches with long arguments into questions that members accept', async () => {
+    scene.link.answersUnordered = true;
+    await Promise.all(Array.from({ length: 8 }, () => equalIds({ ...ACTION, arguments: 'x'.repeat(16_000) })));
+    expect(scene.link.asked.map(({ question }) => requestsIn(question).length)).toEqual([6, 2]);
   });
 
   it('does not send private arguments', async () => {

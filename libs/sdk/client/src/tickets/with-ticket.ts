@@ -130,7 +130,8 @@ class Attempt<Arguments, Result, Transaction> {
     this.upkeep = new StoreUpkeep(tickets, access, PRUNES in config);
   }
 
-  async run(id: number, effect: Effect<Arguments, Result, Transaction>): Promise<TicketedResult<Result>> {
+  /** `key` is the ticket's key, or empty if the caller has passed only an id. */
+  async run(id: number, key: string, effect: Effect<Arguments, Result, Transaction>): Promise<TicketedResult<Result>> {
     const { tickets, start, access } = this;
     await access.check();
     const askedAt = now();
@@ -140,6 +141,8 @@ class Attempt<Arguments, Result, Transaction> {
     } catch (thrown) {
       const isPast = thrown instanceof StateError && thrown.code !== 'ARGUMENTS_DIFFER';
       const own = isPast ? thrown.ticket : undefined;
+      // Members return a partial ticket only if it has run this call's action.
+      if (own?.partial !== undefined) return this.repeatPartial({ ...own, key });
       if (own === undefined || own.executor !== tickets.id) throw thrown;
       // Check that the ticket is for this call's action. Members may have rejected the start for another reason, before
       // they compared the arguments.
@@ -172,6 +175,13 @@ class Attempt<Arguments, Result, Transaction> {
     if (earlier !== undefined) return earlier;
     await this.upkeep.afterRepeat(ticket);
     return { ...resultOfEnded(ticket, record), ticket, repeated: true } as TicketedResult<Result>;
+  }
+
+  /** The swarm has no digest of the result, so only the record's check verifies it, and that covers the key. */
+  private async repeatPartial(ticket: Ticket): Promise<TicketedResult<Result>> {
+    const record = ticket.key === '' ? undefined : await this.access.inspect(ticket);
+    const checked = typeof record === 'object' && record.check === undefined ? undefined : record;
+    return { ...resultOfEnded(ticket, checked), ticket, repeated: true } as TicketedResult<Result>;
   }
 
   /** Returns the outcome of the run because of which the store has refused a ticket. */
@@ -359,6 +369,7 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
     const start = { ...action, salt: options.salt, store: store.id, cost };
     const id = ticketIdOf(typeof ticket === 'object' ? ticket.id : ticket);
     const access = new StoreAccess(store, tickets.originId ?? '', id, options);
-    return new Attempt<Arguments, Result, Transaction>(tickets, config, start, access).run(id, effect);
+    const { key = '' } = Object(ticket) as Partial<Ticket>;
+    return new Attempt<Arguments, Result, Transaction>(tickets, config, start, access).run(id, key, effect);
   };
 }

@@ -4,6 +4,7 @@ import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives } fr
 import {
   Committee,
   createEpochTable,
+  DAY_MS,
   decodeEnvelope,
   digest,
   fromBase64Url,
@@ -84,13 +85,17 @@ export class LoneMember {
   }
 
   /** Admits a new key with the member's key, as the client `n0/<name>`. */
-  async admit(name: string): Promise<AdmittedClient> {
-    const { publicKey, privateKey } = suite.generate();
+  async admit(
+    name: string,
+    role: AdmittedClient['role'] = 'proposer',
+    keys = suite.generate(),
+  ): Promise<AdmittedClient> {
+    const { publicKey, privateKey } = keys;
     const proof = suite.sign(privateKey, admissionBytes(swarmId(nativeHash, this.genesis), 'n0', name));
     return this.party.clients.admit({
       party: 'n0',
       name,
-      role: 'proposer',
+      role,
       key: toBase64Url(publicKey),
       proof: toBase64Url(proof),
     });
@@ -102,13 +107,25 @@ export class LoneMember {
     this.order({ op: 'put', key: 'time', value: String(this.logTimeMs) });
   }
 
+  /** Admits a new key with the role `restricted`, and returns its client. */
+  async restricted(name: string): Promise<SwarmClient> {
+    const keys = suite.generate();
+    await this.admit(name, 'restricted', keys);
+    return this.client(keys.privateKey);
+  }
+
+  /** Executes one batch after the default `keep_ms`, so that the ended tickets shrink or are deleted. */
+  shrink(): void {
+    this.order({ op: 'put', key: 'month', value: '' }, this.logTimeMs + 31 * DAY_MS);
+  }
+
   /** Executes an operation that the member itself would order, such as the expiry of a lease. */
-  order(request: StateOperation): void {
+  order(request: StateOperation, timeMs = this.logTimeMs): void {
     const gateway = {
       signer: { kind: 'gateway', nodeId: nodeId('n0'), acceptedView: view(0) },
       signerKey: 'g:n0',
     } as const;
-    this.state.executorOf(gateway, this.logTimeMs)(encodeStateRequest(request));
+    this.state.executorOf(gateway, timeMs)(encodeStateRequest(request));
     this.state.endBatch();
   }
 

@@ -1,5 +1,5 @@
 import { TicketScene } from '../testing/ticket-scene';
-import { listShared } from './shared-lists';
+import { listShared } from './shared-reads';
 
 it('concurrent lists share one read, but never a read that was sent before they began', async () => {
   const scene = new TicketScene();

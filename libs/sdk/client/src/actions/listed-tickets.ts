@@ -1,0 +1,65 @@
+import { similarTo, type Ticket, TICKET_BOUNDS } from '@concordat/shared-state';
+import { hasCode } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import { actionDigest, argumentsText, type SwarmTickets } from '../tickets/swarm-tickets';
+import type { ActionCall } from './action-call';
+import { listShared } from './shared-reads';
+import { isRejected, isUnfinished, isUnused, newestFirst } from './ticket-states';
+import { pointerOf } from './tolerance';
+
+// Finds equal actions in lists, for the tickets of protocols whose members do not search for them.
+
+/** The number of a kind's latest tickets among which a call looks for equal actions that are not running. */
+export const LATEST_MAX = 100;
+
+export const latestTickets = (tickets: SwarmTickets, kind: string, options: CallOptions): Promise<readonly Ticket[]> =>
+  listShared(tickets, { kind, limit: LATEST_MAX }, options);
+
+/** Lists the started and unsure tickets of the call's kind, and with `withLatest` its latest ones. */
+export async function listCandidates(
+  tickets: SwarmTickets,
+  { request: { kind }, keyedBy }: ActionCall,
+  options: CallOptions,
+  withLatest: boolean,
+): Promise<readonly Ticket[]> {
+  if (keyedBy === 'user') return listShared(tickets, { kind, state: 'unsure' }, options);
+  // The reads follow the order of the states, so a ticket that changes its state between them is not missed.
+  return [
+    ...(await listShared(tickets, { kind, state: 'started' }, options)),
+    ...(await listShared(tickets, { kind, state: 'unsure' }, options)),
+    ...(withLatest ? await latestTickets(tickets, kind, options) : []),
+  ];
+}
+
+/** Returns the candidates that have run or may still run, and that members would consider equal to the call. */
+export async function equalAmong(
+  candidates: readonly Ticket[],
+  tickets: SwarmTickets,
+  { request, tolerance = {} }: ActionCall,
+  options: CallOptions,
+): Promise<Ticket[]> {
+  const digest = actionDigest(request);
+  const text = argumentsText(request.arguments);
+  const isSimilar = similarTo(text, { ignore: tolerance.ignored?.map(pointerOf), by_position: tolerance.byPosition });
+
+  async function largeArguments(ticket: Ticket): Promise<string | null> {
+    const difference = Math.abs((ticket.arguments_bytes ?? Infinity) - Buffer.byteLength(text));
+    if (difference > TICKET_BOUNDS.surroundingsBytes || !isUnfinished(ticket)) return null;
+    return tickets.argumentsOf(ticket, options).catch((thrown: unknown) => {
+      if (hasCode(thrown, 'ARGUMENTS_DROPPED')) return null;
+      throw thrown;
+    });
+  }
+
+  async function isEqual(ticket: Ticket): Promise<boolean> {
+    if (isUnused(ticket) || isRejected(ticket) || ticket.resource !== (request.resource ?? '')) return false;
+    if (ticket.digest === digest) return true;
+    // A remark about a public ticket would reveal private arguments.
+    const json = request.salt === undefined ? (ticket.arguments ?? (await largeArguments(ticket))) : null;
+    return json !== null && isSimilar(json);
+  }
+
+  const equal: Ticket[] = [];
+  for (const ticket of newestFirst(candidates)) if (await isEqual(ticket)) equal.push(ticket);
+  return equal;
+}
