@@ -1,6 +1,16 @@
 import { ENTRY_POINTS } from '../src/actions/entry-points';
+import { passYear, upgradeSwarm, useOwnSwarm } from '../src/actions/lifetime-steps';
 import { runTable, type Table } from '../src/actions/run-table';
-import { crashed, finished, granted, INTERRUPTED, RUNNING, STORED, UNIQUE_CALL_ID } from '../src/actions/scenarios';
+import {
+  crashed,
+  finished,
+  finishedAndUnsure,
+  granted,
+  INTERRUPTED,
+  RUNNING,
+  STORED,
+  UNIQUE_CALL_ID,
+} from '../src/actions/scenarios';
 import {
   addUpgradedReplica,
   approve,
@@ -59,6 +69,23 @@ const upgradesFrom = ({ version }: Release): Table => ({
     upgrade,
     call('unsure', { disk: 'empty', token: 'renewed', session: 'next', cost: 20 }),
     tickets('unsure'),
+  ],
+  'waiting, rejected, finished and unsure actions continue in protocol 5, also a year later': [
+    useOwnSwarm,
+    finishedAndUnsure,
+    call('waiting', { value: 'rejected' }),
+    reject('no'),
+    call('waiting', { value: 'waiting' }),
+    upgrade,
+    upgradeSwarm,
+    approve,
+    call('ran', { value: 'waiting' }),
+    call('rejected', { value: 'rejected' }),
+    call(STORED, { losesResponse: true }),
+    tickets('unsure', 'done', 'refused', 'done'),
+    passYear,
+    call('stored or done'),
+    call('unsure', { value: 'off' }),
   ],
   'a retry does not run while the release is running the effect': [
     use({ losesResponse: true }),

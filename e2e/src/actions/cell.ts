@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { PolicyTerms, SwarmTickets, Ticket } from '@concordat/client';
+import type { PolicyTerms, SwarmClient, SwarmTickets, Ticket } from '@concordat/client';
 import { Bank } from './bank';
 import type { Driver, Refusal, Reply, Settings } from './drivers/driver';
 import type { EntryPoint, Family } from './entry-points';
@@ -12,8 +12,9 @@ import type { Role, ScenarioSwarm } from './scenario-swarm';
  * - `ran`: the bank made one payment with the call's value, and the caller has its receipt.
  * - `stored`: the caller has the receipt of the earlier payment with that value.
  * - `done`: the caller learns that the action has run, without its receipt.
+ * - `stored or done`: either, because the store deletes the old receipt at about the time of the call.
  */
-export type Outcome = 'ran' | 'stored' | 'done' | Refusal;
+export type Outcome = 'ran' | 'stored' | 'done' | 'stored or done' | Refusal;
 
 /** What all scenarios of a suite share. */
 export interface Shared {
@@ -22,6 +23,13 @@ export interface Shared {
   /** The version with which each scenario begins. */
   readonly first: Installation;
   readonly current: Installation;
+}
+
+/** An admitted client that makes a scenario's calls. */
+export interface AdmittedCaller {
+  readonly context: string;
+  readonly keyFile: string;
+  readonly client: SwarmClient;
 }
 
 export interface PendingCall {
@@ -50,6 +58,7 @@ export class Cell {
   installation: Installation;
   settings = DEFAULTS;
   approver: Role = 'alice';
+  caller: AdmittedCaller | undefined;
   background: PendingCall | undefined;
   /** The text of the latest reply. */
   text = '';
@@ -67,7 +76,12 @@ export class Cell {
   }
 
   as(role: Role): SwarmTickets {
-    return this.swarm.clients[role].tickets;
+    return ((role === 'executor' ? this.caller?.client : undefined) ?? this.swarm.clients[role]).tickets;
+  }
+
+  async callAs(caller: AdmittedCaller): Promise<void> {
+    await this.caller?.client.close();
+    this.caller = caller;
   }
 
   async setPolicy(terms: Partial<PolicyTerms> = {}): Promise<void> {
@@ -83,11 +97,12 @@ export class Cell {
   }
 
   begin(changes: Partial<Settings> = {}): PendingCall {
-    const { kind, bank, swarm, shared } = this;
+    const { kind, bank, swarm, shared, caller } = this;
     const settings = { ...this.settings, ...changes };
     const store = join(shared.folder, `${kind}-${settings.disk}`);
+    const access = { ...swarm.access, ...(caller && { context: caller.context, keyFile: caller.keyFile }) };
     const reply = this.driver
-      .call({ ...settings, kind, store, swarm: swarm.access, bankUrl: bank.url }, this.installation)
+      .call({ ...settings, kind, store, swarm: access, bankUrl: bank.url }, this.installation)
       .catch((thrown: unknown): Reply => ({ status: 'unexpected', text: String(thrown) }));
     return { value: settings.value, paymentsBefore: bank.payments.length, reply };
   }
@@ -95,10 +110,12 @@ export class Cell {
   async expectOutcome({ value, paymentsBefore, reply }: PendingCall, outcome: Outcome): Promise<void> {
     const { status, text } = await reply;
     const { payments } = this.bank;
-    const hasReceipt = outcome === 'ran' || outcome === 'stored';
+    const receipt = /receipt-\d+/.exec(text)?.[0];
+    const isEither = outcome === 'stored or done';
+    const hasReceipt = outcome === 'ran' || outcome === 'stored' || (isEither && receipt !== undefined);
     this.text = text;
-    expect({ status, paid: payments.slice(paymentsBefore), receipt: /receipt-\d+/.exec(text)?.[0] }).toEqual({
-      status: hasReceipt || outcome === 'done' ? 'success' : outcome,
+    expect({ status, paid: payments.slice(paymentsBefore), receipt }).toEqual({
+      status: hasReceipt || isEither || outcome === 'done' ? 'success' : outcome,
       paid: outcome === 'ran' ? [value] : [],
       receipt: hasReceipt ? `receipt-${payments.lastIndexOf(value) + 1}` : undefined,
     });
@@ -107,6 +124,8 @@ export class Cell {
   async close(): Promise<void> {
     await this.driver.kill();
     this.bank.close();
+    await this.caller?.client.close();
+    if (![this.shared.first, this.shared.current].includes(this.installation)) await this.installation.stop();
     if (this.swarm !== this.shared.swarm) await this.swarm.stop();
   }
 }

@@ -1,9 +1,15 @@
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../testing/swarm';
 import { Program } from './drivers/program';
 
 export type Runtime = 'node' | 'python';
+
+/** Returns the variables with which a process reads the offset of its clock from the file `folder/NODE_ID`. */
+export const withClockIn = (folder: string): NodeJS.ProcessEnv => ({
+  NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require "${join(ROOT, 'e2e/src/testing/set-clock.cjs')}"`,
+  CLOCKS_FOLDER: folder,
+});
 
 /** The command and the clients of one version, with the programs that use them. */
 export class Installation {
@@ -13,9 +19,10 @@ export class Installation {
 
   /** `root` is a built checkout. The programs are copied to `folder`. */
   constructor(
-    root: string,
+    private readonly root: string,
     private readonly folder: string,
     private readonly python: string,
+    aheadMs = 0,
   ) {
     this.cli = join(root, 'dist/apps/cli/main.cjs');
     // Nothing else is inherited: with a developer's API keys, the frameworks would upload traces.
@@ -24,14 +31,21 @@ export class Installation {
       HOME: folder,
       NODE_PATH: join(ROOT, 'node_modules'),
       NODE_COMPILE_CACHE: join(folder, 'compiled'),
+      ...(aheadMs > 0 && { ...withClockIn(folder), NODE_ID: 'clock' }),
     };
     const client = join(folder, 'node_modules/@concordat/client');
     mkdirSync(client, { recursive: true });
+    writeFileSync(join(folder, 'clock'), String(aheadMs));
     cpSync(join(root, 'dist/client'), client, { recursive: true });
     writeFileSync(join(client, 'package.json'), JSON.stringify({ exports: { '.': './index.mjs', './*': './*.mjs' } }));
     cpSync(join(root, 'clients/python/concordat_client'), join(folder, 'concordat_client'), { recursive: true });
     for (const programs of ['e2e/installed/frameworks', 'e2e/src/actions/programs'])
       cpSync(join(ROOT, programs), folder, { recursive: true });
+  }
+
+  /** Returns a copy whose programs have a clock that is ahead. The caller must stop it. */
+  withClockAhead(aheadMs: number): Installation {
+    return new Installation(this.root, mkdtempSync(`${this.folder}-later-`), this.python, aheadMs);
   }
 
   concordat(args: readonly string[], env: NodeJS.ProcessEnv): Program {

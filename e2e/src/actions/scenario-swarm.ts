@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { connect, type SwarmClient } from '@concordat/client';
 import { ensureKeyFile } from '@concordat/crypto';
@@ -6,6 +6,7 @@ import { CLI, concordat } from '../testing/command-line';
 import { LocalUp } from '../testing/local-up';
 import { GENEROUS_TIMEOUTS } from '../testing/timeouts';
 import type { SwarmAccess } from './drivers/driver';
+import { withClockIn } from './installation';
 
 export type Role = 'operator' | 'executor' | 'alice' | 'bob';
 
@@ -22,9 +23,20 @@ export class ScenarioSwarm {
   /** Starts a swarm below `parent`. All swarms there have the same executor and approvers. */
   static async start(parent: string, cli: string, ...args: readonly string[]): Promise<ScenarioSwarm> {
     const project = mkdtempSync(join(parent, 'project-'));
+    // Reading the offset slows every use of the clock, so the swarm that all scenarios share has none.
+    return ScenarioSwarm.launch(project, cli, args, args.length === 0 ? {} : withClockIn(project));
+  }
+
+  private static async launch(
+    project: string,
+    cli: string,
+    args: readonly string[],
+    variables: NodeJS.ProcessEnv,
+  ): Promise<ScenarioSwarm> {
+    const parent = dirname(project);
     const folder = join(project, '.concordat/local');
-    const launch = { command: process.execPath, args: [cli], env: { ...process.env, ...GENEROUS_TIMEOUTS } };
-    const up = await LocalUp.launch(launch, folder, ['--no-guards', ...args]);
+    const env = { ...process.env, ...GENEROUS_TIMEOUTS, ...variables, NODE_ID: 'launcher' };
+    const up = await LocalUp.launch({ command: process.execPath, args: [cli], env }, folder, ['--no-guards', ...args]);
     const server = up.urlOf('node-0');
     // Beside the operator's key, the genesis would make commands treat the swarm as local.
     const genesisFile = join(project, 'public/genesis.json');
@@ -55,8 +67,29 @@ export class ScenarioSwarm {
     return successor;
   }
 
+  /** Restarts this swarm with the current version, and upgrades it to the current protocol. */
+  async upgrade(): Promise<ScenarioSwarm> {
+    await this.closeClients();
+    await this.up.end();
+    const upgraded = await ScenarioSwarm.launch(this.project, CLI, [], withClockIn(this.project));
+    expect(await concordat('upgrade', '--swarm', this.access.folder)).toMatchObject({ exitCode: 0 });
+    return upgraded;
+  }
+
+  /** Sets the clock of a swarm's only member, and moves log time there with a write. */
+  async setClockAhead(aheadMs: number): Promise<void> {
+    writeFileSync(join(this.project, 'node-0'), String(aheadMs));
+    // The member now rejects the deadlines that this process signs, so the write is unsigned.
+    const unsigned = await connect({ servers: this.access.server });
+    await unsigned.state.put('ahead', String(aheadMs)).finally(() => unsigned.close());
+  }
+
   async stop(): Promise<void> {
-    await Promise.all(Object.values(this.clients).map((client) => client.close()));
+    await this.closeClients();
     await this.up.stop();
+  }
+
+  private async closeClients(): Promise<void> {
+    await Promise.all(Object.values(this.clients).map((client) => client.close()));
   }
 }

@@ -1,6 +1,15 @@
 // What every entry point must do (docs/actions.md). `call` states the outcome that the caller sees, and checks what
 // reached the bank: see `Outcome` in cell.ts. A call has the entry point's default key unless it sets `key`.
 import type { Settings } from './drivers/driver';
+import {
+  admitCaller,
+  passYear,
+  replaceKey,
+  requestManyTickets,
+  revokeAndGrant,
+  untilDelivered,
+  useOwnSwarm,
+} from './lifetime-steps';
 import type { Table } from './run-table';
 import {
   approve,
@@ -63,6 +72,49 @@ const otherCallerIsRefused = byFamily({
 });
 
 const unsureAfter = (changes: Partial<Settings>): Step => steps(call('unsure', changes), tickets('unsure'));
+
+/** The proxy cannot tell the retry of another key or token from another tenant's call. */
+const DONE_BY_OTHER: Expected = { all: 'done', proxy: 'blocked' };
+const LOST = { losesResponse: true };
+
+/** Leaves a finished action, and an unsure one with the value `off`. */
+export const finishedAndUnsure = steps(using({ value: 'off' }, crashed), markUnsure, finished);
+
+const retriesAfter = (changeKey: Step, onSameDisk: Expected): Step =>
+  steps(
+    use({ callId: UNIQUE_CALL_ID }),
+    finishedAndUnsure,
+    changeKey,
+    call(onSameDisk, LOST),
+    call('unsure', { value: 'off' }),
+    use({ disk: 'empty' }),
+    call(DONE_BY_OTHER),
+    call('unsure', { value: 'off' }),
+    tickets('unsure', 'done'),
+  );
+
+const REJECTED_INVOICE = { key: 'invoice-18', value: 'off' };
+const rejectedAndWaiting = steps(
+  call('waiting', REJECTED_INVOICE),
+  reject('no'),
+  use({ key: 'invoice-17' }),
+  call('waiting'),
+);
+
+const withNewClient = (role: 'proposer' | 'restricted'): Table => ({
+  [`finished and unsure actions do not run again after a ${role} client is revoked, and another one granted`]: [
+    admitCaller(role),
+    retriesAfter(revokeAndGrant(role), DONE_BY_OTHER),
+  ],
+  [`a new ${role} client keeps the rejection of an action with a key, and cannot use the old client's ticket`]: [
+    admitCaller(role),
+    rejectedAndWaiting,
+    revokeAndGrant(role),
+    // The proxy and the hook take no key, so another client's call goes to the approvers.
+    call({ all: 'rejected', proxy: 'waiting', hook: 'waiting' }, REJECTED_INVOICE),
+    call({ all: 'key reused', proxy: 'waiting' }),
+  ],
+});
 
 /** The scenarios that also run in the gate. */
 export const BASIC_SCENARIOS: Table = {
@@ -194,6 +246,55 @@ export const SCENARIOS: Table = {
     call('unsure', { value: 'off' }),
     tickets('unsure', 'done'),
   ],
+
+  'finished and unsure actions do not run again with another credential, cost and disk after many other tickets': [
+    finishedAndUnsure,
+    requestManyTickets,
+    use({ token: 'renewed', cost: 20, disk: 'empty' }),
+    call(DONE_BY_OTHER),
+    call('unsure', { value: 'off' }),
+  ],
+
+  // A later year
+  'finished and unsure actions do not run again a year later': [
+    useOwnSwarm,
+    finishedAndUnsure,
+    using({ key: 'invoice-17', value: 'paid' }, finished),
+    passYear,
+    call('stored or done', LOST),
+    call('stored or done', { key: 'invoice-17', value: 'paid' }),
+    call('unsure', { value: 'off' }),
+    call('done', { disk: 'empty' }),
+    tickets('unsure'),
+  ],
+  'a deliberate repeat runs a year later, and its ticket names the earlier run': [
+    useOwnSwarm,
+    // The approver's clock stays in this year.
+    policy({ rule: 0 }),
+    use({ repeats: true }),
+    call('ran'),
+    byFamily({ all: [], proxy: [untilDelivered] }),
+    passYear,
+    call('ran', { callId: 'call-1' }),
+    async (cell) => expect((await cell.tickets())[0]?.purpose).toMatch(/equal action: ticket \d+, done/),
+  ],
+
+  // A new key
+  'finished and unsure actions do not run again after the key of a restricted client is replaced': [
+    admitCaller('restricted'),
+    retriesAfter(replaceKey, STORED),
+  ],
+  'a restricted client keeps its waiting ticket and its rejection when its key is replaced': [
+    admitCaller('restricted'),
+    rejectedAndWaiting,
+    replaceKey,
+    approve,
+    call('ran'),
+    call('rejected', REJECTED_INVOICE),
+    tickets('refused', 'done'),
+  ],
+  ...withNewClient('restricted'),
+  ...withNewClient('proposer'),
 
   // Deliberate repeats
   '"on", "off", "on" runs three times if each call is a new action, and the approver sees the earlier "on"': [

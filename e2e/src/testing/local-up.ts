@@ -79,7 +79,8 @@ export class LocalUp {
     return LocalUp.launch(BUILT, this.folder, []);
   }
 
-  private async end(): Promise<void> {
+  /** Stops the swarm, and keeps its data. */
+  async end(): Promise<void> {
     const ended = once(this.child, 'exit');
     if (this.child.kill('SIGTERM')) await ended;
   }

@@ -40,7 +40,7 @@ export interface SwarmAccess {
   readonly server: string;
   readonly genesisFile: string;
   readonly keyFile: string;
-  /** If set, a command selects the swarm by this context file. */
+  /** If set, the caller selects the swarm by this context file. */
   readonly context?: string;
 }
 

@@ -49,7 +49,8 @@ for await (const line of createInterface({ input: process.stdin })) {
   const call = JSON.parse(line);
   const { swarm, store, key, cost, waitMs, isLocal } = call;
   const genesis = JSON.parse(readFileSync(swarm.genesisFile, 'utf8'));
-  const client = isLocal ? undefined : await connect({ servers: swarm.server, genesis, keyFile: swarm.keyFile });
+  const { context, server: servers, keyFile } = swarm;
+  const client = isLocal ? undefined : await connect(context ? { context } : { servers, genesis, keyFile });
   const options = { swarm: client ?? swarm.folder, store, cost, waitMs, ...(key && { key, kind: call.kind }) };
   try {
     print(await (framework ? runAgent : callFunction)(call, options));

@@ -4,11 +4,15 @@ import asyncio
 import json
 import pickle
 import sys
+import time
+from pathlib import Path
 from urllib.request import Request, urlopen
 
 from concordat_client import StateError, Swarm, read, read_key, require_approval
 
 MODE = sys.argv[1]
+AHEAD_SECONDS = int(Path("clock").read_text()) / 1000
+time.time = lambda real=time.time: real() + AHEAD_SECONDS
 
 
 def report(**fields):
@@ -89,7 +93,11 @@ def perform(call):
     options = {"store": call["store"], "cost": call.get("cost"), "wait": call["waitMs"] / 1000}
     if "key" in call:
         options.update(key=call["key"], kind=call["kind"])
-    with Swarm(access["server"], genesis=read(access["genesisFile"]), key=read_key(access["keyFile"])) as client:
+    if "context" in access:
+        swarm = Swarm(context=access["context"])
+    else:
+        swarm = Swarm(access["server"], genesis=read(access["genesisFile"]), key=read_key(access["keyFile"]))
+    with swarm as client:
         options["swarm"] = access["folder"] if call.get("isLocal") else client
         try:
             (run_agent if MODE == "langgraph" else call_function)(call, options)
