@@ -11,6 +11,8 @@ const WARM_UP_DAYS = 3;
 /** The two simulations take turns, so that other load on the machine affects both alike. */
 const TURNS_PER_DAY = 40;
 const PROGRESS_DAYS = 20;
+/** Log time is a whole number of milliseconds. */
+const START_TIME = Math.floor(performance.timeOrigin);
 
 const microseconds = (cpuMs: number, tickets: number): number => Math.round((1000 * cpuMs) / tickets);
 
@@ -21,11 +23,11 @@ async function compare(old: Simulation, load: Load, days: readonly number[]): Pr
   const total = { first: 0, last: 0 };
   try {
     for (let day = 0; day < WARM_UP_DAYS; day++) {
-      await young.call('begin', load, performance.timeOrigin);
+      await young.call('begin', load, START_TIME);
       await young.call('pay', load.perDay);
     }
     for (const day of days) {
-      await young.call('begin', load, performance.timeOrigin);
+      await young.call('begin', load, START_TIME);
       const cpuMs = { first: 0, last: 0 };
       for (let turn = 0; turn < TURNS_PER_DAY; turn++) {
         cpuMs.first += await young.call('pay', load.perDay / TURNS_PER_DAY);
@@ -53,7 +55,7 @@ export async function sustainBusy(load: Load, days: number, snapshotFile: string
   const simulation = new Simulation();
   const compared = Math.min(COMPARED_DAYS, days);
   try {
-    const privateKey = await simulation.call('begin', load, performance.timeOrigin - days * DAY_MS);
+    const privateKey = await simulation.call('begin', load, START_TIME - days * DAY_MS);
     for (let day = 1; day <= days - compared; day++) {
       const cpuMs = await simulation.call('pay', load.perDay);
       if (day % PROGRESS_DAYS === 0) console.log(`day ${day}: ${microseconds(cpuMs, load.perDay)} µs per ticket`);
