@@ -128,7 +128,7 @@ export const MCP_AND_HOOK = [
     name: 'hook-repeats-after-new-cost',
     section: '15',
     rule: "A new cost or key of the hook does not let a session's call run again.",
-    patches: [patch('agent-tools/hook/ticket-series', 'this.prefixFor(requester, each)', 'prefix')],
+    patches: [patch('agent-tools/hook/ticket-series', 'this.prefixFor(requester, each)', 'shared')],
     killers: [
       test(
         'agent-tools/hook/gate',

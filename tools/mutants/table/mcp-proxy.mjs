@@ -101,7 +101,7 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'An approval for a named server is valid for one set of credentials.',
     patches: [patch('agent-tools/proxy/call-identity', 'OLD_NONCE.test(nonce)', 'true')],
-    killers: [test('agent-tools/proxy/call-history', 'does not use the approval of the first call')],
+    killers: [test('agent-tools/proxy/older-protocols', 'does not use the approval of the first call')],
   },
   {
     name: 'mcp-proxy-restart-runs-again',

@@ -172,18 +172,23 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     ['a new key', retryWithNewKey],
   ];
 
-  it("denies a call that has run with the cost from its input, after the rule's cost was removed", async () => {
-    await setPolicy({ rule: 0, cost_from: '/input/cents' });
-    const { ticket } = await before(callOf('Pay', { cents: 3 }));
-    await hook.tickets.finish(ticket!, { outcome: 'done' });
-    expect(await before(callOf('Pay', { cents: 3 }), costing(undefined))).toMatchObject({ decision: 'deny', ticket });
-  });
+  // Before protocol 5, ticket keys depend on the client and the cost.
+  describe.each([4, 5])('in protocol %i', (protocol) => {
+    beforeEach(() => found(protocol));
 
-  it.each(RETRIES)('denies a call that has run in this session, although the hook now has %s', async (_, retry) => {
-    await setPolicy({ rule: 0 });
-    const { ticket } = await before(callOf('Pay'));
-    await hook.tickets.finish(ticket!, { outcome: 'done' });
-    expect(await retry()).toMatchObject({ decision: 'deny', ticket });
+    it("denies a call that has run with the cost from its input, after the rule's cost was removed", async () => {
+      await setPolicy({ rule: 0, cost_from: '/input/cents' });
+      const { ticket } = await before(callOf('Pay', { cents: 3 }));
+      await hook.tickets.finish(ticket!, { outcome: 'done' });
+      expect(await before(callOf('Pay', { cents: 3 }), costing(undefined))).toMatchObject({ decision: 'deny', ticket });
+    });
+
+    it.each(RETRIES)('denies a call that has run in this session, although the hook now has %s', async (_, retry) => {
+      await setPolicy({ rule: 0 });
+      const { ticket } = await before(callOf('Pay'));
+      await hook.tickets.finish(ticket!, { outcome: 'done' });
+      expect(await retry()).toMatchObject({ decision: 'deny', ticket });
+    });
   });
 
   it.each([...RETRIES, ['a new session', () => before(callOf('Pay', {}, { session_id: 'new' }))]])(
