@@ -220,6 +220,13 @@ export const TICKET_KEYS = [
       'account',
     ],
     [
+      'new-key-escapes-own-halt',
+      'stays under a halt that named it before the replacement, until that is resumed',
+      REPLACEMENT,
+      'tickets.halts.move(keyId, id);',
+      '',
+    ],
+    [
       'new-key-escapes-halt',
       'stays under the halt of its client, which operators may also name by the new key',
       MACHINE,
@@ -280,6 +287,13 @@ export const TICKET_KEYS = [
       EFFECTS,
       'resumeRefusal(this.requestOf(change)',
       'resumeRefusal(requestOf(change)',
+    ],
+    [
+      'new-key-change-replayed',
+      'cannot be replayed for the client if it was applied before the replacement',
+      EFFECTS,
+      '!subjects.includes(named)',
+      'false',
     ],
     [
       'new-key-is-other-subject',

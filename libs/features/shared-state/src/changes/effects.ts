@@ -49,6 +49,8 @@ export class ChangeEffects {
     if (change.kind !== 'state') return subjectsOf(id, change);
     const request = this.requestOf(change);
     const subjects = subjectsOf(id, { ...change, request: { ...request } });
+    // The change may have been applied before its key became the client's, and was then recorded under the key's id.
+    subjects.push(...subjectsOf(id, change).filter((named) => !subjects.includes(named)));
     // A replacement admits a revoked client again, so a forgotten approval of it could undo the revocation.
     if (request.op === 'revoke_client' && this.targets.canReplaceKeys()) subjects.push(clientSubject(request.id));
     return subjects;

@@ -44,6 +44,16 @@ describe('a change that names a client by the id of its new key', () => {
     expect(apply({ op: 'resume', ...name })).toMatchObject({ status: 'applied', result: { resumed: true } });
   });
 
+  it('cannot be replayed for the client if it was applied before the replacement', () => {
+    const resume = { op: 'resume', scope: 'agent', name: idOf('third') } as const;
+    for (const name of ['agent', 'third']) bench.ask('first', { op: 'halt', scope: 'agent', name: idOf(name) });
+    const { revision } = bench.state;
+    apply(resume);
+    apply(replacement('agent', 'third'));
+    for (const operator of OPERATORS) approve(operator, resume, revision);
+    expect(bench.state.tickets.halts.all).toMatchObject([{ name: idOf('agent') }]);
+  });
+
   it.each([
     ['agent', 'renewed'],
     ['renewed', 'agent'],

@@ -68,6 +68,15 @@ describe("a client's new key", () => {
     expect(bench.ask({ key: 'more' }, 'renewed').error).toBe('HALTED');
   });
 
+  it('stays under a halt that named it before the replacement, until that is resumed', () => {
+    const name = { scope: 'agent', name: idOf('renewed') } as const;
+    bench.run('operator', { op: 'halt', ...name, reason: 'leaked' });
+    replace();
+    expect(bench.ask({}, 'renewed')).toMatchObject({ error: 'HALTED', params: { note: 'leaked' } });
+    bench.run('operator', { op: 'resume', ...name });
+    expect(bench.state.tickets.halts.all).toEqual([]);
+  });
+
   it('cannot become a second approver', () => {
     replace('ann');
     const approvers = ['ann', 'renewed'].map((name) => ({ id: idOf(name) }));

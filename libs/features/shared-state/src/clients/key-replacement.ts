@@ -9,7 +9,7 @@ import type { ClientParts } from './client-parts';
 import { currentKeyId, fullName, replacementBytes } from './client-record';
 import type { AdmittedClient, ClientOutcomes, ReplaceClientKey } from './types';
 
-type Tickets = Pick<TicketHandler, 'policies' | 'registry'>;
+type Tickets = Pick<TicketHandler, 'policies' | 'registry' | 'halts'>;
 
 const lists = ({ requesters, executors, approvers }: Policy, id: string): boolean =>
   (requesters !== 'anybody' && requesters.includes(id)) ||
@@ -63,5 +63,8 @@ export function replaceClientKey(
   if (signature === undefined || !verify(publicKey, replacementBytes(swarmId, id), signature))
     return fail('INVALID_FIELD', 'invalid_replacement_proof', { field: 'proof' });
   const refusal = clientRefusal(parts, client) ?? useRefusal(tickets, keyId);
-  return refusal ?? { client: registry.replaceKey(client, toBase64Url(publicKey), keyId) };
+  if (refusal !== undefined) return refusal;
+  // From now on, no caller has the key's own id, and no request can name it.
+  tickets.halts.move(keyId, id);
+  return { client: registry.replaceKey(client, toBase64Url(publicKey), keyId) };
 }

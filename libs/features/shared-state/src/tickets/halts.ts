@@ -69,6 +69,14 @@ export class Halts {
     return { resumed: true };
   }
 
+  /** Moves an agent's halt, if it has one, to another id. A halt that the other id already has stays as it is. */
+  move(from: string, to: string): void {
+    const halt = this.get({ scope: 'agent', name: from });
+    if (halt === undefined) return;
+    this.put({ scope: 'agent', name: to }, halt.reason, halt.by);
+    this.items.publish(nameOf(halt), null);
+  }
+
   /**
    * Records the outcome of a started ticket. Halts the ticket's kind after `haltAfter` consecutive failed or unsure
    * tickets.
