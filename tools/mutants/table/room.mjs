@@ -12,9 +12,21 @@ export const ROOM = [
   {
     name: 'reclaimable-bytes-count-as-full',
     section: '17.8',
-    rule: 'Bytes that tickets free by shrinking early do not make a share or quota nearly full.',
+    rule: 'Bytes that tickets free by shrinking early do not make the pool or a quota nearly full.',
     patches: [patch('shared-state/clients/share-use', 'used.bytes - (forecast?.reclaimable_bytes ?? 0)', 'used.bytes')],
     killers: [test('node/member/quota-watch', 'reports a full share and quota with 20 reclaimable bytes as []')],
+  },
+  {
+    name: 'reclaimable-bytes-hide-full-share',
+    section: '17.8',
+    rule: "Tickets that may shrink early count as used in a party's share.",
+    patches: [patch('shared-state/clients/share-use', 'isOneAccount(holder) ?', 'true ?')],
+    killers: [
+      test(
+        'node/member/quota-watch',
+        "reports a party's share that one client's tickets fill, because its other clients cannot shrink them",
+      ),
+    ],
   },
   {
     name: 'container-limit-ignored',

@@ -43,9 +43,15 @@ it.each([
   [20, []],
 ])('reports a full share and quota with %i reclaimable bytes as %j', (reclaimable, codes) => {
   const full = { used: { bytes: 100 }, reclaimable };
-  const { watch } = watchOf([{ name: 'payer', ...full }], [{ name: 'acme', ...full }]);
+  const { watch } = watchOf([{ name: 'acme/payer', ...full }], [{ name: '~pool', ...full }]);
   watch.check(0);
   expect(watch.problems().map(({ code }) => code)).toEqual(codes);
+});
+
+it("reports a party's share that one client's tickets fill, because its other clients cannot shrink them", () => {
+  const { watch } = watchOf([{ name: 'idle', used: {} }], [{ name: 'acme', used: { bytes: 100 }, reclaimable: 90 }]);
+  watch.check(0);
+  expect(watch.problems()).toMatchObject([{ code: 'share_nearly_full' }]);
 });
 
 it.each([

@@ -6,7 +6,7 @@ import { type Meters } from './meters';
 export function createShareMetrics({ registry }: Pick<Meters, 'registry'>) {
   const used = new Gauge({
     name: 'state_share_used_ratio',
-    help: `Usage of a share divided by its limit, for each current member's party and for \`${POOL}\`; 0 without a limit. Bytes that tickets free by shrinking early count as unused.`,
+    help: `Usage of a share divided by its limit, for each current member's party and for \`${POOL}\`; 0 without a limit. In the pool, bytes that tickets free by shrinking early count as unused.`,
     labelNames: ['party', 'limit'],
     registers: [registry],
   });

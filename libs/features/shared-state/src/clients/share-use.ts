@@ -25,13 +25,16 @@ export interface ShareUse {
   readonly ratio: number;
 }
 
+/** Tickets shrink early only for their own account, so in a party's share they make no room for its other clients. */
+const isOneAccount = (holder: string): boolean => holder === POOL || holder.includes('/');
+
 /**
- * Returns the use of each resource, which is 0 without a limit. Bytes that tickets free by shrinking early count as
- * unused. A limit of 0 counts as 1, to avoid dividing by zero.
+ * Returns the use of each resource, which is 0 without a limit. For a client or the pool, bytes that tickets free by
+ * shrinking early count as unused. A limit of 0 counts as 1, to avoid dividing by zero.
  */
 export const shareUse = (reports: readonly QuotaReport[]): ShareUse[] =>
   reports.flatMap(({ holder, max, used, forecast }) => {
-    const needed = { ...used, bytes: used.bytes - (forecast?.reclaimable_bytes ?? 0) };
+    const needed = isOneAccount(holder) ? { ...used, bytes: used.bytes - (forecast?.reclaimable_bytes ?? 0) } : used;
     return (Object.keys(needed) as (keyof Holdings)[]).map((resource) => ({
       holder,
       resource,
