@@ -38,6 +38,6 @@ export async function recordsIn(
 /** Prints a policy with the names of its clients. */
 export async function printPolicy(swarm: PolicySwarm, policy: Policy, { output }: Session): Promise<ExitCode> {
   const names = await namesIn(swarm, policy, output, keyName);
-  output.result(policy, () => policyText(policy, names));
+  output.result(policy, () => policyText(policy, names, swarm.tickets.loopParts.protocol() >= 5));
   return EXIT.done;
 }

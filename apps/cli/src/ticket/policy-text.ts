@@ -55,15 +55,16 @@ export function ruleTexts(policy: Policy): string[] {
 
 const unitText = ({ unit }: Policy): string | undefined => unit && `${unit.name} with ${unit.decimals} decimals`;
 
+const keyPeriodMs = (policy: Policy): number => Math.max(rememberMsOf(policy), policy.keep_ms);
+
 function rememberedText(policy: Policy, hasRecords: boolean): string {
-  const rememberMs = rememberMsOf(policy);
-  if (rememberMs === 0) return 'only as long as their tickets';
-  const period = durationText(Math.max(rememberMs, policy.keep_ms));
+  if (rememberMsOf(policy) === 0) return 'only as long as their tickets';
+  const period = durationText(keyPeriodMs(policy));
   return hasRecords ? `for ${period}` : `only as long as their tickets; for ${period} after \`concordat upgrade\``;
 }
 
 /** `hasRecords` is false if the swarm's protocol is older than 5. */
-export const policyText = (policy: Policy, names: ClientNames, hasRecords = true): string =>
+export const policyText = (policy: Policy, names: ClientNames, hasRecords: boolean): string =>
   renderFields([
     ['policy', `${policy.name}, version ${policy.version}`],
     ['kinds', policy.kinds],
@@ -93,6 +94,16 @@ export const policyText = (policy: Policy, names: ClientNames, hasRecords = true
     ['halts after', policy.halt_after === 0 ? undefined : `${policy.halt_after} failures in a row`],
   ]);
 
+/** Compares the periods in effect, because a shorter `keep_ms` alone can end the memory of keys. */
+function periodDifferences(before: Policy, after: Policy): string[] {
+  const changed = (what: string, fromMs: number, toMs: number): string[] =>
+    fromMs === toMs ? [] : [`changes the time for which ${what} from ${durationText(fromMs)} to ${durationText(toMs)}`];
+  return [
+    ...changed('ended tickets are kept', before.keep_ms, after.keep_ms),
+    ...changed('keys are remembered', keyPeriodMs(before), keyPeriodMs(after)),
+  ];
+}
+
 /** Describes how a policy changes, with one phrase for each client, kind or setting. */
 export function policyDifferences(before: Policy, after: Policy, names: ClientNames): string[] {
   const ofList = (item: string, textsOf: (policy: Policy) => readonly string[]): string[] => {
@@ -105,17 +116,16 @@ export function policyDifferences(before: Policy, after: Policy, names: ClientNa
       ...onlyIn(after, before).map((text) => `adds the ${item} ${text}`),
     ];
   };
-  const { name: _name, version: _version, ...terms } = { ...after, ...before };
+  const { name: _name, version: _version, remember_ms: _remember, ...terms } = { ...after, ...before };
   return (Object.keys(terms) as (keyof typeof terms)[]).flatMap((field) => {
     if (field === 'kinds') return ofList('kind', ({ kinds }) => kinds);
     if (field === 'requesters') return ofList('requester', (policy) => requesterTexts(policy, names));
     if (field === 'executors') return ofList('executor', ({ executors }) => clientTexts(executors, names));
     if (field === 'approvers') return approverDifferences(before, after, names);
+    if (field === 'keep_ms') return periodDifferences(before, after);
     if (canonicalJson(before[field] ?? null) === canonicalJson(after[field] ?? null)) return [];
     // Both sides use one unit. Otherwise a new unit could hide that a tier's amount grows.
     if (field === 'tiers') return ofList('tier', ({ tiers = [] }) => tierTexts({ ...after, ...before, tiers }));
-    if (field === 'remember_ms')
-      return `changes the time for which keys are remembered from ${durationText(rememberMsOf(before))} to ${durationText(rememberMsOf(after))}`;
     if (field === 'unit') return `changes unit from ${unitText(before) ?? 'none'} to ${unitText(after) ?? 'none'}`;
     return `changes ${field} from ${cellText(before[field] ?? 'none')} to ${cellText(after[field] ?? 'none')}`;
   });
