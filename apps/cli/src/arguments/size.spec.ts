@@ -7,6 +7,8 @@ describe('a size on the command line', () => {
     ['64MiB', 67_108_864, '64 MiB'],
     ['64 mb', 64_000_000, '64 MB'],
     ['1.5GiB', 1_610_612_736, '1536 MiB'],
+    ['1TiB', 2 ** 40, '1 TiB'],
+    ['1.5TB', 1.5e12, '1500 GB'],
   ])('is parsed from %j, and printed exactly', (text, bytes, printed) => {
     expect(size(text)).toBe(bytes);
     expect(sizeText(bytes)).toBe(printed);

@@ -1,6 +1,8 @@
 import { InvalidArgumentError } from 'commander';
 
 const UNITS: readonly (readonly [name: string, bytes: number])[] = [
+  ['TiB', 2 ** 40],
+  ['TB', 1e12],
   ['GiB', 2 ** 30],
   ['GB', 1e9],
   ['MiB', 2 ** 20],
@@ -22,9 +24,9 @@ export const roundedSizeText = (bytes: number): string =>
 
 /** Parses a size such as `64MiB` to bytes. A number without a unit counts bytes. */
 export function size(text: string): number {
-  const [, amount, unit = 'B'] = /^(\d+(?:\.\d+(?= ?[kmg]))?) ?([a-z]+)?$/i.exec(text) ?? [];
+  const [, amount, unit = 'B'] = /^(\d+(?:\.\d+(?= ?[kmgt]))?) ?([a-z]+)?$/i.exec(text) ?? [];
   const [, unitBytes = NaN] = UNITS.find(([name]) => name.toLowerCase() === unit.toLowerCase()) ?? [];
   const bytes = Math.round(Number(amount) * unitBytes);
   if (Number.isSafeInteger(bytes)) return bytes;
-  throw new InvalidArgumentError('It must be a size in B, kB, MB, GB, KiB, MiB or GiB, such as 64MiB.');
+  throw new InvalidArgumentError('It must be a size in B, kB, MB, GB, TB, KiB, MiB, GiB or TiB, such as 64MiB.');
 }

@@ -8,6 +8,7 @@ import { changedParts, existingApp } from '../applications/deployed';
 import { replacementDetails, replacementIn } from '../clients/key-replacement';
 import { clientTexts, namesIn } from '../clients/shown-names';
 import { unadmittedKeys, unadmittedText } from '../clients/unadmitted-keys';
+import { memoryWarnings } from '../state/memory-warning';
 import { tierWarnings } from '../ticket/cost-flags';
 import { keyWarnings, type ReviewOptions } from '../ticket/key-review';
 import { existingPolicy, recordsIn } from '../ticket/policy-reads';
@@ -45,6 +46,8 @@ export async function detailsOf(
   if (change.kind !== 'state') return { names: {}, effects: [] };
   const { request } = change;
   if (request.op === 'set_policy') return policyDetails(swarm, request as unknown as PolicyTerms, options);
+  if (request.op === 'set_limits' && typeof request['bytes'] === 'number')
+    return { names: {}, effects: [], warnings: await memoryWarnings(swarm, request['bytes'], options) };
   if (request.op === 'set_access' && request['closed'] === true)
     return {
       names: {},
