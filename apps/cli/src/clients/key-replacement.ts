@@ -58,6 +58,15 @@ export const expiryProblem = (client: AdmittedClient): string | undefined =>
     ? `${fullName(client)} has expired, also with a new key: its party extends it with \`concordat party update --expires\``
     : undefined;
 
+/** Returns a warning for each pending change that would admit a revoked client again. */
+export const readmissionWarnings = (pending: readonly PendingChange[], client: string): string[] =>
+  pending
+    .filter(({ change }) => replacementIn(change)?.id === client)
+    .map(
+      ({ id }) =>
+        `a pending change would admit this client again, with a new key. If that key must not act either, run \`concordat change withdraw ${id}\`, and tell the other operators.`,
+    );
+
 /** Describes a pending replacement for the operators who are asked to approve it. */
 export async function replacementDetails(
   swarm: Reader,

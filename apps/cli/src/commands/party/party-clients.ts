@@ -22,6 +22,7 @@ import {
   usageError,
 } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
+import { readmissionWarnings } from '../../clients/key-replacement';
 import { type Output } from '../../output/output';
 import { type Session } from '../../session';
 import { type NamedClient, type Report, runForClient, splitName } from './client-command';
@@ -163,9 +164,19 @@ async function refresh(
   return { ...result, context, lines };
 }
 
-async function revoke({ sponsor, dir, name, fullName }: NamedClient): Promise<Report> {
+async function revoke(
+  { sponsor, dir, name, fullName }: NamedClient,
+  _options: ClientOptions,
+  output: Output,
+): Promise<Report> {
   const selector = dir === '.' ? '' : ` --dir ${shellWord(dir)}`;
   const result = await revokeClient(sponsor, name);
+  if (result.id !== undefined && result.deferred === undefined) {
+    const pending = await sponsor.swarm
+      .withClient(({ changes }, limits) => changes.list(limits))
+      .catch(() => undefined);
+    for (const warning of readmissionWarnings(pending?.changes ?? [], result.id)) output.warning(warning);
+  }
   const lines = [
     `Revoked ${fullName}${result.deferred === undefined ? '' : ', so far only locally'}.`,
     ...(result.id === undefined

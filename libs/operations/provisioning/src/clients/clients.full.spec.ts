@@ -384,7 +384,8 @@ describe("a party that replaces a client's key", () => {
     expect(await prepare()).toEqual(request);
     expect(readMemberKey(at(NEW, 'key.json')).clientId).toBe(first.id);
     expect(filesThatName('payer')).toHaveLength(3);
-    for (const out of ['payer', '.']) await expect(prepare(out)).rejects.toThrow('choose another --out');
+    for (const out of ['payer', '.', 'payer/key.json'])
+      await expect(prepare(out)).rejects.toThrow('choose another --out');
   });
 
   it('withdraws the token and nkey of the old key, and issues others for the new one', async () => {

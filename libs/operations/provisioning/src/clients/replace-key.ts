@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId, toBase64Url } from '@concordat/protocol';
@@ -44,7 +44,7 @@ function checkDirectory({ genesis }: Sponsor, client: AdmittedClient, directory:
   const { dir, keyFile } = directory;
   if (isProvisionedDir(dirname(dir)))
     throw usageError(`\`concordat provision\` would take ${dir} for a member's directory: choose another --out.`);
-  if (!existsSync(dir) || readdirSync(dir).length === 0) return;
+  if (!existsSync(dir) || (statSync(dir).isDirectory() && readdirSync(dir).length === 0)) return;
   const stored = existsSync(keyFile) ? readMemberKey(keyFile) : undefined;
   const isSame =
     stored === undefined
