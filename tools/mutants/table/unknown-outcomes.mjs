@@ -80,8 +80,22 @@ export const UNKNOWN_OUTCOMES = [
     name: 'mcp-proxy-any-404-is-lost-session',
     section: '15',
     rule: 'Status 404 alone does not show a lost session.',
-    patches: [patch('agent-tools/proxy/http-session', 'in used && /session/i.test(texts.join())', 'in used')],
+    patches: [
+      patch('agent-tools/proxy/http-session', 'in used && /session/i.test(texts.join()) && isOfTransport', 'in used'),
+    ],
     killers: [test('agent-tools/proxy/call-sender', 'is unsure after HTTP 404, and is not sent again')],
+  },
+  {
+    name: 'mcp-proxy-foreign-404-is-lost-session',
+    section: '15',
+    rule: "Another service's 404 about a session does not show that the tool has not run.",
+    patches: [patch('agent-tools/proxy/http-session', ' && isOfTransport', '')],
+    killers: [
+      test(
+        'agent-tools/proxy/http-session',
+        'does not send a call again if a gateway passes on HTTP 404 with No such checkout session',
+      ),
+    ],
   },
   {
     name: 'mcp-proxy-refusal-without-session',

@@ -17,6 +17,8 @@ const UNKNOWN_OUTCOME = [
   /\b(ECONNRESET|EPIPE|EOF|ReadError|RemoteProtocolError)\b|(^|: )terminated$/,
   /(not|n't|never) (respond|answer|repl[iy])|no answer|took too long|lost (the )?connection/i,
   /bad gateway|service unavailable|internal (server )?error|\b(http|status|code|error)\W{1,3}(408|5\d\d)\b/i,
+  /\b(returned|responded with) 50[0234]\b|\b5\d\d server error/i,
+  /connection broken|premature close|unexpected end of|IncompleteRead|(Closed|Broken)ResourceError/i,
   /error posting to endpoint|session (not found|expired|terminated|closed)/i,
   /output (validation|schema)|structured content|invalid tools\/call result/i,
   /\bunsure\b|unknown (outcome|result)|(outcome|result)( is)? unknown|still running/i,

@@ -78,6 +78,15 @@ describe('the MCP proxy after a restart of its HTTP server', () => {
     expect([scene.count('initialize'), scene.count('tools/call')]).toEqual([1, 1]);
   });
 
+  it.each(['No such checkout session', '{"error":{"message":"Session not found"}}'])(
+    'does not send a call again if a gateway passes on HTTP 404 with %s',
+    async (body) => {
+      const { proxy } = await scene.connected();
+      scene.script('tools/call', () => new Response(body, { status: 404 }));
+      expect([(await proxy.call()).status, scene.count('tools/call')]).toEqual(['unsure', 1]);
+    },
+  );
+
   it('continues an interrupted renewal without a second initialize request', async () => {
     const { proxy } = await scene.connected();
     scene.sessions.clear();
@@ -112,6 +121,7 @@ describe('the MCP proxy when its server reports a lost session with HTTP 200', (
 
   const FORMS: [string, Responder][] = [
     ['an unknown session', message({ error: NOT_FOUND })],
+    ['an error that is only a text', () => Response.json({ error: 'Session not found' })],
     ['an error without an id', message({ id: null, error })],
     [
       'an error in an event stream',
@@ -162,13 +172,21 @@ describe('the MCP proxy when its server reports a lost session with HTTP 200', (
     expect([(await proxy.call()).status, scene.effects]).toEqual(['unsure', []]);
   });
 
-  it('opens a new session after an unprotected call, even if the server lists its tools without a session', async () => {
-    const { proxy, client } = await scene.connected();
-    scene.script('tools/call', message({ error: NOT_FOUND }));
-    expect((await proxy.call('', { name: 'hang' })).text).toContain('has lost the session');
-    await client.ping();
-    expect([scene.count('tools/call'), scene.count('initialize')]).toEqual([1, 2]);
-  });
+  it.each([
+    NOT_FOUND,
+    error,
+    { code: -32_600, message: 'Invalid or expired session ID' },
+    { code: -32_001, message: 'Session expired, please initialize again' },
+  ])(
+    'opens a new session after an unprotected call gets %j, even if the server still lists its tools',
+    async (loss) => {
+      const { proxy, client } = await scene.connected();
+      scene.script('tools/call', message({ error: loss }));
+      expect((await proxy.call('', { name: 'hang' })).text).toContain('has lost the session');
+      await client.ping();
+      expect([scene.count('tools/call'), scene.count('initialize')]).toEqual([1, 2]);
+    },
+  );
 
   it.each([
     { code: -32_000, message: 'Checkout session expired' },

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { connectionError, errorIn, StatusError } from './http-errors';
 import { type HeaderValues } from './http-headers';
-import { idOf, type Message, messagesIn, METHOD_NOT_FOUND } from './json-rpc';
+import { idOf, INVALID_REQUEST, type Message, messagesIn, METHOD_NOT_FOUND } from './json-rpc';
 import { UpstreamError } from './upstream';
 
 export const INITIALIZED = 'notifications/initialized';
@@ -12,15 +12,18 @@ const LOSS_STATUSES = [400, 404, 410];
 const WORDED_LOSS_STATUSES = [401, 403, 422, 500, 503];
 /** The Python and Java SDKs call a request in an uninitialized session invalid. */
 const LOSS_HINT = /session|initiali[sz]|not connected|invalid request/i;
-/** A tool may have sessions of its own, so this matches only a whole message that names none. */
-const LOSS_MESSAGE =
-  /^(bad request: )?((mcp )?session (not found|expired)|(invalid|unknown) session( id)?|(server|session) not initialized)\.?$/i;
+/** A tool may have sessions of its own, so these match only the first clause of a message, if that names none. */
+const LOSS_MESSAGES = [
+  /^(bad request: )?(mcp )?session( id)? (not found|(has )?expired|(has been )?terminated)($|[.,:;])/i,
+  /^(bad request: )?(no valid|invalid|unknown|(invalid or )?expired) (mcp )?session( id)?( provided)?($|[.,:;])/i,
+  /^(bad request: )?(server|session) not initialized($|[.,:;])/i,
+];
 
 /** Returns true if a message in a successful HTTP response is an error for `request` that may concern the session. */
 export const hintsAtLoss = (message: Message, request: Message): boolean =>
   message.method === undefined &&
   [request.id, 'null', undefined].includes(message.id) &&
-  LOSS_HINT.test(JSON.stringify(errorIn(message)));
+  LOSS_HINT.test(JSON.stringify(message.fields['error'] ?? ''));
 
 const maySignalLoss = ({ status, texts }: StatusError): boolean =>
   status < 300 ||
@@ -29,13 +32,18 @@ const maySignalLoss = ({ status, texts }: StatusError): boolean =>
 
 /** Returns true if a response states the loss so clearly that no check is needed. */
 function statesLoss(used: HeaderValues, request: Message, { status, texts, messages }: StatusError): boolean {
-  if (status === 404)
-    return 'mcp-session-id' in used && /session/i.test(texts.join()) && !messages.some(({ id }) => id === request.id);
+  // A gateway may pass on the 404 of a service that the tool has called, and that has sessions too.
+  const isOfTransport = messages.some(({ id, fields }) => 'jsonrpc' in fields && id !== request.id);
+  if (status === 404) return 'mcp-session-id' in used && /session/i.test(texts.join()) && isOfTransport;
   // Some servers list their tools without a session. The codes from -32099 to -32000 belong to the server.
-  const isOfServer = (code: number): boolean => code >= -32_099 && code <= -32_000;
+  const isOfServer = (code: number): boolean => code === INVALID_REQUEST || (code >= -32_099 && code <= -32_000);
   return (
     status < 300 &&
-    messages.map(errorIn).some(({ code, message }) => isOfServer(Number(code)) && LOSS_MESSAGE.test(String(message)))
+    messages
+      .map(errorIn)
+      .some(
+        ({ code, message }) => isOfServer(Number(code)) && LOSS_MESSAGES.some((words) => words.test(String(message))),
+      )
   );
 }
 
