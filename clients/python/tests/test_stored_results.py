@@ -110,11 +110,24 @@ class LazyResults(Executor):
 
         with ThreadPoolExecutor() as threads:
             failing = threads.submit(int, "x")
-        for result in later(), [later()], steps(), {"lines": (each for each in "ab")}, itertools.count(), failing:
+        parts = {"lines": (each for each in "ab")}, [map(self.step, "ab")], Payment("tr_1", held=steps())
+        for result in later(), [later()], steps(), *parts, itertools.count(), failing:
             self.ticket["id"] += 1
             self.ticket["key"] += "x"
             with mock.patch("concordat_client.tickets.executor.id_of", return_value=self.ticket["id"]):
                 self.assert_ends("UNSURE", mock.Mock(return_value=result))
+
+    def test_the_result_of_a_generator_can_be_closed(self) -> None:
+        with self.assertLogs("concordat_client"):
+            result = self.pay(lambda *_: (each for each in "ab"))["result"]
+        result.close()
+        run(result.aclose())
+        self.assertEqual(list(result), [])
+
+    def test_a_mock_is_returned_unread(self) -> None:
+        receipt = mock.MagicMock()
+        with self.assertLogs("concordat_client"):
+            self.assertIs(self.pay(lambda *_: receipt)["result"], receipt)
 
     def test_a_cursor_is_returned_unread(self) -> None:
         database = sqlite3.connect(":memory:")
@@ -149,12 +162,26 @@ class Payment:
     quiet: object = field(default=None, repr=False)
 
 
+@dataclass
+class Request:
+    headers: dict[str, str]
+
+
+@dataclass
+class Response:
+    status: int
+    text: str
+    request: Request
+
+
 class Credentials(TestCase):
     def test_objects_with_behaviour_are_not_stored(self) -> None:
         results = [
             {"id": "tr_1", "headers": Headers()},
             Payment("tr_1", held=Client(session=object())),
             Payment("tr_1", held=object(), settings={"token": TOKEN}, _private=TOKEN),
+            {"id": "tr_1", "status_code": 201, "request": {"headers": {"x-any-name": TOKEN}}},
+            Response(201, "tr_1", Request({"x-any-name": TOKEN})),
             [Payment("tr_1", _private=Client())],
             {"payment": Payment("tr_1", quiet={"token": TOKEN})},
         ]

@@ -8,6 +8,8 @@ from collections.abc import AsyncIterator, Iterator
 from concurrent.futures import Future
 from typing import Any
 
+from .records import is_record
+
 # The most items that are read from an iterator. An endless one would otherwise exhaust the memory.
 ITEMS_MAX = 100_000
 NOT_FINISHED = "the function must finish its work before it returns"
@@ -36,11 +38,19 @@ class Replay:
             return item
         raise StopAsyncIteration
 
+    def close(self) -> None:
+        self._rest = iter([])
+
+    async def aclose(self) -> None:
+        self.close()
+
 
 def _is_lazy(value: object, kind: type) -> bool:
     """A file, an HTTP response and a database cursor are iterators too, over the output of work that has run."""
-    is_output = hasattr(type(value), "read") or hasattr(type(value), "fetchone")
-    return isinstance(value, kind) and not is_output and not isinstance(value, Replay)
+    if not isinstance(value, kind) or isinstance(value, Replay):
+        return False
+    # A proxy or a mock has these methods only on its instance.
+    return not hasattr(value, "read") and not hasattr(value, "fetchone")
 
 
 def discard(value: object) -> None:
@@ -49,7 +59,7 @@ def discard(value: object) -> None:
 
 
 def _parts_of(result: object) -> Iterator[object]:
-    """Yields a result, and all that its lists and dictionaries hold."""
+    """Yields a result, and all that its lists, dictionaries and records hold."""
     seen = set()
     pending = [result]
     while pending:
@@ -62,6 +72,8 @@ def _parts_of(result: object) -> Iterator[object]:
             pending.extend(value.items)
         elif isinstance(value, (list, tuple, set, frozenset, dict)):
             pending.extend(value.values() if isinstance(value, dict) else value)
+        elif is_record(type(value)):
+            pending.extend(each for name, each in getattr(value, "__dict__", {}).items() if not name.startswith("_"))
 
 
 def completed(value: Any) -> Any:
@@ -75,7 +87,7 @@ def completed(value: Any) -> Any:
         value = Replay(list(itertools.islice(value, ITEMS_MAX + 1)))
     unfinished = [value] if inspect.isawaitable(value) or _is_lazy(value, AsyncIterator) else []
     tests = inspect.iscoroutine, inspect.isgenerator, inspect.isasyncgen
-    unfinished += [each for each in _parts_of(value) if any(test(each) for test in tests)]
+    unfinished += [each for each in _parts_of(value) if isinstance(each, map) or any(test(each) for test in tests)]
     for each in unfinished:
         discard(each)
     if unfinished:

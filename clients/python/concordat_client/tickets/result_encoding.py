@@ -62,6 +62,14 @@ def _is_foreign(value: object) -> bool:
     return not hasattr(type(value), "get_secret_value") and _scalar(value) is None
 
 
+def _is_request(name: object, field: object, owner: Mapping[Any, Any]) -> bool:
+    """Returns whether a field is the request that an HTTP response has attached, with its headers."""
+    if name not in ("request", "req", "config") or not _has_fields(field):
+        return False
+    has_status = isinstance(owner.get("status_code", owner.get("status")), int)
+    return has_status and "headers" in (field if isinstance(field, Mapping) else fields_of(field))
+
+
 class ResultEncoder:
     """Encodes one result. `changed` and `omitted` collect the names of the types that it could not preserve.
 
@@ -142,6 +150,10 @@ class ResultEncoder:
                 continue
             if key_shape or not isinstance(key, str):
                 keys[name] = [plain_key, key_shape]
+            if _is_request(name, each, value):
+                self.omitted.add(type(each).__name__)
+                plain[name] = None
+                continue
             plain[name], shape = self.encode(each)
             if shape:
                 items[name] = shape

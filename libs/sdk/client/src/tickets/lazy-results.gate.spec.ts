@@ -33,6 +33,10 @@ async function* asyncSteps(): AsyncGenerator<string> {
   for (const step of steps()) yield await Promise.resolve(step);
 }
 
+class Report {
+  readonly lines = steps();
+}
+
 const pay = <Result>(fn: () => Result) =>
   requireApproval(fn, { kind: 'pay', key: 'invoice-17', cost: 0, swarm: scene.payer, store: folder }).run();
 
@@ -77,6 +81,13 @@ describe('an iterator that an effect returns', () => {
   it('does not run, and its ticket is not done, if it is only a part of the result', async () => {
     await expect(pay(() => ({ lines: [steps()] }))).rejects.toMatchObject({ code: 'UNSURE' });
     expect(states).toEqual([]);
+  });
+
+  it.each<[string, () => unknown]>([
+    ['a Map', () => new Map([['lines', steps()]])],
+    ['a returned instance', () => new Report()],
+  ])('does not make its ticket done if it is in %s', async (_, holder) => {
+    await expect(pay(holder)).rejects.toMatchObject({ code: 'UNSURE' });
   });
 
   it('is not read if it is a stream of bytes', async () => {

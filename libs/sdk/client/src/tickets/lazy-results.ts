@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { isGeneratorObject } from 'node:util/types';
+import { isGeneratorObject, isMap, isSet } from 'node:util/types';
 
 // The body of a generator runs only when it is read, which must happen while its ticket is started.
 
@@ -58,15 +58,22 @@ export async function completed<Result>(value: Result): Promise<Result> {
 /** Returns the items of an iterator that `completed` has returned, and any other value unchanged. */
 export const itemsOr = (value: unknown): unknown => (isObject(value) ? (replays.get(value) ?? value) : value);
 
-/** Throws a TypeError if the lists and plain objects of a result hold a generator, which nothing can replace there. */
+/** An object with methods may keep a generator for its own use. */
+function hasMethods(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
+  return Reflect.ownKeys(prototype).some((name) => name !== 'constructor') || hasMethods(prototype);
+}
+
+/** Throws a TypeError if the data of a result holds a generator, which nothing can replace there. */
 export function checkNoGenerator(result: unknown): void {
   const seen = new Set([itemsOr(result)]);
   for (const value of seen) {
     if (!isObject(value) || replays.has(value)) continue;
     if (isGeneratorObject(value))
       throw new TypeError('the function must finish its work before it returns, but its result holds a generator');
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (!Array.isArray(value) && prototype !== null && Object.getPrototypeOf(prototype) !== null) continue;
+    if (isMap(value) || isSet(value)) for (const item of value.values()) seen.add(item);
+    if (!Array.isArray(value) && hasMethods(value)) continue;
     for (const name of Object.keys(value)) {
       // A getter may throw, which must not change the outcome of an effect that has run.
       const field: unknown = Object.getOwnPropertyDescriptor(value, name)?.value;

@@ -57,6 +57,12 @@ describe('the stored form of a result', () => {
       { status: 201, data: payment, headers, config: { headers }, request: new EventEmitter() },
       { status: 201, data: payment },
     ],
+    [
+      'a response without behaviour',
+      { status: 201, text: 'paid', req: { headers } },
+      { status: 201, text: 'paid', req: null },
+    ],
+    ['a response with toJSON', { toJSON: () => ({ status: 201, config: { headers } }) }, { status: 201, config: null }],
   ])('omits the credentials of %s', (_, value, expected) => {
     const { result = '', reason } = stored(value);
     expect(JSON.parse(result)).toEqual(expected);

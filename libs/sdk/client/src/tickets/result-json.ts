@@ -6,6 +6,8 @@ import { types } from 'node:util';
 
 /** The fields of an HTTP response that are kept. The others describe the request and the session. */
 const RESPONSE_FIELDS = ['status', 'statusCode', 'statusText', 'ok', 'data', 'body'];
+/** The fields in which HTTP libraries attach a request to its response. */
+const REQUEST_FIELDS = ['request', 'req', 'config'];
 
 type Fields = Record<string, unknown>;
 
@@ -50,10 +52,17 @@ function hasBehaviour(value: unknown): boolean {
   return classesOf(value).some(declaresMethods) || Object.values(value).some(holdsFunction);
 }
 
+const hasStatus = (value: Fields): boolean => typeof (value['status'] ?? value['statusCode']) === 'number';
+
+/** A response can also be plain data, such as the value of its `toJSON`. Returns undefined if it has no request. */
+function withoutRequest(value: Fields): Fields | undefined {
+  const names = REQUEST_FIELDS.filter((name) => isObject(value[name]) && 'headers' in value[name]);
+  if (names.length === 0 || !hasStatus(value)) return undefined;
+  return { ...value, ...Object.fromEntries(names.map((name) => [name, null])) };
+}
+
 const isResponse = (value: Fields): boolean =>
-  'headers' in value &&
-  typeof (value['status'] ?? value['statusCode']) === 'number' &&
-  [value, ...Object.values(value)].some(hasBehaviour);
+  'headers' in value && hasStatus(value) && [value, ...Object.values(value)].some(hasBehaviour);
 
 /**
  * Returns the part of an object that is data, or undefined if all of it is. An object with behaviour that the effect
@@ -61,7 +70,7 @@ const isResponse = (value: Fields): boolean =>
  */
 function dataPart(value: Fields, isOutermost: boolean): Fields | null | undefined {
   if (isResponse(value)) return Object.fromEntries(RESPONSE_FIELDS.map((name) => [name, value[name]]));
-  if (!hasBehaviour(value)) return undefined;
+  if (!hasBehaviour(value)) return withoutRequest(value);
   if (!isOutermost || isLive(value)) return null;
   const isKept = ([name, field]: [string, unknown]): boolean =>
     !name.startsWith('_') && (!isObject(field) || Array.isArray(field) || types.isDate(field));
