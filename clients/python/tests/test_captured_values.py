@@ -35,6 +35,17 @@ def by_name(tenant: object) -> Pay:
     return lambda: tenant
 
 
+def wrapped_for(tenant: str) -> Pay:
+    return functools.wraps(lambda: None)(lambda: tenant)
+
+
+def retrying(pay: Pay) -> Pay:
+    def attempt() -> object:
+        return pay() or attempt()
+
+    return attempt
+
+
 class Closures(unittest.TestCase):
     def setUp(self) -> None:
         self.swarm = Swarm(Member(self).url, genesis=GENESIS, key=PAYER)
@@ -55,6 +66,8 @@ class Closures(unittest.TestCase):
     def test_another_tenant_gets_neither_the_approval_nor_the_result(self) -> None:
         factories: list[tuple[str, Callable[[str], Pay]]] = [
             ("tenant", by_name),
+            ("tenant", wrapped_for),
+            ("pay.tenant", lambda tenant: retrying(by_name(tenant))),
             ("tenant.id", lambda tenant: by_name({"id": tenant})),
             ("tenant.tenant", lambda tenant: by_name(SimpleNamespace(tenant=tenant))),
             ("self.tenant", lambda tenant: Bank(tenant).pay),
@@ -68,6 +81,19 @@ class Closures(unittest.TestCase):
             with self.assertRaisesRegex(TypeError, f"another value of `{name}`", msg=name):
                 self.call(pay_for("bob"))
             self.call(pay_for("bob"), key="bob/invoice-17")
+
+    def test_a_resource_is_shared_by_users_but_not_by_tenants(self) -> None:
+        for user in "ada", "bob":
+            self.call(by_name({"user": user, "org": 1}), resource="invoices/17")
+        self.assertRaisesRegex(TypeError, "org`", self.call, by_name({"org": 2}), resource="invoices/17")
+
+    def test_a_number_counts_only_as_an_id(self) -> None:
+        def handler(shop_id: int, tries: int) -> Pay:
+            return lambda: (shop_id, tries)
+
+        for tries in 1, 2:
+            self.call(handler(7, tries))
+        self.assertRaisesRegex(TypeError, "`shop_id`", self.call, handler(8, 1))
 
     def test_the_default_key_is_checked_too(self) -> None:
         self.call(by_name("ada"), key=None)
@@ -95,8 +121,8 @@ class Closures(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "user_id`", self.call, by_name({"step": "resume", "user_id": 2}))
 
     def test_an_undecidable_difference_causes_a_warning(self) -> None:
-        for tenant in "ada", "bob":
-            self.call(by_name(by_name(tenant)))
+        for _ in range(2):
+            self.call(retrying(by_name(object())))
         self.assertIn("share its approval and its result", self.printed.getvalue())
 
     def test_a_stored_result_names_the_variable_that_its_ticket_does_not_cover(self) -> None:

@@ -54,7 +54,16 @@ def lasting_part(context: dict[str, Any]) -> object:
     return _data_of(context, f"{PER_REQUEST}|{CREDENTIAL}" if ids_in(context, USER) else PER_REQUEST)
 
 
+def _subject_of(path: tuple[str, ...]) -> str:
+    """Returns what a path of fields identifies: `tenant` for `job.tenant.id`."""
+    return "".join(path[-2:-1]) if path[-1] in ("id", "name") else path[-1]
+
+
 def names_owner(path: tuple[str, ...]) -> bool:
-    """Returns whether a path of fields, such as `job.tenant.id`, names a user, a tenant or a credential."""
-    name = "".join(path[-2:-1]) if path[-1] in ("id", "name") else path[-1]
-    return matches(f"{USER}|{TENANT}|{CREDENTIAL}", name)
+    """Returns whether a path of fields names a user, a tenant or a credential."""
+    return matches(f"{USER}|{TENANT}|{CREDENTIAL}", _subject_of(path))
+
+
+def names_tenant(path: tuple[str, ...]) -> bool:
+    """An email address does not count, because it may be that of one of the tenant's users."""
+    return matches(TENANT, _subject_of(path)) and not matches(".*email", _subject_of(path))

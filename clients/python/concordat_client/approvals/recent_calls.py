@@ -62,7 +62,7 @@ def check_same_callee(swarm_id: str, call: Invocation, options: ApprovalOptions)
 def check_same_closure(swarm_id: str, call: ActionCall, callee: Callee) -> None:
     """Raises TypeError if another closure of the same function has made this call with other data, such as a tenant.
 
-    Prints a warning if that cannot be decided, or if the call names its resource.
+    Prints a warning if that cannot be decided.
     """
     if call.keyed_by == "call":
         return
@@ -71,12 +71,14 @@ def check_same_closure(swarm_id: str, call: ActionCall, callee: Callee) -> None:
         _closures.popitem(last=False)
     if first.function is callee.function and first.instance is callee.instance:
         return
-    is_same, conflict = compare_callees(first, callee)
-    if conflict and not call.resource:
+    is_same, conflict = compare_callees(first, callee, bool(call.resource))
+    if conflict:
+        advice = (
+            "" if call.resource else ". If both calls are one action, name what it affects in the option `resource`"
+        )
         raise TypeError(
             f"another closure or instance of {call.kind}, with another value of `{conflict}`, has made the same call, "
-            f"so this call did not run. {NAME_THE_TENANT}. "
-            "If both calls are one action, name what it affects in the option `resource`"
+            f"so this call did not run. {NAME_THE_TENANT}{advice}"
         )
     if not is_same:
         shared = "have made the same call, and share its approval and its result"

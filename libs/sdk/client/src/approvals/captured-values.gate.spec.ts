@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { compileFunction } from 'node:vm';
 import { ApprovalScene } from '../testing/approval-scene';
 import type { RequireApprovalOptions } from './approval-options';
 import { requireApproval } from './require-approval';
@@ -34,6 +35,9 @@ class Bank {
   pay(): string {
     return this.tenant;
   }
+  payer(): Pay {
+    return () => this.tenant;
+  }
 }
 
 const byName =
@@ -52,6 +56,8 @@ const byFunction =
 describe('two closures of one function with equal keys', () => {
   it.each<[string, (tenant: string) => Pay]>([
     ['tenant', byName],
+    ['shop', (shop) => () => `?shop=${shop}`.replace('?shop=', '')],
+    ['pay.pay.tenant', (tenant) => byFunction(byFunction(byName(tenant)))],
     ['bank.tenant', (tenant) => byBank({ tenant })],
     ['bank.tenant', (tenant) => byBank(new Bank(tenant))],
     ['this.tenant', (tenant) => Bank.prototype.pay.bind(new Bank(tenant))],
@@ -64,6 +70,27 @@ describe('two closures of one function with equal keys', () => {
       await expect(protect(payFor('bob'), options)()).rejects.toThrow('name the tenant');
     }
     expect(await protect(payFor('bob'), { key: 'bob/invoice-17' })()).toBe('bob');
+  });
+
+  it('share no result with another tenant, also if they name the same resource', async () => {
+    const options = { key: 'invoice-17', resource: 'invoices/17' };
+    await protect(byName('ada'), options)();
+    await expect(protect(byName('bob'), options)()).rejects.toThrow('another value of `tenant`');
+  });
+
+  it('are one action if they differ in a number that is no id', async () => {
+    const handler =
+      (shopId: number, tries: number): Pay =>
+      () =>
+        `${shopId} ${tries}`;
+    for (const tries of [1, 2]) expect(await protect(handler(7, tries))()).toBe('7 1');
+    await expect(protect(handler(8, 1))()).rejects.toThrow('`shopId`');
+  });
+
+  it('print no warning about a constant of a CommonJS module', async () => {
+    const load = compileFunction("const bank = 'bank.example'; return () => bank;") as () => Pay;
+    const pay = protect(load());
+    expect([await pay(), await pay(), output()]).toEqual(['bank.example', 'bank.example', '']);
   });
 
   it('are one action, without a warning, if they have captured the same values', async () => {
@@ -97,8 +124,9 @@ describe('two closures of one function with equal keys', () => {
   });
 
   it.each<[string, (tenant: string) => Pay, Options]>([
-    ['they hold different functions', (tenant) => byFunction(byName(tenant)), { key: 'a' }],
-    ['they name the same resource', byName, { key: 'a', resource: 'account' }],
+    ['they hold different functions', (text) => byFunction(() => text), { key: 'a' }],
+    ['they are arrow functions that read `this`', (tenant) => new Bank(tenant).payer(), { key: 'a' }],
+    ['they name the same resource', (user) => () => user, { key: 'a', resource: 'account' }],
   ])('are one action, with a warning, if %s', async (_, payFor, options) => {
     for (const tenant of ['ada', 'bob']) expect(await protect(payFor(tenant), options)()).toBe('ada');
     expect(output()).toContain('share its approval and its result');

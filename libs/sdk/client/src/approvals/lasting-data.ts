@@ -59,8 +59,18 @@ export function lastingPart(context: unknown): unknown {
   return dataOf(context, (name) => matches(PER_REQUEST, name) || (hasUser && matches(CREDENTIAL, name)));
 }
 
-/** Returns true if a path of fields, such as `job.tenant.id`, names a user, a tenant or a credential. */
-export function namesOwner(path: readonly string[]): boolean {
+export const namesId = (name: string): boolean => matches(IDENTIFIER, name);
+
+/** Returns what a path of fields identifies: `tenant` for `job.tenant.id`. */
+function subjectOf(path: readonly string[]): string {
   const [last = '', parent = ''] = [...path].reverse();
-  return [USER, TENANT, CREDENTIAL].some((pattern) => matches(pattern, /^(id|name)$/.test(last) ? parent : last));
+  return /^(id|name)$/.test(last) ? parent : last;
 }
+
+/** Returns true if a path of fields names a user, a tenant or a credential. */
+export const namesOwner = (path: readonly string[]): boolean =>
+  [USER, TENANT, CREDENTIAL].some((pattern) => matches(pattern, subjectOf(path)));
+
+/** An email address does not count, because it may be that of one of the tenant's users. */
+export const namesTenant = (path: readonly string[]): boolean =>
+  matches(TENANT, subjectOf(path)) && !matches(/email$/, subjectOf(path));

@@ -53,7 +53,7 @@ const NAME_THE_TENANT = 'If it serves several tenants, name the tenant in the op
 
 /**
  * Throws a TypeError if another closure of the same function has made this call with other data, such as another
- * tenant's id. Prints a warning if that cannot be decided, or if the call names its resource.
+ * tenant's id. Prints a warning if that cannot be decided.
  */
 export function checkSameClosure(swarmId: string | undefined, { request, caller }: ActionCall, callee: Callee): void {
   const { kind, key, resource } = request;
@@ -62,11 +62,12 @@ export function checkSameClosure(swarmId: string | undefined, { request, caller 
   closures.set(action, first);
   // With the option `kind`, the user has declared that other code performs the same action.
   if (String(first.fn) !== String(callee.fn) || (first.fn === callee.fn && first.receiver === callee.receiver)) return;
-  const { isSame, conflict } = compareCallees(first, callee);
-  if (conflict !== undefined && !resource)
+  const { isSame, conflict } = compareCallees(first, callee, Boolean(resource));
+  if (conflict !== undefined)
     throw new TypeError(
       `another closure or instance of ${kind}, with another value of \`${conflict}\`, has made the same call, so this call did not run. ` +
-        `${NAME_THE_TENANT}. If both calls are one action, name what it affects in the option \`resource\``,
+        NAME_THE_TENANT +
+        (resource ? '' : '. If both calls are one action, name what it affects in the option `resource`'),
     );
   if (!isSame)
     notifyOnce(
