@@ -13,7 +13,7 @@ const REMEMBER_DAYS = REMEMBER_MS / DAY_MS;
 const KEYS_NOTE =
   `once all members have protocol ${KEY_RECORDS}, they remember the key of each ticket that has run for ${REMEMBER_DAYS} days, unless its policy has \`--remember 0\` or keeps tickets for less than 30 days. ` +
   `A key takes ${RECORD_BYTES} bytes, so 1,000 tickets a day add ${roundedSizeText(1000 * REMEMBER_DAYS * RECORD_BYTES)}. The upgrade raises no limit, share or quota, and a full one refuses new tickets. ` +
-  '`concordat status` then shows how many days the room lasts, and how to make more.';
+  'After a day of normal use, `concordat status` shows how many days the room lasts, and how to make more.';
 
 /**
  * Registers `concordat upgrade`. The command asks a member for the newest protocol version that it supports, and
