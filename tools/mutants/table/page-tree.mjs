@@ -26,6 +26,29 @@ export const PAGE_TREE = [
     ],
   },
   {
+    name: 'returned-value-written-over',
+    section: '9',
+    rule: 'A later write does not change a value that the tree has returned.',
+    patches: [patch('page-tree/node', 'value?.slice()', 'value')],
+    killers: [test('page-tree/page-tree', 'does not change a returned key or value when it is written to again')],
+  },
+  {
+    name: 'listed-entry-written-over',
+    section: '9',
+    rule: 'A later write does not change an entry that the tree has listed.',
+    patches: [patch('page-tree/node', '[key.slice(), value.slice()]', '[key, value]')],
+    killers: [test('page-tree/page-tree', 'does not change a returned key or value when it is written to again')],
+  },
+  {
+    name: 'version-keeps-draft',
+    section: '9',
+    rule: 'A committed leaf is not edited in place.',
+    patches: [patch('page-tree/page-tree', 'this.drafts.finish();', '')],
+    killers: [
+      test('page-tree/page-tree', 'matches a Map, keeps valid page sizes, and leaves earlier versions unchanged'),
+    ],
+  },
+  {
     name: 'changed-child-keeps-digest',
     section: '9',
     rule: 'A commit writes the new digest of each changed child into its parent.',

@@ -1,4 +1,5 @@
 import { branchWith, joinBranches, separatorAfter, SINGLE_BRANCH, splitBranch, startsIn } from './branch';
+import { discard } from './drafts';
 import { EMPTY_LEAF, firstKeyIn, joinLeaves, leafWith, separatorOf, splitLeaf } from './leaf';
 import { branchNode, childAt, leafNode, type BranchNode, type Node } from './node';
 import { compareKey, PAGE_BYTES, PAGE_BYTES_MIN } from './page';
@@ -11,10 +12,13 @@ import { compareKey, PAGE_BYTES, PAGE_BYTES_MIN } from './page';
 type Pair = readonly [Node, Uint8Array, Node];
 
 /** Splits an oversized node. Returns undefined if the node fits or cannot be split. */
-function split({ bytes, branch }: Node): Pair | undefined {
+function split(node: Node): Pair | undefined {
+  const { bytes, branch } = node;
   if (branch === undefined) {
     const halves = splitLeaf(bytes);
-    return halves && [leafNode(halves[0]), halves[1], leafNode(halves[2])];
+    if (halves === undefined) return undefined;
+    discard(node);
+    return [leafNode(halves[0]), halves[1], leafNode(halves[2])];
   }
   if (bytes.length <= PAGE_BYTES) return undefined;
   const [left, separator, right] = splitBranch(bytes, branch.starts);
@@ -68,6 +72,8 @@ export function addBesideLargeLeaf(
 function joinLeafNodes(left: Node, right: Node): Node {
   if (left.bytes.length === EMPTY_LEAF.length) return right;
   if (right.bytes.length === EMPTY_LEAF.length) return left;
+  discard(left);
+  discard(right);
   return leafNode(joinLeaves(left.bytes, right.bytes));
 }
 

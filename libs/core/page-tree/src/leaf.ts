@@ -2,7 +2,7 @@ import { concatBytes, Writer } from '@concordat/protocol';
 import { compareKey, PAGE_BYTES, PAGE_KINDS } from './page';
 
 // A leaf is encoded as its page kind, followed by its entries in ascending key order: u16 key length, u32 value length,
-// key, value. Leaves are immutable and stay encoded in memory, because one object per entry would need several times as
+// key, value. Leaves stay encoded in memory, because one object per entry would need several times as
 // much memory for a million entries.
 
 const FIRST = 1;
@@ -54,11 +54,32 @@ export const lengthOf = (parts: readonly Uint8Array[]): number => parts.reduce((
 export function leafWith(leaf: Uint8Array, key: Uint8Array, parts: readonly Uint8Array[] | undefined): Uint8Array {
   const { start, end } = find(leaf, key);
   if (parts === undefined) return concatBytes(leaf.subarray(0, start), leaf.subarray(end));
-  const length = lengthOf(parts);
-  const writer = new Writer(leaf.length - (end - start) + ENTRY_HEAD_BYTES + key.length + length);
-  writer.raw(leaf.subarray(0, start)).u16(key.length).u32(length).raw(key);
-  for (const part of parts) writer.raw(part);
+  const writer = new Writer(leaf.length - (end - start) + entryBytesOf(key, parts));
+  writeEntry(writer.raw(leaf.subarray(0, start)), key, parts);
   return writer.raw(leaf.subarray(end)).bytes();
+}
+
+/** Returns the size of an entry, which is 0 for one that is removed. */
+export const entryBytesOf = (key: Uint8Array, parts: readonly Uint8Array[] | undefined): number =>
+  parts === undefined ? 0 : ENTRY_HEAD_BYTES + key.length + lengthOf(parts);
+
+/** Like `leafWith`, but changes a leaf at the start of `buffer`, which must have room for the entry. Returns a view. */
+export function editLeaf(
+  buffer: Uint8Array,
+  leaf: Uint8Array,
+  key: Uint8Array,
+  parts: readonly Uint8Array[] | undefined,
+): Uint8Array {
+  const { start, end } = find(leaf, key);
+  const newEnd = start + entryBytesOf(key, parts);
+  buffer.copyWithin(newEnd, end, leaf.length);
+  if (parts !== undefined) writeEntry(new Writer(buffer.subarray(start)), key, parts);
+  return buffer.subarray(0, newEnd + leaf.length - end);
+}
+
+function writeEntry(writer: Writer, key: Uint8Array, parts: readonly Uint8Array[]): void {
+  writer.u16(key.length).u32(lengthOf(parts)).raw(key);
+  for (const part of parts) writer.raw(part);
 }
 
 /** Returns a view of the lowest key of a leaf that is not empty. */

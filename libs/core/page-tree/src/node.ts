@@ -15,18 +15,26 @@ export interface Node {
   /** The encoded page. In an uncommitted branch, the digests of the changed children are marked as stale. */
   bytes: Uint8Array;
   readonly branch: Branch | undefined;
+  /** The reused buffer that holds the bytes of a draft. No view of it may leave the tree. */
+  draft: Uint8Array | undefined;
 }
 
 export type BranchNode = Node & { readonly branch: Branch };
 
 /** Creates an uncommitted leaf node. */
-export const leafNode = (bytes: Uint8Array): Node => ({ digest: undefined, bytes, branch: undefined });
+export const leafNode = (bytes: Uint8Array): Node => ({
+  digest: undefined,
+  bytes,
+  branch: undefined,
+  draft: undefined,
+});
 
 /** Creates an uncommitted branch node, which may modify `bytes` and `children`. */
 export const branchNode = (bytes: Uint8Array, children: Node[], starts = startsIn(bytes)): BranchNode => ({
   digest: undefined,
   bytes,
   branch: { starts, children },
+  draft: undefined,
 });
 
 export const isBranch = (node: Node): node is BranchNode => node.branch !== undefined;
@@ -45,14 +53,23 @@ const childFor = ({ bytes, branch }: BranchNode, key: Uint8Array): Node =>
 export const pathTo = (root: Node, key: Uint8Array): Node[] =>
   isBranch(root) ? [root, ...pathTo(childFor(root, key), key)] : [root];
 
-/** Returns a view of the key's value, or undefined if the key is absent. */
-export function valueBelow(root: Node, key: Uint8Array): Uint8Array | undefined {
+function leafFor(root: Node, key: Uint8Array): Node {
   let node = root;
   while (isBranch(node)) node = childFor(node, key);
-  return valueIn(node.bytes, key);
+  return node;
 }
 
-/** Yields views of the keys and values in ascending order, starting at the key `from`. */
+/** Returns the key's value, or undefined if the key is absent. */
+export function valueBelow(root: Node, key: Uint8Array): Uint8Array | undefined {
+  const { bytes, draft } = leafFor(root, key);
+  const value = valueIn(bytes, key);
+  return draft === undefined ? value : value?.slice();
+}
+
+export const valueLengthBelow = (root: Node, key: Uint8Array): number | undefined =>
+  valueIn(leafFor(root, key).bytes, key)?.length;
+
+/** Yields the keys and values in ascending order, starting at the key `from`. */
 export function* entriesBelow(root: Node, from: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
   // Descending again for each leaf is cheaper than passing each entry through a generator for each level.
   for (let start = from; ;) {
@@ -64,7 +81,8 @@ export function* entriesBelow(root: Node, from: Uint8Array): Generator<readonly 
       if (index < node.branch.children.length - 1) [fork, forkIndex] = [node, index];
       node = childAt(node.branch, index);
     }
-    yield* entriesIn(node.bytes, start);
+    if (node.draft === undefined) yield* entriesIn(node.bytes, start);
+    else for (const [key, value] of entriesIn(node.bytes, start)) yield [key.slice(), value.slice()];
     if (fork === undefined) return;
     start = separatorAfter(fork.bytes, fork.branch.starts, forkIndex);
   }
@@ -90,7 +108,7 @@ export function pageOf({ digest, bytes }: Node): Page {
 export function committedNode({ digest, bytes }: Page, nodeOf: (digest: Digest) => Node): Node {
   // Use a plain Uint8Array, because `slice` on a Buffer does not copy.
   const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (isLeaf(plain)) return { digest, bytes: plain, branch: undefined };
+  if (isLeaf(plain)) return { digest, bytes: plain, branch: undefined, draft: undefined };
   const children = childrenOf(plain).map((child) => nodeOf(child));
-  return { digest, bytes: plain, branch: { starts: startsIn(plain), children } };
+  return { digest, bytes: plain, branch: { starts: startsIn(plain), children }, draft: undefined };
 }

@@ -70,7 +70,7 @@ describe.each([
       for (const { key, value } of changes)
         if (value === undefined) model.delete(key);
         else model.set(key, text(value));
-      for (const { key } of changes) expect(tree.get(asciiBytes(key))?.length).toBe(model.get(key)?.length);
+      for (const { key } of changes) expect(tree.valueLength(asciiBytes(key))).toBe(model.get(key)?.length);
       return { version: tree.commit(), expected: [...model].sort(([a], [b]) => (a < b ? -1 : 1)) };
     });
     for (const { version, expected } of kept) expect(listed(version.entries())).toEqual(expected);
@@ -152,6 +152,16 @@ describe('a Merkle B-tree stored in pages', () => {
       else tree.put(key, valueOf(n, sizes[draw(sizes.length)]));
     }
     expect(tree.commit().digest).toBe('00929702e5606784f3873112af77c5c9e03d7d5cfeb494146c8f8e781fd749da');
+  });
+
+  it('does not change a returned key or value when it is written to again', () => {
+    const tree = filled(3);
+    const value = tree.get(keyOf(1))!;
+    const entries = [...tree.entries(keyOf(1))];
+    tree.delete(keyOf(0));
+    tree.put(keyOf(2), value);
+    expect([value, tree.get(keyOf(2))]).toEqual([valueOf(1), valueOf(1)]);
+    expect(entries).toEqual([1, 2].map((n) => [keyOf(n), valueOf(n)]));
   });
 
   it('concatenates the parts of a value, and applies the size limit to their sum', () => {

@@ -1,18 +1,20 @@
 import { type Digest, type Hash } from '@concordat/protocol';
 import { addBesideLargeLeaf, balanceChild, balanceRoot } from './balance';
 import { childIndex, markStale, refreshDigests } from './branch';
-import { EMPTY_LEAF, leafWith, lengthOf } from './leaf';
-import { branchNode, childAt, entriesBelow, isBranch, leafNode, valueBelow, type Node } from './node';
+import { Drafts } from './drafts';
+import { EMPTY_LEAF, lengthOf } from './leaf';
+import { branchNode, childAt, entriesBelow, isBranch, leafNode, valueBelow, valueLengthBelow, type Node } from './node';
 import { ENTRY_BYTES_MAX, KEY_BYTES_MAX, pageDigest } from './page';
 import { Version } from './version';
 
 /**
  * An ordered map of byte strings that can prove each value and each absent key against its root digest. It is a
  * copy-on-write B+-tree of pages that are addressed by hash. The cost of a commit is proportional to the changes since
- * the last commit. Returned keys and values are views and must not be modified.
+ * the last commit. Returned keys and values never change, and must not be modified.
  */
 export class PageTree {
   private root: Node;
+  private readonly drafts = new Drafts();
 
   /** Creates an empty tree, or continues from a version. */
   constructor(
@@ -25,6 +27,11 @@ export class PageTree {
   /** Returns the key's value, or undefined if the key is absent. */
   get(key: Uint8Array): Uint8Array | undefined {
     return valueBelow(this.root, key);
+  }
+
+  /** Like `get`, but returns only the value's length, and never copies it. */
+  valueLength(key: Uint8Array): number | undefined {
+    return valueLengthBelow(this.root, key);
   }
 
   /**
@@ -45,18 +52,19 @@ export class PageTree {
     const entryBytes = key.length + lengthOf(parts);
     if (entryBytes > ENTRY_BYTES_MAX)
       throw new RangeError(`key and value have ${entryBytes} bytes together, but the maximum is ${ENTRY_BYTES_MAX}`);
-    this.root = balanceRoot(changed(this.root, key, parts));
+    this.root = balanceRoot(changed(this.drafts, this.root, key, parts));
   }
 
   /** Deletes a key. Returns false if the key was absent. */
   delete(key: Uint8Array): boolean {
-    if (this.get(key) === undefined) return false;
-    this.root = balanceRoot(changed(this.root, key, undefined));
+    if (this.valueLength(key) === undefined) return false;
+    this.root = balanceRoot(changed(this.drafts, this.root, key, undefined));
     return true;
   }
 
   /** Returns an immutable version of the current tree. Hashes only the pages that changed since the last call. */
   commit(): Version {
+    this.drafts.finish();
     const commitNode = (node: Node): Digest => {
       if (node.digest !== undefined) return node.digest;
       const { bytes, branch } = node;
@@ -69,18 +77,18 @@ export class PageTree {
 }
 
 /**
- * Sets or removes a key below a node, and returns the updated node. An uncommitted branch is updated in place; any
- * other node is copied. The result may need rebalancing.
+ * Sets or removes a key below a node, and returns the updated node. An uncommitted branch or a draft is updated in
+ * place; any other node is copied. The result may need rebalancing.
  */
-function changed(node: Node, key: Uint8Array, parts: readonly Uint8Array[] | undefined): Node {
-  if (!isBranch(node)) return leafNode(leafWith(node.bytes, key, parts));
+function changed(drafts: Drafts, node: Node, key: Uint8Array, parts: readonly Uint8Array[] | undefined): Node {
+  if (!isBranch(node)) return drafts.edit(node, key, parts);
   const { starts, children } = node.branch;
   const own = node.digest === undefined ? node : branchNode(node.bytes.slice(), [...children], starts);
   const index = childIndex(own.bytes, starts, key);
   if (parts !== undefined && addBesideLargeLeaf(own, index, key, parts)) return own;
   const child = childAt(own.branch, index);
   const bytesBefore = child.bytes.length;
-  own.branch.children[index] = changed(child, key, parts);
+  own.branch.children[index] = changed(drafts, child, key, parts);
   markStale(own.bytes, starts, index);
   balanceChild(own, index, bytesBefore);
   return own;

@@ -11,6 +11,8 @@ import { full, type Failure } from './results';
  */
 export const WRITE_STEPS = 8;
 
+type Sized = Pick<Uint8Array, 'length'>;
+
 /** The tree of the shared state, together with its revision, usage counters and limits. */
 export class Store {
   readonly tree: PageTree;
@@ -36,23 +38,24 @@ export class Store {
 
   /** Writes an entry. Each write and the removal of one entry must name the same account. */
   set(storageKey: Uint8Array, value: Uint8Array, account = POOL_ACCOUNT): void {
-    const before = this.tree.get(storageKey);
+    const length = this.tree.valueLength(storageKey);
+    const before = length === undefined ? undefined : { length };
     this.accounts.addBytes(account, storageKey, growth(storageKey, before, value.length));
     this.setParts(storageKey, [value], before);
   }
 
   /** Writes the concatenation of `parts` over the value `before`. The caller updates the accounts. */
-  setParts(storageKey: Uint8Array, parts: readonly Uint8Array[], before: Uint8Array | undefined): void {
+  setParts(storageKey: Uint8Array, parts: readonly Uint8Array[], before: Sized | undefined): void {
     this.bytes += growth(storageKey, before, lengthOf(parts));
     this.steps += WRITE_STEPS;
     this.tree.put(storageKey, ...parts);
   }
 
   remove(storageKey: Uint8Array, account = POOL_ACCOUNT): void {
-    const before = this.tree.get(storageKey);
-    if (before === undefined) return;
-    this.accounts.addBytes(account, storageKey, -storageKey.length - before.length);
-    this.bytes -= storageKey.length + before.length;
+    const length = this.tree.valueLength(storageKey);
+    if (length === undefined) return;
+    this.accounts.addBytes(account, storageKey, -storageKey.length - length);
+    this.bytes -= storageKey.length + length;
     this.steps += WRITE_STEPS;
     this.tree.delete(storageKey);
   }
@@ -93,5 +96,5 @@ export class Store {
 }
 
 /** Returns the number of bytes by which the state grows when a storage key receives a value of the given length. */
-export const growth = (storageKey: Uint8Array, before: Uint8Array | undefined, length: number): number =>
+export const growth = (storageKey: Uint8Array, before: Sized | undefined, length: number): number =>
   length + (before === undefined ? storageKey.length : -before.length);

@@ -108,8 +108,8 @@ export class TicketRegistry {
   }
 
   find(kind: string, key: string): Ticket | undefined {
-    const stored = this.parts.store.tree.get(keyIndexKey(kind, key));
-    return stored && this.get(new Reader(stored).u64());
+    const id = this.idWith(kind, key);
+    return id === undefined ? undefined : this.get(id);
   }
 
   /**
@@ -138,7 +138,7 @@ export class TicketRegistry {
     const storageKey = storageKeyIn('ticket', id);
     const ofAccount = account === POOL_ACCOUNT ? 0 : storageKey.length + account.length;
     const ofKey = keyIndexKey(kind, key).length + 8;
-    return storageKey.length + (this.parts.store.tree.get(storageKey)?.length ?? 0) + ofKey + ofAccount;
+    return storageKey.length + (this.parts.store.tree.valueLength(storageKey) ?? 0) + ofKey + ofAccount;
   }
 
   list(filter: TicketFilter, scope = UNRESTRICTED): TicketOutcomes['list_tickets'] {
@@ -245,7 +245,7 @@ export class TicketRegistry {
   delete({ id, kind, key }: Ticket, storageKey: Uint8Array): void {
     const { store } = this.parts;
     const account = this.accountOf(id);
-    if (this.find(kind, key)?.id === id) store.remove(keyIndexKey(kind, key), account);
+    if (this.idWith(kind, key) === id) store.remove(keyIndexKey(kind, key), account);
     store.remove(storageKeyIn('ticket', id), account);
     store.remove(storageKey, account);
     store.remove(storageKeyIn('ticketAccount', id), account);
@@ -256,6 +256,11 @@ export class TicketRegistry {
     const ticket = this.get(id);
     invariant(ticket !== undefined, 'a ticket that an index refers to must exist');
     return ticket;
+  }
+
+  private idWith(kind: string, key: string): number | undefined {
+    const stored = this.parts.store.tree.get(keyIndexKey(kind, key));
+    return stored && new Reader(stored).u64();
   }
 
   private remember(ticket: Ticket, votes: ExpiryVotes): void {
