@@ -30,6 +30,14 @@ class Receipt {
   readonly payer = { name: 'ada' };
 }
 
+class Money {
+  readonly cents = 5;
+  constructor(readonly unit: object = { name: 'EUR' }) {}
+  isZero(): boolean {
+    return this.cents < 1;
+  }
+}
+
 /** Like the response of superagent, whose `toJSON` includes the request. */
 class Exchange extends EventEmitter {
   toJSON(): object {
@@ -51,6 +59,7 @@ describe('the stored form of a result', () => {
     ['an error with a request', { failure }, { failure: null }],
     ['an emitter with toJSON', new Exchange(), null],
     ['a client in the value of toJSON', { toJSON: () => ({ by: new Client() }) }, { by: null }],
+    ['an instance with nested settings', { by: new Money({ settings: { headers } }) }, { by: null }],
     ['a client in a Map', new Map([['by', new Client()]]), [['by', null]]],
     [
       'a response that is a plain object',
@@ -71,6 +80,8 @@ describe('the stored form of a result', () => {
 
   it.each<[string, unknown]>([
     ['an instance of a class without methods', { receipt: new Receipt() }],
+    ['an instance with methods and only data', new Money()],
+    ['such an instance in other data', { total: new Money(), lines: [{ price: new Money() }] }],
     ['plain data that looks like a response', { status: 200, headers: { a: 'b' }, page: 2 }],
     ['an object without a prototype', Object.assign(Object.create(null) as object, { a: { b: 1 } })],
   ])('keeps all of %s', (_, value) => {

@@ -2,12 +2,15 @@ import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
 
 // Decides which parts of an effect's return value a store keeps. Objects with behaviour, such as clients, sockets and
-// the settings of a request, hold credentials under any name, so only data is kept.
+// the settings of a request, hold credentials, so only data is kept.
 
 /** The fields of an HTTP response that are kept. The others describe the request and the session. */
 const RESPONSE_FIELDS = ['status', 'statusCode', 'statusText', 'ok', 'data', 'body'];
 /** The fields in which HTTP libraries attach a request to its response. */
 const REQUEST_FIELDS = ['request', 'req', 'config'];
+/** Matches the names of fields that suggest a client or its settings. */
+const CLIENT_FIELD = /^_|key|token|secret|pass|auth|cred|cookie|jwt|bearer|header|session|url|uri|dsn|host|connection/i;
+const VALUE_DEPTH_MAX = 8;
 
 type Fields = Record<string, unknown>;
 
@@ -52,6 +55,16 @@ function hasBehaviour(value: unknown): boolean {
   return classesOf(value).some(declaresMethods) || Object.values(value).some(holdsFunction);
 }
 
+/** Returns true if nothing in a value suggests a client, as in an amount of money that has methods for arithmetic. */
+function isValueObject(value: unknown, parents: readonly object[] = []): boolean {
+  if (!isObject(value)) return !isFunction(value);
+  if (types.isDate(value)) return true;
+  const isOpaque = isLive(value) || !['Object', 'Array'].includes(tagOf(value));
+  if (isOpaque || parents.includes(value) || parents.length === VALUE_DEPTH_MAX) return false;
+  const path = [...parents, value];
+  return Object.entries(value).every(([name, field]) => !CLIENT_FIELD.test(name) && isValueObject(field, path));
+}
+
 const hasStatus = (value: Fields): boolean => typeof (value['status'] ?? value['statusCode']) === 'number';
 
 /** A response can also be plain data, such as the value of its `toJSON`. Returns undefined if it has no request. */
@@ -65,12 +78,13 @@ const isResponse = (value: Fields): boolean =>
   'headers' in value && hasStatus(value) && [value, ...Object.values(value)].some(hasBehaviour);
 
 /**
- * Returns the part of an object that is data, or undefined if all of it is. An object with behaviour that the effect
- * has returned, alone or in a list, keeps its public fields that hold no other object. Anywhere else, it may be a client.
+ * Returns the part of an object that is data, or undefined if all of it is. An object that may be a client keeps its
+ * public fields that hold no other object, but only if the effect has returned it, alone or in a list.
  */
 function dataPart(value: Fields, isOutermost: boolean): Fields | null | undefined {
   if (isResponse(value)) return Object.fromEntries(RESPONSE_FIELDS.map((name) => [name, value[name]]));
   if (!hasBehaviour(value)) return withoutRequest(value);
+  if (isValueObject(value)) return undefined;
   if (!isOutermost || isLive(value)) return null;
   const isKept = ([name, field]: [string, unknown]): boolean =>
     !name.startsWith('_') && (!isObject(field) || Array.isArray(field) || types.isDate(field));
