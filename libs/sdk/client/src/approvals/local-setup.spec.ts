@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { genesisToJson } from '@concordat/protocol';
 import { connect } from '../swarm/connect';
-import { HISTORY, OPERATOR } from '../testing/state-link';
+import { HISTORY, linkOfProtocol, OPERATOR } from '../testing/state-link';
 import { TicketScene } from '../testing/ticket-scene';
 import { ensureLocalPolicy, withPolicyAdvice } from './local-setup';
 import { StateError } from '../state/state-error';
@@ -35,6 +35,17 @@ it('ensureLocalPolicy creates a policy for a new ticket kind, and never replaces
     { name: 'deploy', rule: 1, receipt_ms: 300_000, requesters: [payer.tickets.id], approvers: [{ name: 'user' }] },
     { name: 'payments', version: 1 },
   ]);
+});
+
+it.each([
+  [4, undefined],
+  [5, true],
+])('in protocol %i, the new policy has `shrink_early` %s', async (protocol, shrinksEarly) => {
+  const { link, payer } = new TicketScene(linkOfProtocol(protocol));
+  jest.mocked(connect).mockImplementation(() => Promise.resolve(link.client(OPERATOR.privateKey)));
+  writeFileSync(join(folder, 'operator.json'), '');
+  await ensureLocalPolicy({ folder, genesis: genesisToJson(HISTORY.genesis), servers: [] }, payer.tickets, 'deploy');
+  expect((await payer.tickets.policy('deploy')).shrink_early).toBe(shrinksEarly);
 });
 
 it.each([

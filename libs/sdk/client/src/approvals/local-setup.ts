@@ -11,6 +11,7 @@ import type { LocalSwarm } from '../contexts/local-swarm';
 import { ensureDefaultKey } from './default-files';
 
 const LIFE_DAYS = 7;
+const SHRINKING_PROTOCOL = 5;
 
 const schemeOf = (genesis: unknown): SignatureScheme => genesisFromJson(genesis).table.signatureScheme;
 
@@ -52,10 +53,11 @@ export async function ensureLocalPolicy(
   ensureDefaultKey(approverFile, scheme, remedy);
   const approvers = [{ id: clientIdOf(readKeyFile(approverFile)), name: 'user' }];
   const parties = { requesters: [tickets.id], executors: [tickets.id], approvers };
+  const shrinking = tickets.loopParts.protocol() >= SHRINKING_PROTOCOL && { shrink_early: true };
   const operator = await connect({ servers, genesis, keyFile });
   try {
     await operator.tickets.setPolicy(
-      { name: kind, kinds: [kind], ...parties, rule: 1, life_ms: LIFE_DAYS * DAY_MS, ...terms },
+      { name: kind, kinds: [kind], ...parties, rule: 1, life_ms: LIFE_DAYS * DAY_MS, ...shrinking, ...terms },
       options,
     );
   } finally {
