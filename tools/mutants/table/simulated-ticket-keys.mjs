@@ -32,6 +32,7 @@ const COPIED = {
     ['replaced-key-accepted', 'client-access'],
     ['replacement-proof-unchecked', 'client-replacement'],
     ['new-key-has-own-id', 'client-ownership'],
+    ['new-key-escapes-own-halt', 'ticket-state'],
   ],
   ownership: [
     ['owner-of-any-party', 'client-ownership'],

@@ -78,6 +78,7 @@ export class OperatorsChecker {
       else if (op === 'withdraw_change') this.checkWithdrawal(request);
       else if (findEffect(operation) !== undefined) this.checkDirect(request, operation as StateChange['request']);
       if (view !== undefined && (op === 'finish' || op === 'expire_tickets')) this.adoptAutomaticHalts(request, view);
+      this.moveHalt(request);
     }
     this.factsAt.set(block.sequence, this.facts);
   }
@@ -199,6 +200,15 @@ export class OperatorsChecker {
   private adoptAutomaticHalts({ before, revision }: ExecutedRequest, view: StateView): void {
     for (const { scope, name, by } of ticketChanges(view, before, revision).halts)
       if (by === '') this.adoptRequest({ op: 'halt', scope, name }, revision, by);
+  }
+
+  private moveHalt({ replaced, revision }: ExecutedRequest): void {
+    if (replaced === undefined) return;
+    const resume = { op: 'resume', scope: 'agent', name: replaced.key_id } as const;
+    const { item } = effectOf(resume);
+    if (!this.facts.has(item)) return;
+    this.adoptRequest({ op: 'halt', scope: 'agent', name: replaced.id }, revision, this.halts.get(item)?.by ?? '');
+    this.adoptRequest(resume, revision, '');
   }
 
   private adoptRequest(request: StateChange['request'], revision: number, by: string): void {

@@ -1,4 +1,5 @@
 import { isFailure, type PolicyTerms, type TicketView } from '@concordat/shared-state';
+import { replacedIn } from '../operators/request-effects';
 import type { Step } from '../tickets/ticket-log';
 import type { Blame } from '../watch';
 import { SWARM } from './locks';
@@ -94,6 +95,8 @@ export class TermsChecker {
       this.blame('ticket-permission', SWARM, `${operation.op} by a client that is not an operator`);
     if (operation.op === 'halt') this.halts.add(`${operation.scope}/${operation.name ?? ''}`);
     if (operation.op === 'resume') this.halts.delete(`${operation.scope}/${operation.name ?? ''}`);
+    const replaced = replacedIn(result);
+    if (replaced && this.halts.delete(`agent/${String(replaced.key_id)}`)) this.halts.add(`agent/${replaced.id}`);
     if (operation.op === 'set_policy') for (const kind of operation.kinds) this.policies.set(kind, operation);
     if (operation.op === 'set_budget') {
       const { name, limit, window_ms: windowMs } = operation;

@@ -1,8 +1,10 @@
 import type { CommittedBlock } from '@concordat/consensus';
 import { toBase64Url, utf8Text, type MemberIndex } from '@concordat/protocol';
-import { isFailure, type Result } from '@concordat/shared-state';
+import { isFailure, type AdmittedClient, type Result } from '@concordat/shared-state';
 import { requestsIn } from '../state/executed-requests';
 import { StateLog } from '../state/state-log';
+import { resultOfChange } from './authority';
+import { replacedIn } from './request-effects';
 
 /** An executed state or system request. */
 export interface ExecutedRequest {
@@ -17,6 +19,8 @@ export interface ExecutedRequest {
   readonly sender: string;
   /** The error code, the status of an approval, `ok`, or `invalid` for a rejected system request. */
   readonly status: string;
+  /** The client whose key has been replaced. */
+  readonly replaced?: AdmittedClient | undefined;
 }
 
 function statusOf(result: Result | undefined): string {
@@ -54,7 +58,8 @@ export class OperatorLog extends StateLog {
       const status = isInvalid ? 'invalid' : statusOf(result);
       const before = this.revision;
       this.revision = result?.revision ?? before;
-      requests.push({ id, before, revision: this.revision, isSystem, text: utf8Text(value), sender, status });
+      const replaced = result && replacedIn(resultOfChange(result) ?? result);
+      requests.push({ id, before, revision: this.revision, isSystem, text: utf8Text(value), sender, status, replaced });
     }
     this.blocks.push({ sequence, logTime, requests, revision: this.revision });
   }

@@ -1,5 +1,5 @@
 import { invariant } from '@concordat/protocol';
-import type { StateChange, StateOperation } from '@concordat/shared-state';
+import type { AdmittedClient, Result, StateChange, StateOperation } from '@concordat/shared-state';
 
 /** What a state request does when it has operator rights. */
 export interface RequestEffect {
@@ -55,6 +55,12 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
     default:
       return undefined;
   }
+}
+
+/** Returns the client that a result contains, if its key was replaced. A halt of its new key is then its own. */
+export function replacedIn(result: Result | undefined): AdmittedClient | undefined {
+  const { client } = (result ?? {}) as { readonly client?: AdmittedClient };
+  return client?.key_id === undefined ? undefined : client;
 }
 
 /** Returns the effect of the request inside a change. */

@@ -18,10 +18,13 @@ class Replacements {
   /** Keys that a policy lists, or that request tickets, under their own ids. */
   private readonly listed: Identity;
   private readonly requesting: Identity;
+  /** A key that is offered once operators have halted it under its own id. */
+  private spare: Identity;
 
   constructor({ keys }: Stage) {
     this.listed = keys.add();
     this.requesting = keys.add();
+    this.spare = keys.add();
   }
 
   /** Returns the policies, which may name a client by the id of its current key. Their tickets wait for many votes. */
@@ -44,18 +47,25 @@ class Replacements {
     const client = view.clients.get(id);
     if (client?.state === 'revoked' && random.chance(0.4)) admitNamesake(stage, client);
     const isHalted = view.tickets.halts.all.some(({ name }) => name === id);
+    const isSpareHalted = view.tickets.halts.all.some(({ name }) => name === this.spare.id);
+    const next = isSpareHalted ? this.spare : undefined;
+    if (isSpareHalted) this.spare = stage.keys.add();
     const other = random.pick<StateOperation[]>([
       this.policies(stage),
       [{ op: 'set_namespace', prefix: random.pick(NAMESPACES), writers: [keyId] }],
       [{ op: isHalted ? 'resume' : 'halt', scope: 'agent', name: id }],
       random.chance(0.4) ? [{ op: 'revoke_client', id }] : [],
-      [],
+      isSpareHalted ? [] : [{ op: 'halt', scope: 'agent', name: this.spare.id }],
     ]);
     if (random.chance(0.3))
       sender.asGateway(random.pick(parties), [
         random.chance(0.7) ? this.valid(stage, id) : { op: 'revoke_client', id: keyId },
       ]);
-    govern([...other, random.chance(0.55) ? this.valid(stage, id) : this.invalid(stage, id)].map(asChange));
+    govern(
+      [...other, isSpareHalted || random.chance(0.55) ? this.valid(stage, id, next) : this.invalid(stage, id)].map(
+        asChange,
+      ),
+    );
     if (random.chance(0.3)) sender.asClient(this.requesting, [this.ask(stage, JOB)]);
     if (random.chance(0.4)) administer(stage, random.pick(voters));
     const older = this.offered.filter((each) => view.clients.get(stage.keys.idOf(each.publicKey)) !== undefined);
