@@ -185,12 +185,16 @@ export const ADMITTED_CLIENTS = [
   ...killedBy(ISOLATION, 'only the cancelled lock calls of its own share are displaced by a client', {
     'cancellations-shared': [`${STATE}/cancelled-calls`, 'accounts.partyOf(caller.account)', "'all'"],
   }),
-  ...killedBy(RETENTION, 'gets the quota that old tickets used, but not before their retention time has passed', {
-    'old-tickets-kept': [MACHINE, 'this.tickets.dropExpired(time)', 'false'],
-    'tickets-dropped-early': [TICKETS, 'registry.drop(time,', 'registry.drop(time + 1,'],
-  }),
+  ...killedBy(
+    RETENTION,
+    'gets the quota that old tickets used, but not before their retention time has passed (protocol 4)',
+    {
+      'old-tickets-kept': [MACHINE, 'this.tickets.dropExpired(time)', 'false'],
+      'tickets-dropped-early': [TICKETS, 'registry.drop(time,', 'registry.drop(time + 1,'],
+    },
+  ),
   ...killedBy(RETENTION, 'frees the quota that expired uploads used', {
-    'expired-uploads-kept': [TICKETS, 'large.uploads.dropExpired(time);', ''],
+    'expired-uploads-kept': [TICKETS, 'this.large.uploads.dropExpired(time);', ''],
   }),
   ...killedBy(RETENTION, 'drops at most 256 old tickets, while reads and later writes drop none', {
     'every-write-drops': [MACHINE, 'this.batchHasWrite = true;', ''],

@@ -161,7 +161,7 @@ export const CONTEXTS = [
     section: '7.13',
     rule: 'A state with applications needs a successor with protocol 4.',
     patches: [patch('recovery/successor', '!hasAppData(pages)', 'true')],
-    killers: [test('recovery/snapshot', 'cannot start a successor below protocol 4')],
+    killers: [test('recovery/snapshot', 'cannot start a successor whose protocol would ignore a part of it')],
   },
   {
     name: 'successor-drops-client-rules',

@@ -47,7 +47,7 @@ export const FRAMEWORKS = [
     section: '15',
     rule: 'A resumed call that may have run does not run again.',
     patches: [patch(LOOKUP, 'all.find(hasStarted)', 'undefined')],
-    killers: [test(LOOKUP, 'does not repeat a resumed call whose history has changed since it ran')],
+    killers: [test(LOOKUP, 'does not repeat a resumed call whose history has changed since it ran (protocol 4)')],
   },
   {
     name: 'adapter-takes-unmarked-result',

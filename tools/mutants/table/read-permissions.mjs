@@ -114,11 +114,11 @@ export const READ_PERMISSIONS = [
   ]),
   ...killedBy(TICKETS, 'looks absent to a restricted client that takes no part in it', [
     ['gets-any-ticket', 'A hidden ticket is unknown.', HANDLER, ' || !scope.hasTicket(ticket)', ''],
-    ['finds-any-ticket', 'A hidden ticket is not found.', HANDLER, ' && scope.hasTicket(found)', ''],
     ['lists-any-ticket', 'A hidden ticket is not listed.', HANDLER, 'list(request, scope)', 'list(request)'],
     ['watches-any-ticket', 'A hidden ticket is not watched.', SCOPE, 'return this.hasTicket(', 'return Boolean('],
   ]),
-  ...killedBy(TICKETS, 'keeps its key while it is hidden, and does not confirm guessed arguments', [
+  ...killedBy(TICKETS, 'keeps its key while it is hidden in protocol 4, and does not confirm guessed arguments', [
+    ['finds-any-ticket', 'A hidden ticket is not found.', HANDLER, ' && scope.hasTicket(found)', ''],
     ['asks-for-hidden', '`ask` returns no hidden ticket.', HANDLER, 'scope.hasTicket(known)', 'true'],
     ['replaces-hidden', 'A hidden ticket keeps its key.', HANDLER, '!isReplaceable(known, time)', 'false'],
   ]),

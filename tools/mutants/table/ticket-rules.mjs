@@ -494,7 +494,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/ticket-registry',
-        'can be found by id and idempotency key during its retention time (keep_ms)',
+        'can be found by id and idempotency key during its retention time (keep_ms) in protocol 4',
       ),
     ],
   },

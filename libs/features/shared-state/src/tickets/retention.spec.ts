@@ -17,15 +17,18 @@ function withOldTickets(count: number, protocol = 4) {
 }
 
 describe('the first write of a batch', () => {
-  it('gets the quota that old tickets used, but not before their retention time has passed', () => {
-    const bench = new ClientBench({ budget: null });
-    bench.admit('n0', 'agent', { quota: { bytes: 2000 } });
-    bench.ticketIn('done');
-    bench.time += KEEP_MS - 1;
-    expect(bench.run('agent', PUT).error).toBe('STATE_FULL');
-    bench.time++;
-    expect(bench.run('agent', PUT).error).toBeUndefined();
-  });
+  it.each([4, 5])(
+    'gets the quota that old tickets used, but not before their retention time has passed (protocol %i)',
+    (protocol) => {
+      const bench = new ClientBench({ budget: null }, basisIn(protocol));
+      bench.admit('n0', 'agent', { quota: { bytes: 2000 } });
+      bench.ticketIn('done');
+      bench.time += KEEP_MS - 1;
+      expect(bench.run('agent', PUT).error).toBe('STATE_FULL');
+      bench.time++;
+      expect(bench.run('agent', PUT).error).toBeUndefined();
+    },
+  );
 
   it('frees the quota that expired uploads used', () => {
     const bench = new ClientBench({ budget: null });

@@ -72,20 +72,24 @@ describe('a ticket that has ended', () => {
   const has = (id: number): boolean => bench.run('agent', { op: 'get_ticket', ticket: id }).error === undefined;
   const find = () => bench.run('agent', { op: 'find_ticket', kind: 'pay', key: ASK.key }).ticket?.id;
 
-  it('can be found by id and idempotency key during its retention time (keep_ms)', () => {
-    const id = bench.ticketIn('started', { key: ASK.key });
-    bench.time += 500;
-    bench.finish(id, 'done');
-    const kept = [59_999, 1].map((ms) => {
-      bench.time += ms;
-      bench.ticketIn('asked');
-      return [has(id), find()];
-    });
-    expect(kept).toEqual([
-      [true, id],
-      [false, undefined],
-    ]);
-  });
+  it.each([4, 5])(
+    'can be found by id and idempotency key during its retention time (keep_ms) in protocol %i',
+    (protocol) => {
+      bench = new TicketBench({}, basisIn(protocol));
+      const id = bench.ticketIn('started', { key: ASK.key });
+      bench.time += 500;
+      bench.finish(id, 'done');
+      const kept = [59_999, 1].map((ms) => {
+        bench.time += ms;
+        bench.ticketIn('asked');
+        return [has(id), find()];
+      });
+      expect(kept).toEqual([
+        [true, id],
+        [false, undefined],
+      ]);
+    },
+  );
 
   it('is deleted lazily in protocol 3: each new ticket request deletes at most two old tickets', () => {
     bench = new TicketBench({}, basisIn(3));

@@ -56,10 +56,14 @@ describe('the ticket of a tool call', () => {
       expect(await gateWith().run(callIn(user), effect)).toMatchObject({ result: user, repeated: true });
   });
 
-  it('does not repeat a resumed call whose history has changed since it ran', async () => {
-    await gateWith().run(callIn('whole'), effect);
-    await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
-  });
+  it.each([4, 5])(
+    'does not repeat a resumed call whose history has changed since it ran (protocol %i)',
+    async (protocol) => {
+      scene = new ApprovalScene(linkOfProtocol(protocol));
+      await gateWith().run(callIn('whole'), effect);
+      await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
+    },
+  );
 
   it("does not repeat such a call if its run has shrunk, and had a conversation's own key", async () => {
     const first = await gateWith(pausing).waitingTicket(callIn('first'));
