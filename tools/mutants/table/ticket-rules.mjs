@@ -502,7 +502,7 @@ export const TICKET_RULES = [
     name: 'ticket-drop-takes-key',
     section: '15',
     rule: 'Dropping an old ticket does not remove the ticket key of a newer ticket.',
-    patches: [patch('shared-state/tickets/ticket-registry', 'if (this.find(kind, key)?.id === id) ', '')],
+    patches: [patch('shared-state/tickets/ticket-registry', 'if (this.idWith(kind, key) === id) ', '')],
     killers: [
       test(
         'shared-state/tickets/ticket-registry',
