@@ -11,7 +11,7 @@ import uuid
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from .lasting_data import IDENTIFIER, lasting_part, matches, named_values, names_owner, names_tenant
+from .lasting_data import IDENTIFIER, lasting_part, matches, named_values, names_credential, names_owner, names_tenant
 
 BOUND = "bound argument"
 # The most pairs of functions that one comparison inspects.
@@ -86,7 +86,9 @@ def _captured_differences(first: dict[str, object], second: dict[str, object]) -
     """Yields the differences between two sets of variables, and between those of the closures that they hold."""
     pairs: list[tuple[dict[str, object], dict[str, object], tuple[str, ...]]] = [(first, second, ())]
     for one, other, path in pairs:
-        yield from _differences(_data_in(one), _data_in(other), path)
+        found = _differences(_data_in(one), _data_in(other), path)
+        # A function that sends requests is created again when its token is renewed.
+        yield from (each for each in found if not path or not names_credential(each))
         for name, each in one.items():
             are_functions = all(isinstance(value, _FUNCTIONS) for value in (each, other.get(name)))
             if are_functions and each is not other[name] and len(pairs) < PAIRS_MAX:

@@ -59,6 +59,10 @@ def _subject_of(path: tuple[str, ...]) -> str:
     return "".join(path[-2:-1]) if path[-1] in ("id", "name") else path[-1]
 
 
+def names_credential(path: tuple[str, ...]) -> bool:
+    return matches(CREDENTIAL, _subject_of(path))
+
+
 def names_owner(path: tuple[str, ...]) -> bool:
     """Returns whether a path of fields names a user, a tenant or a credential."""
     return matches(f"{USER}|{TENANT}|{CREDENTIAL}", _subject_of(path))

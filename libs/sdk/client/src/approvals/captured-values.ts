@@ -1,6 +1,6 @@
 import type { Session } from 'node:inspector';
 import { runInThisContext } from 'node:vm';
-import { lastingPart, namesId, namesOwner, namesTenant } from './lasting-data';
+import { lastingPart, namesCredential, namesId, namesOwner, namesTenant } from './lasting-data';
 
 // Two closures of one function have the same source text, and may act for different tenants. Only V8's inspector shows
 // their variables. A session within the process opens no port.
@@ -128,7 +128,9 @@ function* capturedDifferences(first: Values, second: Values): Generator<readonly
   const pairs = [{ one: first, other: second, path: [] as string[] }];
   const held = (fn: CallableFunction): Values => capturedValues({ fn, receiver: undefined }) ?? {};
   for (const { one, other, path } of pairs) {
-    yield* differences(lastingPart(one), lastingPart(other), path);
+    const found = differences(lastingPart(one), lastingPart(other), path);
+    // A function that sends requests is created again when its token is renewed.
+    yield* found.filter((each) => path.length === 0 || !namesCredential(each));
     for (const [name, fn] of Object.entries(one)) {
       const otherFn = other[name];
       if (typeof fn === 'function' && typeof otherFn === 'function' && fn !== otherFn && pairs.length < PAIRS_MAX)

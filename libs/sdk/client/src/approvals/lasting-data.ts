@@ -67,6 +67,8 @@ function subjectOf(path: readonly string[]): string {
   return /^(id|name)$/.test(last) ? parent : last;
 }
 
+export const namesCredential = (path: readonly string[]): boolean => matches(CREDENTIAL, subjectOf(path));
+
 /** Returns true if a path of fields names a user, a tenant or a credential. */
 export const namesOwner = (path: readonly string[]): boolean =>
   [USER, TENANT, CREDENTIAL].some((pattern) => matches(pattern, subjectOf(path)));
