@@ -17,6 +17,7 @@ const genesisOf = ({ provisioned }: LockedSwarm): unknown =>
 /** A provisioned swarm with TLS, nkeys, tokens and guards, and the situations that the runbook's lines respond to. */
 export class Incidents {
   private tickets = 0;
+  private admission: Promise<unknown> | undefined;
 
   private constructor(
     readonly swarm: LockedSwarm,
@@ -92,6 +93,11 @@ export class Incidents {
     const ticket = await tickets.request({ ...action, key: `invoice-${++this.tickets}` });
     await tickets.start(ticket.id, { ...action, store: 'ledger' });
     return (await tickets.wait(ticket, { until: ['unsure'] })).id;
+  }
+
+  /** Admits the client `planner`, unless an earlier step has done so. */
+  admittedClient(): Promise<unknown> {
+    return (this.admission ??= this.shell.json('concordat party grant planner --dir . --out ~/planner'));
   }
 
   /** Sends two contradictory votes with a member's key, as a second process with that key would. Requires epoch 0. */

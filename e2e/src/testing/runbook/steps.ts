@@ -59,12 +59,17 @@ export const STEPS: Readonly<Record<string, Step>> = {
   },
   'concordat state quota': { prints: /node-0[^]*pool/ },
   'concordat client list --party PARTY': {
-    before: ({ shell }) => shell.json('concordat party grant planner --dir . --out ~/planner'),
+    before: (incidents) => incidents.admittedClient(),
     values: { PARTY: 'node-0' },
     prints: /node-0\/planner\W+active/,
   },
   'concordat party update NAME --expires 90d': { values: { NAME: 'planner' }, prints: /Updated node-0\/planner/ },
   'concordat client show PARTY/NAME': { values: { PARTY: 'node-0', NAME: 'planner' }, prints: /leases/ },
+  'concordat ticket policy update NAME --shrink-early': {
+    before: (incidents) => incidents.unsureTicket(),
+    values: { NAME: 'pay' },
+    prints: /needs the room/,
+  },
   'concordat state quota PARTY --keys N': { values: { PARTY: 'node-0', N: '4321' }, prints: /4,?321/ },
   'concordat ticket show ID': { values: TICKET, prints: /unsure/ },
   'concordat ticket settle ID OUTCOME --as-operator': { values: { ...TICKET, OUTCOME: 'done' }, prints: /done/ },
