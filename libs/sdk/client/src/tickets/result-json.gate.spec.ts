@@ -31,7 +31,7 @@ class Receipt {
 }
 
 class Money {
-  readonly cents = 5;
+  cents = 5;
   constructor(readonly unit: object = { name: 'EUR' }) {}
   isZero(): boolean {
     return this.cents < 1;
