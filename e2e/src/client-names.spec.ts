@@ -132,10 +132,12 @@ describe('the commands, with admitted clients and two operators', () => {
   it('report a full share until the operators restore its default', async () => {
     expect(await byTwo('state quota node-0 --leases 1')).toContain('set the share of node-0: leases 1');
     expect(await shown('state quota')).toContain(' 1 of 1 ');
-    expect(await shown('status')).toContain('the party node-0 uses more than 80 % of its share of leases');
+    await until('the status reports the share', async () =>
+      (await shown('status')).includes('the party node-0 uses more than 80 % of its share of leases'),
+    );
     expect(await (await fetched('/metrics')).text()).toMatch(/share_used_ratio{party="node-0",limit="leases".*} 1\n/);
     await byTwo('state quota node-0 --leases default');
-    expect(await shown('status')).not.toContain('share');
+    await until('the status no longer reports it', async () => !(await shown('status')).includes('share'));
   });
 
   it('report a client whose quota is nearly full, and name it only in the log', async () => {

@@ -70,10 +70,7 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
   get_ticket: revealing(({ ticket }) => [{ ticket: ticket.id }]),
   get_arguments: revealing(({ ticket, largeTicket }) => [{ ticket: ticket.id }, { ticket: largeTicket.id }]),
   find_ticket: revealing(({ ticket: { kind, key } }) => [{ kind, key }]),
-  equal_tickets: revealing(({ ticket: { id, kind, resource, digest } }) => [
-    { kind, resource, digest },
-    { kind, resource, digest, ticket: id },
-  ]),
+  equal_tickets: revealing(({ ticket: { kind, resource, digest } }) => [{ kind, resource, digest }]),
   list_tickets: revealing(({ ticket }) => [{}, { state: 'open', party: ticket.requester }]),
   get_policy: revealing(() => [{ name: 'private' }, { name: 'private', version: 1 }]),
   list_policies: revealing(),
