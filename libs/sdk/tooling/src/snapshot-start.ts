@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Genesis, type Predecessor, PREDECESSOR_SNAPSHOT } from '@concordat/protocol';
 import { messageOf, systemCode, usageError } from './errors';
@@ -22,7 +21,7 @@ export function checkSnapshotStart(folder: string, asked: SnapshotStart, { prede
 export function keepSnapshot(folder: string, { fromSnapshot }: SnapshotStart): void {
   if (fromSnapshot === undefined) return;
   try {
-    replaceFile(join(folder, PREDECESSOR_SNAPSHOT), readFileSync(fromSnapshot));
+    replaceFile(join(folder, PREDECESSOR_SNAPSHOT), { copyOf: fromSnapshot });
   } catch (thrown) {
     const reason = systemCode(thrown) ?? messageOf(thrown);
     throw usageError(`${fromSnapshot} cannot be copied to ${folder} (${reason}).`, { cause: thrown });

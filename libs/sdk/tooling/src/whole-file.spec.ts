@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from './testing/temporary-folder';
 import { makeFile, replaceFile } from './whole-file';
@@ -14,5 +14,13 @@ describe('atomic file writes', () => {
     replaceFile(path, 'third');
     expect([readFileSync(path, 'utf8'), readdirSync(temporary.path)]).toEqual(['third', ['key']]);
     expect(() => makeFile(join(temporary.path, 'absent', 'key'), '')).toThrow('ENOENT');
+  });
+
+  it('copies a file that exceeds its buffer, and gives the copy its own mode', () => {
+    const [original, copy] = [join(temporary.path, 'original'), join(temporary.path, 'copy')];
+    const content = Buffer.alloc(2_500_000, 'abcdefg');
+    writeFileSync(original, content, { mode: 0o644 });
+    replaceFile(copy, { copyOf: original });
+    expect([readFileSync(copy).equals(content), statSync(copy).mode & 0o777]).toEqual([true, 0o600]);
   });
 });

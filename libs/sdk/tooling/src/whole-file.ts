@@ -1,10 +1,21 @@
 import { randomBytes } from 'node:crypto';
-import { lchownSync, linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  fsyncSync,
+  lchownSync,
+  linkSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { nodeFileSystem, retryWhileBusy } from '@concordat/storage';
 import { systemCode } from './errors';
 
-type Content = string | Uint8Array;
+/** `copyOf` names a file, which may be too large for the memory. */
+type Content = string | Uint8Array | { readonly copyOf: string };
 
 /** The user and group to which root gives a file before the file gets its name. */
 export interface FileOwner {
@@ -14,6 +25,7 @@ export interface FileOwner {
 
 /** The file mode that allows access only to the owner. */
 const OWN = 0o600;
+const COPIED_BYTES = 1 << 20;
 
 /**
  * Writes a file atomically and durably, replacing any existing file. A symbolic link at `path` is replaced, never
@@ -36,6 +48,26 @@ export function makeFile(path: string, content: Content, mode = OWN, owner?: Fil
   }
 }
 
+function withDescriptor(descriptor: number, use: (descriptor: number) => void): void {
+  try {
+    use(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** `copyFileSync` would give the copy the mode of the original. */
+function copyToNewFile(from: string, to: string, mode: number): void {
+  const buffer = Buffer.alloc(COPIED_BYTES);
+  withDescriptor(openSync(from, 'r'), (source) =>
+    withDescriptor(openSync(to, 'wx', mode), (target) => {
+      for (let count = readSync(source, buffer); count > 0; count = readSync(source, buffer))
+        writeFileSync(target, buffer.subarray(0, count));
+      fsyncSync(target);
+    }),
+  );
+}
+
 function writeAtomically(
   path: string,
   content: Content,
@@ -44,7 +76,8 @@ function writeAtomically(
 ): void {
   const temporary = `${path}.${randomBytes(6).toString('hex')}.tmp`;
   try {
-    writeFileSync(temporary, content, { mode, flush: true, flag: 'wx' });
+    if (typeof content === 'object' && 'copyOf' in content) copyToNewFile(content.copyOf, temporary, mode);
+    else writeFileSync(temporary, content, { mode, flush: true, flag: 'wx' });
     if (owner !== undefined) lchownSync(temporary, owner.uid, owner.gid);
     retryWhileBusy(() => move(temporary, path));
   } finally {
