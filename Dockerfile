@@ -36,4 +36,4 @@ USER 10001:10001
 WORKDIR /tmp
 EXPOSE 8002
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["node", "/concordat/healthcheck.mjs"]
-ENTRYPOINT ["node", "--max-semi-space-size=8", "--initial-old-space-size=80", "--heap-growing-percent=100", "/concordat/app/main.cjs"]
+ENTRYPOINT ["node", "--max-semi-space-size=8", "--initial-old-space-size=80", "--heap-growing-percent=100", "--no-allocation-site-pretenuring", "/concordat/app/main.cjs"]

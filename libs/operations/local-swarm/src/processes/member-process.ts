@@ -40,12 +40,14 @@ const STOP_TIMEOUT_MS = 10_000;
  * Below 8 MB, the requests in flight outlive it, and copying them costs a busy member a tenth of its time. Parallel
  * garbage collection is off, because its threads would take cores from the other members. Without a minimum size for
  * the old generation, V8 collects the whole heap after every few MB of received batches. Without a fixed growth
- * factor, it collects the heap of a large state three times as often.
+ * factor, it collects the heap of a large state three times as often. With pretenuring, a phase in which most objects
+ * survive, such as loading the state, can make V8 allocate later garbage in the old generation.
  */
 export const MEMBER_FLAGS: readonly string[] = [
   '--max-semi-space-size=8',
   '--initial-old-space-size=80',
   '--heap-growing-percent=100',
+  '--no-allocation-site-pretenuring',
   '--single-threaded-gc',
 ];
 
