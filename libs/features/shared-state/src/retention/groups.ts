@@ -77,10 +77,14 @@ export class Groups {
     return this.byAccount.get(account)?.values() ?? [];
   }
 
+  find(account: Account, kind: string): Group | undefined {
+    return this.byAccount.get(account)?.get(kind);
+  }
+
   /** Returns the group of a ticket, and creates it if necessary. */
   groupOf(account: Account, { id, kind }: { readonly id: number; readonly kind: string }): Group {
     const counters = { tickets: 0, shrinkableBytes: 0, records: 0, counted: 0, countedSince: 0 };
-    return this.byAccount.get(account)?.get(kind) ?? this.add({ id, account, kind, ...counters });
+    return this.find(account, kind) ?? this.add({ id, account, kind, ...counters });
   }
 
   /** Adds to a group's counters. */

@@ -1,7 +1,7 @@
 import { DAY_MS, ZERO_DIGEST } from '@concordat/protocol';
 import { basisIn, Bench, idOf } from '../testing/bench';
 import { RetentionBench } from '../testing/retention-bench';
-import { ASK, outcomeOf, TERMS } from '../testing/ticket-bench';
+import { ASK, outcomeOf, TERMS, type Answer } from '../testing/ticket-bench';
 import { callerIdOf } from '../tickets/partial';
 import { RECORD_BYTES } from './key-records';
 import { maximumAfter, withValue, type Maxima } from './maxima';
@@ -98,6 +98,29 @@ it('a large batch shrinks more tickets than it requests', () => {
   plain.time += TERMS.keep_ms!;
   for (let serial = 0; serial < 300; serial++) plain.envelope('agent', [{ ...ASK, key: `new-${serial}` }]);
   expect(ids.filter((id) => plain.state.tickets.registry.get(id))).toEqual([]);
+});
+
+it.each([
+  [{ keep_ms: DAY_MS, remember_ms: 2 * DAY_MS }, 1],
+  [{ keep_ms: DAY_MS - 2, remember_ms: 2 * DAY_MS }, 0],
+  [{ keep_ms: DAY_MS, remember_ms: 0 }, 0],
+])('a ticket of a busy group waits up to ten minutes only if it is kept long and remembered: %j', (terms, waiting) => {
+  const plain = new Bench();
+  plain.time = DAY_MS + 1;
+  plain.ask('operator', { op: 'set_policy', ...TERMS, rule: 0, budget: null, ...terms });
+  const ids = Array.from({ length: 1001 }, (_, serial) => {
+    const asked = plain.ask('agent', { ...ASK, key: `${serial}` }) as Answer;
+    const { id: ticket, kind, resource, digest } = asked.ticket!;
+    plain.ask('payer', { op: 'start', ticket, kind, resource, digest, store: 'disk' });
+    plain.ask('payer', { op: 'finish', ticket, outcome: 'done' });
+    return ticket;
+  });
+  const wholeAfter = (ms: number) => {
+    plain.time += ms;
+    for (let batch = 0; batch < 4; batch++) plain.ask('other', { op: 'renew', leases: [] });
+    return ids.filter((id) => plain.state.tickets.registry.get(id)).length;
+  };
+  expect([terms.keep_ms - 1, 1, 599_999].map(wholeAfter)).toEqual([1001, waiting, 0]);
 });
 
 describe('the periods of a policy', () => {

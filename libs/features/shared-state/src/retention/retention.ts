@@ -37,6 +37,8 @@ const CURSOR_KEY = storageKeyOf('retention', 'cursor');
 const NOTHING = new Uint8Array(0);
 /** The size of a ticket's entries in `dropping` and `shrinkable`. */
 const INDEX_BYTES = 58;
+/** The tickets of a group of this size are due at multiples of this interval. */
+const BUSY = { tickets: 1000, intervalMs: 600_000 };
 
 const shrinkablesOf = ({ id }: Group): Writer => inSpace('shrinkable').u64(id);
 const shrinkableKey = (group: Group, id: number): Uint8Array => shrinkablesOf(group).u64(id).bytes();
@@ -61,6 +63,18 @@ export class Retention {
   /** False while the index of actions may lack tickets that ended before the upgrade to protocol 5. */
   get isIndexed(): boolean {
     return this.hasAdoptedAll || this.firstFrom(DROPPING) === undefined;
+  }
+
+  /**
+   * Returns the log time from which a ticket may shrink. Tickets of a busy group shrink together, because otherwise every
+   * checkpoint would copy, hash and store the pages of the oldest tickets. That never delays the reuse of a key.
+   */
+  dueTime(ticket: Ticket, earliest: number): number {
+    const group = hasRun(ticket) ? this.groups.find(this.parts.registry.accountOf(ticket.id), ticket.kind) : undefined;
+    if (group === undefined || group.tickets < BUSY.tickets) return earliest;
+    const { keepMs, rememberMs } = this.periods.recordedIn(ticket);
+    if (keepMs < DAY_MS || rememberMs < keepMs + BUSY.intervalMs) return earliest;
+    return Math.ceil(earliest / BUSY.intervalMs) * BUSY.intervalMs;
   }
 
   /** Takes over a ticket that has just ended. */
@@ -121,7 +135,7 @@ export class Retention {
     let hasShrunk = false;
     for (let left = max; left > 0; left--) {
       const first = this.firstFrom(DROPPING);
-      if (first === undefined || new Reader(first.subarray(1)).u64() > time) break;
+      if (first === undefined || new Reader(first.slice(1)).u64() > time) break;
       const ended = this.endedAt(first, time);
       const dueAt = ended.time + this.periods.of(ended.ticket).keepMs;
       if (dueAt > time) this.postpone(ended, dueAt);
@@ -154,7 +168,7 @@ export class Retention {
   /** Reads an entry of `dropping`. An entry of an older protocol has no value, and its ticket is adopted first. */
   private endedAt(storageKey: Uint8Array, now: number): Ended {
     const { store, registry } = this.parts;
-    const name = new Reader(storageKey.subarray(1));
+    const name = new Reader(storageKey.slice(1));
     const dueAt = name.u64();
     const ticket = registry.stored(name.u64());
     const value = new Reader(store.tree.get(storageKey) ?? NOTHING);

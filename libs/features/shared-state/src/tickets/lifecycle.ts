@@ -34,7 +34,7 @@ export interface LifecycleParts extends Pick<Basis, 'hash' | 'committee'> {
   readonly large: LargeArguments;
   readonly quotas: Quotas;
   /** Both are undefined before protocol 5. */
-  readonly retention: Pick<Retention, 'onEnded'> | undefined;
+  readonly retention: Pick<Retention, 'dueTime' | 'onEnded'> | undefined;
   readonly lookup: TicketLookup | undefined;
 }
 
@@ -335,8 +335,9 @@ export class Lifecycle {
     const { registry, policies, budgets, halts } = this.parts;
     const policy = policies.recordedIn(from);
     if (isFinal(change.state) && RESERVING.includes(from.state)) budgets.release(from, change.cost ?? 0, time);
-    const keepUntil = Math.max(time + policy.keep_ms, keyHeldUntil(from));
+    const earliest = Math.max(time + policy.keep_ms, keyHeldUntil(from));
     const changed = { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change };
+    const keepUntil = this.parts.retention?.dueTime(changed, earliest) ?? earliest;
     const ticket = registry.write(changed, keepUntil);
     if (isFinal(ticket.state)) {
       this.parts.large.onEnded(ticket, registry.accountOf(ticket.id));
