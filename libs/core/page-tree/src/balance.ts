@@ -1,6 +1,6 @@
-import { branchWith, joinBranches, separatorAfter, SINGLE_BRANCH, splitBranch, startsIn } from './branch';
-import { discard } from './drafts';
-import { EMPTY_LEAF, firstKeyIn, joinLeaves, leafWith, separatorOf, splitLeaf } from './leaf';
+import { joinBranches, separatorAfter, SINGLE_BRANCH, splitBranch, startsIn } from './branch';
+import { discard, type Drafts } from './drafts';
+import { bodyOf, EMPTY_LEAF, firstKeyIn, leafWith, separatorOf, splitLeaf } from './leaf';
 import { branchNode, childAt, leafNode, type BranchNode, type Node } from './node';
 import { compareKey, PAGE_BYTES, PAGE_BYTES_MIN } from './page';
 
@@ -12,13 +12,13 @@ import { compareKey, PAGE_BYTES, PAGE_BYTES_MIN } from './page';
 type Pair = readonly [Node, Uint8Array, Node];
 
 /** Splits an oversized node. Returns undefined if the node fits or cannot be split. */
-function split(node: Node): Pair | undefined {
+function split(drafts: Drafts, node: Node): Pair | undefined {
   const { bytes, branch } = node;
   if (branch === undefined) {
     const halves = splitLeaf(bytes);
     if (halves === undefined) return undefined;
     discard(node);
-    return [leafNode(halves[0]), halves[1], leafNode(halves[2])];
+    return [drafts.leafOf(halves[0]), halves[1], drafts.leafOf(halves[2])];
   }
   if (bytes.length <= PAGE_BYTES) return undefined;
   const [left, separator, right] = splitBranch(bytes, branch.starts);
@@ -28,9 +28,8 @@ function split(node: Node): Pair | undefined {
 }
 
 /** Replaces one child of an uncommitted branch with two. */
-function replaceWithPair(parent: BranchNode, index: number, [left, separator, right]: Pair): void {
-  parent.bytes = branchWith(parent.bytes, parent.branch.starts, [index, index], [separator]);
-  parent.branch.starts = startsIn(parent.bytes);
+function replaceWithPair(drafts: Drafts, parent: BranchNode, index: number, [left, separator, right]: Pair): void {
+  drafts.replaceChildren(parent, [index, index], separator);
   parent.branch.children.splice(index, 1, left, right);
 }
 
@@ -38,12 +37,12 @@ function replaceWithPair(parent: BranchNode, index: number, [left, separator, ri
  * Splits a child repeatedly until each part fits into a page. A leaf with a large value in the middle is split into
  * three parts.
  */
-function splitChild(parent: BranchNode, index: number): void {
-  const pair = split(childAt(parent.branch, index));
+function splitChild(drafts: Drafts, parent: BranchNode, index: number): void {
+  const pair = split(drafts, childAt(parent.branch, index));
   if (pair === undefined) return;
-  replaceWithPair(parent, index, pair);
-  splitChild(parent, index + 1);
-  splitChild(parent, index);
+  replaceWithPair(drafts, parent, index, pair);
+  splitChild(drafts, parent, index + 1);
+  splitChild(drafts, parent, index);
 }
 
 /**
@@ -52,6 +51,7 @@ function splitChild(parent: BranchNode, index: number): void {
  * again. Returns false, and changes nothing, for any other child or if the key is not new.
  */
 export function addBesideLargeLeaf(
+  drafts: Drafts,
   parent: BranchNode,
   index: number,
   key: Uint8Array,
@@ -64,53 +64,52 @@ export function addBesideLargeLeaf(
   if (order === 0) return false;
   const added = leafNode(leafWith(EMPTY_LEAF, key, parts));
   const [left, right] = order < 0 ? [child, added] : [added, child];
-  replaceWithPair(parent, index, [left, separatorOf(firstKeyIn(left.bytes), firstKeyIn(right.bytes)), right]);
+  replaceWithPair(drafts, parent, index, [left, separatorOf(firstKeyIn(left.bytes), firstKeyIn(right.bytes)), right]);
   return true;
 }
 
 /** Merges two adjacent leaves. If one is empty, the other keeps its bytes and its digest. */
-function joinLeafNodes(left: Node, right: Node): Node {
+function joinLeafNodes(drafts: Drafts, left: Node, right: Node): Node {
   if (left.bytes.length === EMPTY_LEAF.length) return right;
   if (right.bytes.length === EMPTY_LEAF.length) return left;
   discard(left);
   discard(right);
-  return leafNode(joinLeaves(left.bytes, right.bytes));
+  return drafts.leafOf(bodyOf(left.bytes), bodyOf(right.bytes));
 }
 
 /** Merges a child with its right sibling. */
-function joinChildren(parent: BranchNode, index: number): void {
+function joinChildren(drafts: Drafts, parent: BranchNode, index: number): void {
   const { bytes, branch } = parent;
   const [left, right] = [childAt(branch, index), childAt(branch, index + 1)];
   const between = separatorAfter(bytes, branch.starts, index);
   const joined =
     left.branch === undefined || right.branch === undefined
-      ? joinLeafNodes(left, right)
+      ? joinLeafNodes(drafts, left, right)
       : branchNode(joinBranches(left.bytes, between, right.bytes), [...left.branch.children, ...right.branch.children]);
-  parent.bytes = branchWith(bytes, branch.starts, [index, index + 1], []);
-  branch.starts = startsIn(parent.bytes);
+  drafts.replaceChildren(parent, [index, index + 1]);
   branch.children.splice(index, 2, joined);
 }
 
 /** Splits or merges a child whose size was `bytesBefore` before a change. The parent must be uncommitted. */
-export function balanceChild(parent: BranchNode, index: number, bytesBefore: number): void {
+export function balanceChild(drafts: Drafts, parent: BranchNode, index: number, bytesBefore: number): void {
   const bytes = childAt(parent.branch, index).bytes.length;
   // Merge only a child that has shrunk. Otherwise a small leaf next to a large value would be merged and split again on
   // every write.
   const joins = bytes < PAGE_BYTES_MIN && bytes < bytesBefore && parent.branch.children.length > 1;
   const first = joins ? Math.max(0, index - 1) : index;
-  if (joins) joinChildren(parent, first);
-  splitChild(parent, first);
+  if (joins) joinChildren(drafts, parent, first);
+  splitChild(drafts, parent, first);
 }
 
 /**
  * Rebalances the root after a change: adds a level if the root is too large, and removes a root that has only one
  * child.
  */
-export function balanceRoot(root: Node): Node {
+export function balanceRoot(drafts: Drafts, root: Node): Node {
   if (root.bytes.length > PAGE_BYTES) {
     const above = branchNode(SINGLE_BRANCH.slice(), [root]);
-    splitChild(above, 0);
+    splitChild(drafts, above, 0);
     if (above.branch.children.length > 1) return above;
   }
-  return root.branch?.children.length === 1 ? balanceRoot(childAt(root.branch, 0)) : root;
+  return root.branch?.children.length === 1 ? balanceRoot(drafts, childAt(root.branch, 0)) : root;
 }

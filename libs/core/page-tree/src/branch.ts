@@ -69,19 +69,23 @@ export function refreshDigests(page: Uint8Array, starts: Starts, digestOf: (inde
   });
 }
 
-/** Returns a copy of a page in which new children, with these separators between them, replace `first` to `last`. */
-export function branchWith(
-  page: Uint8Array,
+/**
+ * Replaces the children `first` to `last` of the page at the start of `buffer` with one new child, or with two if a
+ * separator is given. Returns a view.
+ */
+export function editBranch(
+  buffer: Uint8Array,
   starts: Starts,
   [first, last]: readonly [number, number],
-  separators: readonly Uint8Array[],
+  separator: Uint8Array | undefined,
 ): Uint8Array {
-  const before = page.subarray(0, starts[first]);
-  const after = page.subarray(digestEnd(starts, last));
-  const added = separators.reduce((sum, { length }) => sum + LENGTH_BYTES + length + DIGEST_BYTES, DIGEST_BYTES);
-  const writer = new Writer(before.length + added + after.length).raw(before).raw(STALE_DIGEST);
-  for (const separator of separators) writer.short(separator).raw(STALE_DIGEST);
-  return writer.raw(after).bytes();
+  const [end, pageEnd] = [digestEnd(starts, last), digestEnd(starts, starts.length - 1)];
+  const addedBytes = separator === undefined ? 0 : LENGTH_BYTES + separator.length + DIGEST_BYTES;
+  const newEnd = digestEnd(starts, first) + addedBytes;
+  buffer.copyWithin(newEnd, end, pageEnd);
+  const writer = new Writer(buffer.subarray(starts[first])).raw(STALE_DIGEST);
+  if (separator !== undefined) writer.short(separator).raw(STALE_DIGEST);
+  return buffer.subarray(0, newEnd + pageEnd - end);
 }
 
 /** Merges two adjacent branches, and the separator between them. */

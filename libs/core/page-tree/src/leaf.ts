@@ -92,12 +92,12 @@ export function separatorOf(below: Uint8Array, above: Uint8Array): Uint8Array {
   return above.slice(0, shared + 1);
 }
 
-/** Merges two adjacent leaves. */
-export const joinLeaves = (left: Uint8Array, right: Uint8Array): Uint8Array => concatBytes(left, right.subarray(FIRST));
+/** Returns a view of all entries of a leaf. */
+export const bodyOf = (leaf: Uint8Array): Uint8Array => leaf.subarray(FIRST);
 
 /**
- * Splits a leaf into two of about equal size, with the separator between them. Returns undefined if the leaf fits into a
- * page or has only one entry.
+ * Splits the entries of a leaf into two views of about equal size, with the separator between them. Returns undefined if
+ * the leaf fits into a page or has only one entry.
  */
 export function splitLeaf(leaf: Uint8Array): readonly [Uint8Array, Uint8Array, Uint8Array] | undefined {
   if (leaf.length <= PAGE_BYTES) return undefined;
@@ -105,5 +105,5 @@ export function splitLeaf(leaf: Uint8Array): readonly [Uint8Array, Uint8Array, U
   if (cut === leaf.length) return undefined;
   while (entryEnd(leaf, cut) <= leaf.length / 2) [last, cut] = [cut, entryEnd(leaf, cut)];
   const separator = separatorOf(keyAt(leaf, last), keyAt(leaf, cut));
-  return [leaf.slice(0, cut), separator, concatBytes(EMPTY_LEAF, leaf.subarray(cut))];
+  return [leaf.subarray(FIRST, cut), separator, leaf.subarray(cut)];
 }

@@ -1,7 +1,7 @@
 import { invariant, type Digest } from '@concordat/protocol';
 import { childIndex, childrenOf, separatorAfter, startsIn, type Starts } from './branch';
 import { entriesIn, valueIn } from './leaf';
-import { isLeaf, type Page } from './page';
+import { compareKey, isLeaf, type Page } from './page';
 
 /** The children of an inner page. */
 export interface Branch {
@@ -69,8 +69,12 @@ export function valueBelow(root: Node, key: Uint8Array): Uint8Array | undefined 
 export const valueLengthBelow = (root: Node, key: Uint8Array): number | undefined =>
   valueIn(leafFor(root, key).bytes, key)?.length;
 
-/** Yields the keys and values in ascending order, starting at the key `from`. */
-export function* entriesBelow(root: Node, from: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
+/** Yields the keys and values in ascending order, from the key `from` until a key lacks the prefix. */
+export function* entriesBelow(
+  root: Node,
+  from: Uint8Array,
+  prefix?: Uint8Array,
+): Generator<readonly [Uint8Array, Uint8Array]> {
   // Descending again for each leaf is cheaper than passing each entry through a generator for each level.
   for (let start = from; ;) {
     let node = root;
@@ -81,8 +85,11 @@ export function* entriesBelow(root: Node, from: Uint8Array): Generator<readonly 
       if (index < node.branch.children.length - 1) [fork, forkIndex] = [node, index];
       node = childAt(node.branch, index);
     }
-    if (node.draft === undefined) yield* entriesIn(node.bytes, start);
-    else for (const [key, value] of entriesIn(node.bytes, start)) yield [key.slice(), value.slice()];
+    for (const entry of entriesIn(node.bytes, start)) {
+      const [key, value] = entry;
+      if (prefix !== undefined && compareKey(key, prefix, 0, Math.min(key.length, prefix.length)) !== 0) return;
+      yield node.draft === undefined ? entry : [key.slice(), value.slice()];
+    }
     if (fork === undefined) return;
     start = separatorAfter(fork.bytes, fork.branch.starts, forkIndex);
   }

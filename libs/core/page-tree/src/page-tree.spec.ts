@@ -119,7 +119,7 @@ describe('a Merkle B-tree stored in pages', () => {
     const tree = filled(5000);
     const first = tree.commit();
     expect(first.pagesBeyond().length).toBeGreaterThan(150);
-    expect([tree.delete(keyOf(5000)), tree.commit().pagesBeyond(first)]).toEqual([false, []]);
+    expect([tree.delete(keyOf(5000)), tree.commit().pagesBeyond(first)]).toEqual([undefined, []]);
     tree.put(keyOf(1234), valueOf(0));
     const version = tree.commit();
     const pages = version.pagesBeyond(first);
@@ -152,6 +152,14 @@ describe('a Merkle B-tree stored in pages', () => {
       else tree.put(key, valueOf(n, sizes[draw(sizes.length)]));
     }
     expect(tree.commit().digest).toBe('00929702e5606784f3873112af77c5c9e03d7d5cfeb494146c8f8e781fd749da');
+  });
+
+  it('lists entries until a key lacks the prefix', () => {
+    const tree = filled(500);
+    const count = (from: number, prefix: string) => [...tree.entries(keyOf(from), asciiBytes(prefix))].length;
+    expect([count(110, 'key/0001'), count(99, 'key/0001'), count(7, 'key/0000070'), count(0, '')]).toEqual([
+      90, 0, 0, 500,
+    ]);
   });
 
   it('does not change a returned key or value when it is written to again', () => {

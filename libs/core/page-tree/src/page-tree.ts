@@ -35,11 +35,11 @@ export class PageTree {
   }
 
   /**
-   * Yields the keys and values in ascending order, starting at the key `from`. The tree must not change during the
-   * iteration.
+   * Yields the keys and values in ascending order, starting at the key `from`, and ending before the first key that
+   * lacks the prefix. The tree must not change during the iteration.
    */
-  entries(from: Uint8Array = new Uint8Array(0)): Generator<readonly [Uint8Array, Uint8Array]> {
-    return entriesBelow(this.root, from);
+  entries(from: Uint8Array = new Uint8Array(0), prefix?: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
+    return entriesBelow(this.root, from, prefix);
   }
 
   /**
@@ -52,14 +52,14 @@ export class PageTree {
     const entryBytes = key.length + lengthOf(parts);
     if (entryBytes > ENTRY_BYTES_MAX)
       throw new RangeError(`key and value have ${entryBytes} bytes together, but the maximum is ${ENTRY_BYTES_MAX}`);
-    this.root = balanceRoot(changed(this.drafts, this.root, key, parts));
+    this.write(key, parts);
   }
 
-  /** Deletes a key. Returns false if the key was absent. */
-  delete(key: Uint8Array): boolean {
-    if (this.valueLength(key) === undefined) return false;
-    this.root = balanceRoot(changed(this.drafts, this.root, key, undefined));
-    return true;
+  /** Deletes a key. Returns the length of its value, or undefined if the key was absent. */
+  delete(key: Uint8Array): number | undefined {
+    const length = this.valueLength(key);
+    if (length !== undefined) this.write(key, undefined);
+    return length;
   }
 
   /** Returns an immutable version of the current tree. Hashes only the pages that changed since the last call. */
@@ -74,6 +74,12 @@ export class PageTree {
     };
     return new Version(commitNode(this.root), this.root);
   }
+
+  private write(key: Uint8Array, parts: readonly Uint8Array[] | undefined): void {
+    const { drafts } = this;
+    if (drafts.isFull) drafts.finish();
+    this.root = balanceRoot(drafts, changed(drafts, this.root, key, parts));
+  }
 }
 
 /**
@@ -85,11 +91,11 @@ function changed(drafts: Drafts, node: Node, key: Uint8Array, parts: readonly Ui
   const { starts, children } = node.branch;
   const own = node.digest === undefined ? node : branchNode(node.bytes.slice(), [...children], starts);
   const index = childIndex(own.bytes, starts, key);
-  if (parts !== undefined && addBesideLargeLeaf(own, index, key, parts)) return own;
+  if (parts !== undefined && addBesideLargeLeaf(drafts, own, index, key, parts)) return own;
   const child = childAt(own.branch, index);
   const bytesBefore = child.bytes.length;
   own.branch.children[index] = changed(drafts, child, key, parts);
   markStale(own.bytes, starts, index);
-  balanceChild(own, index, bytesBefore);
+  balanceChild(drafts, own, index, bytesBefore);
   return own;
 }

@@ -8,7 +8,7 @@ export {
 } from './transport/access-proof';
 export { bareToken, bearerProtocol, tokenOfProtocol } from './transport/bearer-protocol';
 export { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
-export { utf8Bytes, utf8Length, utf8Text } from './utf8';
+export { temporaryUtf8, utf8Bytes, utf8Length, utf8Text } from './utf8';
 export {
   blockDigest,
   blockOf,

@@ -19,6 +19,8 @@ const SCRATCH_UNITS = 64 * 1024;
 const scratch = new Uint8Array(3 * SCRATCH_UNITS);
 /** Below this many code units, a loop is faster than a call to the encoder. */
 const SHORT_UNITS = 32;
+/** V8 keeps an array of up to this size on its heap. The decoder would move it out, which is slow. */
+const HEAP_BYTES = 64;
 
 const LONE_SURROGATE = /[\ud800-\udfff]/u;
 const isSurrogate = (unit: number): boolean => unit >= 0xd800 && unit < 0xe000;
@@ -74,8 +76,20 @@ export function temporaryUtf8(text: string): Uint8Array {
   return scratch.subarray(0, encoder.encodeInto(text, scratch).written);
 }
 
+/** Returns the text of a few bytes, or undefined if one is outside ASCII. */
+function asciiOnlyText(bytes: Uint8Array): string | undefined {
+  const codes: number[] = [];
+  for (const byte of bytes) {
+    if (byte >= 0x80) return undefined;
+    codes.push(byte);
+  }
+  return String.fromCharCode(...codes);
+}
+
 /** Decodes UTF-8. Throws a RangeError for invalid input, including overlong forms and surrogates. */
 export function utf8Text(bytes: Uint8Array): string {
+  const ascii = bytes.length <= HEAP_BYTES ? asciiOnlyText(bytes) : undefined;
+  if (ascii !== undefined) return ascii;
   try {
     return decoder.decode(bytes);
   } catch (cause) {

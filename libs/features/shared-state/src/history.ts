@@ -111,7 +111,7 @@ export class History {
     [this.group, this.groupBytes] = [[], 0];
     while (this.bytes > limits.history_bytes) {
       const [[storageKey, group] = [ALL, NOTHING]] = this.store.below(ALL);
-      this.compacted = new Reader(storageKey.subarray(1)).u64();
+      this.compacted = new Reader(storageKey.slice(1)).u64();
       this.bytes -= group.length;
       tree.delete(storageKey);
     }

@@ -1,7 +1,6 @@
 import { lengthOf, PageTree, type Version } from '@concordat/page-tree';
 import type { Hash, Reader, Writer } from '@concordat/protocol';
 import { Accounts, POOL_ACCOUNT } from './clients/accounts';
-import { startsWith } from './layout';
 import { DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
 import { full, type Failure } from './results';
 
@@ -52,12 +51,11 @@ export class Store {
   }
 
   remove(storageKey: Uint8Array, account = POOL_ACCOUNT): void {
-    const length = this.tree.valueLength(storageKey);
+    const length = this.tree.delete(storageKey);
     if (length === undefined) return;
     this.accounts.addBytes(account, storageKey, -storageKey.length - length);
     this.bytes -= storageKey.length + length;
     this.steps += WRITE_STEPS;
-    this.tree.delete(storageKey);
   }
 
   /**
@@ -65,8 +63,7 @@ export class Store {
    * tree must not change during the iteration.
    */
   *below(prefix: Uint8Array, from = prefix): Generator<readonly [Uint8Array, Uint8Array]> {
-    for (const entry of this.tree.entries(from)) {
-      if (!startsWith(entry[0], prefix)) return;
+    for (const entry of this.tree.entries(from, prefix)) {
       this.steps++;
       yield entry;
     }

@@ -1,4 +1,4 @@
-import { equalBytes, fromHex, invariant, Reader, toHex, utf8Bytes, Writer, type Hash } from '@concordat/protocol';
+import { equalBytes, fromHex, invariant, Reader, temporaryUtf8, toHex, Writer, type Hash } from '@concordat/protocol';
 import { inSpace } from '../layout';
 import type { Store } from '../store';
 import { callerIdOf } from '../tickets/partial';
@@ -103,9 +103,14 @@ export class KeyRecords {
   firstExpiry(): RecordExpiry | undefined {
     const [first] = this.store.below(inSpace('recordExpiry').bytes());
     if (first === undefined) return undefined;
-    const name = new Reader(first[0].subarray(1));
+    const name = new Reader(first[0].slice(1));
     const value = new Reader(first[1]);
-    return { dueAt: name.u64(), keyHash: name.raw(HASH_BYTES), endedAt: value.u64(), lifeMs: value.u32() * 1000 };
+    return {
+      dueAt: name.u64(),
+      keyHash: first[0].slice(-HASH_BYTES),
+      endedAt: value.u64(),
+      lifeMs: value.u32() * 1000,
+    };
   }
 
   recordOf({ keyHash }: RecordExpiry): KeyRecord {
@@ -151,6 +156,6 @@ export class KeyRecords {
   }
 
   private hashOf(text: string): Uint8Array {
-    return this.hash(utf8Bytes(text)).subarray(0, HASH_BYTES);
+    return this.hash(temporaryUtf8(text)).slice(0, HASH_BYTES);
   }
 }
