@@ -84,4 +84,11 @@ export const STORED_RESULTS = [
     patches: [patch(JSON_FORM, 'return withoutRequest(value);', 'return undefined;')],
     killers: [test(JSON_FORM, 'omits the credentials of a response without behaviour')],
   },
+  {
+    name: 'stored-instance-keeps-a-token-in-its-url',
+    section: '15',
+    rule: 'A store keeps no nested instance whose URL holds a credential.',
+    patches: [patch(JSON_FORM, '!holdsCredential(String(value))', 'true')],
+    killers: [test(JSON_FORM, 'omits the credentials of a URL with a token')],
+  },
 ];

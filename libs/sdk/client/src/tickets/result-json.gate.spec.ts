@@ -38,6 +38,8 @@ class Money {
   }
 }
 
+const withFields = (fields: object): object => ({ by: Object.assign(new Money(), fields) });
+
 /** Like the response of superagent, whose `toJSON` includes the request. */
 class Exchange extends EventEmitter {
   toJSON(): object {
@@ -60,6 +62,12 @@ describe('the stored form of a result', () => {
     ['an emitter with toJSON', new Exchange(), null],
     ['a client in the value of toJSON', { toJSON: () => ({ by: new Client() }) }, { by: null }],
     ['an instance with nested settings', { by: new Money({ settings: { headers } }) }, { by: null }],
+    ['a URL with a password', withFields({ url: `postgres://ada:${TOKEN}@db.example` }), { by: null }],
+    ['a URL with a token', withFields({ url: `/pay?page=1&access_token=${TOKEN}` }), { by: null }],
+    ['a URL object with a token', withFields({ at: new URL(`https://a.example?key=${TOKEN}`) }), { by: null }],
+    ['a request with a URL', withFields({ url: '/pay', headers }), { by: null }],
+    ['a request with a list of lines', withFields({ url: '/pay', lines: [`Bearer ${TOKEN}`] }), { by: null }],
+    ['an instance with an authorization', withFields({ authorization: TOKEN }), { by: null }],
     ['a client in a Map', new Map([['by', new Client()]]), [['by', null]]],
     [
       'a response that is a plain object',
@@ -82,10 +90,21 @@ describe('the stored form of a result', () => {
     ['an instance of a class without methods', { receipt: new Receipt() }],
     ['an instance with methods and only data', new Money()],
     ['such an instance in other data', { total: new Money(), lines: [{ price: new Money() }] }],
+    ['an instance with a URL', withFields({ url: 'https://bank.example/receipts?id=1', host: 'bank.example' })],
+    [
+      'an instance with names that only resemble secrets',
+      withFields({ _id: 1, author: 'a', passenger: 'b', keywords: [] }),
+    ],
+    ['an instance with a text that mentions a bearer', withFields({ title: 'Bearer bonds of 1990' })],
     ['plain data that looks like a response', { status: 200, headers: { a: 'b' }, page: 2 }],
     ['an object without a prototype', Object.assign(Object.create(null) as object, { a: { b: 1 } })],
   ])('keeps all of %s', (_, value) => {
     expect(stored(value)).toEqual({ outcome: 'done', cost: 0, result: JSON.stringify(value) });
+  });
+
+  it('keeps a URL object in an instance as text', () => {
+    const value = withFields({ url: new URL('https://bank.example/receipts/1') });
+    expect(stored(value).result).toBe(JSON.stringify(value));
   });
 
   it('has only the status of a response of node:http or fetch', async () => {

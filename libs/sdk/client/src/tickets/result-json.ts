@@ -8,8 +8,12 @@ import { types } from 'node:util';
 const RESPONSE_FIELDS = ['status', 'statusCode', 'statusText', 'ok', 'data', 'body'];
 /** The fields in which HTTP libraries attach a request to its response. */
 const REQUEST_FIELDS = ['request', 'req', 'config'];
-/** Matches the names of fields that suggest a client or its settings. */
-const CLIENT_FIELD = /^_|key|token|secret|pass|auth|cred|cookie|jwt|bearer|header|session|url|uri|dsn|host|connection/i;
+/** Matches the names of fields and query parameters that may hold a credential. */
+const CREDENTIAL_NAME =
+  /^_(?!id$)|key(?!word)|token|secret|pass(?!enger)|auth(?!or(?!i[sz]))|cred(?!it)|cookie|jwt|bearer|header|session|dsn|connection/i;
+/** Matches a URL with a user or a password, and the value of an Authorization header. */
+const CREDENTIAL_TEXT = /:\/\/[^\s/?#]*@|\bBearer \S+$/m;
+const QUERY_NAMES = /(?<=[?&#;])[\w.-]+(?==)/g;
 const VALUE_DEPTH_MAX = 8;
 
 type Fields = Record<string, unknown>;
@@ -55,14 +59,18 @@ function hasBehaviour(value: unknown): boolean {
   return classesOf(value).some(declaresMethods) || Object.values(value).some(holdsFunction);
 }
 
+const holdsCredential = (text: string): boolean =>
+  CREDENTIAL_TEXT.test(text) || (text.match(QUERY_NAMES) ?? []).some((name) => CREDENTIAL_NAME.test(name));
+
 /** Returns true if nothing in a value suggests a client, as in an amount of money that has methods for arithmetic. */
 function isValueObject(value: unknown, parents: readonly object[] = []): boolean {
+  if (typeof value === 'string' || value instanceof URL) return !holdsCredential(String(value));
   if (!isObject(value)) return !isFunction(value);
   if (types.isDate(value)) return true;
   const isOpaque = isLive(value) || !['Object', 'Array'].includes(tagOf(value));
   if (isOpaque || parents.includes(value) || parents.length === VALUE_DEPTH_MAX) return false;
   const path = [...parents, value];
-  return Object.entries(value).every(([name, field]) => !CLIENT_FIELD.test(name) && isValueObject(field, path));
+  return Object.entries(value).every(([name, field]) => !CREDENTIAL_NAME.test(name) && isValueObject(field, path));
 }
 
 const hasStatus = (value: Fields): boolean => typeof (value['status'] ?? value['statusCode']) === 'number';
