@@ -168,7 +168,9 @@ class Pruning(ForgetfulMember):
         shutil.rmtree(self.folder / "markers")
         for file in self.folder.glob("*.json"):
             file.write_text(json.dumps(DONE))
-        self.call("invoice-18")
+        with self.assertLogs("concordat_client") as logs:
+            self.call("invoice-18")
+        self.assertIn("can run again", logs.output[0])
         self.known.clear()
         self.call("invoice-19", day=31)
         self.assertEqual(sorted(file.name[33:] for file in self.folder.glob("*-*.*")), ["6.begun", "9.begun", "9.json"])

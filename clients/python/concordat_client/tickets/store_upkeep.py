@@ -26,10 +26,24 @@ REMEMBERED_MAX = 1_000
 # The `keep_ms` of each version of a policy, which never changes.
 _keep_times: dict[tuple[str, str, int], int] = {}
 _ended_scans: set[tuple[str, str]] = set()
+_warned_stores: set[str] = set()
 
 
 def _now_ms() -> int:
     return int(time.time() * 1000)
+
+
+def _warn_of_unmarked(store_id: str, record: str) -> None:
+    """A record of version 0.4.0 has no kind, key or digest, so only its ticket could name its marker."""
+    if store_id in _warned_stores:
+        return
+    _warned_stores.add(store_id)
+    logging.getLogger("concordat_client").warning(
+        "the ticket store has records of version 0.4.0 or older, such as %s, whose tickets this client cannot read. "
+        "Their actions can run again once the swarm has forgotten their keys: "
+        "check your own records before you retry one",
+        record,
+    )
 
 
 @contextlib.contextmanager
@@ -39,7 +53,7 @@ def _quietly() -> Iterator[None]:
         yield
     except Exception as raised:
         logging.getLogger("concordat_client").warning("cannot update or prune the ticket store: %s", raised)
-    for cache in _keep_times, _ended_scans:
+    for cache in _keep_times, _ended_scans, _warned_stores:
         if len(cache) > REMEMBERED_MAX:
             cache.clear()
 
@@ -119,6 +133,7 @@ class StoreUpkeep:
 
     def _adopt(self, pruning: StorePruning, name: str, ticket: Ticket | None) -> None:
         if ticket is None:
+            _warn_of_unmarked(self._access.store.id, name)
             # The ticket may only be hidden from this client, so the store must still show that its effect began.
             pruning.schedule(DueRecord(_now_ms() + KEEP_MS, name, keeps_begun=True))
         elif ticket["store"] == self._access.store.id:

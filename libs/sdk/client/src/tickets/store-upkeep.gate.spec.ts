@@ -188,7 +188,9 @@ describe("the pruning of a protected function's store", () => {
     rmSync(join(folder, 'markers'), { recursive: true });
     for (const file of readdirSync(folder).filter((name) => name.endsWith('.json')))
       writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(/,"check":"\w+"/, ''));
+    const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
     await pay('invoice-18');
+    expect(warned.mock.calls).toEqual([[expect.stringContaining('can run again'), 'ConcordatWarning']]);
     day(62);
     await pay('invoice-19');
     expect([filesOf(known), filesOf(forgotten)]).toEqual([[], [expect.stringMatching(/begun$/)]]);

@@ -22,6 +22,18 @@ const SCAN_ENDED = 'ended';
 /** The `keep_ms` of each version of a policy, which never changes. */
 const keepTimes = new RecentCache<number>(1_000);
 const endedScans = new RecentCache<true>(1_000);
+const warnedStores = new RecentCache<true>(1_000);
+
+/** A record of version 0.4.0 has no kind, key or digest, so only its ticket could name its marker. */
+function warnOfUnmarked(storeId: string, record: string): void {
+  if (warnedStores.get(storeId)) return;
+  warnedStores.set(storeId, true);
+  process.emitWarning(
+    `the ticket store has records of version 0.4.0 or older, such as ${record}, whose tickets this client cannot read. ` +
+      'Their actions can run again once the swarm has forgotten their keys: check your own records before you retry one',
+    'ConcordatWarning',
+  );
+}
 
 /**
  * What a call does for its store once the swarm has its ticket's outcome: it keeps the outcome in a marker and, if
@@ -130,9 +142,11 @@ export class StoreUpkeep<Transaction> {
   }
 
   private async adopt(pruning: StorePruning, name: string, ticket: Ticket | undefined): Promise<void> {
-    // The ticket may only be hidden from this client, so the store must still show that its effect began.
-    if (ticket === undefined)
+    if (ticket === undefined) {
+      warnOfUnmarked(this.access.store.id, name);
+      // The ticket may only be hidden from this client, so the store must still show that its effect began.
       return pruning.schedule({ dueMs: Date.now() + POLICY_DEFAULTS.keep_ms, ticket: name, keepsBegun: true });
+    }
     if (ticket.store !== this.access.store.id) return;
     const record = await this.recordOf(ticket);
     const end = await this.markers.remember(ticket, record);
