@@ -98,11 +98,7 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'A client rejects an invalid receipt.',
     patches: [
-      patch(
-        'client/tickets/swarm-tickets',
-        'if (this.parts.checks === undefined) return;',
-        'if (receipt !== null) return;',
-      ),
+      patch('client/tickets/fetch-receipt', 'if (parts.checks === undefined) return;', 'if (receipt !== null) return;'),
     ],
     killers: [
       test(
@@ -115,7 +111,7 @@ export const TICKET_CLIENT = [
     name: 'receipt-of-earlier-state',
     section: '15',
     rule: 'A client rejects a receipt that is older than the ticket state that the client already knows.',
-    patches: [patch('client/tickets/swarm-tickets', ' || verdict.ticket.revision < revision', '')],
+    patches: [patch('client/tickets/fetch-receipt', ' || verdict.ticket.revision < revision', '')],
     killers: [
       test(
         'client/tickets/swarm-tickets',
@@ -127,7 +123,7 @@ export const TICKET_CLIENT = [
     name: 'receipt-of-other-ticket',
     section: '15',
     rule: 'A client rejects a receipt for a different ticket.',
-    patches: [patch('client/tickets/swarm-tickets', ' || verdict.ticket.id !== id', '')],
+    patches: [patch('client/tickets/fetch-receipt', ' || verdict.ticket.id !== id', '')],
     killers: [
       test('client/tickets/swarm-tickets', 'rejects a response with another ticket, and uses an honest member instead'),
     ],
@@ -137,7 +133,7 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: "A client does not trust one member's refusal to give a receipt.",
     patches: [
-      patch('client/tickets/swarm-tickets', 'if (this.parts.checks === undefined) throw refusal;', 'throw refusal;'),
+      patch('client/tickets/fetch-receipt', 'if (parts.checks === undefined) throw refusal;', 'throw refusal;'),
     ],
     killers: [
       test(

@@ -43,7 +43,8 @@ export type {
   TicketState,
   TicketVote,
 } from '@concordat/shared-state';
-export { actionDigest, type SwarmTickets } from './tickets/swarm-tickets';
+export { actionDigest } from './tickets/action-digest';
+export type { SwarmTickets } from './tickets/swarm-tickets';
 export type {
   HaltTarget,
   SetPolicyOptions,

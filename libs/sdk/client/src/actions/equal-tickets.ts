@@ -1,6 +1,7 @@
 import type { Ticket } from '@concordat/shared-state';
 import type { CallOptions } from '../state/types';
-import { actionDigest, type SwarmTickets } from '../tickets/swarm-tickets';
+import { actionDigest } from '../tickets/action-digest';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { EqualTickets, TicketAction } from '../tickets/types';
 import type { ActionCall } from './action-call';
 import { equalAmong, latestTickets, listCandidates } from './listed-tickets';

@@ -1,7 +1,8 @@
 import { similarTo, type Ticket, TICKET_BOUNDS } from '@concordat/shared-state';
 import { hasCode } from '../state/state-error';
 import type { CallOptions } from '../state/types';
-import { actionDigest, argumentsText, type SwarmTickets } from '../tickets/swarm-tickets';
+import { actionDigest, argumentsText } from '../tickets/action-digest';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { ActionCall } from './action-call';
 import { listShared } from './shared-reads';
 import { isRejected, isUnfinished, isUnused, newestFirst } from './ticket-states';

@@ -1,7 +1,8 @@
 import { callerIdOf, type Ticket } from '@concordat/shared-state';
 import { checkedRequest, hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
-import { actionDigest, type SwarmTickets } from '../tickets/swarm-tickets';
+import { actionDigest } from '../tickets/action-digest';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { ActionCall, CommandOf } from './action-call';
 import { revokeCommand } from './advice';
 import type { EarlierRuns } from './earlier-runs';

@@ -3,7 +3,7 @@ import type { ActionCall } from '../actions/action-call';
 import { defaultKey } from '../actions/equal-tickets';
 import { AFTER_0_3_0 } from '../actions/loop-client';
 import { invalid } from '../state/state-error';
-import { argumentsText } from '../tickets/swarm-tickets';
+import { argumentsText } from '../tickets/action-digest';
 import { checkIntended, checkNotRunByAccident } from './accidental-arguments';
 import type { PerCall, RequireApprovalOptions } from './approval-options';
 

@@ -1,6 +1,6 @@
 import { RecentCache } from '@concordat/crypto';
 import type { ActionCall } from '../actions/action-call';
-import { actionDigest } from '../tickets/swarm-tickets';
+import { actionDigest } from '../tickets/action-digest';
 import type { TicketRequest } from '../tickets/types';
 import type { RequireApprovalOptions } from './approval-options';
 import { notify } from './approval-swarm';

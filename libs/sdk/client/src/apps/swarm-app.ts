@@ -3,7 +3,7 @@ import { checkProtocol } from '../state/protocol-check';
 import { checkedRequest } from '../state/state-error';
 import type { SwarmState } from '../state/swarm-state';
 import type { CallOptions } from '../state/types';
-import type { TicketParts } from '../tickets/swarm-tickets';
+import type { TicketParts } from '../tickets/ticket-parts';
 import { inputText } from './app-json';
 import { APPLICATIONS, orderOnApps } from './swarm-apps';
 import type { AppChange, AppModule, SwarmApp } from './types';

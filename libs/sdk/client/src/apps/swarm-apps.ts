@@ -3,7 +3,7 @@ import type { AppDetails, AppSummary, StateOperationName } from '@concordat/shar
 import { order, type Outcome } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
-import type { TicketParts } from '../tickets/swarm-tickets';
+import type { TicketParts } from '../tickets/ticket-parts';
 import type { DeployOptions } from './types';
 
 export const APPLICATIONS = { isIn: hasAdmittedClients, requirement: 'applications require protocol 4' };

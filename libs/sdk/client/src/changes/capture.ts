@@ -3,7 +3,8 @@ import { SwarmApps } from '../apps/swarm-apps';
 import { SwarmClients } from '../clients/swarm-clients';
 import type { Channel } from '../state/channel';
 import { SwarmState } from '../state/swarm-state';
-import { SwarmTickets, type TicketParts } from '../tickets/swarm-tickets';
+import { SwarmTickets } from '../tickets/swarm-tickets';
+import type { TicketParts } from '../tickets/ticket-parts';
 
 /** A function that makes one write to the keys, the tickets, the clients or the applications. */
 export type StateCall = (swarm: {

@@ -16,7 +16,7 @@ import { checkedRequest, checkRevision, invalid } from '../state/state-error';
 import type { CallOptions, WatchOptions } from '../state/types';
 import { changesAfter } from '../state/watch';
 import type { Trust } from '../swarm/trust';
-import type { TicketParts } from '../tickets/swarm-tickets';
+import type { TicketParts } from '../tickets/ticket-parts';
 import { APPROVAL_LIFE_MS, approvalExpiry, type ApprovalOutcome, identityOf, submitApproval } from './approvals';
 import { captureWrite, type StateCall } from './capture';
 

@@ -21,7 +21,7 @@ import {
 import { order, type Outcome } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
-import type { TicketParts } from '../tickets/swarm-tickets';
+import type { TicketParts } from '../tickets/ticket-parts';
 
 const FEATURE = { isIn: hasAdmittedClients, requirement: 'admitted clients and quotas require protocol 4' };
 const OWNERSHIP = {

@@ -1,6 +1,6 @@
 // Names from earlier releases that the client exports in Node.js and in browsers.
 import type { BallotOptions } from '../swarm/ballots';
-import { actionDigest } from '../tickets/swarm-tickets';
+import { actionDigest } from '../tickets/action-digest';
 import type { TicketAction, TicketRequest } from '../tickets/types';
 
 /** @deprecated Use {@link actionDigest}. */

@@ -1,5 +1,6 @@
 import { SignedChannel } from '../state/signed-channel';
-import { SwarmTickets, type TicketParts } from '../tickets/swarm-tickets';
+import { SwarmTickets } from '../tickets/swarm-tickets';
+import type { TicketParts } from '../tickets/ticket-parts';
 import { type Nonces, noncesFrom } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
 import { call, type SwarmLink } from './links/link';

@@ -4,7 +4,8 @@ import type { AppModule, SwarmApp } from '../apps/types';
 import { SwarmChanges } from '../changes/swarm-changes';
 import { SwarmClients } from '../clients/swarm-clients';
 import { SwarmState } from '../state/swarm-state';
-import { SwarmTickets, type TicketParts } from '../tickets/swarm-tickets';
+import { SwarmTickets } from '../tickets/swarm-tickets';
+import type { TicketParts } from '../tickets/ticket-parts';
 
 /** The features of a client that use the shared state. */
 export interface StateFeatures {

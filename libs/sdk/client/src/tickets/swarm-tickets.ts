@@ -1,12 +1,8 @@
 import { originId, portableHash, swarmId, protocolOf, utf8Length } from '@concordat/protocol';
 import {
-  argumentsDigest,
   type Ask,
-  canonicalArguments,
-  type Change,
   type Halt,
   type HaltScope,
-  isFinal,
   type Policy,
   type PolicyTerms,
   resultDigest,
@@ -18,21 +14,19 @@ import {
 } from '@concordat/shared-state';
 import type { LoopParts } from '../actions/loop-client';
 import { currentPolicy } from '../actions/replaced-approvers';
-import { type Channel, order, callLimitsOf } from '../state/channel';
-import { checkedRequest, checkRevision, hasCode, invalid, StateError } from '../state/state-error';
+import { type Channel, order } from '../state/channel';
+import { checkProtocol } from '../state/protocol-check';
+import { checkedRequest, checkRevision, invalid } from '../state/state-error';
 import type { CallOptions } from '../state/types';
-import { asStateError } from '../state/unsigned-channel';
-import { changesAfter } from '../state/watch';
-import { UnprovenError } from '../swarm/errors';
-import { call, UNVERIFIED } from '../swarm/links/link';
-import type { Proofs } from '../swarm/proofs';
-import type { Trust } from '../swarm/trust';
-import { setLongTimer, unlessAborted } from '../swarm/waiting';
+import { actionDigest, argumentsText } from './action-digest';
 import { awaitApproval } from './await-approval';
+import { fetchReceipt } from './fetch-receipt';
+import { type ArgumentsSender, askWithArguments, createSenders, readArguments } from './large-arguments';
+import { ticketChanges, waitForTicket } from './ticket-changes';
 import { TicketFeeds } from './ticket-feeds';
 import { type TicketId, ticketIdOf } from './ticket-id';
-import { type ArgumentsSender, askWithArguments, createSenders, readArguments } from './large-arguments';
-import { type TicketReceipt, verifyReceipt } from './ticket-receipt';
+import type { TicketParts } from './ticket-parts';
+import type { TicketReceipt } from './ticket-receipt';
 import type {
   AwaitApprovalOptions,
   EqualTickets,
@@ -48,39 +42,6 @@ import type {
   TicketWaitOptions,
   TicketWatchOptions,
 } from './types';
-import { checkProtocol } from '../state/protocol-check';
-
-/** The dependencies of SwarmTickets. `checks` is absent if the client has no genesis. */
-export interface TicketParts {
-  readonly channel: Channel;
-  readonly closed: AbortSignal;
-  readonly checks?: { readonly trust: Trust; readonly proofs: Proofs };
-}
-
-const SALT_LENGTH_MIN = 16;
-
-/**
- * Returns the canonical JSON of an action's arguments. Throws a StateError that names any value that JSON cannot
- * represent exactly.
- */
-export function argumentsText(value: unknown): string {
-  try {
-    return canonicalArguments(value);
-  } catch (error) {
-    throw error instanceof RangeError ? new StateError('INVALID_FIELD', error.message) : error;
-  }
-}
-
-/**
- * Returns the digest, in hex, that binds a ticket to this action. An approver can compare it with a ticket's `digest`.
- * Throws a {@link StateError} for an invalid action.
- */
-export function actionDigest({ kind, resource = '', arguments: args, salt }: TicketAction): string {
-  if (salt !== undefined && !(typeof salt === 'string' && salt.length >= SALT_LENGTH_MIN && !/\p{Cs}/u.test(salt)))
-    throw invalid('salt', `must be text of ${SALT_LENGTH_MIN} characters or more`);
-  checkedRequest({ op: 'ask', kind, key: '-', resource });
-  return argumentsDigest(portableHash, { kind, resource, arguments: argumentsText(args), salt: salt ?? '' });
-}
 
 /** Returns the fields of `equal_tickets` that describe a ticket or an action. */
 function equalQuestion(subject: TicketAction | Ticket): Readonly<Record<string, unknown>> {
@@ -97,14 +58,6 @@ function haltName(target: HaltTarget): { readonly scope: HaltScope; readonly nam
   const { kind, agent } = Object(target) as { readonly kind?: string; readonly agent?: string };
   if ((kind === undefined) === (agent === undefined)) throw invalid('target', "must be 'all', {kind} or {agent}");
   return kind === undefined ? { scope: 'agent', name: agent ?? '' } : { scope: 'kind', name: kind };
-}
-
-function toTicketChange(change: Change): TicketChange {
-  const { revision, key } = change;
-  const value: unknown = JSON.parse('value' in change ? change.value : 'null');
-  return change.kind === 'ticket'
-    ? { revision, ticket: value as Ticket }
-    : { revision, name: key.slice(1), terms: value as Policy };
 }
 
 /**
@@ -134,7 +87,7 @@ export class SwarmTickets {
       revision: async (signal) => (await order(this.channel, { op: 'tick' }, { signal })).revision,
       get: (id, signal) => this.get(id, { signal }),
       policyOf: (ticket, signal) => currentPolicy(this, ticket, { signal }),
-      watch: (prefix, after, signal) => this.changes(prefix, after, signal),
+      watch: (prefix, after, signal) => ticketChanges(this.parts, prefix, after, signal),
     });
     // A successor inherits tickets, and its genesis does not name their protocol.
     const isFirst = trust !== undefined && this.swarmId === this.originId;
@@ -287,44 +240,7 @@ export class SwarmTickets {
    * ```
    */
   async wait(ticketOrId: Ticket | TicketId, options: TicketWaitOptions = {}): Promise<Ticket> {
-    const over = new AbortController();
-    const cancel = setLongTimer(() => over.abort(), options.waitMs ?? Infinity);
-    return this.waitUntil(over.signal, ticketOrId, options).finally(cancel);
-  }
-
-  private async waitUntil(
-    waitTimeout: AbortSignal,
-    ticketOrId: Ticket | TicketId,
-    options: TicketWaitOptions,
-  ): Promise<Ticket> {
-    const { until, signal } = options;
-    const isOver = ({ state }: Ticket): boolean => isFinal(state) || (until?.includes(state) ?? state !== 'asked');
-    let { ticket, revision } =
-      typeof ticketOrId !== 'object'
-        ? await this.read(ticketOrId, options)
-        : { ticket: ticketOrId, revision: ticketOrId.revision };
-    // A watch omits the changes of a hidden ticket. This read fails instead.
-    if (ticket.partial !== undefined && !isOver(ticket)) ({ ticket, revision } = await this.read(ticket.id, options));
-    while (!isOver(ticket) && !waitTimeout.aborted) {
-      const key = `${ticket.kind}/${ticket.id}`;
-      try {
-        for await (const change of changesAfter(this.channel, { of: 'tickets', prefix: key, after: revision }, [
-          signal,
-          waitTimeout,
-          this.parts.closed,
-        ])) {
-          const ticketChange = toTicketChange(change);
-          if (change.key === key && 'ticket' in ticketChange) ({ ticket } = ticketChange);
-          if (isOver(ticket)) return ticket;
-        }
-      } catch (thrown) {
-        if (!hasCode(thrown, 'COMPACTED')) throw thrown;
-        ({ ticket, revision } = await this.read(ticket.id, options));
-      }
-      signal?.throwIfAborted();
-      this.parts.closed.throwIfAborted();
-    }
-    return ticket;
+    return waitForTicket(this.parts, ticketOrId, options);
   }
 
   /**
@@ -336,7 +252,7 @@ export class SwarmTickets {
     checkRevision('after', options.after);
     checkedRequest({ op: 'list_tickets', kind });
     const after = options.after ?? (await order(this.channel, { op: 'tick' }, options)).revision;
-    yield* this.changes(kind === undefined ? '' : `${kind}/`, after, signal);
+    yield* ticketChanges(this.parts, kind === undefined ? '' : `${kind}/`, after, signal);
   }
 
   /**
@@ -424,28 +340,7 @@ export class SwarmTickets {
     options: CallOptions = {},
   ): Promise<TicketReceipt> {
     const { id, revision } = typeof ticketOrId !== 'object' ? await this.get(ticketOrId, options) : ticketOrId;
-    const { members } = this.channel;
-    try {
-      return await members.withFailover({ ...callLimitsOf(options), race: UNVERIFIED }, async (asking) => {
-        const limits = callLimitsOf(asking);
-        const receipt = (await call(
-          members.link,
-          'get_receipt',
-          { ticket: id, at_least: revision },
-          asking,
-        )) as TicketReceipt;
-        await this.channel.confirmEpoch?.(limits);
-        await unlessAborted(this.check(receipt, { id, revision }), asking.signal);
-        return receipt;
-      });
-    } catch (thrown) {
-      const refusal = asStateError(thrown);
-      if (this.parts.checks === undefined) throw refusal;
-      // Only one member has reported that the ticket is unknown. Confirm that with a read through the log, because the
-      // client throws a StateError only if f + 1 members have signed it.
-      if (hasCode(refusal, 'UNKNOWN_TICKET')) await this.get(id, options);
-      throw thrown;
-    }
+    return fetchReceipt(this.parts, { id, revision }, options);
   }
 
   /**
@@ -533,27 +428,6 @@ export class SwarmTickets {
   /** Reads all active halts. */
   async halts(options: CallOptions = {}): Promise<readonly Halt[]> {
     return (await order(this.channel, { op: 'list_halts' }, options)).halts;
-  }
-
-  private async *changes(prefix: string, after: number, signal?: AbortSignal): AsyncGenerator<TicketChange> {
-    const question = { of: 'tickets', prefix, after } as const;
-    for await (const change of changesAfter(this.channel, question, [signal, this.parts.closed]))
-      yield toTicketChange(change);
-  }
-
-  private read(id: TicketId, options: CallOptions): Promise<{ readonly ticket: Ticket; readonly revision: number }> {
-    return order(this.channel, { op: 'get_ticket', ticket: ticketIdOf(id) }, options);
-  }
-
-  /** Verifies a receipt. A Byzantine member could return an old receipt, or the receipt of another ticket. */
-  private async check(receipt: TicketReceipt | null, { id, revision }: Pick<Ticket, 'id' | 'revision'>): Promise<void> {
-    if (this.parts.checks === undefined) return;
-    const { trust, proofs } = this.parts.checks;
-    await proofs.reach(receipt?.epoch);
-    const verdict = verifyReceipt(receipt, trust.genesis, trust.primitives, { epochs: proofs.epochs });
-    if (!verdict.holds) throw new UnprovenError(`the receipt of ticket ${id} is invalid: ${verdict.reason}`);
-    if (verdict.epoch !== proofs.epochs.newest.epoch || verdict.ticket.id !== id || verdict.ticket.revision < revision)
-      throw new UnprovenError(`the receipt is outdated, or is not for ticket ${id}`);
   }
 
   private requireProtocol(protocol: number, feature: string, options: CallOptions): Promise<void> {

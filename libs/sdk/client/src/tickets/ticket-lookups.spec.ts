@@ -1,7 +1,7 @@
 import { NO_DIGEST, type Ticket } from '@concordat/shared-state';
 import { linkOfProtocol, OPERATOR, requestsIn } from '../testing/state-link';
 import { PAYMENT, TicketScene } from '../testing/ticket-scene';
-import { actionDigest } from './swarm-tickets';
+import { actionDigest } from './action-digest';
 import type { TicketRequest } from './types';
 
 const ACTION = { kind: 'pay', resource: 'bank', arguments: PAYMENT };
