@@ -33,6 +33,7 @@ const LONGER = 'apply to existing tickets and records when they get longer';
 const SHORTER = 'apply only to new tickets when they get shorter, also after they were longer';
 const OTHER_ACTIONS = 'keeps its key from other actions, and from `again`, after it has shrunk';
 const OWN_ROOM = "shrinks only the writer's own tickets, of the kinds that allow it, for any write";
+const NO_FIT = 'shrinks no ticket for a write that would still lack a byte afterwards';
 const SUCCESSION = 'survives a succession whose log time is earlier, and ages there';
 const REVISIONS = 'shrinks and is forgotten at new revisions, from which unordered reads report that';
 const ONLY_STATE = "learns only the id and state of another client's run after";
@@ -112,6 +113,7 @@ export const TICKET_KEYS = [
       'rememberMs',
     ],
     ['shrink-without-policy', OWN_ROOM, RETENTION, 'policies.of(group.kind)?.shrink_early === true', 'true'],
+    ['shrink-without-benefit', NO_FIT, HANDLER, 'excessOf(outcome) > this.reclaimableBytes(account)', 'false'],
     ['shrink-for-other-account', OWN_ROOM, HANDLER, 'shrinkEarly(account, time', 'shrinkEarly(POOL_ACCOUNT, time'],
     [
       'shrink-slower-than-batch',

@@ -20,15 +20,23 @@ export type Growth = Partial<Holdings>;
 
 export const accountOf = ({ account }: { readonly account?: Account | undefined }): Account => account ?? POOL_ACCOUNT;
 
+/** Members sign failures, and those of protocol 4 must not change, so the excess is not one of their fields. */
+const excesses = new WeakMap<Failure, number>();
+
+/** Returns the amount by which a refused request would exceed its quota or share, or 0 for any other failure. */
+export const excessOf = (failure: Failure): number => excesses.get(failure) ?? 0;
+
 /** `holder` is the pool, a party or a client's full name. */
 function exceeded(
   whose: 'pool_share' | 'keyless_share' | 'party_share' | 'client_quota',
   holder: string,
   limit: Resource,
-  max: number,
+  { max, wanted }: { readonly max: number; readonly wanted: number },
 ): Failure {
   const params = { holder, limit, max };
-  return { ...fail('STATE_FULL', `${whose}_reached`, params), ...params };
+  const failure = { ...fail('STATE_FULL', `${whose}_reached`, params), ...params };
+  excesses.set(failure, wanted - max);
+  return failure;
 }
 
 /** Compares holdings with the quotas of clients and the shares of parties and the pool (Spec §17.3). */
@@ -103,7 +111,7 @@ export class Quotas {
     const share = this.shares.of(POOL, resource);
     const max = resource === 'bytes' && !isForTicket ? partOf(share, 1 - FOR_TICKETS) : share;
     if (max === undefined || this.heldByPool(resource) + more <= max) return undefined;
-    return exceeded('pool_share', POOL, resource, max);
+    return exceeded('pool_share', POOL, resource, { max, wanted: this.heldByPool(resource) + more });
   }
 
   private partyRefusal(account: Account, resource: keyof Holdings, more: number): Failure | undefined {
@@ -113,14 +121,15 @@ export class Quotas {
     const wanted = accounts.of(account)[resource] + more;
     if (account === keylessAccount(party)) {
       const max = partOf(share, KEYLESS_PART) ?? Infinity;
-      if (wanted > max) return exceeded('keyless_share', party, resource, max);
+      if (wanted > max) return exceeded('keyless_share', party, resource, { max, wanted });
     } else {
       const client = this.registry.byId(account);
       const max = (client && this.maxOf(client, resource)) ?? Infinity;
-      if (client !== undefined && wanted > max) return exceeded('client_quota', fullName(client), resource, max);
+      if (client !== undefined && wanted > max)
+        return exceeded('client_quota', fullName(client), resource, { max, wanted });
     }
     if (share === undefined || accounts.ofParty(party)[resource] + more <= share) return undefined;
-    return exceeded('party_share', party, resource, share);
+    return exceeded('party_share', party, resource, { max: share, wanted: accounts.ofParty(party)[resource] + more });
   }
 }
 

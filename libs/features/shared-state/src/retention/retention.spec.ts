@@ -265,7 +265,20 @@ describe('a full quota', () => {
     const count = fill(whole);
     expect(count).toBeGreaterThan(35);
     expect(bench.ask({ key: 'last' }).error).toBe('STATE_FULL');
-    expect(bench.ask({ key: `k${count - 1}` })).toMatchObject({ repeated: true, ticket: { partial: 'shrunk' } });
+    for (let index = 0; index < count; index++)
+      expect(bench.ask({ key: `k${index}` })).toMatchObject({ repeated: true, ticket: { state: 'done' } });
+  });
+
+  it('shrinks no ticket for a write that would still lack a byte afterwards', () => {
+    bench.policy({ shrink_early: true });
+    bench.policy({ name: 'wires', kinds: ['wire'] });
+    bench.pay('wire', { kind: 'wire' });
+    for (const key of ['a', 'b', 'c']) bench.pay(key);
+    const { revision } = bench.state;
+    for (let length = 4600; bench.put('agent', 'large', 'x'.repeat(length)).error !== undefined; length--)
+      expect(bench.state.revision).toBe(revision);
+    expect(bench.stored('c')).toBe('shrunk');
+    expect(bench.put('agent', 'large', `${bench.state.get('large')!.value}x`).error).toBe('STATE_FULL');
   });
 
   it("shrinks only the writer's own tickets, of the kinds that allow it, for any write", () => {

@@ -1,6 +1,7 @@
 import { hasKeyRecords } from '@concordat/protocol';
 import type { Basis } from '../callers';
-import { POOL_ACCOUNT } from '../clients/accounts';
+import { POOL_ACCOUNT, type Account } from '../clients/accounts';
+import { excessOf } from '../clients/quotas';
 import type { Caller } from '../namespaces';
 import type { Renewal } from '../expiry';
 import { fail, isFailure, type Failure } from '../results';
@@ -101,8 +102,10 @@ export class TicketHandler implements TicketView {
   withRoom({ account = POOL_ACCOUNT }: Caller, time: number, execute: () => object): object {
     let outcome = execute();
     for (const count of SHRUNK_PER_ATTEMPT) {
-      const lacksBytes = isFailure(outcome) && outcome.limit === 'bytes';
-      if (!lacksBytes || !this.retention.shrinkEarly(account, time, count)) break;
+      if (!isFailure(outcome) || outcome.limit !== 'bytes') break;
+      // Tickets would lose their arguments and votes for a write that fails anyway.
+      if (excessOf(outcome) > this.reclaimableBytes(account)) break;
+      if (!this.retention.shrinkEarly(account, time, count)) break;
       this.lastDeletion = ++this.parts.store.revision;
       outcome = execute();
     }
@@ -178,6 +181,14 @@ export class TicketHandler implements TicketView {
     const policy = this.policies.of(kind);
     if (client === undefined || (policy !== undefined && scope.hasPolicy(policy))) return undefined;
     return fail('NO_POLICY', 'kind_outside_scope', { kind, client });
+  }
+
+  /** Returns the most that an account's tickets can free by shrinking early. */
+  private reclaimableBytes(account: Account): number {
+    const groups = [...this.retention.groups.of(account)];
+    this.parts.store.steps += groups.length;
+    const allowed = groups.filter(({ kind }) => this.policies.of(kind)?.shrink_early === true);
+    return allowed.reduce((sum, { shrinkableBytes }) => sum + shrinkableBytes, 0);
   }
 
   private dropTickets(time: number): boolean {

@@ -122,6 +122,7 @@ export const EVENTS_BY_FOCUS = {
     'record_outlives_policy',
     'room_after_early_shrink',
     'full_without_shrinking',
+    'too_large_for_shrinking',
     'early_record_without_period',
     'record_kept_by_free',
     'record_outlives_gap',

@@ -9,6 +9,8 @@ export type Held = (typeof HELD)[number];
 export const ENTRY_HEAD_BYTES = 32;
 /** The entries that always belong to the pool: namespaces, the terms and periods of tickets, and the index of ended arguments. */
 const OF_POOL = 'nrpvbxfRm';
+/** The size of a key record without a caller's id, and of its entry in the index of expiries. */
+const KEY_RECORD_BYTES = 78;
 const CANCELLED_CALLS = 'X'.charCodeAt(0);
 
 const numberAt = (bytes: Uint8Array, offset: number): number => new Reader(bytes.subarray(offset)).u64();
@@ -24,6 +26,13 @@ function* entriesOf(version: Version | undefined): Generator<readonly [Uint8Arra
     yield entry;
   }
   yield* version.entries(Uint8Array.of(CANCELLED_CALLS + 1));
+}
+
+/** Returns the id of the ticket that an entry belongs to, if only a whole ticket has that entry. */
+function wholeTicketOf(space: string, name: Uint8Array, value: Uint8Array): number | undefined {
+  if ('toT'.includes(space)) return ticketIdIn(name);
+  if ('dS'.includes(space)) return numberAt(name, 8);
+  return space === 'i' ? numberAt(value, 0) : undefined;
 }
 
 interface StoredLease {
@@ -64,6 +73,7 @@ export class Census {
   private readonly recordIds = new Map<string, number>();
   private readonly parties = new Map<string, string>();
   private readonly ticketAccounts = new Map<number, string>();
+  private readonly ticketBytes = new Map<number, number>();
   private readonly uploadAccounts = new Map<string, string>();
   private readonly balances = new Map<string, Record<Held, number>>();
 
@@ -80,7 +90,9 @@ export class Census {
     }));
     for (const { space, name, value } of entries) this.readItem(space, name, value);
     for (const { space, name, value } of entries) {
-      const account = this.accountOf(space, name, value);
+      const id = wholeTicketOf(space, name, value);
+      if (id !== undefined) this.ticketBytes.set(id, (this.ticketBytes.get(id) ?? 0) + 1 + name.length + value.length);
+      const account = id === undefined ? this.accountOf(space, name, value) : this.tickets.get(id)?.account;
       // The keys of large arguments always count against the pool.
       const ofKey = space === 'L' ? POOL : account;
       if (ofKey !== undefined) this.add(ofKey, 'bytes', 1 + name.length);
@@ -104,6 +116,11 @@ export class Census {
     for (const [account, balance] of this.balances)
       if (matches(account)) for (const resource of HELD) total[resource] += balance[resource];
     return total;
+  }
+
+  /** Returns the most that the tickets with these ids free by shrinking. */
+  reclaimableBytes(ids: readonly number[]): number {
+    return ids.reduce((sum, id) => sum + (this.ticketBytes.get(id) ?? 0) - KEY_RECORD_BYTES, 0);
   }
 
   private add(account: string, resource: Held, amount: number): void {
@@ -157,17 +174,8 @@ export class Census {
         return claims.get(claimOf(value, name.subarray(0, -9)))?.account;
       case 'l':
         return leases.get(numberAt(name, 0))?.account;
-      case 't':
-      case 'o':
-      case 'T':
-        return tickets.get(ticketIdIn(name))?.account;
-      case 'i':
-      case 'd':
-        return tickets.get(space === 'i' ? numberAt(value, 0) : numberAt(name, 8))?.account;
       case 'g':
         return new Reader(value).text() || POOL;
-      case 'S':
-        return tickets.get(numberAt(name, 8))?.account;
       case 'Q':
         return firstAccounts.get(ticketIdIn(name.subarray(-8)));
       case 'j':

@@ -75,9 +75,12 @@ export class QuotaChecker {
     } else if (result.holder !== undefined) this.checkFull(step, account, result.limit as Held, result.max);
   }
 
-  /** Returns false if a request certainly fitted into the bytes of its quota and share. */
-  mayLackBytes(step: Step): boolean {
-    return this.exceeded(step, this.model.accountOf(step.actor), 'bytes', step.before).length > 0;
+  /** Returns the most bytes that a request lacks on this census, for each quota or share that it may exceed. */
+  missingBytes(step: Step, census: Census): number[] {
+    const account = this.model.accountOf(step.actor);
+    return this.exceeded(step, account, 'bytes', census).map(
+      ({ contains, maxOf }) => census.sum(contains).bytes + needOf(step, account, 'bytes') - maxOf('bytes'),
+    );
   }
 
   /** Returns the ceilings that a request may exceed, if it is executed on this census. */

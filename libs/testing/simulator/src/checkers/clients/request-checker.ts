@@ -61,7 +61,7 @@ export class RequestChecker {
     this.quotas = new QuotaChecker(model, findings);
     this.records = new RecordChecker(model, findings);
     this.work = new WorkChecker(model, findings);
-    this.retention = new RetentionChecker(model, findings);
+    this.retention = new RetentionChecker(model, findings, this.quotas);
     this.repeats = new RepeatChecker(model, findings, hash);
     this.cancellations = new CancellationChecker(model, findings);
   }
@@ -107,7 +107,7 @@ export class RequestChecker {
     const inner = unwrapped(sent);
     const step = { ...inner, request: withClientIds(this.model, inner.request) };
     if (this.isExecuted(sent, actor !== undefined, as !== undefined)) this.checkStep(step, state);
-    this.retention.checkRequest(step, () => this.quotas.mayLackBytes(step));
+    this.retention.checkRequest(step);
   }
 
   private recount(state: SharedState): void {

@@ -1,6 +1,7 @@
 import { isFailure, isRead, type StateOperation } from '@concordat/shared-state';
 import type { Census } from './census';
 import type { ClientModel, Findings, Step } from './model';
+import type { QuotaChecker } from './quotas';
 import { hasRun, isShrunk, lifeOf, type Known } from './ticket-memory';
 
 const idsOf = (tickets: readonly Known[]): number[] => tickets.map(({ ticket }) => ticket.id);
@@ -18,6 +19,7 @@ export class RetentionChecker {
   constructor(
     private readonly model: ClientModel,
     private readonly findings: Findings,
+    private readonly quotas: Pick<QuotaChecker, 'missingBytes'>,
   ) {}
 
   /** Checks the state on which the first write of a batch executes. */
@@ -39,8 +41,8 @@ export class RetentionChecker {
     this.compareRecords(after);
   }
 
-  /** Checks what a request removed, and follows its tickets. `mayLackRoom` tells whether it can have exceeded a quota. */
-  checkRequest(step: Step, mayLackRoom: () => boolean): void {
+  /** Checks what a request removed, and follows its tickets. */
+  checkRequest(step: Step): void {
     const { model, findings } = this;
     const { request, before, after } = step;
     if (model.isActive && isRead(request) && this.wholeTickets.some((known) => this.isOld(known)))
@@ -50,7 +52,6 @@ export class RetentionChecker {
     this.checkEarly(
       step,
       gone.filter((known) => !this.mayDelete(request, known)),
-      mayLackRoom,
     );
     this.noteRoom(step);
     if (before === after) return;
@@ -120,16 +121,23 @@ export class RetentionChecker {
     this.findings.expect('key-retention', 'the index of actions', sorted(indexed), idsOf(runs));
   }
 
-  /** A write that lacks bytes shrinks its account's oldest tickets, as far as their policies allow, before it fails. */
-  private checkEarly({ actor, request, result }: Step, shrunk: readonly Known[], mayLackRoom: () => boolean): void {
-    const { model, findings } = this;
+  /** A write that lacks bytes shrinks its account's oldest tickets, as far as their policies allow, unless it cannot fit. */
+  private checkEarly(step: Step, shrunk: readonly Known[]): void {
+    const { model, findings, quotas } = this;
+    const { actor, request, result, before, after } = step;
     const isFull = isFailure(result) && result.limit === 'bytes' && request.op !== 'call_app';
     if (!isFull && shrunk.length === 0) return;
     const own = model.memory.runs.filter((known) => !isShrunk(known) && known.account === model.accountOf(actor));
     const allowed = own.filter(({ ticket }) => model.policyOf(ticket.kind)?.shrink_early === true);
-    const expected = isFull ? allowed : allowed.slice(0, mayLackRoom() ? shrunk.length : 0);
+    const [missing] = quotas.missingBytes(step, before);
+    const isExact = request.op === 'put' && request.lease === undefined;
+    const isUseless = missing === undefined || (isExact && missing > before.reclaimableBytes(idsOf(allowed)));
+    const left = after.reclaimableBytes(idsOf(allowed.slice(shrunk.length)));
+    const mayStop = !isFull || quotas.missingBytes(step, after).some((bytes) => bytes > left);
+    const expected = mayStop ? allowed.slice(0, isUseless ? 0 : shrunk.length) : allowed;
     findings.expect('ticket-retention', 'the list of tickets that shrank early', idsOf(shrunk), idsOf(expected));
     if (isFull && own.length > allowed.length) findings.reach('full_without_shrinking');
+    if (isFull && shrunk.length < allowed.length) findings.reach('too_large_for_shrinking');
     if (!isFull) findings.reach('room_after_early_shrink');
     if (shrunk.some(({ rememberMs }) => rememberMs === 0)) findings.reach('early_record_without_period');
     for (const known of shrunk) known.firstLifeMs = lifeOf(known);
