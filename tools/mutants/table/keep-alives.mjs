@@ -84,7 +84,7 @@ export const KEEP_ALIVES = [
   mutant(
     'vote-of-old-generation',
     'An expiry vote counts only in its vote generation.',
-    ['shared-state/shared-state', ' && generation === this.generations.of(node)?.generation', ''],
+    ['shared-state/lease-ending', ' && generation === this.generations.of(node)?.generation', ''],
     [VOTER, 'acknowledges no keep-alive until it has voided its expiry votes that are still in transit'],
   ),
   mutant(
@@ -96,7 +96,7 @@ export const KEEP_ALIVES = [
   mutant(
     'vote-of-old-epoch',
     'An expiry vote counts only in its epoch.',
-    ['shared-state/shared-state', 'epoch === committee.epoch && ', ''],
+    ['shared-state/lease-ending', 'epoch === committee.epoch && ', ''],
     [VOTER, 'ignores an expiry vote that was cast in an earlier epoch'],
   ),
   mutant(

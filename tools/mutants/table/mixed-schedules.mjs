@@ -47,8 +47,8 @@ export const MIXED_SCHEDULES = [
     patches: [
       patch(
         'shared-state/shared-state',
-        'this.run(THE_OPERATORS, ',
-        "this.run(request.op === 'finish' ? { id: '', isOperator: false } : THE_OPERATORS, ",
+        'dispatcher.run(THE_OPERATORS, ',
+        "dispatcher.run(request.op === 'finish' ? { id: '', isOperator: false } : THE_OPERATORS, ",
       ),
     ],
     killers: [mixedSeeds('operator-progress')],

@@ -19,6 +19,7 @@ const TICKETS = 'shared-state/scopes/tickets';
 const SCOPE = 'shared-state/scopes/restricted-scope';
 const SCOPES = 'shared-state/scopes/scopes';
 const REFUSAL = 'shared-state/scopes/scope-refusal';
+const DISPATCHER = 'shared-state/dispatcher';
 const STATE = 'shared-state/shared-state';
 const SPACES = 'shared-state/namespaces';
 const HANDLER = 'shared-state/tickets/ticket-handler';
@@ -28,7 +29,7 @@ const VIEWS = 'node/api/state-views';
 /** Mutants of the rules for what a restricted client may read. */
 export const READ_PERMISSIONS = [
   ...killedBy(KEYS, 'reads its own prefix and the namespaces that list it, and no other key', [
-    ['gets-any-key', 'Execution applies the scope.', STATE, ' ?? scopeRefusal(scope, request)', ''],
+    ['gets-any-key', 'Execution applies the scope.', DISPATCHER, ' ?? scopeRefusal(scope, request)', ''],
     [
       'reads-other-prefixes',
       'Below ~, a client reads only its own prefix.',
@@ -61,9 +62,9 @@ export const READ_PERMISSIONS = [
     [
       'deletes-hidden',
       'A prefix delete skips hidden keys.',
-      STATE,
+      DISPATCHER,
       'request.prefix, scope',
-      'request.prefix, UNRESTRICTED',
+      'request.prefix, this.parts.scopes.of(this.parts.scopes.callerOf(undefined))',
     ],
   ]),
   ...killedBy(KEYS, "does not see other clients' own prefixes through a namespace with the empty prefix", [
@@ -95,8 +96,8 @@ export const READ_PERMISSIONS = [
   ]),
   ...killedBy(KEYS, 'is not dated before the last change of a namespace, a policy or the role', [
     ['since-ignores-role', '`since` covers the role.', SCOPES, 'client?.revision ?? 0', '0'],
-    ['since-ignores-namespace', '`since` covers namespaces.', STATE, "'set_namespace', ", ''],
-    ['since-ignores-policy', '`since` covers policies.', STATE, "'set_policy', ", ''],
+    ['since-ignores-namespace', '`since` covers namespaces.', DISPATCHER, "'set_namespace', ", ''],
+    ['since-ignores-policy', '`since` covers policies.', DISPATCHER, "'set_policy', ", ''],
   ]),
   ...killedBy(KEYS, 'is not dated before a namespace changed, if the member has restarted since', [
     ['since-forgotten', '`since` survives a restart.', STATE, 'state.scopes.lastRuleChange = revision;', ''],

@@ -48,7 +48,8 @@ export {
 } from './results';
 export { type Scope } from './scopes/scope';
 export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
-export { type ReadOperation, SharedState, type StateView, type Usage } from './shared-state';
+export { SharedState } from './shared-state';
+export type { ReadOperation, StateView, Usage } from './state-view';
 export {
   hasAppData,
   hasClientData,

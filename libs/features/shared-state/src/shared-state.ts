@@ -7,7 +7,6 @@ import {
   invariant,
   protocolOf,
   SignatureMeter,
-  utf8Text,
   type Envelope,
   type Reader,
   type Refusal,
@@ -16,9 +15,9 @@ import {
 import { answerBytes, BatchLimits, RoundWork, WorkLimit, type Limiter } from './work-limit';
 import { AppHandler } from './applications/app-handler';
 import { AppRegistry } from './applications/app-registry';
-import { runsCode, type RunObserver } from './applications/run-observer';
+import type { RunObserver } from './applications/run-observer';
 import { Callers, type Basis } from './callers';
-import { ChangeHandler, type ChangeView } from './changes/change-handler';
+import { ChangeHandler } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
 import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
 import type { Signers } from './changes/signers';
@@ -26,94 +25,29 @@ import type { OperatorRequest } from './changes/subject';
 import { ClientHandler } from './clients/client-handler';
 import { currentKeyId } from './clients/client-record';
 import type { HoldingParts } from './clients/free-client';
-import type { ClientsView } from './clients/types';
+import { Dispatcher } from './dispatcher';
 import { EnvelopeSignatures } from './envelope-signatures';
 import { withSentence } from './failures/fixed-sentences';
 import { mapFailure } from './failures/messages';
 import { History, type Changes, type Scan, type WatchQuestion } from './history';
 import { VoteGenerations, type VoteGeneration } from './keep-alive/vote-generations';
 import { Keys } from './keys';
-import { SPACES } from './layout';
+import { LeaseEnding } from './lease-ending';
 import { Leases, type Lease } from './leases';
-import { foundingLimits, LIMIT_NAMES, type Limits } from './limits';
+import { foundingLimits, type Limits } from './limits';
 import { Locks } from './locks';
 import { Namespaces, type Caller, type Namespace } from './namespaces';
-import { permissionRefusal } from './operations/permission';
-import { isMemberOperation, isRead, type MemberOperation, type OperationWith } from './operations/table';
-import { passkeyVoter } from './passkeys/voter';
+import { isMemberOperation, isRead } from './operations/table';
 import { readStateRequest, validateRequest } from './read-request';
 import { unchangedSince, writesOnlyKeys, type Evaluation } from './reads/evaluation';
 import { isUnorderedRead, type ReadQuestion, type UnorderedRead } from './reads/question';
-import { type Expire, type List, type StateOperation, type StateRequest } from './requests';
+import type { List, StateRequest } from './requests';
 import { fail, isFailure, type Entry, type Failure, type LockState, type Outcomes, type Result } from './results';
 import { UNRESTRICTED, type Scope } from './scopes/scope';
-import { scopeRefusal } from './scopes/scope-refusal';
 import { Scopes } from './scopes/scopes';
+import type { ReadOperation, StateView, Usage } from './state-view';
 import { Store } from './store';
-import { TicketHandler, type TicketView } from './tickets/ticket-handler';
-import { transact } from './transaction';
-
-/** The current size of the state, for comparison with its limits. */
-export interface Usage {
-  readonly bytes: number;
-  readonly keys: number;
-  readonly leases: number;
-  readonly history_bytes: number;
-  /** The lowest `after` revision that a watch request may use. */
-  readonly compacted: number;
-}
-
-/** A request that never changes the state. */
-export type ReadOperation = OperationWith<{ read: string }>;
-
-/** Read-only access to one member's current copy of the shared state. */
-export interface StateView {
-  readonly revision: number;
-  readonly limits: Limits;
-  readonly usage: Usage;
-  /** All leases, in ascending order of id. */
-  readonly leases: ReadonlyMap<number, Lease>;
-  readonly namespaces: readonly Namespace[];
-  readonly tickets: TicketView;
-  readonly operatorChanges: ChangeView;
-  readonly clients: ClientsView;
-  /** It is not part of the agreed state. */
-  runObserver: RunObserver | undefined;
-  /** Returns a member's current vote generation (Spec §14.12), if it has begun one. */
-  voteGeneration(node: string): VoteGeneration | undefined;
-  /** Returns what the client with this id may read. Without an id, that is everything. */
-  scopeOf(reader: string | undefined): Scope;
-  /** Returns the result that a validated read would have for the client `reader`, at the log time `time`. */
-  resultFor(reader: string | undefined, read: ReadOperation, time: number): Result;
-  /** Returns true if an operator owns the signer of the envelope. See `Callers.ownerOf`. */
-  isFromOperator(envelope: Envelope): boolean;
-  /** Returns true if every request of an envelope acts for the client's current key. */
-  actsOnlyFor(client: string, envelope: Envelope): boolean;
-  get(key: string): Entry | null;
-  list(question: Omit<List, 'op'>): Outcomes['list'];
-  lock(name: string): LockState;
-  /**
-   * Returns the fence with which a lease holds a lock, 0 if the lease is waiting, or undefined if it is not in the
-   * queue.
-   */
-  fenceOf(name: string, lease: number): number | undefined;
-  /** Returns the fences of a lock's holders by lease id. */
-  fences(name: string): ReadonlyMap<number, number>;
-  /** Returns the names of held locks that have the prefix and sort after `after`, in ascending order. */
-  lockNames(prefix: string, after?: string, scope?: Scope): Iterable<string>;
-  /** Returns the changes that match a watch request, or undefined if some of them were already discarded. */
-  changes(question: WatchQuestion): Changes | undefined;
-  /** Like `changes`, but also returns the number of history bytes scanned. */
-  scan(question: WatchQuestion): Scan | undefined;
-  /**
-   * Evaluates the questions of one round of unordered reads, and changes nothing. Each question has the work limit of
-   * an envelope. The questions after the one that exceeds the round's limit are omitted.
-   */
-  evaluate(questions: readonly ReadQuestion[]): Evaluation[];
-}
-
-/** The operations that change what restricted clients may read. */
-const RULE_CHANGES: ReadonlySet<string> = new Set(['set_namespace', 'set_policy', 'deploy_app', 'remove_app']);
+import { TicketHandler } from './tickets/ticket-handler';
 
 type Signed = Pick<Envelope, 'signer' | 'signerKey'>;
 
@@ -136,6 +70,8 @@ export class SharedState implements StateView {
   private readonly locks: Locks;
   private readonly applications: AppHandler;
   private readonly scopes: Scopes;
+  private readonly leaseEnding: LeaseEnding;
+  private readonly dispatcher: Dispatcher;
   private callers: Callers;
   private batchLimits = new BatchLimits();
   private signatureMeter = new SignatureMeter();
@@ -166,10 +102,12 @@ export class SharedState implements StateView {
     this.locks = new Locks(parts);
     this.applications = new AppHandler({ ...parts, keys: this.keys }, basis, () => this.runObserver);
     this.tickets = new TicketHandler(parts, basis);
-    const holders: HoldingParts = { ...parts, keys: this.keys, tickets: this.tickets, endLease: this.end.bind(this) };
+    const { keys, locks, tickets, clients, applications } = this;
+    this.leaseEnding = new LeaseEnding({ ...parts, keys, locks }, this.generations);
+    const holders: HoldingParts = { ...parts, keys, tickets, endLease: (lease) => this.leaseEnding.end(lease) };
     this.callers = new Callers(basis);
-    const { halts, policies } = this.tickets;
-    this.scopes = new Scopes({ ...parts, policies, clients: this.clients });
+    const { halts, policies } = tickets;
+    this.scopes = new Scopes({ ...parts, policies, clients });
     const effects = new ChangeEffects({
       halts,
       table: () => this.basis.tableAccess,
@@ -179,6 +117,9 @@ export class SharedState implements StateView {
     });
     this.operatorChanges = new ChangeHandler({ ...parts, basis, signers, effects });
     this.loneOperators = new LoneOperators(store, halts, signers);
+    const { leaseEnding, scopes, operatorChanges } = this;
+    const handlers = { keys, locks, leaseEnding, tickets, clients, applications, operatorChanges };
+    this.dispatcher = new Dispatcher({ ...parts, ...handlers, scopes });
   }
 
   /**
@@ -230,7 +171,7 @@ export class SharedState implements StateView {
     invariant(isRead(read), "a write outside the log would change only this member's state");
     return {
       revision: this.revision,
-      ...this.run(this.scopes.callerOf(reader), this.clients.withClientIds(read), time),
+      ...this.dispatcher.run(this.scopes.callerOf(reader), this.clients.withClientIds(read), time),
     };
   }
 
@@ -391,7 +332,7 @@ export class SharedState implements StateView {
     // The read comes from the network. Executing a write here would change only this member's state.
     if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'not_unordered_read', { field: 'op' });
     return this.within([...limits, ...roundLimits.of(read)], read, () =>
-      this.run(caller, this.clients.withClientIds(read), 0),
+      this.dispatcher.run(caller, this.clients.withClientIds(read), 0),
     );
   }
 
@@ -411,12 +352,12 @@ export class SharedState implements StateView {
     if (isFailure(caller)) return caller;
     if (!isMemberOperation(request))
       return caller.isOperator && this.callers.signers.threshold > 1 && !this.clients.isContinuation(request)
-        ? this.loneOperators.execute(caller, request, time, (limited) => this.run(limited, request, time))
-        : this.run(caller, request, time);
+        ? this.loneOperators.execute(caller, request, time, (limited) => this.dispatcher.run(limited, request, time))
+        : this.dispatcher.run(caller, request, time);
     const { signer } = envelope;
     if (signer.kind !== 'gateway') return fail('NOT_PERMITTED', 'not_gateway');
     if (request.op === 'expire_tickets') return this.tickets.expire(signer.nodeId, request.tickets, time);
-    if (request.op === 'expire') this.expire(signer.nodeId, request);
+    if (request.op === 'expire') this.leaseEnding.expire(this.basis.committee, signer.nodeId, request);
     else this.generations.begin(signer.nodeId, request.run_id);
     return {};
   }
@@ -433,138 +374,8 @@ export class SharedState implements StateView {
 
   private runApproved(request: OperatorRequest, time: number): object {
     const halt = request.op === 'resume' ? this.tickets.halts.get(request) : undefined;
-    const outcome = this.run(THE_OPERATORS, request, time);
+    const outcome = this.dispatcher.run(THE_OPERATORS, request, time);
     if (halt !== undefined && !isFailure(outcome)) this.loneOperators.onResumed(halt.by, time);
     return outcome;
-  }
-
-  private run(caller: Caller, request: Exclude<StateOperation, MemberOperation>, time: number): object {
-    const scope = this.scopes.of(caller);
-    const refusal = permissionRefusal(caller, request.op) ?? scopeRefusal(scope, request);
-    if (refusal !== undefined) return refusal;
-    const execute = (): object => this.dispatch(caller, request, time, scope);
-    // A second run of an application's code would double the work that the limits allow for one call.
-    const outcome = runsCode(request) ? execute() : this.tickets.withRoom(caller, time, execute);
-    if (RULE_CHANGES.has(request.op)) this.scopes.lastRuleChange = this.revision;
-    return outcome;
-  }
-
-  private dispatch(
-    caller: Caller,
-    request: Exclude<StateOperation, MemberOperation>,
-    time: number,
-    scope: Scope,
-  ): object {
-    const { store, keys, locks, leaseTable } = this;
-    switch (request.op) {
-      case 'get':
-        return { entry: keys.get(request.key) };
-      case 'list':
-        return keys.list(request, scope);
-      case 'put':
-      case 'delete': {
-        const changed = keys.writeOne(caller, request);
-        if (typeof changed !== 'number') return changed;
-        return request.op === 'put' ? {} : { deleted: changed };
-      }
-      case 'delete_prefix':
-        return keys.deletePrefix(caller, request.prefix, scope);
-      case 'txn':
-        return transact({ store, keys, locks }, caller, request);
-      case 'grant':
-        return leaseTable.grant(caller, request);
-      case 'renew':
-        return leaseTable.renew(caller, request.leases);
-      case 'revoke':
-        return this.revoke(caller, request.lease);
-      case 'acquire':
-        return locks.acquire(caller, request);
-      case 'lock':
-        return locks.lock(caller, request);
-      case 'cancel_lock': {
-        const lease = locks.cancel(caller, request);
-        if (lease !== undefined) this.end(lease);
-        return { released: lease !== undefined };
-      }
-      case 'release':
-        return locks.release(caller, request.name, request.lease);
-      case 'get_lock':
-        return { lock: locks.state(request.name) };
-      case 'set_limits':
-        return this.setLimits(request);
-      case 'set_namespace':
-        return this.spaces.set(request) ?? {};
-      case 'tick':
-        return {};
-      case 'approve_change':
-      case 'withdraw_change':
-      case 'get_change':
-      case 'list_changes':
-        return this.operatorChanges.run(request, time);
-      case 'admit_client':
-      case 'revoke_client':
-      case 'replace_client_key':
-      case 'free_client':
-      case 'get_clients':
-      case 'list_clients':
-      case 'get_quotas':
-      case 'set_share':
-      case 'set_access':
-        return this.clients.run(caller, request, time);
-      case 'deploy_app':
-      case 'remove_app':
-      case 'call_app':
-      case 'query_app':
-      case 'get_app':
-      case 'list_apps':
-        return this.applications.run(caller, request, time, scope);
-      case 'passkey_vote': {
-        const voter = passkeyVoter(this.clients, request, time);
-        return isFailure(voter) ? voter : this.run(voter, { ...request, op: 'vote' }, time);
-      }
-      default:
-        return this.tickets.run(caller, request, time, scope);
-    }
-  }
-
-  private setLimits(input: Partial<Limits>): Outcomes['set_limits'] | Failure {
-    const { store } = this;
-    const limits = { ...store.limits };
-    for (const name of LIMIT_NAMES) limits[name] = input[name] ?? limits[name];
-    const refusal = this.clients.parts.shares.fitInto(limits);
-    if (refusal !== undefined) return refusal;
-    store.limits = limits;
-    store.revision++;
-    return { limits: store.limits };
-  }
-
-  private revoke(caller: Caller, id: number): object {
-    const lease = (caller.isOperator ? this.leases.get(id) : undefined) ?? this.leaseTable.own(caller, id);
-    if (isFailure(lease)) return lease;
-    this.end(lease);
-    return {};
-  }
-
-  private expire(node: string, { leases: renewals, epoch, generation }: Expire): void {
-    const { committee } = this.basis;
-    const isCurrent = epoch === committee.epoch && generation === this.generations.of(node)?.generation;
-    for (const renewal of renewals) {
-      const lease = this.leases.get(renewal[0]);
-      if (lease === undefined || (lease.renewer !== undefined && !isCurrent)) continue;
-      if (this.leaseTable.isExpired(committee, node, renewal)) this.end(lease);
-    }
-  }
-
-  /**
-   * Ends a lease: deletes its keys and releases its locks at one revision. Watchers see ordinary deletes and releases.
-   */
-  private end(lease: Lease): void {
-    const { store, keys, locks, leaseTable } = this;
-    store.revision++;
-    for (const storageKey of leaseTable.attachedTo(lease.id)) {
-      if (storageKey[0] === SPACES.key) keys.apply(keys.plan({ key: utf8Text(storageKey.subarray(1)) }));
-      else locks.removeClaim(storageKey, lease.id);
-    }
-    leaseTable.remove(lease);
   }
 }

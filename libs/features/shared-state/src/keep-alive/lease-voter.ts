@@ -3,7 +3,7 @@ import { hasEnoughExpiryVotes } from '../expiry';
 import { LeaseClock, REPEAT_MS, type Elapsed } from '../lease-clock';
 import type { Lease } from '../leases';
 import type { StateOperation } from '../requests';
-import type { StateView } from '../shared-state';
+import type { StateView } from '../state-view';
 import type { VerifiedKeepAlive } from './keep-alive';
 
 /** What a member knows at one moment. `nowMs` is from a monotonic clock. */
