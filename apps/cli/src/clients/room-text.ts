@@ -22,7 +22,8 @@ function placeOf(holder: string | null): string {
 /** Returns the lines that say how long the bytes of a holder, or with null those of the whole state, last for tickets. */
 export function roomFields(holder: string | null, forecast: TicketForecast): readonly Field[] {
   const { tickets_per_day: perDay, remembered_keys: keys, reclaimable_bytes: reclaimable } = forecast;
-  const reclaimed = reclaimable === 0 ? '' : `; their tickets free ${roundedSizeText(reclaimable)} when it is needed`;
+  const size = reclaimable < 2 ** 20 ? `${reclaimable} bytes` : roundedSizeText(reclaimable);
+  const reclaimed = reclaimable === 0 ? '' : `; their tickets free ${size} when the room is needed`;
   return [
     ['ticket days left', `${daysText(forecast)} at ${perDay} per day, in ${placeOf(holder)}`],
     ['remembered keys', `${keys}${reclaimed}`],
