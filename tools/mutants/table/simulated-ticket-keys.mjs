@@ -1,7 +1,7 @@
 import { seeds } from './build.mjs';
 import { TICKET_KEYS } from './ticket-keys.mjs';
 
-/** Each schedule starts with protocol 4, and is upgraded. The mutants of a focus share one, which keeps the gate short. */
+/** Each schedule starts with protocol 4, and is upgraded. The mutants of a focus share a few, which keeps the gate short. */
 const MIX = {
   protocol: 4,
   sharedState: true,
@@ -18,7 +18,7 @@ const MIX = {
  */
 const COPIED = {
   repeats: [
-    ['record-counts-from-shrinking', 'key-retention'],
+    ['record-counts-from-shrinking', 'client-successor'],
     ['record-counts-jump', 'client-successor'],
     ['record-not-inherited', 'client-successor'],
     ['record-shrunk-without-revision', 'ticket-retention'],
@@ -27,12 +27,28 @@ const COPIED = {
     ['record-replaced-again', 'ticket-repeat'],
     ['hidden-record-shown', 'ticket-repeat'],
     ['equal-only-exact', 'ticket-equal'],
+    ['record-clock-stands-still', 'client-successor'],
+    ['record-ignores-longer-period', 'key-retention'],
+    ['record-ignores-recorded-period', 'client-successor'],
+    ['ticket-takes-old-period', 'ticket-retention'],
+    ['shrink-without-benefit', 'ticket-retention'],
+    ['equal-run-hidden-by-requests', 'ticket-equal'],
+    ['equal-first-page-only', 'ticket-equal'],
+    ['equal-skips-large-arguments', 'ticket-equal'],
+    ['hidden-action-found-by-stranger', 'ticket-equal'],
+    ['hidden-key-found-by-stranger', 'ticket-repeat'],
+    ['hidden-run-told-to-stranger', 'ticket-repeat'],
+    ['hidden-rejection-replaced', 'ticket-repeat'],
   ],
   replacement: [
     ['replaced-key-accepted', 'client-access'],
     ['replacement-proof-unchecked', 'client-replacement'],
     ['new-key-has-own-id', 'client-ownership'],
     ['new-key-escapes-own-halt', 'ticket-state'],
+    ['new-key-change-replayed', 'operator-approval'],
+    ['new-key-is-other-subject', 'operator-approval'],
+    ['new-key-not-resumed', 'operator-progress'],
+    ['replacement-undoes-revocation', 'operator-approval'],
   ],
   ownership: [
     ['owner-of-any-party', 'client-ownership'],

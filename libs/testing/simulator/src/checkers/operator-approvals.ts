@@ -1,6 +1,7 @@
 import { toBase64Url, type Committee } from '@concordat/protocol';
 import { holdersIn, itemsOf, thresholdIn, type Facts } from '../operators/facts';
 import type { Intent } from '../operators/keyring';
+import type { LaterKeys } from '../operators/later-keys';
 import { tooLight } from './weights';
 
 /** The situation in which a request is executed. */
@@ -32,7 +33,10 @@ export class ApprovalModel {
   readonly recorded: Recorded[] = [];
   private readonly cancellations: Cancellation[] = [];
 
-  constructor(private readonly now: () => Moment) {}
+  constructor(
+    private readonly now: () => Moment,
+    private readonly laterKeys: LaterKeys,
+  ) {}
 
   roleOf(key: string): 'operator' | 'member' | undefined {
     const { facts, committee } = this.now();
@@ -78,10 +82,15 @@ export class ApprovalModel {
     this.add(reason, (each) => each.text === text && keys.includes(each.key));
   }
 
-  onApplied({ text, change }: Intent, lowersThreshold: boolean): void {
-    const items = itemsOf(change);
-    this.add('used', (each) => each.text === text);
-    this.add('superseded', (each) => lowersThreshold || itemsOf(each.change).some((item) => items.includes(item)));
+  onApplied(applied: Intent, lowersThreshold: boolean): void {
+    const items = this.itemsOf(applied);
+    this.add('used', (each) => each.text === applied.text);
+    this.add('superseded', (each) => lowersThreshold || this.itemsOf(each).some((item) => items.includes(item)));
+  }
+
+  /** A change that names a later key modifies its client's item now, and modified the key's own item before. */
+  private itemsOf({ change }: Intent): string[] {
+    return [change, this.laterKeys.resolveChange(change)].flatMap(itemsOf);
   }
 
   private add(reason: Cancellation['reason'], matches: Cancellation['matches']): void {

@@ -2,6 +2,7 @@ import { toBase64Url, type Committee, type MemberChange, type MemberIndex } from
 import type { OperatorChange, StateChange, StateOperation, StateView } from '@concordat/shared-state';
 import { factsAfter, factsOf, thresholdIn, type Facts } from '../operators/facts';
 import type { Intent } from '../operators/keyring';
+import { LaterKeys } from '../operators/later-keys';
 import type { ExecutedBlock, ExecutedRequest } from '../operators/operator-log';
 import { effectOf, findEffect } from '../operators/request-effects';
 import { ticketChanges } from '../tickets/ticket-log';
@@ -31,7 +32,8 @@ export class OperatorsChecker {
   /** The ids of the executed requests that had operator rights. */
   readonly withRights = new Set<string>();
   private now: Moment;
-  private readonly approvals = new ApprovalModel(() => this.now);
+  private readonly laterKeys = new LaterKeys();
+  private readonly approvals = new ApprovalModel(() => this.now, this.laterKeys);
   private readonly factsAt = new Map<number, Facts>();
   private readonly usedKeys = new Set<string>();
   private readonly systemRequests = new Set<string>();
@@ -71,14 +73,14 @@ export class OperatorsChecker {
     for (const request of block.requests) {
       // A request that exceeds the work limits is not executed.
       if (request.status === 'ENVELOPE_FULL') continue;
-      const operation = JSON.parse(request.text) as StateOperation;
+      const operation = this.laterKeys.resolve(JSON.parse(request.text) as StateOperation);
       const { op } = operation;
       if (request.isSystem) this.checkSystem(request);
       else if (op === 'approve_change') this.checkApproval(request);
       else if (op === 'withdraw_change') this.checkWithdrawal(request);
       else if (findEffect(operation) !== undefined) this.checkDirect(request, operation as StateChange['request']);
       if (view !== undefined && (op === 'finish' || op === 'expire_tickets')) this.adoptAutomaticHalts(request, view);
-      this.moveHalt(request);
+      this.adoptReplacement(request);
     }
     this.factsAt.set(block.sequence, this.facts);
   }
@@ -112,13 +114,14 @@ export class OperatorsChecker {
     approvals.recorded.push({ ...approval, epoch, role: approvals.roleOf(approval.key) });
     const operators = approvals.tally([...earlier, approval], 'operator');
     const { keys, suffices } = operators.suffices ? operators : approvals.tally([...earlier, approval], 'member');
-    const isEarlyResume = (this.haltResumedBy(approval.change)?.sequence ?? 0) > approval.seen;
-    const after = isEarlyResume ? undefined : factsAfter(this.facts, approval.change, this.usedKeys);
+    const change = this.laterKeys.resolveChange(approval.change);
+    const isEarlyResume = (this.haltResumedBy(change)?.sequence ?? 0) > approval.seen;
+    const after = isEarlyResume ? undefined : factsAfter(this.facts, change, this.usedKeys);
     if (request.status === 'pending') {
       if (suffices) this.report('operator-progress', request, `${keys.length} approvals count, which is enough`);
       this.noteShortfall(approval, operators.keys);
     } else if (request.status === 'failed') {
-      const wasExecuted = suffices && this.mayFail(approval.change);
+      const wasExecuted = suffices && this.mayFail(change);
       if (wasExecuted) this.withRights.add(request.id);
       else if (after !== undefined) this.report('operator-progress', request, 'the change is valid');
       approvals.cancel('failed', approval, wasExecuted ? keys : [approval.key]);
@@ -131,13 +134,13 @@ export class OperatorsChecker {
       if (!operators.suffices) reached.add('applied_by_members');
       if (earlier.some((each) => each.epoch < epoch && keys.includes(each.key))) reached.add('applied_across_epochs');
       this.withRights.add(request.id);
-      if (approval.change.kind === 'state') this.noteEffect(approval.change.request, request.revision, '');
+      if (change.kind === 'state') this.noteEffect(change.request, request.revision, '');
       this.apply(approval, after);
     }
   }
 
   private apply(approval: Intent, after: Facts): void {
-    const { change } = approval;
+    const change = this.laterKeys.resolveChange(approval.change);
     const raise = thresholdIn(after) - thresholdIn(this.facts);
     const halt = this.haltResumedBy(change);
     if (halt !== undefined) this.coolingDown.add(halt.by);
@@ -202,8 +205,9 @@ export class OperatorsChecker {
       if (by === '') this.adoptRequest({ op: 'halt', scope, name }, revision, by);
   }
 
-  private moveHalt({ replaced, revision }: ExecutedRequest): void {
+  private adoptReplacement({ replaced, revision }: ExecutedRequest): void {
     if (replaced === undefined) return;
+    this.laterKeys.add(replaced);
     const resume = { op: 'resume', scope: 'agent', name: replaced.key_id } as const;
     const { item } = effectOf(resume);
     if (!this.facts.has(item)) return;

@@ -1,4 +1,5 @@
 import { isFailure, type PolicyTerms, type TicketView } from '@concordat/shared-state';
+import { LaterKeys } from '../operators/later-keys';
 import { replacedIn } from '../operators/request-effects';
 import type { Step } from '../tickets/ticket-log';
 import type { Blame } from '../watch';
@@ -68,6 +69,7 @@ export class Accounts {
  * budget is exceeded.
  */
 export class TermsChecker {
+  private readonly laterKeys = new LaterKeys();
   /** The newest policy for each kind of ticket. */
   readonly policies = new Map<string, PolicyTerms>();
   readonly budgets = new Map<string, Accounts>();
@@ -88,7 +90,8 @@ export class TermsChecker {
    * budgets' `Accounts`.
    */
   check(step: Step): void {
-    const { operation, result, time, halts } = step;
+    const { result, time, halts } = step;
+    const operation = this.laterKeys.resolve(step.operation);
     for (const { scope, name } of halts) this.halts.add(`${scope}/${name}`);
     if (isFailure(result)) return;
     if (TERMS.includes(operation.op) && !this.hasRights(step))
@@ -96,6 +99,7 @@ export class TermsChecker {
     if (operation.op === 'halt') this.halts.add(`${operation.scope}/${operation.name ?? ''}`);
     if (operation.op === 'resume') this.halts.delete(`${operation.scope}/${operation.name ?? ''}`);
     const replaced = replacedIn(result);
+    if (replaced) this.laterKeys.add(replaced);
     if (replaced && this.halts.delete(`agent/${String(replaced.key_id)}`)) this.halts.add(`agent/${replaced.id}`);
     if (operation.op === 'set_policy') for (const kind of operation.kinds) this.policies.set(kind, operation);
     if (operation.op === 'set_budget') {

@@ -191,7 +191,7 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
     }
   }
 
-  private govern(changes: readonly OperatorChange[], { revision }: StateView): void {
+  private govern(changes: readonly OperatorChange[], { revision }: StateView): StateOperation[] {
     const { cluster, sender } = this.shared;
     const { keyring, operators } = this;
     const alone = (change: OperatorChange): StateOperation =>
@@ -205,5 +205,6 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
           );
     const requests = changes.flatMap((change) => operators?.approveChange(change) ?? alone(change));
     if (requests.length > 0) sender.asClient(cluster.operator, requests);
+    return requests;
   }
 }

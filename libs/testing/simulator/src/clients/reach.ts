@@ -146,6 +146,7 @@ export const EVENTS_BY_FOCUS = {
     'other_action_skipped',
     'run_found_beside_waiting',
     'equal_list_shortened',
+    'equal_search_paged',
   ],
   replacement: [
     'key_replaced',

@@ -1,4 +1,4 @@
-import type { OperatorChange, StateView } from '@concordat/shared-state';
+import type { OperatorChange, StateOperation, StateView } from '@concordat/shared-state';
 import type { Random } from '../random';
 import type { Cluster } from '../world/cluster';
 import type { ClientKeys, Identity } from './client-keys';
@@ -17,8 +17,8 @@ export interface Stage {
   /** The newest state of a running correct node. */
   readonly view: StateView;
   readonly isMixed: boolean;
-  /** Submits changes with operator rights. */
-  readonly govern: (changes: readonly OperatorChange[]) => void;
+  /** Submits changes with operator rights. Returns the requests that it has sent. */
+  readonly govern: (changes: readonly OperatorChange[]) => StateOperation[];
 }
 
 /** Steps that take several rounds. `yield` waits for the next round, and returns its stage. */

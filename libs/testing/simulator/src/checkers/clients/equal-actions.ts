@@ -1,5 +1,6 @@
 import { canonicalJson } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
+import { LARGE_ARGUMENTS } from '../../clients/focus/invoices';
 import { isOpen } from '../tickets';
 import type { ClientModel, Findings, Step } from './model';
 import { shownTo } from './shown-tickets';
@@ -9,6 +10,8 @@ import { hasRun, type Known } from './ticket-memory';
 const RULE = 'ticket-equal';
 /** The number of runs, and of waiting tickets, in a result. */
 const LISTED = 3;
+/** The number of tickets that one page compares with the large arguments. No other search needs a second page. */
+const LARGE_PAGE = 2;
 
 type Search = Step<'equal_tickets'>['request'];
 type Fields = Readonly<Record<string, unknown>>;
@@ -38,7 +41,7 @@ function areSimilar(one: string, other: string, { ignore = [], by_position: byPo
   return extendsValue(first, second) || extendsValue(second, first);
 }
 
-/** Checks that a search returns exactly the equal actions (Spec §15.12). No schedule has enough for a second page. */
+/** Checks that a search returns exactly the equal actions (Spec §15.12). */
 export function checkEqual(model: ClientModel, findings: Findings, step: Step<'equal_tickets'>): void {
   const { actor, request, result, status } = step;
   const { memory } = model;
@@ -50,7 +53,7 @@ export function checkEqual(model: ClientModel, findings: Findings, step: Step<'e
     findings.expect(RULE, 'the result', status, isInScope ? 'UNKNOWN_TICKET' : 'NO_POLICY');
     return;
   }
-  const text = own === undefined ? (request.arguments ?? null) : own.ticket.arguments;
+  const text = own === undefined ? (request.arguments ?? null) : (own.ticket.arguments ?? LARGE_ARGUMENTS);
   const isExact = (ticket: Ticket): boolean => ticket.digest === digest;
   const isSimilar = ({ arguments: other }: Ticket): boolean =>
     text !== null && other !== null && areSimilar(text, other, request);
@@ -61,20 +64,26 @@ export function checkEqual(model: ClientModel, findings: Findings, step: Step<'e
       .reverse();
   const isRunning = ({ state }: Ticket): boolean => state === 'started' || state === 'unsure';
   const running = among(memory.all.values(), (each) => isRunning(each) && each.id < before);
-  const equal = running.filter(({ ticket }) => isExact(ticket) || isSimilar(ticket));
-  const ran = among(memory.runs, isExact);
-  const waiting = among(memory.all.values(), (each) => isOpen(each.state) && !isRunning(each) && isExact(each));
+  const page = text === LARGE_ARGUMENTS ? running.slice(0, LARGE_PAGE) : running;
+  const next = page.length < running.length ? page.at(-1)?.ticket.id : null;
+  const equal = page.filter(({ ticket }) => isExact(ticket) || isSimilar(ticket));
+  const ran = among(next === null ? memory.runs : [], isExact);
+  const waiting = among(
+    next === null ? memory.all.values() : [],
+    (each) => isOpen(each.state) && !isRunning(each) && isExact(each),
+  );
   const tickets = [...equal, ...ran.slice(0, LISTED), ...waiting.slice(0, LISTED)]
     .map((known) => shownTo(model, actor.id, known, isExact(known.ticket) ? { resource, digest } : { resource }))
     .sort((a, b) => b.id - a.id);
   const more = ran.length > LISTED || waiting.length > LISTED;
   const indexed =
     memory.indexedAt !== undefined || [...memory.all.values()].every(({ ticket }) => isOpen(ticket.state));
-  findings.expect(RULE, 'the result', result, { revision: result.revision, tickets, next: null, more, indexed });
+  findings.expect(RULE, 'the result', result, { revision: result.revision, tickets, next, more, indexed });
 
   if (equal.some(({ ticket }) => !isExact(ticket))) findings.reach('similar_action_found');
   if (equal.length < running.length && text !== null) findings.reach('other_action_skipped');
   if (waiting.length > 0 && tickets.some(hasRun)) findings.reach('run_found_beside_waiting');
+  if (next !== null) findings.reach('equal_search_paged');
   if (more) findings.reach('equal_list_shortened');
   for (const { partial } of tickets) if (partial !== undefined) findings.reach(`${partial}_action_found`);
 }

@@ -24,8 +24,11 @@ export class RepeatChecker {
   /** Call this before the step is applied to the model. */
   check(step: Step): void {
     const { actor, request } = step;
-    if (!this.model.hasKeyRecords || !('kind' in request) || !hasKindInScope(this.model, actor.id, request.kind))
+    if (!this.model.hasKeyRecords || !('kind' in request)) return;
+    if (!hasKindInScope(this.model, actor.id, request.kind)) {
+      this.findings.expect(RULE, 'the form of a ticket of a hidden kind', ticketIn(step)?.partial, undefined);
       return;
+    }
     if (request.op === 'ask') this.checkAsk({ ...step, request });
     if (request.op === 'find_ticket') this.checkFind({ ...step, request });
     if (request.op === 'start') this.checkStart({ ...step, request });

@@ -5,13 +5,15 @@ import { isOpen } from '../tickets';
 import { Census } from './census';
 import type { ClientModel, Findings } from './model';
 import { checkReports } from './reports';
-import { isShrunk, lifeOf } from './ticket-memory';
+import { isShrunk, lifeOf, type Known } from './ticket-memory';
 
 const RULE = 'client-successor';
 /** Only a second successor shows whether the first one has reset the transient bytes. */
 const GENERATIONS = 2;
 /** A jump of log time that exceeds every period of a schedule. */
 const JUMP_MS = 1000 * DAY_MS;
+/** Each age is well beyond one of the periods that schedules use: seconds, 30 days and 400 days. */
+const AGES_MS = [2, 32, 402].map((days) => days * DAY_MS);
 
 const permanentItemsOf = ({ keys, tickets, records }: Census): unknown[] => [
   ...records,
@@ -47,13 +49,13 @@ export function checkSuccessors(
     ofSuccessor.expect(RULE, 'the number of items', itemCountOf(census), permanent.length);
     const state = SharedState.read(basis, new Reader(initial.counters), pages, initial.revision);
     checkReports(model, ofSuccessor, state, census);
-    if (generation === GENERATIONS) checkJump(model, ofSuccessor, state);
+    if (generation === GENERATIONS) checkJump(model, ofSuccessor, basis, state);
   }
   noteCases(model, findings, before);
 }
 
 /** Lets the log time of a successor jump. The keys whose period had not ended must still be remembered afterwards. */
-function checkJump({ memory, time }: ClientModel, findings: Findings, state: SharedState): void {
+function checkJump({ memory, time }: ClientModel, findings: Findings, basis: Basis, state: SharedState): void {
   const remembered = memory.runs.filter(
     (known) => (isShrunk(known) || known.rememberMs > 0) && known.endedAt + lifeOf(known) > time,
   );
@@ -64,6 +66,27 @@ function checkJump({ memory, time }: ClientModel, findings: Findings, state: Sha
     const result = state.resultFor(undefined, { op: 'find_ticket', kind, key }, time + JUMP_MS);
     const found = 'ticket' in result ? result.ticket : undefined;
     findings.expect(RULE, `after a jump, the key ${key}`, [found?.id ?? 0, found?.partial ?? ''], [id, 'shrunk']);
+  }
+  checkAging(findings, basis, state, remembered);
+}
+
+/** Builds a successor whose log time is earlier. Each record must last there for its period, and no longer. */
+function checkAging(findings: Findings, basis: Basis, before: SharedState, remembered: readonly Known[]): void {
+  before.endBatch();
+  const pages = before.commit();
+  if (pages === undefined) return;
+  const initial = successorState(basis.hash, { limits: before.limits, pages }, 0);
+  const state = SharedState.read(basis, new Reader(initial.counters), initial.pages, initial.revision);
+  prepareWrite(state, 0);
+  for (const ageMs of AGES_MS) {
+    state.endBatch();
+    prepareWrite(state, ageMs);
+    for (const known of remembered) {
+      const { kind, key } = known.ticket;
+      const result = state.resultFor(undefined, { op: 'find_ticket', kind, key }, ageMs);
+      const isKept = 'ticket' in result && result.ticket !== null;
+      findings.expect(RULE, `whether the key ${key} is remembered after ${ageMs} ms`, isKept, lifeOf(known) > ageMs);
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 import { canonicalJson, type Hash } from '@concordat/protocol';
 import {
   argumentsDigest,
+  splitArguments,
   type StateOperation,
   type Ticket,
   type TicketOperation,
@@ -23,6 +24,8 @@ const ARGUMENTS = [
   [{ to: 'ann' }, 5],
   {},
 ].map((value) => canonicalJson(value));
+/** Two comparisons with these arguments use up the work of one page of a search. */
+export const LARGE_ARGUMENTS = canonicalJson({ to: 'ann', attachment: 'x'.repeat(170_000) });
 const IGNORED = [['/memo/cwd'], ['/memo', '/0/memo'], ['/to']];
 
 /** Draws requests for a few invoices, which callers repeat, look up and search for. */
@@ -53,6 +56,20 @@ export class Invoices {
     const { random } = this;
     if (random.chance(0.5)) return { op: 'ask', kind, key, resource, arguments: text ?? '{}', again: id };
     return { op: 'start', ticket: id, kind, resource: random.chance(0.8) ? resource : '', digest, store: 'other' };
+  }
+
+  /** Returns the uploads and the request of the only ticket with large arguments. */
+  askLarge(): StateOperation[] {
+    const request = { op: 'ask', kind: PLAIN_JOB, key: 'large', resource: 'desk' } as const;
+    const { uploads, ask } = splitArguments(this.hash, request, LARGE_ARGUMENTS);
+    return [...uploads, ask];
+  }
+
+  /** Requests a ticket's action under enough new keys to fill the result of a search, and then searches for it. */
+  crowd({ kind, resource, digest, arguments: text }: Ticket): StateOperation[] {
+    const ask = { op: 'ask', kind, resource, arguments: text ?? '{}' } as const;
+    const asks = Array.from({ length: 3 }, () => ({ ...ask, key: `copy-${this.random.u32()}` }));
+    return [...asks, { op: 'equal_tickets', kind, resource, digest }];
   }
 
   /** Draws a lookup by key or a search by action. `earlier` are tickets whose arguments it may compare. */

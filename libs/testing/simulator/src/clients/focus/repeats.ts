@@ -15,6 +15,8 @@ import { Invoices } from './invoices';
 const KINDS: readonly string[] = [PLAIN_JOB, APPROVED_JOB];
 /** A few whole tickets fill this quota. */
 const TIGHT_BYTES = 4500;
+/** The rounds from the start of the upgrade to the request with large arguments. */
+const LARGE_DELAY_ROUNDS = 6;
 const KEEP_MS = [500, 500, 500, 800, 5000, 30 * DAY_MS];
 const REMEMBER_MS = [undefined, 0, 700, 1000, 4000, 4000];
 /** Each gap exceeds the reading interval of the age clock, and the two together exceed the short periods. */
@@ -62,6 +64,9 @@ export class Repeats {
           { op: 'free_client', id: leaver.id },
         ]);
       this.request(stage, round);
+      if (round === upgradeRound + LARGE_DELAY_ROUNDS)
+        for (const request of this.invoices.askLarge()) sender.asClient(stayer, [request]);
+      if (isUpgraded(stage)) this.presentTickets(stage);
       this.execute(stage);
     }
   }
@@ -99,13 +104,14 @@ export class Repeats {
 
   private policy(stage: Stage, kind: string): StateOperation {
     const { random } = stage;
+    const [stayer, , tight] = this.requesters;
     const rememberMs = random.pick(REMEMBER_MS);
     const newer = { shrink_early: random.chance(0.6), ...(rememberMs !== undefined && { remember_ms: rememberMs }) };
     return {
       op: 'set_policy',
       name: kind,
       kinds: [kind],
-      requesters: 'anybody',
+      requesters: random.chance(0.7) ? 'anybody' : [stayer.id, tight.id],
       ...(kind === PLAIN_JOB ? { rule: 0 } : { rule: 1, approvers: [{ id: this.approver.id }] }),
       executors: [this.executor.id],
       life_ms: 1500,
@@ -131,6 +137,28 @@ export class Repeats {
       random.chance(0.85)
         ? invoices.ask(`own-${round}`)
         : { op: 'put', key: `~${tight.id}/notes`, value: 'v'.repeat(random.below(TIGHT_BYTES / 2)) },
+      ...(random.chance(0.2)
+        ? [{ op: 'put', key: `~${tight.id}/excess`, value: 'v'.repeat(TIGHT_BYTES) } as const]
+        : []),
+    ]);
+  }
+
+  /** Presents tickets that random requests rarely meet: the large one, a rejected one, and a run. */
+  private presentTickets({ random, sender, view }: Stage): void {
+    const [stayer, leaver] = this.requesters;
+    const whole = [...this.seen.keys()].flatMap((id) => view.tickets.registry.get(id) ?? []);
+    for (const { id: ticket, kind, resource, digest, arguments: text } of whole)
+      if (text === null) sender.asClient(stayer, [{ op: 'equal_tickets', ticket, kind, resource, digest }]);
+    for (const { kind, key, resource, arguments: text } of whole.filter(({ state }) => state === 'refused').slice(-1))
+      sender.asClient(random.pick([stayer, leaver]), [{ op: 'ask', kind, key, resource, arguments: text ?? '{}' }]);
+    const done = whole.filter(({ state }) => state === 'done');
+    if (done.length === 0) return;
+    const run = random.pick(done);
+    const { id: ticket, kind, key, resource, digest } = run;
+    if (random.chance(0.2)) sender.asClient(stayer, this.invoices.crowd(run));
+    sender.asClient(this.approver, [
+      { op: 'find_ticket', kind, key },
+      { op: 'start', ticket, kind, resource, digest, store: 'other' },
     ]);
   }
 

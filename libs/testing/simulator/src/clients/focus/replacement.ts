@@ -20,6 +20,8 @@ class Replacements {
   private readonly requesting: Identity;
   /** A key that is offered once operators have halted it under its own id. */
   private spare: Identity;
+  /** The approvals of those halts, by the id of the key. */
+  private readonly haltApprovals = new Map<string, StateOperation[]>();
 
   constructor({ keys }: Stage) {
     this.listed = keys.add();
@@ -50,13 +52,16 @@ class Replacements {
     const isSpareHalted = view.tickets.halts.all.some(({ name }) => name === this.spare.id);
     const next = isSpareHalted ? this.spare : undefined;
     if (isSpareHalted) this.spare = stage.keys.add();
+    const named = random.pick([id, keyId]);
     const other = random.pick<StateOperation[]>([
       this.policies(stage),
       [{ op: 'set_namespace', prefix: random.pick(NAMESPACES), writers: [keyId] }],
-      [{ op: isHalted ? 'resume' : 'halt', scope: 'agent', name: id }],
-      random.chance(0.4) ? [{ op: 'revoke_client', id }] : [],
-      isSpareHalted ? [] : [{ op: 'halt', scope: 'agent', name: this.spare.id }],
+      [{ op: isHalted ? 'resume' : 'halt', scope: 'agent', name: named }],
+      random.chance(0.4) ? [{ op: 'revoke_client', id: named }] : [],
     ]);
+    this.replayHalts(stage);
+    if (random.chance(0.25)) this.haltSpare(stage);
+    if (keyId !== id && random.chance(0.5)) this.changeHaltTwice(stage, isHalted ? 'resume' : 'halt', [keyId, id]);
     if (random.chance(0.3))
       sender.asGateway(random.pick(parties), [
         random.chance(0.7) ? this.valid(stage, id) : { op: 'revoke_client', id: keyId },
@@ -82,6 +87,25 @@ class Replacements {
       .map(({ id: ticket, digest }): StateOperation => ({ op: 'vote', ticket, digest, cost_max: 0, approve: true }));
     for (const voter of random.shuffled(this.voters(stage)).slice(0, 2))
       sender.asClient(voter, [...votes.slice(-4), this.ask(stage, APPROVED_JOB)]);
+  }
+
+  private haltSpare({ govern }: Stage): void {
+    const name = this.spare.id;
+    this.haltApprovals.set(name, govern([asChange({ op: 'halt', scope: 'agent', name })]));
+  }
+
+  /** Sends the used approvals of a key's halt again, once that key names a client. */
+  private replayHalts({ cluster, sender, view }: Stage): void {
+    for (const [keyId, approvals] of this.haltApprovals) {
+      if (view.clients.get(keyId) === undefined) continue;
+      sender.asClient(cluster.operator, approvals);
+      this.haltApprovals.delete(keyId);
+    }
+  }
+
+  /** Approves one change under two names of a client. Applying the first must cancel the approvals of the second. */
+  private changeHaltTwice({ govern }: Stage, op: 'halt' | 'resume', names: readonly string[]): void {
+    govern(names.map((name) => asChange({ op, scope: 'agent', name })));
   }
 
   /** Returns the voters with their current keys. */
