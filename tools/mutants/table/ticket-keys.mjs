@@ -33,6 +33,7 @@ const LONGER = 'apply to existing tickets and records when they get longer';
 const SHORTER = 'apply only to new tickets when they get shorter, also after they were longer';
 const OTHER_ACTIONS = 'keeps its key from other actions, and from `again`, after it has shrunk';
 const OWN_ROOM = "shrinks only the writer's own tickets, of the kinds that allow it, for any write";
+const BUSY = 'a ticket of a busy group waits up to ten minutes only if it is kept long and remembered';
 const NO_FIT = 'shrinks no ticket for a write that would still lack a byte afterwards';
 const SUCCESSION = 'survives a succession whose log time is earlier, and ages there';
 const REVISIONS = 'shrinks and is forgotten at new revisions, from which unordered reads report that';
@@ -113,6 +114,8 @@ export const TICKET_KEYS = [
       'rememberMs',
     ],
     ['shrink-without-policy', OWN_ROOM, RETENTION, 'policies.of(group.kind)?.shrink_early === true', 'true'],
+    ['busy-group-not-rounded-up', BUSY, RETENTION, 'Math.ceil(earliest /', 'Math.floor(earliest /'],
+    ['busy-group-delays-reuse', BUSY, RETENTION, 'rememberMs < keepMs + BUSY.intervalMs', 'false'],
     ['shrink-without-benefit', NO_FIT, HANDLER, 'excessOf(outcome) > this.reclaimableBytes(account)', 'false'],
     ['shrink-for-other-account', OWN_ROOM, HANDLER, 'shrinkEarly(account, time', 'shrinkEarly(POOL_ACCOUNT, time'],
     [
