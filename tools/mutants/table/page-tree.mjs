@@ -40,6 +40,13 @@ export const PAGE_TREE = [
     killers: [test('page-tree/page-tree', 'does not change a returned key or value when it is written to again')],
   },
   {
+    name: 'iteration-continues-after-write',
+    section: '9',
+    rule: 'An iteration fails after a write, because its result would depend on when the tree was committed.',
+    patches: [patch('page-tree/page-tree', 'this.writes++;', '')],
+    killers: [test('page-tree/page-tree', 'refuses to continue an iteration after a write (committed: false)')],
+  },
+  {
     name: 'version-keeps-draft',
     section: '9',
     rule: 'A committed leaf is not edited in place.',

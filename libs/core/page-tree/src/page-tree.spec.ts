@@ -154,6 +154,12 @@ describe('a Merkle B-tree stored in pages', () => {
     expect(tree.commit().digest).toBe('00929702e5606784f3873112af77c5c9e03d7d5cfeb494146c8f8e781fd749da');
   });
 
+  it.each([false, true])('refuses to continue an iteration after a write (committed: %s)', (isCommitted) => {
+    const tree = filled(6);
+    if (isCommitted) tree.commit();
+    expect(() => Array.from(tree.entries(), ([key]) => tree.delete(key))).toThrow('during an iteration');
+  });
+
   it('lists entries until a key lacks the prefix', () => {
     const tree = filled(500);
     const count = (from: number, prefix: string) => [...tree.entries(keyOf(from), asciiBytes(prefix))].length;

@@ -1,4 +1,4 @@
-import { type Digest, type Hash } from '@concordat/protocol';
+import { invariant, type Digest, type Hash } from '@concordat/protocol';
 import { addBesideLargeLeaf, balanceChild, balanceRoot } from './balance';
 import { childIndex, markStale, refreshDigests } from './branch';
 import { Drafts } from './drafts';
@@ -15,6 +15,7 @@ import { Version } from './version';
 export class PageTree {
   private root: Node;
   private readonly drafts = new Drafts();
+  private writes = 0;
 
   /** Creates an empty tree, or continues from a version. */
   constructor(
@@ -38,8 +39,13 @@ export class PageTree {
    * Yields the keys and values in ascending order, starting at the key `from`, and ending before the first key that
    * lacks the prefix. The tree must not change during the iteration.
    */
-  entries(from: Uint8Array = new Uint8Array(0), prefix?: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
-    return entriesBelow(this.root, from, prefix);
+  *entries(from: Uint8Array = new Uint8Array(0), prefix?: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
+    const { writes } = this;
+    for (const entry of entriesBelow(this.root, from, prefix)) {
+      yield entry;
+      // The next entry would depend on when the tree was committed, which differs between members.
+      invariant(this.writes === writes, 'the tree must not change during an iteration');
+    }
   }
 
   /**
@@ -77,6 +83,7 @@ export class PageTree {
 
   private write(key: Uint8Array, parts: readonly Uint8Array[] | undefined): void {
     const { drafts } = this;
+    this.writes++;
     if (drafts.isFull) drafts.finish();
     this.root = balanceRoot(drafts, changed(drafts, this.root, key, parts));
   }

@@ -59,7 +59,7 @@ export class Store {
   }
 
   /**
-   * Yields the entries with a prefix in ascending order, starting at `from`. The entries are views, not copies, and the
+   * Yields the entries with a prefix in ascending order, starting at `from`. The entries must not be modified, and the
    * tree must not change during the iteration.
    */
   *below(prefix: Uint8Array, from = prefix): Generator<readonly [Uint8Array, Uint8Array]> {
