@@ -96,6 +96,14 @@ class KeyMarkers(ForgetfulMember):
             for message in *["^NO_EFFECT.*closed"] * 5, *["^FAILED.*declined"] * 2:
                 self.assertRaisesRegex(StateError, message, self.run_new)
 
+    def test_a_report_after_its_ticket_has_shrunk_succeeds_only_for_that_ticket(self) -> None:
+        tickets = type(self.swarm.tickets)
+        unknown = StateError(404, "UNKNOWN_TICKET", "no", {})
+        with mock.patch.object(tickets, "finish", side_effect=unknown), mock.patch.object(tickets, "find") as find:
+            find.return_value = {**self.ticket, "id": self.ticket["id"] + 1, "state": "done"}
+            self.assertEqual(self.run_new()["ticket"]["state"], "done")
+            self.assertRaisesRegex(StateError, "^UNREPORTED", self.run_new, reuse=True)
+
     def test_the_caller_or_the_policy_can_allow_reuse(self) -> None:
         self.run_new()
         self.assertFalse(self.run_new(reuse=True)["repeated"])

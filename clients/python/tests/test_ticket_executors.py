@@ -180,7 +180,7 @@ class ExecutorWithFileStore(Executor):
         self.assertEqual(
             (retry(whole, PAYMENT)["result"], retry(5, PAYMENT)["result"], effect.call_count), (1, None, 1)
         )
-        self.assertIn("has no result", retry(5, PAYMENT)["warning"])
+        self.assertIn("without its key", retry(5, PAYMENT)["warning"])
 
     def test_the_action_never_runs_after_a_repeated_start_is_rejected_by_a_halt(self) -> None:
         effect, self.refusals = mock.Mock(), {"start": "HALTED"}

@@ -349,13 +349,23 @@ class Attempt:
         ticket = self._finish(known, {"outcome": "unsure", "reason": why}, None)
         raise ticket_error("UNSURE", f"{why}: inspect the resource, then settle {name}", ticket) from self._raised
 
+    def _ticket_after(self, refusal: StateError, known: Ticket) -> Ticket | None:
+        """Returns the ticket's state after a refusal. If the ticket has shrunk meanwhile, only its key finds it."""
+        if refusal.code != "UNKNOWN_TICKET":
+            return refusal.ticket
+        with contextlib.suppress(SwarmError, VerificationError):
+            shrunk = self._tickets.find(known["kind"], known["key"], timeout=self._access.timeout)
+            if shrunk is not None and shrunk["id"] == known["id"]:
+                return {**known, "state": shrunk["state"]}
+        return None
+
     def _finish(self, known: Ticket, end: Mapping[str, Any], result: object) -> Ticket:
         fields: Any = {field: end.get(field) for field in ("outcome", "cost", "result", "reason")}
         try:
             return self._tickets.finish(known, **fields, timeout=self._access.timeout)
         except (SwarmError, VerificationError) as refused:
-            now = refused.ticket if isinstance(refused, StateError) else None
-            # The ticket was settled with the same outcome while the effect ran.
+            now = self._ticket_after(refused, known) if isinstance(refused, StateError) else None
+            # A settlement or an earlier report has recorded the same outcome.
             if now is not None and now["state"] == end["outcome"]:
                 return now
             message = (

@@ -12,6 +12,8 @@ from .stores import RunRecord
 if TYPE_CHECKING:
     from .action_markers import EarlierRun
 
+_NO_RESULT = "this store has no result: it was settled, or ran with another store"
+_NEEDS_KEY = "a stored result cannot be checked without its key: pass the ticket instead of its id"
 DAMAGED = "its record in the store is damaged, or belongs to another action"
 TO_RUN_AGAIN = "choose a new ticket key, or set the option `reuse`"
 
@@ -56,7 +58,7 @@ def result_of_ended(ticket: Ticket, record: RunRecord, missing: str = "") -> Tic
     if record == "damaged":
         answer["warning"] = f"{summary}, but its result is not available: {DAMAGED}"
     elif stored is None:
-        missing = missing or f"{summary}, but this store has no result: it was settled, or ran with another store"
+        missing = missing or f"{summary}, but {_NO_RESULT if ticket['key'] else _NEEDS_KEY}"
         answer["warning"] = ticket["reason"] if ticket["reason"].startswith(NOT_STORED) else missing
     elif warning:
         answer["warning"] = warning

@@ -9,6 +9,9 @@ export const CODES = { failed: 'FAILED', no_effect: 'NO_EFFECT' } as const;
 /** The reason of a ticket, and part of a warning, if the store's record fails its check. */
 export const DAMAGED = 'its record in the store is damaged, or belongs to another action';
 
+const NO_RESULT = 'this store has no result: it was settled, or ran with another store';
+const NEEDS_KEY = 'a stored result cannot be checked without its key: pass the ticket instead of its id';
+
 /** Returns whether the swarm has the outcome of the ticket's effect. */
 export const hasOutcome = ({ state }: Ticket): boolean => state === 'done' || state in CODES;
 
@@ -19,7 +22,7 @@ export const hasOutcome = ({ state }: Ticket): boolean => state === 'done' || st
 export function resultOfEnded(
   ticket: Ticket,
   record: RunRecord,
-  missing = `ticket ${ticket.id} is done, but this store has no result: it was settled, or ran with another store`,
+  missing = `ticket ${ticket.id} is done, but ${ticket.key === '' ? NEEDS_KEY : NO_RESULT}`,
 ): { readonly result: unknown; readonly warning?: string } {
   const { id, state, reason } = ticket;
   const stored = typeof record === 'object' && ['done', state].includes(record.outcome) ? record : undefined;

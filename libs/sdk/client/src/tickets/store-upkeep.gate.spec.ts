@@ -49,6 +49,20 @@ const pay = (key = 'invoice-17', options: RequireApprovalOptions<[unknown]> = {}
 const filesOf = ({ id }: Ticket): string[] => readdirSync(folder).filter((name) => name.includes(`-${id}.`));
 const ticketCount = async (): Promise<number> => (await scene.payer.tickets.list()).tickets.length;
 
+it.each([
+  ['done', { result: 'paid', ticket: { state: 'done' } }],
+  ['failed', { code: 'UNREPORTED' }],
+] as const)('a report that arrives after its ticket has shrunk as %s gives %j', async (outcome, expected) => {
+  scene = new TicketScene();
+  const { tickets } = scene.payer;
+  jest.spyOn(tickets, 'finish').mockImplementationOnce(async (id, end) => {
+    await tickets.finish(id, { ...end, outcome });
+    scene.shrink();
+    return tickets.finish(id, end);
+  });
+  expect(await pay().catch((thrown: unknown) => thrown)).toMatchObject(expected);
+});
+
 describe('a protected function whose key the swarm has forgotten', () => {
   it('returns the stored result without a new ticket, and later only the outcome', async () => {
     const { ticket } = await pay();

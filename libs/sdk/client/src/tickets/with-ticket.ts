@@ -319,12 +319,20 @@ class Attempt<Arguments, Result, Transaction> {
       return await this.tickets.finish(known.id, end, { timeoutMs: this.access.options.timeoutMs });
     } catch (thrown) {
       const why = errorMessage(thrown);
-      const now = thrown instanceof StateError ? thrown.ticket : undefined;
-      // The ticket was settled with the same outcome while the effect ran.
+      const now = thrown instanceof StateError ? await this.ticketAfter(thrown, known) : undefined;
+      // A settlement or an earlier report has recorded the same outcome.
       if (now?.state === end.outcome) return now;
       const message = `ticket ${known.id} is ${end.outcome} in the store, but the swarm has not recorded that: ${why}`;
       throw new StateError('UNREPORTED', message, { ticket: now ?? known, cause: thrown, result });
     }
+  }
+
+  /** Returns the ticket's state after a refusal. If the ticket has shrunk meanwhile, only its key finds it. */
+  private async ticketAfter(refusal: StateError, known: Ticket): Promise<Ticket | undefined> {
+    if (refusal.code !== 'UNKNOWN_TICKET') return refusal.ticket;
+    const { timeoutMs } = this.access.options;
+    const shrunk = await this.tickets.find(known.kind, known.key, { timeoutMs }).catch(() => null);
+    return shrunk?.id === known.id ? { ...known, state: shrunk.state } : undefined;
   }
 }
 
