@@ -6,8 +6,8 @@ import { resolve } from 'node:path';
 const DESTRUCTIVE = /delete (secret|pvc)|concordat provision OPTIONS|rm -r|--no-deps/;
 
 it.each([
-  ['k8s/concordat/README.md', 5],
-  ['docs/operating/docker.md', 3],
+  ['k8s/concordat/README.md', 6],
+  ['docs/operating/docker.md', 4],
 ])('each block of %s that can destroy keys or data stops at its first failure', (path, count) => {
   const page = readFileSync(resolve(__dirname, '../../..', path), 'utf8');
   const blocks = [...page.matchAll(/```bash\n([^`]+)\n```/g)]
