@@ -114,8 +114,20 @@ export const TICKET_KEYS = [
       'rememberMs',
     ],
     ['shrink-without-policy', OWN_ROOM, RETENTION, 'policies.of(group.kind)?.shrink_early === true', 'true'],
-    ['busy-group-not-rounded-up', BUSY, RETENTION, 'Math.ceil(earliest /', 'Math.floor(earliest /'],
-    ['busy-group-delays-reuse', BUSY, RETENTION, 'rememberMs < keepMs + BUSY.intervalMs', 'false'],
+    [
+      'busy-group-not-rounded-up',
+      `${BUSY}: {"keep_ms":86400000,"remember_ms":172800000}`,
+      RETENTION,
+      'Math.ceil(earliest /',
+      'Math.floor(earliest /',
+    ],
+    [
+      'busy-group-delays-reuse',
+      `${BUSY}: {"keep_ms":86400000,"remember_ms":0}`,
+      RETENTION,
+      'rememberMs < keepMs + BUSY.intervalMs',
+      'false',
+    ],
     ['shrink-without-benefit', NO_FIT, HANDLER, 'excessOf(outcome) > this.reclaimableBytes(account)', 'false'],
     ['shrink-for-other-account', OWN_ROOM, HANDLER, 'shrinkEarly(account, time', 'shrinkEarly(POOL_ACCOUNT, time'],
     [
