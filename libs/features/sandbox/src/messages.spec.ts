@@ -22,7 +22,7 @@ describe('a message from a corrupted engine', () => {
       throw new RangeError('no stack');
     };
     const decode = jest.spyOn(TextDecoder.prototype, 'decode').mockImplementationOnce(exhausted);
-    expect(() => decodeMessage(Uint8Array.of(65))).toThrow(RangeError);
+    expect(() => decodeMessage(Buffer.from('é'))).toThrow(RangeError);
     decode.mockRestore();
     const parse = jest.spyOn(JSON, 'parse').mockImplementationOnce(exhausted);
     expect(() => callOutcome(['ok', '1'])).toThrow(RangeError);
