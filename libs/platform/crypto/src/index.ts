@@ -8,7 +8,7 @@ export { fastestEd25519 } from './ed25519/fastest';
 export { ed25519Scalar } from './ed25519/scalar';
 export { createEd25519Suite, signatureSuite, type KeyPair, type SignatureSuite } from './signature-suite';
 export { createRsaPssSuite } from './rsa-pss';
-export { fileJson, fileText, JsonFileError } from './json-file';
+export { fileDecoder, fileJson, fileText, JsonFileError } from './json-file';
 export { clientIdOf, createKeyFile, KeyFileError, keyFileText, readKeyFile, type StoredKey } from './key-file';
 export { unreadableText } from './key-permissions';
 export { createClientSigner, createSigner, type ClientSigner, type MemberSigner } from './signer';

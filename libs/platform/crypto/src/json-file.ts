@@ -8,8 +8,6 @@ export class JsonFileError extends Error {
   override readonly name = 'JsonFileError';
 }
 
-const UTF8 = new TextDecoder('utf-8', { fatal: true });
-
 /**
  * Returns the byte order if the file is UTF-16, and undefined otherwise. Without a byte order mark, UTF-16 is
  * recognized by a zero among the first two bytes, because JSON text always starts with an ASCII character.
@@ -24,15 +22,19 @@ function utf16Order([first, second]: Uint8Array): 'little' | 'big' | undefined {
  * Decodes a text file that a person may have edited or copied. Accepts UTF-8, and the UTF-16 that editors and
  * PowerShell produce on Windows, with or without a byte order mark. Throws a JsonFileError otherwise.
  */
-export function fileText(bytes: Uint8Array): string {
-  const order = utf16Order(bytes);
-  try {
-    if (order === undefined) return UTF8.decode(bytes);
-    const units = Buffer.from(bytes);
-    return (order === 'big' ? units.swap16() : units).toString('utf16le').replace(/^\uFEFF/, '');
-  } catch {
-    throw new JsonFileError('is not UTF-8 or UTF-16 text');
-  }
+export const fileText = (bytes: Uint8Array): string => fileDecoder(bytes)(bytes, true);
+
+/** Returns a function that decodes the consecutive parts of a file like `fileText`, given the file's first bytes. */
+export function fileDecoder(start: Uint8Array): (part: Uint8Array, isLast: boolean) => string {
+  const order = utf16Order(start);
+  const decoder = new TextDecoder(order === undefined ? 'utf-8' : 'utf-16le', { fatal: order === undefined });
+  return (part, isLast) => {
+    try {
+      return decoder.decode(order === 'big' ? Buffer.from(part).swap16() : part, { stream: !isLast });
+    } catch {
+      throw new JsonFileError('is not UTF-8 or UTF-16 text');
+    }
+  };
 }
 
 /** Parses a JSON file in any encoding that `fileText` accepts. Throws a JsonFileError if it is invalid. */

@@ -1,45 +1,31 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseLogName, ticketNoteIn } from '@concordat/audit-log';
-import { type LogFile, logText, readLogText, verifyEntry } from '@concordat/client';
+import { logText, verifyEntry } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
 import {
   CliError,
   EXIT,
-  type HttpApi,
   messageOf,
   primitivesOf,
-  readGenesisFile,
-  readText,
   renderFields,
   renderTable,
   shortened,
-  type SwarmContext,
   systemCode,
   usageError,
   type ExitCode,
-  readChain,
 } from '@concordat/tooling';
-import { type Command, Option } from 'commander';
-import { genesisOption, PartOption } from '../../discovery/parts';
-import { checkLog, describeLog, type LogTrust } from '../../log/check-log';
+import { type Command } from 'commander';
+import { checkLog, describeLog } from '../../log/check-log';
 import { type EntryDescription, type UnverifiedEntry, describeEntry } from '../../log/entry-description';
-import { fetchLog, LOG_BYTES_MAX } from '../../log/fetch-log';
+import { fetchLog } from '../../log/fetch-log';
 import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
-import { httpUrl, integer } from '../../arguments/options';
-import { apiAt, apiOf } from '../../member-api';
+import { integer } from '../../arguments/options';
+import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { reportedNamesIn } from '../../clients/shown-names';
-import { askWitnesses, newestEpochs, witnessesIn } from '../../log/witnesses';
-
-interface LogOptions {
-  readonly server?: string;
-  readonly genesis: string;
-  readonly epochs?: string;
-  readonly earlier?: string;
-  readonly witness?: readonly string[];
-}
+import { loggerCommand, loggerOf, type LogOptions, readLog, trustOf, verifyingCommand } from './log-options';
 
 /** Registers `concordat log`, which reads and verifies the memory logger's audit log. */
 export function registerLog(program: Command, session: Session): void {
@@ -48,41 +34,29 @@ export function registerLog(program: Command, session: Session): void {
     .description(
       'Read and verify the audit log: the tamper-evident record of decisions, tickets and threats that the memory logger keeps.',
     );
-  const command = (name: string, description: string): Command =>
-    log
-      .command(name)
-      .description(description)
-      .addOption(new PartOption('memory-logger', '--server <url>', 'URL of the memory logger'));
-  const verifyingCommand = (name: string, description: string): Command =>
-    command(name, description)
-      .addOption(genesisOption('trusted genesis file'))
-      .option(
-        '--epochs <file>',
-        'current epoch chain, as written by `concordat epochs --out` (default: that of the witnesses)',
-      )
-      .addOption(
-        new Option(
-          '--witness <url>',
-          'URL of a member that confirms the size and root hash of the log; repeat for at least f + 1 members',
-        ).argParser((url: string, all: readonly string[] | undefined) => [...(all ?? []), httpUrl(url)]),
-      );
-  command('tail', 'Show the newest audit log entries: decisions, tickets, threats and the responses to threats.')
+  loggerCommand(
+    log,
+    'tail',
+    'Show the newest audit log entries: decisions, tickets, threats and the responses to threats.',
+  )
     .option('--limit <n>', 'maximum number of entries to show', integer(1, 256), 20)
     .option('--all', 'show the raw entries, including those that only repeat earlier ones')
     .option('--archive', 'show the archive: the tickets, changes, evidence and reports of the pruned part of the log')
     .action(session.action((options: TailOptions) => tail(options, session)));
   verifyingCommand(
+    log,
     'verify',
     "Verify a whole audit log: an exported file, or the memory logger's log if no file is given. Exits with 1 if the log is invalid.",
   )
     .option('--earlier <file>', 'an earlier export that you trust, whose entries must be unchanged')
     .argument('[file]', "exported log (default: the memory logger's log)")
     .action(session.action((file: string | undefined, options: LogOptions) => verify(file, options, session)));
-  verifyingCommand('export', 'Download the whole audit log, verify it, and write it to a file.')
+  verifyingCommand(log, 'export', 'Download the whole audit log, verify it, and write it to a file.')
     .argument('<file>', 'file to write the log to')
     .option('--without-archive', 'omit the archived entries, which releases before 0.4.0 cannot verify')
     .action(session.action((file: string, options: ExportOptions) => exportLog(file, options, session)));
   verifyingCommand(
+    log,
     'import',
     'Verify an exported audit log, and restore it into the data directory of a stopped memory logger.',
   )
@@ -91,15 +65,13 @@ export function registerLog(program: Command, session: Session): void {
     .option('--log-key <file>', "the memory logger's LOG_KEY_FILE (default: log-key in its data directory)")
     .action(session.action((file: string, options: ImportOptions) => importLog(file, options, session)));
   verifyingCommand(
+    log,
     'prove',
     'Fetch and verify the proof that an entry is in the audit log. Exits with 1 if the proof is invalid.',
   )
     .argument('<index>', 'index of the entry')
     .action(session.action((index: string, options: LogOptions) => prove(index, options, session)));
 }
-
-const loggerOf = ({ server }: LogOptions, session: Session): HttpApi =>
-  apiAt(server ?? session.target.address('memory-logger'), session);
 
 interface TailOptions extends LogOptions {
   readonly limit: number;
@@ -208,36 +180,11 @@ async function prove(index: string, options: LogOptions, session: Session): Prom
   return EXIT.done;
 }
 
-/** Creates one API client per distinct URL, so that a member that is listed twice counts once. */
-const apisOf = (urls: readonly string[], session: Session): HttpApi[] =>
-  [...new Set(urls)].map((url) => apiAt(url, session));
-
-/** Collects what a log is verified against. Call it before fetching the log, which is then at least as new. */
-async function trustOf(options: LogOptions, session: Session, context?: SwarmContext): Promise<LogTrust> {
-  const genesis = readGenesisFile(options.genesis);
-  const listed = options.witness ?? (context && witnessesIn(context, genesis.table.f));
-  const epochs = listed && (await newestEpochs(apisOf(listed, session), genesis));
-  const urls = options.witness ?? (context && witnessesIn(context, genesis.table.f, epochs?.newest.table));
-  const members = urls && apisOf(urls, session);
-  return {
-    genesis,
-    across: options.epochs === undefined ? { ...(epochs && { epochs }) } : { chain: readChain(options.epochs) },
-    witnessed: members && (await askWitnesses(members, epochs?.newest.f ?? genesis.table.f)),
-    earlier: options.earlier === undefined ? undefined : readLog(options.earlier).header.head.value,
-  };
-}
-
 function printVerdict(verdict: ReturnType<typeof checkLog>, session: Session): ExitCode {
   session.output.result(verdict, () =>
     verdict.holds ? describeLog(verdict) : `The log is invalid: ${verdict.reason}.`,
   );
   return verdict.holds ? EXIT.done : EXIT.no;
-}
-
-function readLog(file: string): LogFile {
-  const read = readLogText(readText(file, 'log', LOG_BYTES_MAX));
-  if ('header' in read) return read;
-  throw new CliError(EXIT.no, 'NO_LOG', `${file} is not an exported log: ${read.reason}.`);
 }
 
 function write(path: string, text: string): void {
