@@ -90,6 +90,11 @@ export const BENCHMARKS = {
     args: '[all | defaults | busy] [DAYS]',
     processes: true,
   },
+  'audit-year': {
+    file: 'libraries/audit-year.ts',
+    about: "the size of the audit log's archive after 400 days, and the time to open and search it",
+    args: '[TICKETS_PER_DAY] [DAYS]',
+  },
   'mcp-proxy': {
     file: 'swarm/mcp-proxy.ts',
     about: 'the time that the MCP proxy adds to an unprotected call',

@@ -10,6 +10,16 @@ import {
 import { LOG_LEVELS } from '@concordat/telemetry';
 import { z } from 'zod';
 
+const integerOrAuto = (min: number, max: number) =>
+  z
+    .string()
+    .toLowerCase()
+    .refine(
+      (text) => text === 'auto' || integerSetting(min, max).safeParse(text).success,
+      `must be auto, or an integer from ${min} to ${max}`,
+    )
+    .transform((text) => (text === 'auto' ? text : Number(text)));
+
 /** The schema of each setting, by the name of its environment variable. */
 export const SCHEMAS = {
   ...GUARD_SETTINGS,
@@ -25,7 +35,17 @@ export const SCHEMAS = {
   /** Number of days for which evidence, operators' changes and critical threats are retained. */
   CRITICAL_RETENTION_DAYS: integerSetting(1, 3_650),
   /**
-   * Size limit in MiB of the log files, and separately of the archive. Above it, the logger prunes the oldest witnessed
+   * Number of days for which finished tickets and changes are retained at least. `auto` is 400, or `RETENTION_DAYS` for
+   * a log that a release before 0.5.0 began.
+   */
+  AUDIT_RETENTION_DAYS: integerOrAuto(1, 3_660),
+  /**
+   * Size limit in MiB of the archive. `auto` is 3072. It is `LOG_MEBIBYTES_MAX` if that is larger or below 256, and for
+   * a log that a release before 0.5.0 began.
+   */
+  ARCHIVE_MEBIBYTES_MAX: integerOrAuto(4, 1_048_576),
+  /**
+   * Size limit in MiB of the log files. Above it, the logger prunes the oldest witnessed
    * files, and moves their tickets, changes, evidence and reports to the archive.
    */
   LOG_MEBIBYTES_MAX: integerSetting(4, 65_536),
@@ -47,6 +67,8 @@ export const DEFAULTS = {
   LOG_KEY_FILE: '',
   RETENTION_DAYS: '7',
   CRITICAL_RETENTION_DAYS: '90',
+  AUDIT_RETENTION_DAYS: 'auto',
+  ARCHIVE_MEBIBYTES_MAX: 'auto',
   LOG_MEBIBYTES_MAX: '256',
   HEAD_INTERVAL_MS: '5000',
   LOG_LEVEL: 'info',

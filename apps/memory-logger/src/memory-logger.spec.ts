@@ -25,7 +25,14 @@ const identity = {
   ...{ nodeId: 'logger', swarmId, signer: logger },
   genesis: { swarm: 'test', random: digest('a'.repeat(64)), table },
 } as unknown as MemoryLoggerOptions['identity'];
-const settings = { RETENTION_DAYS: 7, CRITICAL_RETENTION_DAYS: 90, LOG_MEBIBYTES_MAX: 256, HEAD_INTERVAL_MS: 1_000 };
+const settings = {
+  RETENTION_DAYS: 7,
+  CRITICAL_RETENTION_DAYS: 90,
+  LOG_MEBIBYTES_MAX: 256,
+  HEAD_INTERVAL_MS: 1_000,
+  AUDIT_RETENTION_DAYS: 400,
+  ARCHIVE_MEBIBYTES_MAX: 256,
+};
 const YEAR_MS = 365 * 86_400_000;
 
 let folder: string;

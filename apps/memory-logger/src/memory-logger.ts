@@ -10,6 +10,7 @@ import { type LoggerPort } from './api/log-api';
 import { type LoggerSettings } from './config';
 import { DecisionFeed } from './feeds/decision-feed';
 import { EpochFeed } from './feeds/epoch-feed';
+import { NoteDetails } from './feeds/note-details';
 import { ProofSearch } from './feeds/proof-search';
 import { ThreatFeed } from './feeds/threat-feed';
 import { TicketFeed } from './feeds/ticket-feed';
@@ -21,6 +22,7 @@ import { loggedProofs } from './log/logged-proofs';
 import { findPosition, savePosition } from './log/decision-position';
 import { Pruner } from './log/pruner';
 import { Restores } from './log/restores';
+import { type RetentionBounds, type RetentionSettings } from './log/retention-bounds';
 import { StreamCopy } from './log/stream-copy';
 import { findRevision, rememberRevision } from './log/ticket-position';
 import { Unwitnessed } from './log/unwitnessed';
@@ -30,10 +32,7 @@ import { PeriodicTask, type Schedule } from './periodic-task';
 /** The dependencies of a MemoryLogger. The caller owns them and must close them. */
 export interface MemoryLoggerOptions {
   readonly identity: GuardIdentity;
-  readonly settings: Pick<
-    LoggerSettings,
-    'DATA_DIR' | 'RETENTION_DAYS' | 'CRITICAL_RETENTION_DAYS' | 'LOG_MEBIBYTES_MAX' | 'HEAD_INTERVAL_MS'
-  >;
+  readonly settings: RetentionSettings & Pick<LoggerSettings, 'DATA_DIR' | 'HEAD_INTERVAL_MS'>;
   readonly bus: NatsBus;
   readonly files: AuditLogFiles;
   readonly metrics: LoggerMetrics;
@@ -64,7 +63,7 @@ export class MemoryLogger implements LoggerPort {
   private readonly ask: ReturnType<typeof askMembers>;
   private readonly follower: EpochFollower;
   readonly standing: GuardStanding;
-  /** Used only to have a quorum confirm the current epoch. */
+  /** Confirms the current epoch, and reads receipts, arguments and names. */
   private readonly client: SwarmClient;
   private readonly journal: Journal;
   private readonly restores: Restores;
@@ -117,9 +116,17 @@ export class MemoryLogger implements LoggerPort {
     });
     const write = (event: LogEvent, critical: boolean): void => {
       this.journal.record(event, critical);
-      options.metrics.entries.inc(countedKindOf(event));
+      const kind = countedKindOf(event);
+      options.metrics.entries.inc(kind);
+      if (kind === 'gap') logger.warn({ event }, 'the audit log has a gap: the members had already deleted this range');
     };
-    this.pruner = new Pruner(options);
+    this.pruner = new Pruner({
+      ...options,
+      record: (note) => {
+        this.record(ticketEvent(note));
+        return this.journal.flush();
+      },
+    });
     this.gate = new Gate(write, () => files.bytes / (2 * this.pruner.bounds.bytesMax));
     this.restores = new Restores({
       identity,
@@ -166,6 +173,10 @@ export class MemoryLogger implements LoggerPort {
 
   get droppedEarly(): Readonly<Record<string, number>> {
     return this.pruner.droppedEarly;
+  }
+
+  get retention(): RetentionBounds {
+    return this.pruner.bounds;
   }
 
   get copyMissing(): string | undefined {
@@ -259,6 +270,12 @@ export class MemoryLogger implements LoggerPort {
     const { follower, primitives, ask, files } = this;
     const feed = new TicketFeed({
       ...{ of, swarmId: this.identity.swarmId, follower, primitives, ask },
+      details: new NoteDetails({
+        swarmId: this.identity.swarmId,
+        follower,
+        client: this.client,
+        logger: this.options.logger,
+      }),
       confirmedEpoch: () => this.client.confirmedEpoch(),
       findPlace: () => findRevision(files, of),
       mayRecord: () => this.gate.isOpen,

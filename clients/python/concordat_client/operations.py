@@ -115,6 +115,7 @@ OPERATIONS = {
     "get_log_status": Route("GET /api/v1/log/status"),
     "list_log_entries": Route("GET /api/v1/log/entries"),
     "export_log": Route("GET /api/v1/log/export"),
+    "list_log_tickets": Route("GET /api/v1/log/tickets", waits=True),
     "prove_log_entry": Route("GET /api/v1/log/prove"),
     "prove_log_consistency": Route("GET /api/v1/log/consistency"),
     "verify_log": Route("GET /api/v1/log/verify", waits=True),

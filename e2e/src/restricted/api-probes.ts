@@ -121,6 +121,7 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   get_log_status: 'example',
   list_log_entries: revealing(),
   export_log: revealing(),
+  list_log_tickets: revealing(),
   prove_log_entry: 'example',
   prove_log_consistency: 'example',
   verify_log: 'example',

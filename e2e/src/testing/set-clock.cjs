@@ -1,9 +1,10 @@
 const { existsSync, readFileSync } = require('node:fs');
 const { join } = require('node:path');
 
-// Preloaded into a process to shift its clock. The file CLOCKS_FOLDER/NODE_ID contains the offset in milliseconds.
-const { CLOCKS_FOLDER = '', NODE_ID = '' } = process.env;
-const file = join(CLOCKS_FOLDER, NODE_ID);
+// Preloaded into a process to shift its clock. The file CLOCK_FILE, or else CLOCKS_FOLDER/NODE_ID, contains the offset
+// in milliseconds.
+const { CLOCKS_FOLDER = '', NODE_ID = '', CLOCK_FILE } = process.env;
+const file = CLOCK_FILE ?? join(CLOCKS_FOLDER, NODE_ID);
 const RealDate = Date;
 const realNow = Date.now;
 

@@ -173,7 +173,7 @@ const storage = [
   lines({
     title: 'Audit log size',
     description:
-      'The size of the audit log files and of the archive. Witnessed entries are pruned according to LOG_MEBIBYTES_MAX and RETENTION_DAYS.',
+      'The size of the audit log files and of the archive. Their limits are LOG_MEBIBYTES_MAX and ARCHIVE_MEBIBYTES_MAX.',
     unit: BytesIEC,
     queries: [{ expr: 'audit_log_bytes{swarm="$swarm"}', legend: 'log' }],
   }),

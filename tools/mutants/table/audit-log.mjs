@@ -184,7 +184,11 @@ export const AUDIT_LOG = [
     section: '19',
     rule: "The audit log records a single operator's deployment.",
     patches: [
-      patch('shared-state/operations/applications', 'unwatched: true,\n  },\n  remove_app', '},\n  remove_app'),
+      patch(
+        'shared-state/operations/applications',
+        "'refuse',\n    audited: 'request'",
+        "'refuse',\n    audited: 'no'",
+      ),
     ],
     killers: [test('memory-logger/feeds/decision-feed', 'enters the audit log only if an operator sent it')],
   },

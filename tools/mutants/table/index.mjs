@@ -6,6 +6,7 @@ import { AGGREGATES } from './aggregates.mjs';
 import { AGREEMENT } from './agreement.mjs';
 import { APPLICATION_RULES } from './application-rules.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
+import { AUDIT_TICKETS } from './audit-tickets.mjs';
 import { GUARD_AUTHORITY } from './guard-authority.mjs';
 import { BALLOT_LOG } from './ballot-log.mjs';
 import { BALLOTS } from './ballots.mjs';
@@ -125,6 +126,7 @@ export const MUTANTS = [
   ...EVIDENCE,
   ...CONTROL,
   ...AUDIT_LOG,
+  ...AUDIT_TICKETS,
   ...GUARD_AUTHORITY,
   ...TICKET_LOG,
   ...THREATS,

@@ -18,6 +18,14 @@ export const AUDIT_HELP: Readonly<Record<string, CommandHelp>> = {
           summary: 'Show the newest entries',
           examples: { 'Show the newest 50 entries.': 'concordat log tail --limit 50' },
         },
+        tickets: {
+          summary: 'List finished tickets and their approvers',
+          examples: {
+            'Show who approved a payment.': 'concordat log tickets --kind pay --once invoice-17',
+            'List a quarter as CSV, and save its proofs.':
+              'concordat log tickets --since 2027-01-01 --until 2027-03-31 --csv --export q1.jsonl',
+          },
+        },
         verify: {
           summary: 'Verify a whole log',
           examples: {

@@ -64,6 +64,15 @@ function describeTicketNote(note: TicketNote, clients: ClientNames): EntryDescri
     };
   if (note.about === 'request')
     return { about: 'request', what: `by the operator ${short(note.operator)}: ${JSON.stringify(note.request)}` };
+  if (note.about === 'access') {
+    const { op, ...terms } = note.request;
+    const client = note.client === null ? '' : ` ${clients[note.client] ?? note.client}`;
+    const caller = note.party ?? clients[note.by] ?? short(note.by);
+    return { about: 'access', what: `${String(op)}${client} by ${caller}: ${JSON.stringify(terms)}` };
+  }
+  if (note.about === 'arguments') return { about: 'ticket', what: `part ${note.part} of the arguments of ${note.id}` };
+  if (note.about === 'deleted')
+    return { about: 'retention', what: `finished tickets from before ${new Date(note.before).toJSON()} were deleted` };
   if ('through' in note)
     return {
       about: 'gap',
@@ -104,7 +113,7 @@ export function describeEntry({ event }: UnverifiedEntry, clients: ClientNames =
       what: `restored from an export that ends here; the members had witnessed ${lost.size} entries of ${lost.log}`,
     };
   const onTickets = ticketNoteIn(event);
-  if (onTickets !== undefined) return describeTicketNote(onTickets, clients);
+  if (onTickets !== undefined) return describeTicketNote(onTickets, { ...clients, ...onTickets.names });
   const threat = threatNote.safeParse(event).data?.note.value.content;
   if (threat !== undefined) {
     const { certainty, kind, level, members, over, reasons } = threat;

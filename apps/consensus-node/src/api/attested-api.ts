@@ -25,6 +25,7 @@ import { FULL_RESULT_COST, resultCost, SIGNATURES_COST } from '../load/costs';
 import { QUEUE_WAIT_MS } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, type Attested, type EarlyResponses } from '../state/attesters';
+import { deletedTicket } from './deleted-ticket';
 import { LockTurns } from './lock-turns';
 import { type NodeApi } from './node-api';
 import { reachRevision, VERDICT_MS } from './reached';
@@ -159,7 +160,7 @@ export class AttestedApi {
     }
     if ('ticket' in question) {
       await until(() => shared.view.revision >= question.revision);
-      const ticket = shared.view.tickets.registry.get(question.ticket);
+      const ticket = shared.view.tickets.registry.get(question.ticket) ?? deletedTicket(shared.view, question);
       if (ticket?.revision === question.revision) return ticket;
       throw behind(`this member does not have the ticket at revision ${question.revision}`);
     }

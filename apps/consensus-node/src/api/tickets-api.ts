@@ -4,6 +4,7 @@ import { invalidFields } from '@concordat/service';
 import { canonicalArguments, type Ticket } from '@concordat/shared-state';
 import { resultCost, SIGNATURES_COST } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
+import { deletedTicket } from './deleted-ticket';
 import { orderAsk } from './order-ask';
 import { reachRevision } from './reached';
 import { type StateApi } from './state-api';
@@ -77,13 +78,16 @@ export class TicketsApi {
     const { member } = this;
     const { job } = member.load;
     await this.reach(atLeast, id);
+    const current = (): Ticket =>
+      deletedTicket(member.shared.view, { ticket: id, revision: atLeast }, reader) ?? this.ticket(id, reader);
     for (let tries = 0; tries < RECEIPT_TRIES; tries++) {
-      const [ticket, { committee }] = [this.ticket(id, reader), member];
+      const { committee } = member;
+      const ticket = current();
       const attested = await member.load.rounds.run(job, SIGNATURES_COST + resultCost(ticket), () =>
         member.shared.attesters.gather({ ticket: id, revision: ticket.revision }, ticket),
       );
       if (attested !== undefined) return ticketReceipt(member.swarmId, committee, ticket, attested.attestations);
-      if (this.ticket(id, reader).revision === ticket.revision) break;
+      if (current().revision === ticket.revision) break;
     }
     throw notAttested();
   }

@@ -1,12 +1,14 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { type KeptEntry, type LogEntry, type LogHead, signHead } from '@concordat/audit-log';
-import { ENTRY_PROOF_FORMAT, LOG_FORMAT } from '@concordat/client';
-import { type Signed } from '@concordat/guards';
-import { toHex, type Epochs } from '@concordat/protocol';
+import { type KeptEntry, type LogEntry, type LogHead, signHead, type TicketQuery } from '@concordat/audit-log';
+import { ENTRY_PROOF_FORMAT, epochChainToJson, LOG_FORMAT } from '@concordat/client';
+import { type Signed, signValue } from '@concordat/guards';
+import { DAY_MS, toHex, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type HandlersOf, healthHandler, type GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, RECENT_RECEIPTS } from '@concordat/storage';
 import { type WitnessedHead } from '../log/head-witness';
+import { type RetentionBounds } from '../log/retention-bounds';
 import { credentialsOf } from './credentials';
+import { searchTickets } from './ticket-search';
 
 /** The parts of the memory logger that the API handlers use. */
 export interface LoggerPort {
@@ -21,6 +23,8 @@ export interface LoggerPort {
   readonly epochs?: Epochs;
   /** The entries that were dropped before their retention time, by class. Absent if the log was damaged at startup. */
   readonly droppedEarly?: Readonly<Record<string, number>>;
+  /** Absent if the log was found damaged at startup. */
+  readonly retention?: RetentionBounds;
   readonly damage: string | undefined;
   readonly witnessed: WitnessedHead | undefined;
   readonly sequence: number;
@@ -43,6 +47,7 @@ export function loggerHandlers(logger: LoggerPort): HandlersOf<'memory-logger'> 
     get_log_status: () => log.status(),
     list_log_entries: (request) => log.entries(request),
     export_log: (request) => log.export(request),
+    list_log_tickets: (request) => log.tickets(request),
     prove_log_entry: (request) => log.prove(request),
     prove_log_consistency: (request) => log.consistency(request),
     verify_log: () => log.verify(),
@@ -55,7 +60,7 @@ export class LogApi {
 
   /** Returns the log's health, size and Merkle root, and the latest log head that the members have ordered. */
   status(): AnswerOf<'get_log_status'> {
-    const { identity, files, damage, witnessed, sequence, isConnected, copyMissing } = this.logger;
+    const { identity, files, damage, witnessed, sequence, isConnected, copyMissing, retention } = this.logger;
     const size = files?.durableSize ?? 0;
     return {
       ...{ log: this.logger.logName, swarm_id: identity.swarmId },
@@ -67,6 +72,10 @@ export class LogApi {
       bytes: files?.bytes ?? 0,
       archived: files?.archive.usage.count ?? 0,
       archive_bytes: files?.archive.usage.bytes ?? 0,
+      ...(retention && {
+        archive_bytes_max: retention.archiveBytesMax,
+        audit_retention_days: retention.auditAgeMaxMs / DAY_MS,
+      }),
       dropped_early: this.logger.droppedEarly ?? {},
       witnessed: witnessed ?? null,
       sequence,
@@ -100,6 +109,33 @@ export class LogApi {
       ...credentialsOf(this.logger.identity, page.next === null ? this.logger.epochs : undefined),
       receipts: this.files.archive.receipts.slice(-RECENT_RECEIPTS),
       archived: this.files.archive.usage.count,
+    };
+  }
+
+  /** Searches a part of the log for finished tickets. The first page also has what is needed to verify all pages. */
+  async tickets({
+    from,
+    size = this.files.durableSize,
+    ...terms
+  }: InputOf<'list_log_tickets'>): Promise<AnswerOf<'list_log_tickets'>> {
+    const { identity, epochs } = this.logger;
+    const { swarmId, genesis, signer } = identity;
+    const query = terms as TicketQuery;
+    this.checkDurable('size', size);
+    if (from >= size) throw unknown('from', `entry ${from}`);
+    const head = this.within('size', () => this.headAt(size));
+    const { entries, next } = await searchTickets(this.files, query, from, size).catch((error: unknown) => {
+      throw error instanceof RangeError ? unknown('size', error.message) : error;
+    });
+    const indexes = entries.map(({ entry }) => entry.index);
+    const page = { root: head?.value.root ?? '', query, from, next, indexes };
+    return {
+      head,
+      ...credentialsOf(identity, undefined),
+      ...(from === 0 &&
+        epochs && { epochs: epochChainToJson(epochs, swarmId, genesis.table.epoch, epochs.all.length) }),
+      page: signValue('log-tickets', swarmId, page, signer),
+      entries,
     };
   }
 

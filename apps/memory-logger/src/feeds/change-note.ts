@@ -1,6 +1,12 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { type WatchedChange } from '@concordat/client';
-import { type Change, operationNames, type OperatorChange } from '@concordat/shared-state';
+import {
+  ACCESS_PREFIX,
+  type AccessRecord,
+  type Change,
+  operationNames,
+  type OperatorChange,
+} from '@concordat/shared-state';
 
 /** The requests that can contain stored values, results or reasons, which not every reader of the log may see. */
 const WITH_USER_DATA = new Set(operationNames(({ hasUserData }) => hasUserData === true));
@@ -12,10 +18,11 @@ function withoutUserData(change: OperatorChange): Record<string, unknown> {
   return { kind: change.kind, request: Object.fromEntries(fields) };
 }
 
-/** Returns the log's record of an applied change, from its attested item in the history. */
+/** Returns the log's record of an applied change or an audited request, from its attested item in the history. */
 export function changeNoteOf(item: Change): TicketNote {
-  const { id, revision, time, role, approvers, change } = JSON.parse(
-    'value' in item ? item.value : '',
-  ) as WatchedChange;
+  const value: unknown = JSON.parse('value' in item ? item.value : '');
+  if (item.key.startsWith(ACCESS_PREFIX))
+    return { about: 'access', revision: item.revision, ...(value as AccessRecord) };
+  const { id, revision, time, role, approvers, change } = value as WatchedChange;
   return { about: 'change', id, revision, time, role, approvers, change: change && withoutUserData(change) };
 }

@@ -2,7 +2,7 @@ import { type TicketNote } from '@concordat/audit-log';
 import { type Ask, RefusedRequest } from '@concordat/client';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { createEpochTable, digest, Epochs, nodeId, toBase64Url } from '@concordat/protocol';
-import { attestedBytes, type Change } from '@concordat/shared-state';
+import { attestedBytes, type Change, type WatchQuestion } from '@concordat/shared-state';
 import { TicketFeed } from './ticket-feed';
 
 const suite = signatureSuite('ed25519');
@@ -24,8 +24,14 @@ const changeAt = (revision: number): Change => ({
   value: JSON.stringify({ ...TICKET, ...SECRETS, votes, reason: 'secret' }),
 });
 
-function signed(after: number, revision: number, changes: readonly Change[], by = [1, 2]): object {
-  const question = { of: 'tickets', prefix: '', after, through: revision } as const;
+function signed(
+  after: number,
+  revision: number,
+  changes: readonly Change[],
+  by = [1, 2],
+  of: WatchQuestion['of'] = 'tickets',
+): object {
+  const question = { of, prefix: '', after, through: revision } as const;
   const bytes = attestedBytes(nativeHash, swarmId, question, { revision, changes });
   const attestations = by.map((at) => ({
     node_id: `n${at}`,
@@ -66,6 +72,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
   const epochs = new Epochs(nativeHash, createEpochTable({ members, protocol }));
   const feed = new TicketFeed({
     of: 'tickets',
+    details: { complete: (drafts) => Promise.resolve(drafts.map(({ note }) => note)) },
     ...{ swarmId, ask, primitives: verifierPrimitives('ed25519') },
     follower: { epochs, catchUp: () => Promise.resolve() },
     confirmedEpoch: () => Promise.resolve({ epoch: swarm.epoch }),
@@ -95,7 +102,7 @@ it('the audit logger rejects ticket changes signed in an outdated epoch', async 
   expect([logged(), failures.length]).toEqual([[], 1]);
 });
 
-it("the audit logger logs a ticket's participants and outcome, but not its arguments or free text", async () => {
+it("the audit logger summarizes a ticket's participants and outcome, without its arguments or free text", async () => {
   const { swarm, feed, notes } = begun();
   swarm.changes = [changeAt(2), { kind: 'terms', key: '~halt/all/', revision: 3, value: 'null' }];
   await feed.pull();
@@ -164,4 +171,27 @@ it('the audit logger fetches ticket changes again if the audit log became unwrit
 it('the audit logger does not ask for ticket changes in protocol version 1, which has no tickets', async () => {
   const { swarm, feed, failures } = begun({ protocol: 1 });
   expect([await feed.pull(), swarm.asked, failures]).toEqual([false, 0, []]);
+});
+
+it('the audit logger logs an admission that directly follows an upgrade to protocol 5', async () => {
+  const epochsOf = (protocol: number) => new Epochs(nativeHash, createEpochTable({ members, protocol }));
+  const follower = { epochs: epochsOf(4), catchUp: () => Promise.resolve() };
+  const admission: Change = { kind: 'terms', key: '~access/admit_client', revision: 3, value: '{"party":"n0"}' };
+  const notes: TicketNote[] = [];
+  const ask: Ask = (_verb, question) => {
+    const { of } = question as WatchQuestion;
+    follower.epochs = epochsOf(5);
+    return Promise.resolve(signed(1, 3, of === 'access' ? [admission] : [], [1, 2], of));
+  };
+  await new TicketFeed({
+    ...{ of: 'changes', swarmId, ask, follower, primitives: verifierPrimitives('ed25519') },
+    details: { complete: (drafts) => Promise.resolve(drafts.map(({ note }) => note)) },
+    confirmedEpoch: () => Promise.resolve({ epoch: 0 }),
+    findPlace: () => Promise.resolve(1),
+    mayRecord: () => true,
+    record: (note) => void notes.push(note),
+    settle: () => Promise.resolve(),
+    onFailed: jest.fn(),
+  }).pull();
+  expect(notes).toEqual([{ about: 'access', revision: 3, party: 'n0' }]);
 });

@@ -1,11 +1,14 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { AttestedPages, type AttestedPagesOptions } from '@concordat/client/internal';
-import { errorMessage, hasSharedState, hasOperatorThreshold } from '@concordat/protocol';
-import { type Change, type Ticket } from '@concordat/shared-state';
+import { errorMessage, hasAccessHistory, hasSharedState, hasOperatorThreshold } from '@concordat/protocol';
 import { changeNoteOf } from './change-note';
+import { type NoteDetails } from './note-details';
+import { ticketNoteOf } from './ticket-note';
 
 /** The dependencies of a TicketFeed. */
 export interface TicketFeedOptions extends AttestedPagesOptions {
+  readonly of: keyof typeof SOURCES;
+  readonly details: Pick<NoteDetails, 'complete'>;
   /** Finds the last revision that the log covers. Called once, and only if the swarm's protocol has this part. */
   readonly findPlace: () => Promise<number>;
   /** Returns whether the log currently accepts entries. */
@@ -17,39 +20,25 @@ export interface TicketFeedOptions extends AttestedPagesOptions {
   readonly onFailed: (reason: string) => void;
 }
 
-function noteOf(change: Change): TicketNote {
-  const { revision, key } = change;
-  const value: unknown = JSON.parse('value' in change ? change.value : 'null');
-  if (change.kind !== 'ticket')
-    return { about: 'terms', revision, name: key.slice(1), terms: value as Record<string, unknown> | null };
-  const ticket = value as Ticket;
-  const { id, state, kind, digest, policy, requester, executor, cost, fence } = ticket;
-  const voters = (approve: boolean): string[] =>
-    ticket.votes.filter((vote) => vote.approve === approve).map(({ voter, key = voter }) => key);
-  return {
-    ...{ about: 'ticket', revision, id, state, kind, digest, policy, policy_version: ticket.policy_version },
-    ...{ requester, approved_by: voters(true), rejected_by: voters(false), executor, ended_by: ticket.ended_by },
-    ...{ cost_max: ticket.cost_max, cost, fence },
-    ...(ticket.settled_early && { settled_early: true }),
-  };
-}
-
 const SOURCES = {
-  tickets: { exists: hasSharedState, noteOf, gap: 'gap' },
+  tickets: { exists: hasSharedState, noteOf: ticketNoteOf, gap: 'gap' },
   changes: { exists: hasOperatorThreshold, noteOf: changeNoteOf, gap: 'change-gap' },
 } as const;
 
 /**
- * Logs one part of the shared state's history, exactly once and in order: tickets and their rules, or the changes that
- * operators have approved. Each change has a unique revision, so after a restart the feed resumes at the revision of
+ * Logs one part of the shared state's history, exactly once and in order: tickets and their rules, or the changes by
+ * operators and parties. Each change has a unique revision, so after a restart the feed resumes at the revision of
  * the last entry.
  */
 export class TicketFeed {
   private after: number | undefined;
   private readonly pages: AttestedPages;
+  /** The same part from protocol 5 on, in which the changes include the audited requests. */
+  private readonly auditedPages: AttestedPages;
 
   constructor(private readonly options: TicketFeedOptions) {
     this.pages = new AttestedPages(options);
+    this.auditedPages = options.of === 'changes' ? new AttestedPages({ ...options, of: 'access' }) : this.pages;
   }
 
   /**
@@ -61,16 +50,30 @@ export class TicketFeed {
     const source = SOURCES[this.options.of];
     if (!source.exists(follower.epochs.newest.table) || !mayRecord()) return false;
     const after = (this.after ??= await findPlace());
-    const page = await this.pages.nextPage(after).catch((error: unknown) => {
+    const page = await this.fetchNotes(after).catch((error: unknown) => {
       onFailed(errorMessage(error));
     });
     // Check `mayRecord` again. While the request was in progress, the logger may have found that its log is an outdated
     // copy, which must not be extended.
     if (page === undefined || page.revision <= after || !mayRecord()) return false;
     if (page.after > after) record({ about: source.gap, from: after + 1, through: page.after });
-    for (const change of page.changes) record(source.noteOf(change));
+    for (const note of page.notes) record(note);
     this.after = page.revision;
     await settle(page.revision);
     return true;
+  }
+
+  private get currentPages(): AttestedPages {
+    return hasAccessHistory(this.options.follower.epochs.newest.table) ? this.auditedPages : this.pages;
+  }
+
+  private async fetchNotes(after: number): Promise<{ after: number; revision: number; notes: TicketNote[] }> {
+    const { of, details } = this.options;
+    const pages = this.currentPages;
+    const { changes, ...range } = await pages.nextPage(after);
+    // The response has revealed an upgrade, so the page may have skipped audited requests.
+    if (pages !== this.currentPages) return this.fetchNotes(after);
+    const notes = await details.complete(changes.map((change) => ({ change, note: SOURCES[of].noteOf(change) })));
+    return { ...range, notes };
   }
 }

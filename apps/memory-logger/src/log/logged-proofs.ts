@@ -14,7 +14,7 @@ export async function loggedProofs(files: AuditLogFiles): Promise<ReadonlySet<st
     if (typeof entry !== 'string' && entry.event.kind === 'proof') ids.add(entry.event.proof);
   };
   const { archive, chain, durableSize } = files;
-  for await (const page of archive.pages()) for (const { entry } of page) take(entry);
+  for await (const { entry } of archive.select(({ entryClass }) => entryClass === 'evidence')) take(entry);
   for (let at = chain.tree.base.size; at < durableSize;) {
     const texts = await files.read(at, PAGE);
     texts.forEach(take);

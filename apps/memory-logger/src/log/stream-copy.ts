@@ -79,8 +79,8 @@ export class StreamCopy {
     const { files } = this.options;
     const pruned = files.chain.tree.base.size;
     if (this.next < pruned) {
-      for await (const page of files.archive.pages(this.next))
-        for (const { index, entry } of page) if (index < pruned) await this.publish(copies, entry, true);
+      const copied = files.archive.select(({ critical, entryClass }) => critical || entryClass === 'change', this.next);
+      for await (const { index, entry } of copied) if (index < pruned) await this.publish(copies, entry, true);
       this.next = pruned;
     }
     while (this.next < files.durableSize) {

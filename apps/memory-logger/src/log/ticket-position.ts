@@ -48,7 +48,8 @@ async function remembered(files: AuditLogFiles, of: Source): Promise<Position> {
 /** An imported log has no bookmarks, and its last entry of a feed may be in the archive. */
 async function lastArchived({ archive }: AuditLogFiles, of: Source): Promise<Position> {
   let revision = 0;
-  for await (const page of archive.pages()) for (const { entry } of page) revision = revisionIn(entry, of) ?? revision;
+  const entries = archive.select(({ entryClass }) => of === 'tickets' || entryClass !== 'ticket');
+  for await (const { entry } of entries) revision = revisionIn(entry, of) ?? revision;
   return { revision, size: 0 };
 }
 
@@ -56,9 +57,10 @@ function revisionIn(text: string, of: Source): number | undefined {
   // A substring search is cheaper than parsing every entry.
   const entry = text.includes(`"speaker":"${TICKET_SOURCE}"`) ? readEntry(text) : '';
   const note = typeof entry === 'string' ? undefined : ticketNoteIn(entry.event);
-  if (note === undefined || note.about === 'request') return undefined;
+  if (note === undefined) return undefined;
   if (note.about === 'epoch') return of === 'epochs' ? note.epoch : undefined;
-  const source = note.about === 'change' || note.about === 'change-gap' ? 'changes' : 'tickets';
+  const source = ['change', 'access', 'change-gap'].includes(note.about) ? 'changes' : 'tickets';
   if (source !== of) return undefined;
-  return 'through' in note ? note.through : note.revision;
+  if ('through' in note) return note.through;
+  return 'revision' in note ? note.revision : undefined;
 }

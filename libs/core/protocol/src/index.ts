@@ -119,6 +119,7 @@ export {
   hasKeepAlive,
   hasKeyRecords,
   hasKeyReplacement,
+  hasAccessHistory,
   hasLockRequest,
   hasOperatorThreshold,
   hasQuietMode,

@@ -3,13 +3,14 @@ import {
   hex,
   integer,
   listOf,
+  recordWith,
   type Shape,
   type Shaped,
   ShapeError,
   text,
   variants,
 } from '@concordat/guards';
-import { type LogEvent } from './entry';
+import { ENTRY_BYTES_MAX, type LogEvent } from './entry';
 
 const orNull =
   <T>(shape: Shape<T>): Shape<T | null> =>
@@ -19,10 +20,7 @@ const orNull =
 const name = text(256);
 const parties = listOf(name, 256);
 
-/**
- * The ticket events that an audit log records (Spec §12.6). The events omit a ticket's arguments and free text, because
- * those may contain data that not every reader of the log should see.
- */
+/** The events of the shared state and the member table that an audit log records (Spec §12.6). */
 const ticketNoteShape = variants('about', {
   /** A ticket after its change at `revision`. Parties are client ids. */
   ticket: {
@@ -30,6 +28,18 @@ const ticketNoteShape = variants('about', {
     ...{ policy: name, policy_version: integer(1) },
     ...{ requester: name, approved_by: parties, rejected_by: parties, executor: orNull(name), ended_by: orNull(name) },
     ...{ cost_max: integer(0), cost: orNull(integer(0)), fence: orNull(integer(1)) },
+  },
+  /** One part of the large arguments of the finished ticket `id`. The parts directly precede that ticket's entry. */
+  arguments: { id: integer(1), part: integer(0), text: text(ENTRY_BYTES_MAX) },
+  /** The logger has deleted finished tickets whose time is before `before`. */
+  deleted: { before: integer(0) },
+  /**
+   * A request that changed who may do what. `by` is the caller's client id, and `party` its member, if it acted for one.
+   * `client` is the id of the client that the request changed.
+   */
+  access: {
+    ...{ revision: integer(1), time: integer(0), by: name, party: orNull(name) },
+    ...{ request: anyObject, client: orNull(name) },
   },
   /** A policy, budget or halt as it was set. `terms` is null for a halt that has ended. */
   terms: { revision: integer(1), name, terms: orNull(anyObject) },
@@ -47,18 +57,33 @@ const ticketNoteShape = variants('about', {
     approvers: parties,
     change: orNull(anyObject),
   },
-  /** Like `gap`, for applied changes. */
+  /** Like `gap`, for applied changes and changes of access. */
   'change-gap': { from: integer(1), through: integer(1) },
   /** The start of an epoch, with the differences from the previous member table. `changed` is null if it is large. */
   epoch: { epoch: integer(1), first_sequence: integer(1), table_hash: hex, changed: orNull(anyObject) },
   /** An ordered request with which one operator sets limits or a namespace. `operator` is a client id. */
   request: { sequence: integer(1), operator: name, request: anyObject },
 });
-/** A change of a ticket, policy, budget, halt or member table, a change by operators, or a gap between such changes. */
-export type TicketNote = Shaped<typeof ticketNoteShape> & {
-  /** Present if operators settled the ticket before its receipt had expired in log time. */
-  readonly settled_early?: true;
+
+const nameTable: Shape<Readonly<Record<string, string>>> = (value, path) =>
+  Object.fromEntries(Object.entries(anyObject(value, path)).map(([id, each]) => [id, name(each, path)]));
+
+const DETAILS = {
+  /** The names that the client ids in the note had when it was logged. */
+  names: nameTable,
+  /** A finished ticket as a whole, with the members' signatures (Spec §15.8). It has none if they were unavailable. */
+  receipt: anyObject,
+  /** The number of entries with the ticket's large arguments. */
+  parts: integer(1, 256),
 };
+const detailsShape = recordWith({}, DETAILS);
+
+/** A change of a ticket, policy, budget, halt or member table, a change by operators, or a gap between such changes. */
+export type TicketNote = Shaped<typeof ticketNoteShape> &
+  Shaped<typeof detailsShape> & {
+    /** Present if operators settled the ticket before its receipt had expired in log time. */
+    readonly settled_early?: true;
+  };
 
 /**
  * The value of the `speaker` field in the log entries about tickets. The members are named as the source, because f + 1
@@ -85,8 +110,13 @@ export const ticketEvent = (note: TicketNote): LogEvent => ({
 export function ticketNoteIn(event: { readonly kind: string; readonly note?: unknown }): TicketNote | undefined {
   if (event.kind !== 'note') return undefined;
   try {
-    const { settled_early, ...required } = anyObject(event.note, 'note');
-    return { ...ticketNoteShape(required, 'note'), ...(settled_early === true && { settled_early }) };
+    const { settled_early, names, receipt, parts, ...required } = anyObject(event.note, 'note');
+    const details = Object.entries({ names, receipt, parts }).filter(([, value]) => value !== undefined);
+    return {
+      ...ticketNoteShape(required, 'note'),
+      ...detailsShape(Object.fromEntries(details), 'note'),
+      ...(settled_early === true && { settled_early }),
+    };
   } catch (error) {
     if (error instanceof ShapeError) return undefined;
     throw error;

@@ -7,19 +7,17 @@ import type { Scope } from './scopes/scope';
 import type { Store } from './store';
 
 /** The kinds of changes. A kind's index in this list is its code in the stored format. */
-const KINDS = ['put', 'delete', 'acquired', 'released', 'ticket', 'terms', 'applied'] as const;
+const KINDS = ['put', 'delete', 'acquired', 'released', 'ticket', 'terms', 'applied', 'access'] as const;
 type Kind = (typeof KINDS)[number];
 /** The categories of changes that a client can watch. */
-export const WATCHED = ['keys', 'locks', 'tickets', 'changes'] as const;
-const WATCHED_AS = {
-  put: 'keys',
-  delete: 'keys',
-  acquired: 'locks',
-  released: 'locks',
-  ticket: 'tickets',
-  terms: 'tickets',
-  applied: 'changes',
-} as const;
+export const WATCHED = ['keys', 'locks', 'tickets', 'changes', 'access'] as const;
+const KINDS_OF: Readonly<Record<WatchQuestion['of'], readonly Kind[]>> = {
+  keys: ['put', 'delete'],
+  locks: ['acquired', 'released'],
+  tickets: ['ticket', 'terms'],
+  changes: ['applied'],
+  access: ['applied', 'access'],
+};
 /**
  * The size in bytes up to which changes are stored together in one tree entry. A separate entry for each change would
  * double the cost of a write.
@@ -64,7 +62,7 @@ export const encodeHolder = (lease: number, value: Uint8Array): Uint8Array =>
 function decodeChange(kind: Kind, revision: number, key: string, body: Uint8Array): Change {
   if (kind === 'put') return { kind, ...decodeEntry(key, body) };
   if (kind === 'delete') return { kind, key, revision };
-  if (kind === 'applied') return { kind: 'terms', key, revision, value: utf8Text(body) };
+  if (kind === 'applied' || kind === 'access') return { kind: 'terms', key, revision, value: utf8Text(body) };
   if (kind === 'ticket' || kind === 'terms') return { kind, key, revision, value: utf8Text(body) };
   return { kind, key, revision, lease: new Reader(body).u64(), value: utf8Text(body.subarray(8)) };
 }
@@ -86,7 +84,8 @@ export class History {
 
   /**
    * Records a change at the current revision. `body` is the entry for a put, the holder for a lock, or the JSON of a
-   * ticket, policy, budget, halt or applied change. Its parts are copied only by `flush`, and must not change until then.
+   * ticket, policy, budget, halt, applied change or audited request. Its parts are copied only by `flush`, and must not
+   * change until then.
    */
   record(kind: Kind, name: Uint8Array, ...body: readonly Uint8Array[]): void {
     const { revision } = this.store;
@@ -142,7 +141,7 @@ export class History {
         reached = revision;
         const bytes = ANSWER_ITEM_BYTES + name.length + body.length;
         scanned += bytes;
-        if (WATCHED_AS[kind] !== of || !startsWith(name, wanted)) continue;
+        if (!KINDS_OF[of].includes(kind) || !startsWith(name, wanted)) continue;
         const change = decodeChange(kind, revision, utf8Text(name), body);
         if (!scope.hasChange(change)) continue;
         changes.push(change);

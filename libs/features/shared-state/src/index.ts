@@ -4,6 +4,7 @@ export { type Basis, Callers, delegationBytes } from './callers';
 export { type Renewal } from './expiry';
 export { FAILURE_MESSAGES } from './failures/catalogue';
 export { failureMessage, withoutUnsignedMessage, withUnsignedMessage } from './failures/messages';
+export { ACCESS_PREFIX, type AccessRecord } from './access-history';
 export { type Changes, type Scan, SCAN_BYTES_MAX, WATCHED, type WatchQuestion } from './history';
 export { LeaseClock, type Elapsed } from './lease-clock';
 export { type Lease } from './leases';

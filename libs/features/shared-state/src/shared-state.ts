@@ -13,6 +13,7 @@ import {
   type Writer,
 } from '@concordat/protocol';
 import { answerBytes, BatchLimits, RoundWork, WorkLimit, type Limiter } from './work-limit';
+import { AccessHistory } from './access-history';
 import { AppHandler } from './applications/app-handler';
 import { AppRegistry } from './applications/app-registry';
 import type { RunObserver } from './applications/run-observer';
@@ -119,7 +120,8 @@ export class SharedState implements StateView {
     this.loneOperators = new LoneOperators(store, halts, signers);
     const { leaseEnding, scopes, operatorChanges } = this;
     const handlers = { keys, locks, leaseEnding, tickets, clients, applications, operatorChanges };
-    this.dispatcher = new Dispatcher({ ...parts, ...handlers, scopes });
+    const accessHistory = new AccessHistory(parts.history, () => this.basis);
+    this.dispatcher = new Dispatcher({ ...parts, ...handlers, scopes, accessHistory });
   }
 
   /**

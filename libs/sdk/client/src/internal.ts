@@ -22,6 +22,13 @@ export {
 } from './epochs/succession';
 export { examineSuccession, genesisIn, provenCheckpoint, type SuccessionStatus } from './epochs/verify-succession';
 export { Fields } from './json/json-fields';
+export {
+  type ListedTicket,
+  TICKET_LIST_FORMAT,
+  TicketListCheck,
+  type TicketListProof,
+} from './protection/verify-ticket-list';
+export { parseExactly } from './json/exact-json';
 export { must, verdictOf } from './verdict';
 export { certificateVerifier } from './verifier';
 export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';

@@ -26,6 +26,7 @@ import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { reportedNamesIn } from '../../clients/shown-names';
 import { loggerCommand, loggerOf, type LogOptions, readLog, trustOf, verifyingCommand } from './log-options';
+import { registerLogTickets } from './log-tickets';
 
 /** Registers `concordat log`, which reads and verifies the memory logger's audit log. */
 export function registerLog(program: Command, session: Session): void {
@@ -43,6 +44,7 @@ export function registerLog(program: Command, session: Session): void {
     .option('--all', 'show the raw entries, including those that only repeat earlier ones')
     .option('--archive', 'show the archive: the tickets, changes, evidence and reports of the pruned part of the log')
     .action(session.action((options: TailOptions) => tail(options, session)));
+  registerLogTickets(log, session);
   verifyingCommand(
     log,
     'verify',

@@ -6,7 +6,8 @@ import type { AppClients, DeployApp } from './types';
 /** Two lists of this length fit into the size up to which the history shows a change. */
 const RECORDED_CLIENTS_MAX = 256;
 
-const recordedClients = (clients: AppClients): AppClients | number =>
+/** Returns a list of clients, or its length if it is too long to record. */
+export const recordedClients = (clients: AppClients): AppClients | number =>
   clients !== 'anybody' && clients.length > RECORDED_CLIENTS_MAX ? clients.length : clients;
 
 /**

@@ -31,8 +31,8 @@ export const APP_OPERATIONS = {
     affects: 'all',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'request',
     inChangeSince: 4,
-    unwatched: true,
   },
   remove_app: {
     since: 4,
@@ -41,8 +41,8 @@ export const APP_OPERATIONS = {
     affects: 'all',
     repeat: 'never',
     onFullDisk: 'accept',
+    audited: 'request',
     inChangeSince: 4,
-    unwatched: true,
   },
   call_app: {
     since: 4,
@@ -52,6 +52,7 @@ export const APP_OPERATIONS = {
     affects: 'all',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'no',
     route: 'call_app',
     runsCode: true,
   },

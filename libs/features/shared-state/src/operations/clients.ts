@@ -19,8 +19,8 @@ const BY_OPERATORS = {
   affects: 'other',
   repeat: 'never',
   onFullDisk: 'refuse',
+  audited: 'request',
   inChangeSince: 4,
-  unwatched: true,
 } as const;
 
 /** The operations on admitted clients and quotas (Spec §17). */
@@ -32,12 +32,14 @@ export const CLIENT_OPERATIONS = {
       { proof: base64Url, quota, expires_at: count, if_revision: count, passkey, invited_at: count },
     ],
     onFullDisk: 'refuse',
+    audited: 'request',
   },
   // Unmetered, so that a client cannot delay its own revocation by using up the work limit.
   revoke_client: {
     ...BY_PARTY,
     shape: [{ id: clientIdText }],
     onFullDisk: 'accept',
+    audited: 'request',
     inChangeSince: 4,
     unmetered: true,
     reserved: true,
@@ -46,6 +48,7 @@ export const CLIENT_OPERATIONS = {
     ...BY_PARTY,
     shape: [{ id: clientIdText }, { after: base64Url }],
     onFullDisk: 'accept',
+    audited: 'request',
     inChangeSince: 4,
     bulk: true,
   },

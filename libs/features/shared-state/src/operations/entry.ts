@@ -56,8 +56,12 @@ interface WriteColumns {
   readonly inChangeSince?: number;
   /** The write is exempt from `WorkLimit`. */
   readonly unmetered?: true;
-  /** An operator's request that leaves no trace in the history, so the audit log takes it from its envelope. */
-  readonly unwatched?: true;
+  /**
+   * How the audit log records the write (Spec §12.6): as the `request` with its caller, as the new `terms` and their
+   * caller, as the `ticket` that it changes, or as the operators' `change` that it applies. With `no`, only its batch's
+   * decision is logged.
+   */
+  readonly audited: 'request' | 'terms' | 'ticket' | 'change' | 'no';
   /** Inside a change, the request can contain values or reasons that not every reader of the audit log may see. */
   readonly hasUserData?: true;
 }

@@ -18,6 +18,7 @@ export const LEASE_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'no',
     route: 'grant_lease',
   },
   renew: {
@@ -28,6 +29,7 @@ export const LEASE_OPERATIONS = {
     affects: 'none',
     repeat: 'harmless',
     onFullDisk: 'accept',
+    audited: 'no',
     route: 'renew_leases',
     unmetered: true,
   },
@@ -39,6 +41,7 @@ export const LEASE_OPERATIONS = {
     affects: 'all',
     repeat: 'harmless',
     onFullDisk: 'accept',
+    audited: 'no',
     route: 'revoke_lease',
     inChangeSince: 3,
   },
@@ -50,6 +53,7 @@ export const LEASE_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'refuse',
+    audited: 'no',
     route: 'acquire_lock',
   },
   // A delayed copy could release the lock after the lease has acquired it again.
@@ -61,6 +65,7 @@ export const LEASE_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'accept',
+    audited: 'no',
     route: 'release_lock',
   },
   get_lock: { since: 2, shape: [{ name: key }], permission: 'anybody', restricted: 'names', read: 'unordered' },
@@ -78,6 +83,7 @@ export const LOCK_CALL_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'no',
     route: 'acquire_lock',
   },
   cancel_lock: {
@@ -88,6 +94,7 @@ export const LOCK_CALL_OPERATIONS = {
     affects: 'all',
     repeat: 'harmless',
     onFullDisk: 'accept',
+    audited: 'no',
     route: 'release_lock',
   },
 } as const satisfies Partial<OperationTable>;

@@ -15,8 +15,8 @@ export const MAINTENANCE_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'request',
     inChangeSince: 3,
-    unwatched: true,
   },
   set_namespace: {
     since: 2,
@@ -31,8 +31,8 @@ export const MAINTENANCE_OPERATIONS = {
     affects: 'all',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'request',
     inChangeSince: 3,
-    unwatched: true,
   },
   expire: {
     since: 2,
@@ -42,6 +42,7 @@ export const MAINTENANCE_OPERATIONS = {
     affects: 'all',
     repeat: 'idempotent',
     onFullDisk: 'accept',
+    audited: 'no',
     unmetered: true,
   },
   begin_votes: {
@@ -51,6 +52,7 @@ export const MAINTENANCE_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'accept',
+    audited: 'no',
     unmetered: true,
   },
   tick: { since: 2, shape: [{}], permission: 'anybody', restricted: 'open', read: 'ordered' },

@@ -16,5 +16,6 @@ export const PASSKEY_OPERATIONS = {
     affects: 'all',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'ticket',
   },
 } as const satisfies Partial<OperationTable>;

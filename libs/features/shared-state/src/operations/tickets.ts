@@ -92,6 +92,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'refuse',
+    audited: 'ticket',
     route: 'ask_ticket',
   },
   vote: {
@@ -102,6 +103,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'ticket',
   },
   revoke_ticket: {
     since: 2,
@@ -111,6 +113,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'accept',
+    audited: 'ticket',
     route: 'revoke_ticket',
     inChangeSince: 3,
     hasUserData: true,
@@ -123,6 +126,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'refuse',
+    audited: 'ticket',
   },
   finish: {
     since: 2,
@@ -136,6 +140,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'accept',
+    audited: 'ticket',
     inChangeSince: 3,
     hasUserData: true,
   },
@@ -146,6 +151,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'accept',
+    audited: 'ticket',
     unmetered: true,
   },
   set_policy: {
@@ -178,6 +184,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'terms',
     inChangeSince: 3,
   },
   set_budget: {
@@ -187,6 +194,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'terms',
     inChangeSince: 3,
   },
   restart_budget: {
@@ -196,6 +204,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'terms',
     inChangeSince: 5,
   },
   halt: {
@@ -205,6 +214,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'accept',
+    audited: 'terms',
     inChangeSince: 3,
     unmetered: true,
     reserved: true,
@@ -216,6 +226,7 @@ export const TICKET_OPERATIONS = {
     affects: 'other',
     repeat: 'never',
     onFullDisk: 'refuse',
+    audited: 'terms',
     inChangeSince: 3,
   },
   get_ticket: {
@@ -316,6 +327,7 @@ export const ARGUMENT_OPERATIONS = {
     affects: 'other',
     repeat: 'idempotent',
     onFullDisk: 'refuse',
+    audited: 'no',
     route: 'upload_arguments',
   },
   get_arguments: {

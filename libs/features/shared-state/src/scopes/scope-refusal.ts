@@ -47,5 +47,5 @@ export function scopeRefusal(scope: Scope, request: StateOperation): Failure | u
 /** Returns a failure if a watch could never report a change within the scope. */
 export function watchRefusal(scope: Scope, { of, prefix }: Pick<WatchQuestion, 'of' | 'prefix'>): Failure | undefined {
   if (of === 'tickets') return undefined;
-  return scopeRefusal(scope, of === 'changes' ? { op: 'list_changes' } : { op: 'list', prefix });
+  return scopeRefusal(scope, of === 'changes' || of === 'access' ? { op: 'list_changes' } : { op: 'list', prefix });
 }

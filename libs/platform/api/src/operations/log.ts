@@ -1,10 +1,10 @@
-import type { KeptEntry, LogEntry, LogHead, PruningReceipt } from '@concordat/audit-log';
+import type { KeptEntry, LogEntry, LogHead, PruningReceipt, TicketPage } from '@concordat/audit-log';
 import type { Signed, SignedAppointment } from '@concordat/guards';
 import { z } from 'zod';
 import { digest, named, specified, text, texts, unchecked, whole, openEnum, yesNo, added } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
-import { fields, flag, integer, limit } from '../request-fields';
+import { anyText, fields, flag, integer, limit } from '../request-fields';
 
 const witnessed = z.object({ log: text, size: whole, root: digest, sequence: whole });
 const ofMember = z.object({
@@ -69,6 +69,8 @@ const status = z.object({
   bytes: whole,
   archived,
   archive_bytes: added('0.4.0', whole, 'The size of the archived entries with their proofs.'),
+  archive_bytes_max: added('0.5.0', whole, 'The size limit of the archive.'),
+  audit_retention_days: added('0.5.0', whole, 'The number of days for which finished tickets are retained.'),
   dropped_early: added(
     '0.4.0',
     z.record(z.string(), whole),
@@ -105,6 +107,7 @@ const page = z.object({
 });
 const kept = z.object({ kept: z.array(specified<KeptEntry>('12.6')), receipts });
 const ofPage = fields({ from: integer(0).optional(), limit: limit(256), kept: flag });
+const term = anyText.max(512, 'must have at most 512 characters').optional();
 const errors = ['UNKNOWN_ENTRY', 'LOG_DAMAGED'] as const;
 
 export const LOG = topic('Audit log', ['memory-logger'], {
@@ -138,6 +141,36 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     example: { from: 0 },
     answer: named('LogExport', page.extend({ entries: z.array(unchecked(entry)), ...signedHead, receipts, archived })),
     errors: [...errors, 'FUTURE_CURSOR'],
+  },
+  list_log_tickets: {
+    summary: 'Searches the audit log and its archive for finished tickets, and returns one page with its proofs.',
+    since: '0.5.0',
+    role: 'reader',
+    http: 'GET /api/v1/log/tickets',
+    request: fields({
+      since: integer(0).optional().describe('The start of the period, in milliseconds since 1970.'),
+      until: integer(0).optional().describe('The first millisecond after the period.'),
+      kind: term,
+      key: term,
+      approver: term.describe('The name or client id of a voter.'),
+      agent: term.describe('The name or client id of the requester or the executor.'),
+      from: integer(0)
+        .default(0)
+        .describe('The `next` of the previous page. The last page has `next` equal to `size`.'),
+      size: integer(1).optional().describe("The size in the first page's head."),
+    }),
+    example: { kind: 'pay' },
+    answer: named(
+      'LogTickets',
+      z.object({
+        ...signedHead,
+        epochs: z.unknown().optional().describe('The whole epoch chain. Only the first page has it.'),
+        page: unchecked(specified<Signed<TicketPage>>('12.8')),
+        entries: z.array(unchecked(z.object({ entry, path: texts }))),
+      }),
+    ),
+    errors,
+    waits: true,
   },
   prove_log_entry: {
     summary:

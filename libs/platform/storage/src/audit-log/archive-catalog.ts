@@ -1,4 +1,4 @@
-import { classOf, type EntryClass, type LogEntry } from '@concordat/audit-log';
+import type { EntryClass, EntrySummary, Topic } from '@concordat/audit-log';
 
 /** The retention times and the size limit of an audit log. Times are in milliseconds since 1970. */
 export interface RetentionLimits {
@@ -6,24 +6,24 @@ export interface RetentionLimits {
   readonly before: number;
   /** Critical entries and operators' changes older than this time have expired. */
   readonly criticalBefore: number;
-  /** The maximum size of the log files, and separately of the archive. */
+  /** Finished tickets, changes and their gaps are also kept back to this time. Default: `before`. */
+  readonly auditBefore?: number;
+  /** The maximum size of the log files. */
   readonly bytesMax: number;
-}
-
-/** The properties of an entry that determine how long it is retained. */
-interface Dated extends Pick<LogEntry, 'at' | 'critical'> {
-  readonly entryClass: EntryClass;
+  /** The maximum size of the archive. Default: `bytesMax`. */
+  readonly archiveBytesMax?: number;
 }
 
 /** Returns true if an entry's retention time has ended. */
-export function hasExpired({ at, critical, entryClass }: Dated, { before, criticalBefore }: RetentionLimits): boolean {
+export function hasExpired({ at, critical, entryClass, topic }: EntrySummary, limits: RetentionLimits): boolean {
+  const { before, criticalBefore, auditBefore = before } = limits;
+  if (at >= auditBefore && (entryClass === 'change' || topic !== 'other')) return false;
   const isLongTerm = entryClass === 'change' || (critical && entryClass !== 'routine');
   return at < (isLongTerm ? Math.min(before, criticalBefore) : before);
 }
 
 /** An archived entry, without its content. */
-export interface CatalogItem extends Dated {
-  readonly index: number;
+export interface CatalogItem extends EntrySummary {
   readonly bytes: number;
 }
 
@@ -39,14 +39,21 @@ const SHARES: readonly (readonly [EntryClass, number])[] = [
   ['evidence', 1 / 8],
 ];
 
+/**
+ * The order in which a class loses its entries. An agent can cause any number of tickets that need no vote, and a party
+ * any number of admissions, so neither may displace what approvers and operators have decided.
+ */
+const RANKS: Readonly<Record<Topic, number>> = { party: 0, other: 2, arguments: 4, unvoted: 6, voted: 8, loss: 10 };
+const rankOf = ({ topic, critical }: CatalogItem): number => RANKS[topic] + Number(critical);
+
 /** Lists the archived entries in memory, and selects those to delete. */
 export class ArchiveCatalog {
-  /** In log order, because entries are first added in that order. */
-  private readonly items = new Map<number, CatalogItem>();
+  /** In log order. */
+  private items: CatalogItem[] = [];
   private total = 0;
 
   get count(): number {
-    return this.items.size;
+    return this.items.length;
   }
 
   get bytes(): number {
@@ -54,18 +61,34 @@ export class ArchiveCatalog {
   }
 
   /** Adds an entry, or updates its size. */
-  set({ index, at, critical, event }: LogEntry, bytes: number): void {
-    this.total += bytes - (this.items.get(index)?.bytes ?? 0);
-    this.items.set(index, { index, at, critical, entryClass: classOf(event), bytes });
+  set(item: CatalogItem): void {
+    const at = this.positionOf(item.index);
+    const [replaced] = this.items.splice(at, Number(this.items[at]?.index === item.index), item);
+    this.total += item.bytes - (replaced?.bytes ?? 0);
   }
 
-  delete({ index, bytes }: CatalogItem): void {
-    if (this.items.delete(index)) this.total -= bytes;
+  delete(items: readonly CatalogItem[]): void {
+    const deleted = new Set(items);
+    this.items = this.items.filter((item) => !deleted.has(item));
+    for (const { bytes } of deleted) this.total -= bytes;
+  }
+
+  /** Returns the first matching entries from index `from` on, until they reach `bytesMax`. */
+  find(from: number, matches: (item: CatalogItem) => boolean, bytesMax: number): CatalogItem[] {
+    const found: CatalogItem[] = [];
+    for (let at = this.positionOf(from), bytes = 0; bytes < bytesMax; at++) {
+      const item = this.items[at];
+      if (item === undefined) break;
+      if (!matches(item)) continue;
+      found.push(item);
+      bytes += item.bytes;
+    }
+    return found;
   }
 
   /** Returns the entries whose retention time has ended. */
   expired(limits: RetentionLimits): CatalogItem[] {
-    return [...this.items.values()].filter((item) => hasExpired(item, limits));
+    return this.items.filter((item) => hasExpired(item, limits));
   }
 
   /** Returns the entries to delete so that the rest fits into `bytesMax`. */
@@ -74,10 +97,10 @@ export class ArchiveCatalog {
     let { total } = this;
     for (const [entryClass, share] of SHARES) {
       if (total <= bytesMax) break;
-      const items = [...this.items.values()].filter((item) => item.entryClass === entryClass);
+      const items = this.items.filter((item) => item.entryClass === entryClass);
       let used = items.reduce((sum, { bytes }) => sum + bytes, 0);
-      // The sort is stable: the oldest entries go first, and critical entries after all others.
-      for (const item of items.sort((a, b) => Number(a.critical) - Number(b.critical))) {
+      // The sort is stable: within a rank, the oldest entries go first.
+      for (const item of items.sort((a, b) => rankOf(a) - rankOf(b))) {
         if (total <= bytesMax || used <= share * bytesMax) break;
         selected.push(item);
         used -= item.bytes;
@@ -85,5 +108,17 @@ export class ArchiveCatalog {
       }
     }
     return selected;
+  }
+
+  /** Returns the position of the first entry whose index is at least `index`. */
+  private positionOf(index: number): number {
+    let low = 0;
+    let high = this.items.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.items[middle]?.index ?? index) < index) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }

@@ -7,8 +7,10 @@ import {
   pruningReceipt,
   readEntry,
   Repetitions,
+  summaryOf,
   type ChainBase,
   type EntryClass,
+  type EntrySummary,
   type LogEntry,
   type KeptEntry,
   type LogEvent,
@@ -23,7 +25,7 @@ import { untilSynced, type FileSystem, type StorageFile } from '../file-system';
 import { nodeFileSystem } from '../node-file-system';
 import { listSegments, segmentName } from '../segment-names';
 import { hasExpired, type RetentionLimits } from './archive-catalog';
-import { LogArchive } from './log-archive';
+import { type DeletionObserver, LogArchive } from './log-archive';
 import { verifyBookmark, encodeBookmark } from './log-bookmark';
 import { encodeLine } from './log-line';
 import { lineBytes, loadSegment, LogDamage, LogSegment, writeAll } from './log-segment';
@@ -42,7 +44,7 @@ export interface AuditLogOptions {
 }
 
 /** The rules that determine which entries may be pruned. */
-export interface Retention extends RetentionLimits {
+export interface Retention extends RetentionLimits, DeletionObserver {
   /** The number of entries covered by a log head that the members have ordered. Later entries are never pruned. */
   readonly witnessed: number;
   /** Called for each entry that a size limit deletes before its retention time has ended. */
@@ -279,7 +281,8 @@ export class AuditLogFiles {
     return receipt;
   }
 
-  private proverFor(size: number): ArchiveProver {
+  /** Returns a prover for archived entries, which is valid until the next pruning. */
+  proverFor(size: number): ArchiveProver {
     const receipts = this.archive.receipts.map(({ value }) => value);
     return new ArchiveProver(this.options.hash, this.chain.tree, receipts, size);
   }
@@ -334,18 +337,21 @@ export class AuditLogFiles {
     const { tree } = this.chain;
     const root = toHex(tree.root(size));
     const kept: KeptEntry[] = [];
+    const expired: EntrySummary[] = [];
     for (let at = tree.base.size; at < size;) {
       const texts = await this.read(at, size - at);
       for (const text of texts) {
         const index = at++;
         const entry = JSON.parse(text) as LogEntry;
         const entryClass = this.repetitions.classify(entry.event, entry.at);
-        if (hasExpired({ ...entry, entryClass }, retention)) continue;
-        if (entryClass === 'routine') retention.onDroppedEarly?.(entryClass);
+        const summary = { ...summaryOf(entry), entryClass };
+        if (hasExpired(summary, retention)) expired.push(summary);
+        else if (entryClass === 'routine') retention.onDroppedEarly?.(entryClass);
         else kept.push({ size, root, index, path: tree.path(index, size).map(toHex), entry: text });
       }
       if (texts.length === 0) throw new LogDamage(this.options.folder, at, 'the entry is missing');
     }
+    await retention.beforeDeletion?.(expired);
     return kept;
   }
 

@@ -1,15 +1,17 @@
 import { join } from 'node:path';
 import {
   type ArchiveProver,
+  type EntrySummary,
   isProvenBy,
   keptShape,
   signedReceipt,
+  summaryOf,
   type KeptEntry,
   type LogEntry,
   type PruningReceipt,
 } from '@concordat/audit-log';
 import type { Signed } from '@concordat/guards';
-import { asciiBytes, errorMessage, utf8Bytes, utf8Text, type Hash } from '@concordat/protocol';
+import { asciiBytes, equalBytes, errorMessage, utf8Bytes, utf8Text, type Hash } from '@concordat/protocol';
 import { StorageCorruption, StorageFailure } from '../errors';
 import { FailureLatch } from '../failure-latch';
 import { isLevelDamage, openLevel, openOrRecreateLevel, type Level, writeDurably } from '../level';
@@ -19,14 +21,29 @@ const CACHE_BYTES = 1 << 20;
 /** The number of receipts that remain when old ones are deleted. An export contains this many. */
 export const RECENT_RECEIPTS = 16;
 const PAGE = 256;
+const PAGE_BYTES = 1 << 20;
+const SUMMARIES_PER_READ = 4_096;
 const BEGUN = asciiBytes('begun');
+/** The value of the key BEGUN. Releases before 0.5.0 stored the key itself. */
+const BEGUN_BY = asciiBytes('0.5.0');
+/** An `item` is the catalog's summary of a `kept` entry, so that a start need not read the entries. */
+type Sort = 'item' | 'kept' | 'receipt';
 const bookmarkKey = (name?: string): Uint8Array => asciiBytes(name === undefined ? 'bookmark' : `bookmark/${name}`);
-const keyOf = (sort: 'kept' | 'receipt', index: number): Uint8Array =>
-  asciiBytes(`${sort}/${String(index).padStart(16, '0')}`);
-const rangeOf = (sort: 'kept' | 'receipt') => ({ gte: keyOf(sort, 0), lt: asciiBytes(`${sort}0`) });
+const keyOf = (sort: Sort, index: number): Uint8Array => asciiBytes(`${sort}/${String(index).padStart(16, '0')}`);
+const rangeOf = (sort: Sort) => ({ gte: keyOf(sort, 0), lt: asciiBytes(`${sort}0`) });
 const decodeKept = (bytes: Uint8Array): KeptEntry => keptShape(JSON.parse(utf8Text(bytes)), '');
 const decodeReceipt = (bytes: Uint8Array): Signed<PruningReceipt> => signedReceipt(JSON.parse(utf8Text(bytes)), '');
 const encode = (value: object): Uint8Array => utf8Bytes(JSON.stringify(value));
+
+function itemOf({ entry }: KeptEntry, bytes: number): CatalogItem {
+  const { index, at, critical, entryClass, topic, time } = summaryOf(JSON.parse(entry) as LogEntry);
+  return { index, at, critical, entryClass, topic, time, bytes };
+}
+
+/** Lets the logger record a deletion before it happens. */
+export interface DeletionObserver {
+  readonly beforeDeletion?: (entries: readonly EntrySummary[]) => Promise<void>;
+}
 
 /**
  * A LevelDB that stores the pruning receipts, and the entries of pruned log files that are not routine. Each entry has
@@ -44,6 +61,8 @@ export class LogArchive {
     private known: readonly Signed<PruningReceipt>[],
     /** True if the audit log has ever had files. Missing files then mean damage, not a new log. */
     readonly isBegun: boolean,
+    /** True if a release before 0.5.0 began the log. Its disk was then sized for the retention of that release. */
+    readonly isFromEarlierRelease: boolean,
   ) {}
 
   /**
@@ -56,7 +75,8 @@ export class LogArchive {
     const level = canRecreate ? (await openOrRecreateLevel(...openArgs)).level : await openLevel(...openArgs);
     const stored = await level.values(rangeOf('receipt')).all();
     const receipts = stored.map(decodeReceipt);
-    const archive = new LogArchive(level, receipts, (await level.get(BEGUN)) !== undefined);
+    const begun = await level.get(BEGUN);
+    const archive = new LogArchive(level, receipts, begun !== undefined, equalBytes(begun ?? BEGUN_BY, BEGUN));
     await archive.loadCatalog().catch(async (error: unknown) => {
       await level.close();
       if (error instanceof StorageFailure && !isLevelDamage(error.cause)) throw error;
@@ -78,7 +98,7 @@ export class LogArchive {
   /** Durably records that the log has files. Rejects with a StorageFailure. */
   begin(): Promise<void> {
     return this.latch.runLater(this.level.location, 'index', () =>
-      writeDurably(this.level, (sync) => this.level.put(BEGUN, BEGUN, sync)),
+      writeDurably(this.level, (sync) => this.level.put(BEGUN, BEGUN_BY, sync)),
     );
   }
 
@@ -108,8 +128,20 @@ export class LogArchive {
     return stored.map(decodeKept);
   }
 
-  /** Yields the archived entries from index `from` on, in pages. Rejects with a StorageFailure. */
-  async *pages(from = 0): AsyncGenerator<KeptEntry[]> {
+  /** Yields the entries from index `from` on whose summary matches, and reads no others. Rejects with a StorageFailure. */
+  async *select(matches: (summary: EntrySummary) => boolean, from = 0): AsyncGenerator<KeptEntry> {
+    for (let next = from; ;) {
+      const items = this.catalog.find(next, matches, PAGE_BYTES);
+      const last = items.at(-1);
+      if (last === undefined) return;
+      const keys = items.map(({ index }) => keyOf('kept', index));
+      const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.getMany(keys));
+      for (const bytes of stored) if (bytes !== undefined) yield decodeKept(bytes);
+      next = last.index + 1;
+    }
+  }
+
+  private async *pages(from = 0): AsyncGenerator<KeptEntry[]> {
     for (let next = from; ;) {
       const page = await this.kept(next, PAGE);
       const last = page.at(-1);
@@ -139,15 +171,19 @@ export class LogArchive {
   }
 
   /**
-   * Deletes the expired entries, and then those that exceed the size limit. Returns the latter. Rejects with a
-   * StorageFailure.
+   * Deletes the expired entries, and then those that exceed the size limit. Returns the latter. Waits for
+   * `beforeDeletion` first. Rejects with a StorageFailure.
    */
-  async expire(limits: RetentionLimits): Promise<readonly CatalogItem[]> {
-    await this.delete(this.catalog.expired(limits));
-    const excess = this.catalog.excess(limits.bytesMax);
+  async expire(limits: RetentionLimits & DeletionObserver): Promise<readonly CatalogItem[]> {
+    const { bytesMax, archiveBytesMax = bytesMax, beforeDeletion } = limits;
+    const expired = this.catalog.expired(limits);
+    await beforeDeletion?.(expired);
+    await this.delete(expired);
+    const excess = this.catalog.excess(archiveBytesMax);
+    await beforeDeletion?.(excess);
     await this.delete(excess);
     // LevelDB frees space only when it compacts, and rarely compacts a range that gets no new keys.
-    if (this.obsoleteBytes > limits.bytesMax / 4) {
+    if (this.obsoleteBytes > archiveBytesMax / 4) {
       const { gte, lt } = rangeOf('kept');
       await this.latch.runLater(this.level.location, 'index', () => this.level.compactRange(gte, lt));
       this.obsoleteBytes = 0;
@@ -172,36 +208,53 @@ export class LogArchive {
   }
 
   private async loadCatalog(): Promise<void> {
-    for await (const page of this.pages()) this.addToCatalog(page);
+    let next = 0;
+    for (let stored = await this.summaries(next); stored.length > 0; stored = await this.summaries(next))
+      for (const bytes of stored) {
+        const item = JSON.parse(utf8Text(bytes)) as CatalogItem;
+        if (!(item.index >= next)) throw new RangeError(`entry ${String(item.index)} is stored under another index`);
+        this.catalog.set(item);
+        next = item.index + 1;
+      }
+    // Releases before 0.5.0 stored no summaries.
+    for await (const page of this.pages(next)) await this.store(page);
   }
 
-  private addToCatalog(entries: readonly KeptEntry[]): void {
-    for (const kept of entries)
-      this.catalog.set(JSON.parse(kept.entry) as LogEntry, Buffer.byteLength(JSON.stringify(kept)));
+  private summaries(from: number): Promise<Uint8Array[]> {
+    const range = { ...rangeOf('item'), gte: keyOf('item', from), limit: SUMMARIES_PER_READ };
+    return this.latch.runLater(this.level.location, 'index', () => this.level.values(range).all());
   }
 
   private async store(
     entries: readonly KeptEntry[],
     others: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[] = [],
   ): Promise<void> {
-    const records = entries.map((kept) => ({ key: keyOf('kept', kept.index), value: encode(kept) }));
+    const items: CatalogItem[] = [];
+    const records = entries.flatMap((kept) => {
+      const value = encode(kept);
+      const item = itemOf(kept, value.length);
+      items.push(item);
+      return [
+        { key: keyOf('kept', kept.index), value },
+        { key: keyOf('item', kept.index), value: encode(item) },
+      ];
+    });
     const puts = [...records, ...others].map((record) => ({ type: 'put' as const, ...record }));
     await this.latch.runLater(this.level.location, 'index', () =>
       writeDurably(this.level, (sync) => this.level.batch(puts, sync)),
     );
-    this.addToCatalog(entries);
+    for (const item of items) this.catalog.set(item);
   }
 
   /** Deletes durably: an entry that came back after a power loss could refer to a deleted receipt. */
   private async delete(items: readonly CatalogItem[]): Promise<void> {
     if (items.length === 0) return;
-    const deletions = items.map(({ index }) => ({ type: 'del' as const, key: keyOf('kept', index) }));
+    const keys = items.flatMap(({ index }) => [keyOf('kept', index), keyOf('item', index)]);
+    const deletions = keys.map((key) => ({ type: 'del' as const, key }));
     await this.latch.runLater(this.level.location, 'index', () =>
       writeDurably(this.level, (sync) => this.level.batch(deletions, sync)),
     );
-    for (const item of items) {
-      this.catalog.delete(item);
-      this.obsoleteBytes += item.bytes;
-    }
+    this.catalog.delete(items);
+    for (const { bytes } of items) this.obsoleteBytes += bytes;
   }
 }

@@ -14,8 +14,10 @@ import { type Basis, Callers, isFailure, operationNames, readStateRequest } from
 import { must } from '../verdict';
 import { batchTree, type PlainBatch, type PlainEnvelope } from './batch-tree';
 
-/** The operators' requests that leave no trace in the history of the shared state. */
-export const UNWATCHED_OPERATIONS: readonly string[] = operationNames(({ unwatched }) => unwatched === true);
+/** The operators' requests that leave no trace in the history of the shared state before protocol 5. */
+export const UNWATCHED_OPERATIONS: readonly string[] = operationNames(
+  ({ audited, permission }) => audited === 'request' && permission === 'operator',
+);
 
 /** An envelope in base64url, with its index and Merkle path in its batch (Spec §9.11). */
 export interface OperatorEnvelope {

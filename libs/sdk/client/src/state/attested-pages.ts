@@ -7,7 +7,7 @@ import type { VerifierPrimitives } from '../verifier';
 /** The dependencies of AttestedPages. */
 export interface AttestedPagesOptions {
   /** The part of the history to read. */
-  readonly of: 'tickets' | 'changes';
+  readonly of: 'tickets' | 'changes' | 'access';
   readonly swarmId: Digest;
   readonly follower: Pick<EpochFollower, 'epochs' | 'catchUp'>;
   readonly primitives: VerifierPrimitives;

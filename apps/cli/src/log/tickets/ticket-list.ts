@@ -1,0 +1,88 @@
+import { type TicketQuery, validateGrowth } from '@concordat/audit-log';
+import { CertificateError } from '@concordat/client';
+import {
+  type ListedTicket,
+  must,
+  parseExactly,
+  TICKET_LIST_FORMAT,
+  TicketListCheck,
+  type TicketListProof,
+} from '@concordat/client/internal';
+import { nativeHash } from '@concordat/crypto';
+import { ShapeError } from '@concordat/guards';
+import { canonicalJson } from '@concordat/protocol';
+import { CliError, EXIT, type HttpApi, primitivesOf, usageError } from '@concordat/tooling';
+import { type LogTrust } from '../check-log';
+
+/** The JSON values of a list of tickets, unverified. */
+export type ListValues = Iterable<unknown> | AsyncIterable<unknown>;
+
+/** A valid list. `witnessed` is the number of the log's entries that the members confirm, if they were asked. */
+export interface CheckedList extends TicketListProof {
+  readonly witnessed?: number;
+}
+
+/** Yields a logger's list. The consumer must verify each value before it takes the next. Rejects with a CliError. */
+export async function* fetchedValues(api: HttpApi, query: TicketQuery): AsyncGenerator {
+  const { size, audit_retention_days: days, damage } = await api.call('get_log_status');
+  if (damage !== null) throw new CliError(EXIT.no, 'LOG_DAMAGED', `the audit log is damaged: ${damage}.`);
+  if (days === undefined) throw usageError(`${api.server} cannot list tickets: upgrade that memory logger to 0.5.0.`);
+  if (size === 0) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
+  for (let from = 0; from < size;) {
+    const { head, appointment, epochs, page, entries } = await api.call('list_log_tickets', { ...query, from, size });
+    if (from === 0) yield { format: TICKET_LIST_FORMAT, head, appointment, epochs };
+    yield page;
+    must(canonicalJson(page.value.query) === canonicalJson(query), 'the logger answered another query');
+    yield* entries;
+    from = page.value.next;
+  }
+}
+
+/** Parses the JSON texts of an export, and rejects those that another program could read differently. */
+export function* parsedValues(texts: Iterable<string>): Generator {
+  for (const text of texts) yield parseExactly(text);
+}
+
+/** Compares the list's log with the head that the members witnessed. The logger proves that one extends the other. */
+async function witnessedSize({ head }: TicketListCheck, trust: LogTrust, logger: () => HttpApi): Promise<number> {
+  const own = head.value;
+  const known = trust.witnessed?.(own.log).at(-1);
+  if (known === undefined) return 0;
+  must(known.log === own.log, `it is from the log ${own.log}, but the members have witnessed ${known.log}`);
+  const [earlier, later] = known.size < own.size ? [known, own] : [own, known];
+  const range = { from: earlier.size, to: later.size };
+  const isConsistent =
+    range.from === range.to
+      ? known.root === own.root
+      : validateGrowth(nativeHash, earlier, later, (await logger().call('prove_log_consistency', range)).proof) ===
+        undefined;
+  must(isConsistent, 'it does not match the log head that the members witnessed');
+  return earlier.size;
+}
+
+/** Verifies a list, and passes each valid value to `take`. Rejects with the CliError INVALID_LIST at the first fault. */
+export async function checkList(
+  values: ListValues,
+  trust: LogTrust,
+  logger: () => HttpApi,
+  take?: (value: unknown, ticket: ListedTicket | undefined) => void,
+): Promise<CheckedList> {
+  let check: TicketListCheck | undefined;
+  let witnessed: number | undefined;
+  try {
+    for await (const value of values) {
+      const ticket = check?.add(value);
+      check ??= new TicketListCheck(value, trust.genesis, primitivesOf(trust.genesis), trust.across);
+      if (trust.witnessed !== undefined) witnessed ??= await witnessedSize(check, trust, logger);
+      take?.(value, ticket);
+    }
+    must(check !== undefined, 'the file is empty');
+    return { ...check.end(), ...(witnessed !== undefined && { witnessed }) };
+  } catch (thrown) {
+    if (!(thrown instanceof CertificateError || thrown instanceof ShapeError || thrown instanceof RangeError))
+      throw thrown;
+    throw new CliError(EXIT.no, 'INVALID_LIST', `the list of tickets is invalid: ${thrown.message}.`, {
+      cause: thrown,
+    });
+  }
+}

@@ -1,0 +1,134 @@
+import { type TicketNote } from '@concordat/audit-log';
+import { type EpochFollower, StateError, type SwarmClient, ticketReceipt } from '@concordat/client';
+import { nativeHash } from '@concordat/crypto';
+import {
+  clientId,
+  type Digest,
+  errorMessage,
+  fromBase64Url,
+  hasAdmittedClients,
+  namedOperators,
+} from '@concordat/protocol';
+import { type ServiceLogger } from '@concordat/service';
+import { type Change, fullName, isFinal, type Ticket } from '@concordat/shared-state';
+import { clientIdsIn } from '@concordat/shared-state/display-names';
+import { minimalReceipt } from './minimal-receipt';
+
+/** The dependencies of NoteDetails. */
+export interface NoteDetailsOptions {
+  readonly swarmId: Digest;
+  readonly follower: Pick<EpochFollower, 'epochs' | 'catchUp'>;
+  /** It verifies the members' signatures on everything that it returns. */
+  readonly client: {
+    readonly tickets: Pick<SwarmClient['tickets'], 'receipt' | 'argumentsOf'>;
+    readonly clients: Pick<SwarmClient['clients'], 'getMany'>;
+  };
+  readonly logger: Pick<ServiceLogger, 'warn'>;
+}
+
+/** An attested item of the history, and its note without details. */
+interface Draft {
+  readonly change: Change;
+  readonly note: TicketNote;
+}
+
+/** After this many failures, a page is logged without the details that fail, before members discard later changes. */
+const FAILURES_MAX = 3;
+const CALL = { timeoutMs: 10_000 };
+/** The names of the largest ticket fit, and the largest policy with this many names fits into an entry. */
+const NAMES_MAX = 512;
+/** Splits text between code points. Each takes at most 4 bytes in an entry. */
+const PARTS = /.{1,32000}/gsu;
+const DELETED: ReadonlySet<string> = new Set(['UNKNOWN_TICKET', 'ARGUMENTS_DROPPED']);
+
+function finishedIn(change: Change): Ticket | undefined {
+  const ticket = change.kind === 'ticket' ? (JSON.parse(change.value) as Ticket) : undefined;
+  return ticket !== undefined && isFinal(ticket.state) ? ticket : undefined;
+}
+
+function idsIn(note: TicketNote, finished: Ticket | undefined): string[] {
+  if (note.about === 'ticket' && finished === undefined) return [];
+  return clientIdsIn([note, finished?.votes.map(({ voter }) => voter)]).slice(0, NAMES_MAX);
+}
+
+/** Adds what an auditor needs to notes: clients' names, and a finished ticket's receipt and arguments (Spec §12.6). */
+export class NoteDetails {
+  private failures = 0;
+
+  constructor(private readonly options: NoteDetailsOptions) {}
+
+  /** Returns the notes to log for one page of the history, in order. Rejects if the page should be tried again. */
+  async complete(drafts: readonly Draft[]): Promise<TicketNote[]> {
+    try {
+      const notes = await this.fetchDetails(drafts);
+      this.failures = 0;
+      return notes;
+    } catch (error) {
+      this.failures++;
+      throw error;
+    }
+  }
+
+  private async fetchDetails(drafts: readonly Draft[]): Promise<TicketNote[]> {
+    const tickets = drafts.map(({ change }) => finishedIn(change));
+    const ids = drafts.map(({ note }, at) => idsIn(note, tickets[at]));
+    const [known, receipts] = await Promise.all([
+      this.namesOf([...new Set(ids.flat())]),
+      Promise.all(tickets.map(async (ticket) => ticket && this.receiptOf(ticket))),
+    ]);
+    const notes: TicketNote[] = [];
+    for (const [at, { note }] of drafts.entries()) {
+      const names = (ids[at] ?? []).filter((id) => known.has(id)).map((id) => [id, known.get(id) ?? ''] as const);
+      const receipt = receipts[at];
+      const parts = await this.argumentNotes(tickets[at]);
+      notes.push(...parts, {
+        ...note,
+        ...(names.length > 0 && { names: Object.fromEntries(names) }),
+        ...(receipt && { receipt }),
+        ...(parts.length > 0 && { parts: parts.length }),
+      });
+    }
+    return notes;
+  }
+
+  private async namesOf(ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    const { client, follower } = this.options;
+    const { table } = follower.epochs.newest;
+    const names = new Map<string, string>();
+    if (ids.length === 0) return names;
+    for (const { key, name } of namedOperators(table))
+      names.set(clientId(nativeHash, fromBase64Url(key)), `operator:${name}`);
+    const clients = hasAdmittedClients(table) ? await this.optional('names', client.clients.getMany(ids, CALL)) : [];
+    for (const [at, each] of (clients ?? []).entries()) if (each !== null) names.set(ids[at] ?? '', fullName(each));
+    return names;
+  }
+
+  private async receiptOf(ticket: Ticket): Promise<Record<string, unknown>> {
+    const { swarmId, client, follower } = this.options;
+    const receipt = await this.optional(`the receipt of ticket ${ticket.id}`, client.tickets.receipt(ticket, CALL));
+    if (receipt?.ticket.revision !== ticket.revision)
+      return { ...ticketReceipt(swarmId, follower.epochs.newest, ticket, []) };
+    // A list of tickets is verified with the logger's epoch chain.
+    if (receipt.epoch > follower.epochs.newest.epoch) await follower.catchUp();
+    return { ...minimalReceipt(receipt, follower.epochs) };
+  }
+
+  private async argumentNotes(ticket: Ticket | undefined): Promise<TicketNote[]> {
+    if (ticket?.arguments_bytes === undefined) return [];
+    const { id } = ticket;
+    const whole = await this.optional(`the arguments of ticket ${id}`, this.options.client.tickets.argumentsOf(ticket));
+    return (whole?.match(PARTS) ?? []).map((text, part) => ({ about: 'arguments', id, part, text }));
+  }
+
+  /** Resolves with undefined if the members have deleted the detail, or if the page has failed too often. */
+  private async optional<T>(detail: string, reading: Promise<T>): Promise<T | undefined> {
+    try {
+      return await reading;
+    } catch (error) {
+      const isDeleted = error instanceof StateError && DELETED.has(error.code);
+      if (!isDeleted && this.failures < FAILURES_MAX) throw error;
+      this.options.logger.warn({ detail, reason: errorMessage(error) }, 'an entry is logged without a detail');
+      return undefined;
+    }
+  }
+}

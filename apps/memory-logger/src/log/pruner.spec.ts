@@ -1,0 +1,90 @@
+import { join } from 'node:path';
+import { DAY_MS } from '@concordat/protocol';
+import { ClassicLevel } from 'classic-level';
+import { FIRST_DAY, SETTINGS, TicketLog, verified } from '../testing/ticket-log';
+import { retentionBounds } from './retention-bounds';
+import { RetentionClock } from './retention-clock';
+
+const ADMISSION = { about: 'access', revision: 1, time: 0, by: '', party: 'n0', request: {}, client: null } as const;
+const SMALL = { ARCHIVE_MEBIBYTES_MAX: 0.05 };
+
+let log: TicketLog;
+beforeEach(async () => {
+  log = await TicketLog.create();
+  await log.finish({ key: 'approved' });
+  await log.record({ ...ADMISSION, party: null });
+});
+afterEach(() => log.remove());
+
+const archived = async () => (await log.files.archive.kept(0, 999)).map(({ index }) => index);
+const DELETED = [{ event: { note: { about: 'deleted', before: FIRST_DAY + DAY_MS } } }];
+
+it('a new log keeps finished tickets and changes for 400 days, and then reports their deletion', async () => {
+  await log.pruneOnDay(400);
+  await log.restart();
+  expect([await log.keys(), await archived()]).toEqual([['approved'], [0, 1]]);
+  await log.pruneOnDay(401);
+  expect(await archived()).toEqual([]);
+  expect(verified(await log.list())).toMatchObject({ count: 0, gaps: DELETED });
+  expect(verified(await log.list({ since: FIRST_DAY + DAY_MS })).gaps).toEqual([]);
+});
+
+it('a log reports the deletion of tickets that never reached the archive', async () => {
+  await log.pruneOnDay(8, { AUDIT_RETENTION_DAYS: 7 });
+  expect(verified(await log.list())).toMatchObject({ count: 0, gaps: DELETED });
+});
+
+it('a date that is years ahead on all machines deletes no finished ticket', async () => {
+  await log.pruneOnDay(0, {}, true);
+  await log.restart();
+  await log.pruneOnDay(3_000, {}, true);
+  expect(await archived()).toEqual([0, 1]);
+});
+
+it('the retention clock catches up at ten times the real speed, and ignores an earlier date', async () => {
+  let ms = 0;
+  const clock = new RetentionClock(log.files, () => (ms += 5));
+  const times = [];
+  for (const date of [1000, 1120, 1, 1120, 1120]) times.push(await clock.follow(date));
+  expect(times).toEqual([1000, 1050, 1, 1100, 1120]);
+});
+
+it('tickets without a vote do not displace an approved ticket from a full archive', async () => {
+  await log.finish(...Array.from({ length: 50 }, () => ({ votes: [] })));
+  await log.pruneOnDay(8, SMALL);
+  const { count, gaps, tickets } = verified(await log.list());
+  expect([count < 30, gaps, tickets[0]?.ticket?.key]).toMatchObject([true, DELETED, 'approved']);
+});
+
+it("a party's admissions do not displace an operator's change from a full archive", async () => {
+  await Promise.all(Array.from({ length: 100 }, () => log.record(ADMISSION)));
+  await log.pruneOnDay(8, SMALL);
+  const left = await archived();
+  expect([left.length < 100, ...left.slice(0, 2)]).toEqual([true, 0, 1]);
+});
+
+it('the archive of an earlier release opens whole, and keeps its retention time unless another is set', async () => {
+  await log.pruneOnDay(8);
+  const { bytes } = log.files.archive.usage;
+  await log.restart(async () => {
+    const level = new ClassicLevel(join(log.folder, 'archive'));
+    await level.clear({ gte: 'item/', lt: 'item0' });
+    await level.put('begun', 'begun');
+    await level.close();
+  });
+  await log.pruneOnDay(9, { AUDIT_RETENTION_DAYS: 400 });
+  expect([await log.keys(), log.files.archive.usage.bytes]).toEqual([['approved'], bytes]);
+  await log.pruneOnDay(9);
+  expect(await archived()).toEqual([1]);
+});
+
+it.each([
+  [{}, false, 3072],
+  [{}, true, 256],
+  [{ LOG_MEBIBYTES_MAX: 16 }, false, 16],
+  [{ LOG_MEBIBYTES_MAX: 512 }, false, 3072],
+  [{ LOG_MEBIBYTES_MAX: 8000 }, false, 8000],
+  [{ ARCHIVE_MEBIBYTES_MAX: 999 }, true, 999],
+])('with %j, and an earlier release %s, the archive may have %i MiB', (settings, isOld, mebibytes) => {
+  expect(retentionBounds({ ...SETTINGS, ...settings }, isOld).archiveBytesMax).toBe(mebibytes * 2 ** 20);
+});

@@ -1,0 +1,36 @@
+import type { LogEntry } from './entry';
+import { classOf, type EntryClass } from './entry-class';
+import { finishedTicketIn } from './finished-ticket';
+
+/**
+ * What an entry means to an auditor: a finished ticket that is `voted` on or `unvoted`, its large `arguments`, the `loss`
+ * of tickets or changes, or a change of access by one `party`.
+ */
+export type Topic = 'voted' | 'unvoted' | 'arguments' | 'loss' | 'party' | 'other';
+
+/** The properties by which an entry is retained and searched. */
+export interface EntrySummary extends Pick<LogEntry, 'index' | 'at' | 'critical'> {
+  readonly entryClass: EntryClass;
+  readonly topic: Topic;
+  /** The time of a finished ticket, or the latest time that a loss may affect. Otherwise 0. */
+  readonly time: number;
+}
+
+function topicOf(entry: LogEntry): readonly [Topic, number] {
+  const { about, party, before } = entry.event.kind === 'note' ? entry.event.note : ({} as Record<string, unknown>);
+  if (about === 'gap' || about === 'change-gap' || about === 'restore') return ['loss', entry.at];
+  if (about === 'deleted') return ['loss', Number(before) - 1];
+  if (about === 'arguments') return ['arguments', 0];
+  if (about === 'access' && party !== null) return ['party', 0];
+  const finished = about === 'ticket' ? finishedTicketIn(entry) : undefined;
+  if (finished === undefined) return ['other', 0];
+  const { approved_by: approvals, rejected_by: rejections } = finished.note;
+  return [approvals.length + rejections.length > 0 ? 'voted' : 'unvoted', finished.time];
+}
+
+/** Summarizes an entry. The summary depends only on the content, so it also applies to logs of earlier releases. */
+export function summaryOf(entry: LogEntry): EntrySummary {
+  const { index, at, critical, event } = entry;
+  const [topic, time] = topicOf(entry);
+  return { index, at, critical, entryClass: classOf(event), topic, time };
+}

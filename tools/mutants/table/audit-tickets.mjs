@@ -1,0 +1,148 @@
+import { patch, test } from './build.mjs';
+
+/** @import { Mutant } from '../types' */
+
+/**
+ * Mutants of the rules by which an auditor learns who approved what.
+ *
+ * @type {readonly Mutant[]}
+ */
+export const AUDIT_TICKETS = [
+  {
+    name: 'revocation-not-audited',
+    section: '12',
+    rule: 'Every change of who may do what is audited.',
+    patches: [
+      patch(
+        'shared-state/operations/clients',
+        "audited: 'request',\n    inChangeSince: 4,\n    unmetered",
+        "audited: 'no',\n    inChangeSince: 4,\n    unmetered",
+      ),
+    ],
+    killers: [test('shared-state/access-history', 'the history records every audited operation once, with its caller')],
+  },
+  {
+    name: 'access-history-before-upgrade',
+    section: '12',
+    rule: 'The history has audited requests only from protocol 5 on.',
+    patches: [patch('shared-state/access-history', ' || !hasAccessHistory(committee.table)', '')],
+    killers: [test('shared-state/access-history', 'the history records audited requests only from protocol 5 on')],
+  },
+  {
+    name: 'access-skipped-at-upgrade',
+    section: '12',
+    rule: 'The logger misses no audited request at an upgrade.',
+    patches: [patch('memory-logger/feeds/ticket-feed', 'pages !== this.currentPages', 'false')],
+    killers: [
+      test(
+        'memory-logger/feeds/ticket-feed',
+        'the audit logger logs an admission that directly follows an upgrade to protocol 5',
+      ),
+    ],
+  },
+  {
+    name: 'deleted-start-signed',
+    section: '12',
+    rule: 'Members sign only the final state of a deleted ticket.',
+    patches: [patch('node/api/deleted-ticket', ' && isFinal(ticket.state)', '')],
+    killers: [test('node/api/deleted-ticket', 'a member does not sign the start of a deleted ticket')],
+  },
+  {
+    name: 'deleted-ticket-unscoped',
+    section: '12',
+    rule: "A deleted ticket stays outside a restricted client's scope.",
+    patches: [patch('node/api/deleted-ticket', 'readerField(reader)', 'readerField(undefined)')],
+    killers: [test('node/api/deleted-ticket', 'a restricted client does not get the deleted ticket of another client')],
+  },
+  {
+    name: 'list-page-unsigned',
+    section: '12',
+    rule: 'The logger signs each page of a list.',
+    patches: [
+      patch(
+        'client/protection/verify-ticket-list',
+        "isSignedByItsKey('log-tickets', this.swarm, page, this.primitives.verifySignature)",
+        'true',
+      ),
+    ],
+    killers: [test('memory-logger/api/ticket-search', 'if any one digit is changed')],
+  },
+  {
+    name: 'list-page-by-anybody',
+    section: '12',
+    rule: "Only the logger's key signs a page.",
+    patches: [patch('client/protection/verify-ticket-list', 'page.key === this.head.key', 'true')],
+    killers: [test('memory-logger/api/ticket-search', 'if another key signs a shorter page')],
+  },
+  {
+    name: 'list-page-skipped',
+    section: '12',
+    rule: 'The pages of a list cover the whole log.',
+    patches: [patch('client/protection/verify-ticket-list', 'from === this.next && ', '')],
+    killers: [test('memory-logger/api/ticket-search', 'if a page is removed, or is from another query')],
+  },
+  {
+    name: 'list-truncated',
+    section: '12',
+    rule: 'A list has every entry of its last page.',
+    patches: [patch('client/protection/verify-ticket-list', ' && this.expected.length === 0', '')],
+    killers: [test('memory-logger/api/ticket-search', 'if a line is removed or repeated')],
+  },
+  {
+    name: 'list-entry-unproven',
+    section: '12',
+    rule: 'Each entry of a list is in the log.',
+    patches: [
+      patch(
+        'client/protection/verify-ticket-list',
+        'isIncluded(this.primitives.hash, { ...this.head.value, index, path, entry })',
+        'true',
+      ),
+    ],
+    killers: [test('memory-logger/api/ticket-search', 'if any one digit is changed')],
+  },
+  {
+    name: 'list-receipt-unverified',
+    section: '12',
+    rule: 'The logger cannot invent a signed vote.',
+    patches: [patch('client/protection/verify-ticket-list', 'must(verdict.holds,', 'must(true,')],
+    killers: [test('memory-logger/api/ticket-search', 'if the logger has invented a vote')],
+  },
+  {
+    name: 'list-arguments-unverified',
+    section: '12',
+    rule: 'Large arguments match the signed digest.',
+    patches: [patch('client/protection/verify-ticket-list', 'this.digestOf(ticket, text) === ticket.digest', 'true')],
+    killers: [test('memory-logger/api/ticket-search', 'if the logger has invented large arguments')],
+  },
+  {
+    name: 'list-hides-gap',
+    section: '12',
+    rule: 'A list reports the gaps of its period.',
+    patches: [patch('audit-log/ticket-query', "if (topic === 'loss') return true;", '')],
+    killers: [
+      test(
+        'memory-logger/api/ticket-search',
+        'a list reports a gap that may hide tickets of its period, also after a year',
+      ),
+    ],
+  },
+  {
+    name: 'small-payments-displace-votes',
+    section: '12',
+    rule: 'A full archive drops tickets with votes last.',
+    patches: [patch('storage/audit-log/archive-catalog', ' voted: 8', ' voted: 6')],
+    killers: [
+      test('memory-logger/log/pruner', 'tickets without a vote do not displace an approved ticket from a full archive'),
+    ],
+  },
+  {
+    name: 'wrong-date-deletes-tickets',
+    section: '12',
+    rule: 'A wrong date does not delete finished tickets.',
+    patches: [patch('memory-logger/log/pruner', 'await this.clock.follow(now)', 'now')],
+    killers: [
+      test('memory-logger/log/pruner', 'a date that is years ahead on all machines deletes no finished ticket'),
+    ],
+  },
+];
