@@ -34,8 +34,12 @@ class VoteLinks(unittest.TestCase):
         for changes in ({"state": "revoked"}, {"expires_at": 1}, {"party": "departed"}):
             self.assertEqual(vote_links_text(swarm_with(changes), TICKET, "live"), "live")
 
-    def test_links_to_the_live_page_if_a_lookup_fails(self) -> None:
+    def test_gives_no_link_to_an_approver_with_only_a_revoked_passkey(self) -> None:
+        ticket: Any = {**TICKET, "waiting_for": ["alice"]}
+        self.assertEqual(vote_links_text(swarm_with({"state": "revoked"}), ticket, "live"), "")
+
+    def test_gives_no_link_if_a_lookup_fails(self) -> None:
         swarm = swarm_with({})
         for failure in (refusal("NOT_ADMITTED", "revoked"), UnprovenError("unsigned")):
             swarm.clients.get_many.side_effect = failure
-            self.assertEqual(vote_links_text(swarm, TICKET, "live"), "live")
+            self.assertEqual(vote_links_text(swarm, TICKET, "live"), "")

@@ -48,7 +48,7 @@ export const APPROVER_VIEWS = [
     name: 'webhook-ignores-retry-after',
     section: '15',
     rule: 'A webhook gets no request during its Retry-After.',
-    patches: [patch('cli/ticket/webhook', 'Math.max(requestedMs,', 'Math.max(0,')],
+    patches: [patch('cli/ticket/webhook-receivers', 'Math.min(requestedMs,', 'Math.min(0,')],
     killers: [test('cli/ticket/webhook', 'waits for Retry-After, and signs each attempt under the same message id')],
   },
   {

@@ -60,11 +60,6 @@ export const TICKET_COMMANDS = [
     section: '15',
     rule: 'A waiting ticket is posted again until the webhook accepts it.',
     patches: [patch('cli/ticket/webhook', '() => this.round.abort(), this.bounds', '() => undefined, this.bounds')],
-    killers: [
-      test(
-        'cli/ticket/webhook',
-        'moves to the next ticket after the retry limit, and retries the failed ticket at the next scan of pending tickets',
-      ),
-    ],
+    killers: [test('cli/ticket/webhook', 'posts a rejected ticket again after the next scan')],
   },
 ];

@@ -4,8 +4,18 @@ import { amountText } from '@concordat/shared-state/cost-terms';
 import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { shortened } from '@concordat/tooling';
 import { clientText } from '../clients/shown-names';
-import { type Notification } from './notification';
+import { hasFacts, type Notice, type Notification } from './notification';
 import { argumentsSummary, visible } from './text';
+
+/** The parts of a message for people. */
+export interface NoticeText {
+  readonly title: string;
+  /** Lines without free text from a requester. */
+  readonly facts: readonly string[];
+  readonly links: readonly VoteLink[];
+  /** The paragraphs after the links, which are already encoded. */
+  readonly details: readonly string[];
+}
 
 /** Applies a service's own escapes. */
 type Encode = (text: string) => string;
@@ -15,7 +25,10 @@ type Encode = (text: string) => string;
  * below the 4,096 bytes at which ntfy turns a message into an attachment.
  */
 const BYTES_MAX = { links: 1_500, resource: 200, purpose: 400, arguments: 1_200 };
+/** In a message about several tickets, these replace all parts except the links. */
+const LIST_BYTES_MAX = { described: 2_000, ids: 400 };
 const AUDIENCE_LENGTH_MAX = 120;
+const USUAL_PAGE = 'open the page on which you usually vote.';
 const CUT = '… [cut]';
 
 /**
@@ -50,26 +63,27 @@ function amountLines({ ticket, policy }: Notification): string[] {
 }
 
 /** Returns the lines that contain no free text from the requester. */
-export function factLines(notification: Notification): string[] {
+function factLines(notification: Notification): string[] {
   const { ticket, requesterName = clientText(ticket.requester, {}) } = notification;
   return [`Requester: ${requesterName}`, ...amountLines(notification), ...ticketWarnings(ticket)];
 }
 
 /** Returns one line for each link that fits. A link is never cut. */
 export function linkLines(links: readonly VoteLink[], encode: Encode = String): string[] {
+  if (links.length === 0) return [`Vote: ${USUAL_PAGE}`];
   const lines: string[] = [];
   for (const each of links) {
     const label = links.length === 1 ? 'Vote' : `For ${shortened(linkAudience(each), AUDIENCE_LENGTH_MAX)}`;
     const line = `${label}: ${encode(each.link)}`;
     if (Buffer.byteLength([...lines, line].join('\n')) > BYTES_MAX.links)
-      return [...lines, `${CUT} ${links.length - lines.length} more: open the page on which you usually vote.`];
+      return [...lines, `${CUT} ${links.length - lines.length} more: ${USUAL_PAGE}`];
     lines.push(line);
   }
   return lines;
 }
 
 /** Returns the requester's free text as JSON, one field in each line, so that it cannot look like another field. */
-export function requesterLines(ticket: Ticket, encode: Encode = String): string[] {
+function requesterLines(ticket: Ticket, encode: Encode): string[] {
   const { resource, purpose } = ticket;
   const inert = (json: string, bytesMax: number): string =>
     fitted(encode(visible(json).replace(LINK_PUNCTUATION, '[$&]')), bytesMax);
@@ -78,4 +92,41 @@ export function requesterLines(ticket: Ticket, encode: Encode = String): string[
     ...(purpose === '' ? [] : [`Purpose: ${inert(JSON.stringify(purpose), BYTES_MAX.purpose)}`]),
     `Arguments: ${inert(argumentsSummary(ticket, 'private'), BYTES_MAX.arguments)}`,
   ];
+}
+
+/** Returns one link for each page, to its list of waiting tickets. */
+function listLinks(notice: Notice): VoteLink[] {
+  const pages = new Map<string, VoteLink>();
+  for (const each of notice.flatMap(({ links }) => links)) {
+    const link = each.link.replace(/#.*/, each.passkeys.length === 0 ? '?view=tickets' : '');
+    const merged = (field: 'approvers' | 'passkeys'): string[] => [
+      ...new Set([...(pages.get(link)?.[field] ?? []), ...each[field]]),
+    ];
+    pages.set(link, { link, approvers: merged('approvers'), passkeys: merged('passkeys') });
+  }
+  return [...pages.values()];
+}
+
+/** Describes the tickets that fit, each with all its warnings, and lists the ids of the others. */
+function ticketList(notice: Notice, describe: (notification: Notification) => string): string[] {
+  const described = notice.filter(hasFacts).map(describe);
+  while (Buffer.byteLength(described.join('\n')) > LIST_BYTES_MAX.described) described.pop();
+  const ids = notice.slice(described.length).map(({ ticket }) => ticket.id);
+  if (ids.length === 0) return described;
+  const line = `${ids.length} not shown: ticket ${ids.join(', ')}`;
+  if (line.length <= LIST_BYTES_MAX.ids) return [...described, line];
+  return [...described, `${line.slice(0, line.lastIndexOf(' ', LIST_BYTES_MAX.ids))} ${CUT}`];
+}
+
+export function noticeText(notice: Notice, hasArguments: boolean, encode: Encode = String): NoticeText {
+  const freeText = ({ ticket }: Notification): string[] => (hasArguments ? requesterLines(ticket, encode) : []);
+  const [first] = notice;
+  if (notice.length === 1)
+    return { title: headline(first.ticket), facts: factLines(first), links: first.links, details: freeText(first) };
+  const describe = (each: Notification): string => {
+    const facts = [`Ticket ${each.ticket.id} (${each.ticket.kind})`, ...factLines(each)];
+    return [encode(facts.join(' | ')), ...freeText(each)].join('\n');
+  };
+  const title = `${notice.length} tickets wait for a vote.`;
+  return { title, facts: [], links: listLinks(notice), details: ticketList(notice, describe) };
 }

@@ -3,7 +3,7 @@ import { type Approver } from '@concordat/shared-state';
 import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { LoneMember } from '@concordat/tooling/testing';
 import { FollowedApprover } from './followed-approver';
-import { type Notification, notificationOf, type Recipient } from './notification';
+import { draftOf, hasFacts, type Notice, type Notification, type Recipient } from './notification';
 
 const LIVE = 'https://live.test/';
 
@@ -35,11 +35,17 @@ async function request(...approvers: readonly Approver[]): Promise<Ticket> {
   return member.operator.tickets.request({ kind: 'pay', key: 'invoice', arguments: {} });
 }
 
-function notify(ticket: Ticket, recipient?: Recipient): Promise<Notification> {
+async function noticeOf(tickets: Ticket[], waiting: Ticket[], recipient?: Recipient): Promise<Notice | undefined> {
   const output = { warning: (text: string): void => void warnings.push(text) };
-  const parts = { swarm: member.operator, linkOf: () => LIVE, recipient, timeoutMs: 60_000, output };
-  return notificationOf(parts, ticket, new AbortController().signal);
+  const format = jest.fn<never, [Notice]>();
+  const parts = { swarm: member.operator, linkOf: () => LIVE, recipient, timeoutMs: 60_000, output, format };
+  const draft = await draftOf({ ...parts, pause: () => Promise.resolve() }, tickets, new AbortController().signal);
+  draft(new Set(waiting.map(({ id }) => id)));
+  return format.mock.lastCall?.[0];
 }
+
+const notify = async (ticket: Ticket, recipient?: Recipient): Promise<Notification> =>
+  (await noticeOf([ticket], [ticket], recipient))![0];
 
 const hosts = async (ticket: Ticket, recipient?: Recipient): Promise<string[]> =>
   (await notify(ticket, recipient)).links.map(({ link }) => new URL(link).host);
@@ -66,7 +72,7 @@ it('ignores revoked and expired passkeys', async () => {
   const ticket = await request({ id, keys: [id, await enrol('tablet', 'b.test', { expires_at: 1000 })] });
   expect(await hosts(ticket)).toEqual(['a.test']);
   await member.party.clients.revoke(id);
-  expect(await hosts(ticket)).toEqual(['live.test']);
+  expect(await hosts(ticket)).toEqual([]);
 });
 
 it('notifies an approver only of the tickets that wait for her, with her own link', async () => {
@@ -93,16 +99,38 @@ it("follows an approver's name to her replacement key", async () => {
   expect(await hosts(ticket, recipient)).toEqual(['b.test']);
 });
 
-it('falls back to the live page and warns if the lookups fail', async () => {
+it('gives no link and warns if the lookups fail', async () => {
   const ticket = await request({ id: await enrol('alice', 'a.test') });
   jest.spyOn(member.operator.tickets, 'policy').mockRejectedValue(new Error('no quorum'));
   jest.spyOn(member.operator.clients, 'getMany').mockRejectedValue(new Error('no quorum'));
-  expect(await hosts(ticket)).toEqual(['live.test']);
+  expect(await hosts(ticket)).toEqual([]);
   expect(warnings).toEqual([expect.stringContaining('cannot look up passkeys')]);
 });
 
 it('links to the live page without a warning before protocol 4', async () => {
   member = new LoneMember(3);
+  jest.spyOn(member.operator.tickets, 'policy').mockRejectedValue(new Error('no quorum'));
   expect(await hosts(await request({ id: member.client().tickets.id! }))).toEqual(['live.test']);
   expect(warnings).toEqual([]);
+});
+
+it('repeats a failed lookup of links', async () => {
+  const ticket = await request({ id: await enrol('alice', 'a.test') });
+  jest.spyOn(member.operator.clients, 'getMany').mockRejectedValueOnce(new Error('no quorum'));
+  expect(await hosts(ticket)).toEqual(['a.test']);
+  expect(warnings).toEqual([]);
+});
+
+it('gives no link if no readable policy governs the ticket', async () => {
+  const ticket = await request({ id: await enrol('alice', 'a.test') });
+  expect(await hosts({ ...ticket, kind: 'hidden', policy: 'hidden' })).toEqual([]);
+});
+
+it('describes the ten tickets that expire first, and omits those that no longer wait', async () => {
+  const ticket = await request({ id: await enrol('alice', 'a.test') });
+  const tickets = Array.from({ length: 12 }, (_, at) => ({ ...ticket, id: at + 1, expires_at: 100 - at }));
+  const notice = await noticeOf(tickets, tickets.slice(1));
+  expect(notice?.map((each) => each.ticket.id)).toEqual([12, 11, 10, 9, 8, 7, 6, 5, 4, 3, 2]);
+  expect(notice?.filter(hasFacts)).toHaveLength(10);
+  expect(await noticeOf(tickets, tickets.slice(0, 1))).toBeUndefined();
 });

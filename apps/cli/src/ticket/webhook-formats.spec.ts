@@ -1,7 +1,7 @@
 import { type Ticket } from '@concordat/client';
 import { type VoteLink } from '@concordat/client/internal';
 import { ticketOf } from '@concordat/tooling/testing';
-import { type Notification } from './notification';
+import { type Notice, type Notification } from './notification';
 import { WEBHOOK_FORMATS } from './webhook-formats';
 
 const { json, slack, ntfy } = WEBHOOK_FORMATS;
@@ -12,16 +12,18 @@ const linkAt = (host: string, approver = host): VoteLink => ({
   passkeys: [`acme/${approver}`],
 });
 
-const about = (ticket: Partial<Ticket>, more: Partial<Notification> = {}): Notification => ({
-  swarmId: 'swarm',
-  ticket: ticketOf({ resource: '', ...ticket }),
-  links: [linkAt('a')],
-  requesterName: 'acme/agent',
-  policy: { unit: { name: 'EUR', decimals: 2 } },
-  ...more,
-});
+const about = (ticket: Partial<Ticket>, more: Partial<Notification> = {}): [Notification] => [
+  {
+    swarmId: 'swarm',
+    ticket: ticketOf({ resource: '', ...ticket }),
+    links: [linkAt('a')],
+    requesterName: 'acme/agent',
+    policy: { unit: { name: 'EUR', decimals: 2 } },
+    ...more,
+  },
+];
 
-function slackTexts(notification: Notification): string[] {
+function slackTexts(notification: Notice): string[] {
   const { blocks } = JSON.parse(slack(notification, true).body) as { blocks: { text: { text: string } }[] };
   return blocks.map(({ text }) => text.text);
 }
@@ -57,8 +59,8 @@ it('sends Slack escaped plain text, and a link without a preview or button', () 
   });
 });
 
-it('sends no empty block or header without a link', () => {
-  expect(slackTexts(about({}, { links: [] }))).toHaveLength(2);
+it('says where to vote if there is no link', () => {
+  expect(slackTexts(about({}, { links: [] }))[1]).toBe('Vote: open the page on which you usually vote.');
   expect(Object.keys(ntfy(about({}, { links: [] }), false).headers)).toEqual(['content-type', 'x-title']);
 });
 
@@ -126,4 +128,61 @@ it('opens a page with a tap if all approvers can vote there', () => {
 it('does not report an undeclared cost as an amount of zero', () => {
   expect(json(about({ cost_max: 0 }), false).body).not.toContain('EUR');
   expect(json(about({ cost_max: 0, cost_from: '/cents' }), false).body).toContain('"amount":"0.00 EUR"');
+});
+
+it('sends a program the ticket, its link, and a text', () => {
+  const notice = about({});
+  const { link } = linkAt('a');
+  const text = `Ticket 7 (deploy) waits for a vote. ${link}`;
+  expect(JSON.parse(json(notice, false).body)).toMatchObject({
+    event: 'vote_awaited',
+    swarm_id: 'swarm',
+    text,
+    link,
+    ticket: notice[0].ticket,
+  });
+});
+
+it("a webhook's text warns of a missing cost and an equal action, without quoting the purpose", () => {
+  const { body } = json(about({ budget: 'daily', purpose: '@all [equal action: ticket 3, done]' }), false);
+  expect(JSON.parse(body)).toHaveProperty(
+    'text',
+    expect.stringMatching(/^[^@]*No cost was declared[^@]*ticket 3, done[^@]*$/),
+  );
+});
+
+describe('a message about several tickets', () => {
+  it('has their number, facts and warnings, and opens the list', () => {
+    const notice: Notice = [
+      ...about({ cost_from: '/cents', cost_max: 1999 }),
+      ...about({ id: 8, purpose: '<!here> [equal action: ticket 3, done]' }),
+    ];
+    const { headers, body } = ntfy(notice, false);
+    expect(headers).toMatchObject({ 'x-title': '2 tickets wait for a vote.', 'x-click': 'https://a.test/approve' });
+    expect(body.split('\n')).toEqual([
+      'Vote: https://a.test/approve',
+      'Ticket 7 (deploy) | Requester: acme/agent | Amount: 19.99 EUR',
+      'Ticket 8 (deploy) | Requester: acme/agent | This may repeat an equal action: ticket 3, done.',
+    ]);
+    expect(slackTexts(notice)[3]).toContain('\nPurpose: "&lt;!here&gt;');
+  });
+
+  it('links to the pages of the tickets that it does not describe', () => {
+    const links = [{ link: 'https://live.test/#ticket=8', approvers: ['bob'], passkeys: [] }];
+    const { headers, body } = ntfy([...about({}), { ticket: ticketOf({ id: 8 }), links }], false);
+    expect(body).toMatch(/For other approvers: https:\/\/live\.test\/\?view=tickets\n.*\n1 not shown: ticket 8$/);
+    expect(headers).not.toHaveProperty('x-click');
+  });
+
+  it.each([0, 100, 4000])('fits the limits of both services with arguments of %d characters', (length) => {
+    const large = (id: number): [Notification] =>
+      about({ id: 1e15 + id, arguments: `"${'😀'.repeat(length)}"` }, { links: [linkAt(`host-${id}`)] });
+    const notice: Notice = [...large(0), ...Array.from({ length: 999 }, (_, at) => large(at + 1)[0])];
+    const { body } = ntfy(notice, true);
+    expect(Buffer.byteLength(body)).toBeLessThan(4096);
+    expect(body).toMatch(/9\d\d not shown: ticket (\d{16}, )+… \[cut\]$/);
+    const texts = slackTexts(notice);
+    expect(texts.length).toBeLessThanOrEqual(50);
+    expect(Math.max(...texts.map((text) => text.length))).toBeLessThanOrEqual(3000);
+  });
 });

@@ -2,11 +2,11 @@ import { linkAudience, linksText, type VoteLink } from '@concordat/client/intern
 import { amountText } from '@concordat/shared-state/cost-terms';
 import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { linkFields } from './links';
-import { type Notification } from './notification';
-import { factLines, headline, linkLines, requesterLines } from './notification-text';
-import { type WebhookMessage } from './webhook';
+import { type Notice } from './notification';
+import { headline, linkLines, noticeText } from './notification-text';
+import { type WebhookMessage } from './webhook-request';
 
-type Format = (notification: Notification, hasArguments: boolean) => WebhookMessage;
+type Format = (notice: Notice, hasArguments: boolean) => WebhookMessage;
 
 const NTFY_ACTIONS_MAX = 3;
 
@@ -15,7 +15,8 @@ const jsonMessage = (body: object): WebhookMessage => ({
   body: JSON.stringify(body),
 });
 
-function json({ swarmId, ticket, links, requesterName, policy }: Notification): WebhookMessage {
+/** This format's receiver never gets several tickets in one notice. */
+function json([{ swarmId, ticket, links, requesterName, policy }]: Notice): WebhookMessage {
   const hasAmount = ticket.cost_from !== undefined || ticket.cost_max > 0;
   return jsonMessage({
     event: 'vote_awaited',
@@ -34,23 +35,21 @@ const slackEscaped = (text: string): string =>
 
 const slackLink = (link: string): string => `<${slackEscaped(link).replaceAll('|', '%7C')}>`;
 
-function slack(notification: Notification, hasArguments: boolean): WebhookMessage {
-  const { ticket, links } = notification;
-  const summary = slackEscaped([headline(ticket), ...factLines(notification)].join('\n'));
-  const freeTexts = hasArguments ? requesterLines(ticket, slackEscaped) : [];
+function slack(notice: Notice, hasArguments: boolean): WebhookMessage {
+  const { title, facts, links, details } = noticeText(notice, hasArguments, slackEscaped);
+  const summary = slackEscaped([title, ...facts].join('\n'));
   const texts = [
     { type: 'plain_text', emoji: false, text: summary },
     // Slack shows a warning next to a button, unless an app's server acknowledges each click.
     { type: 'mrkdwn', verbatim: true, text: linkLines(links, slackLink).join('\n') },
-    ...freeTexts.map((text) => ({ type: 'plain_text', emoji: false, text })),
+    ...details.map((text) => ({ type: 'plain_text', emoji: false, text })),
   ];
   return jsonMessage({
     text: summary,
     mrkdwn: false,
     unfurl_links: false,
     unfurl_media: false,
-    // Slack rejects an empty text.
-    blocks: texts.filter(({ text }) => text !== '').map((text) => ({ type: 'section', text })),
+    blocks: texts.map((text) => ({ type: 'section', text })),
   });
 }
 
@@ -70,11 +69,11 @@ function ntfyLinkHeaders(links: readonly VoteLink[]): Record<string, string> {
 }
 
 /** The requester's text is only in the body, and never in a header. */
-function ntfy(notification: Notification, hasArguments: boolean): WebhookMessage {
-  const { ticket, links } = notification;
+function ntfy(notice: Notice, hasArguments: boolean): WebhookMessage {
+  const { title, facts, links, details } = noticeText(notice, hasArguments);
   return {
-    headers: { 'content-type': 'text/plain; charset=utf-8', 'x-title': headline(ticket), ...ntfyLinkHeaders(links) },
-    body: [...factLines(notification), ...linkLines(links), ...(hasArguments ? requesterLines(ticket) : [])].join('\n'),
+    headers: { 'content-type': 'text/plain; charset=utf-8', 'x-title': title, ...ntfyLinkHeaders(links) },
+    body: [...facts, ...linkLines(links), ...details].join('\n'),
   };
 }
 

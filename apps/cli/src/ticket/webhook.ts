@@ -1,86 +1,66 @@
-import { type KeyObject } from 'node:crypto';
-import { unescape } from 'node:querystring';
-import { setTimeout as pause } from 'node:timers/promises';
+import { createHash, type KeyObject } from 'node:crypto';
 import { type Ticket } from '@concordat/client';
-import { CliError, EXIT, systemCode, usageError, retryAfterMs } from '@concordat/tooling';
-import { type Output } from '../output/output';
 import { durationText } from '../arguments/duration';
+import { type Output } from '../output/output';
 import { webhookHeaders } from './webhook-headers';
+import { backoffMs, isInvalidMessage, type Receiver, throwIfFinal } from './webhook-receivers';
+import { type Failure, post, type Route, type WebhookMessage } from './webhook-request';
 
-/** The address of a webhook. Any part of it may be secret, including the host, so messages never quote it. */
-export interface WebhookAddress {
-  readonly url: string;
-  readonly authorization?: string;
+export interface WebhookAddress extends Route {
   readonly signingKey?: KeyObject | undefined;
 }
 
-export interface WebhookMessage {
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
-}
+/** Builds the message about the tickets that still wait. Returns undefined if it needs new lookups for that. */
+export type Draft = (waiting: ReadonlySet<number>) => WebhookMessage | undefined;
 
 /** The dependencies of a Webhook. */
 export interface WebhookParts {
   readonly address: WebhookAddress;
+  readonly receiver: Receiver;
   readonly swarmId: string;
   /** Yields the open tickets and then their changes, until the signal aborts. */
-  readonly follow: (signal: AbortSignal) => AsyncIterable<Ticket>;
+  readonly follow: (signal: AbortSignal, onListed: (open: ReadonlySet<number>) => void) => AsyncIterable<Ticket>;
   /** Returns true if a ticket should be posted in its current state. */
   readonly isDue: (ticket: Ticket) => boolean;
-  /** Must not reject. */
-  readonly messageOf: (ticket: Ticket, signal: AbortSignal) => Promise<WebhookMessage>;
+  readonly draftOf: (tickets: readonly Ticket[], signal: AbortSignal) => Promise<Draft>;
+  /** Resolves after the delay, or as soon as the signal aborts. */
+  readonly pause: (delayMs: number, signal: AbortSignal) => Promise<void>;
   readonly output: Pick<Output, 'event'>;
 }
 
-interface Failure {
-  readonly reason: string;
-  /** The delay that the receiver requested, or 0. */
-  readonly delayMs: number;
+interface Queued {
+  /** The latest state. */
+  ticket: Ticket;
+  failures: number;
 }
-
-const GONE = 410;
 
 const BOUNDS = {
   queueTicketsMax: 1_000,
-  /** The maximum number of attempts to post a ticket before it is skipped. */
-  tries: 4,
-  /** The initial retry delay. It doubles after each attempt. */
-  retryMs: 500,
-  /** The longest delay that a receiver can request with `Retry-After`. */
-  retryAfterMsMax: 3_600_000,
+  /** A burst has ended after this time without a new ticket. */
+  quietMs: 1_000,
+  /** The longest wait for the end of a burst. */
+  burstMsMax: 5_000,
   answerMs: 10_000,
   /** The delay after a skipped ticket until the open tickets are scanned again. */
   roundMs: 60_000,
 };
 
 /**
- * Parses a webhook URL, and moves any credentials into an Authorization header. Throws a CliError if the URL is
- * invalid.
- */
-export function webhookAddress(text: string): WebhookAddress {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url?.protocol !== 'http:' && url?.protocol !== 'https:')
-    throw usageError('the webhook must be an address that begins with http:// or https://.');
-  const user = unescape(`${url.username}:${url.password}`);
-  // `fetch` rejects a URL that contains a password, with an error that quotes the URL.
-  url.username = url.password = '';
-  return { url: url.href, ...(user !== ':' && { authorization: `Basic ${Buffer.from(user).toString('base64')}` }) };
-}
-
-/**
- * Posts each waiting ticket to a webhook at least once, unless the ticket stops waiting first. Nothing is stored on
- * disk. If the in-memory queue is full or all attempts fail, the ticket is skipped for now. A later scan of the swarm's
- * open tickets, by this process or the next one, finds the ticket again.
+ * Posts each waiting ticket to a webhook at least once, unless the ticket stops waiting first. All tickets share one
+ * queue and one backoff. Nothing is stored on disk. If the queue is full or the receiver rejects a message as invalid,
+ * the ticket is skipped for now. A later scan of the swarm's open tickets, by this process or the next one, finds it.
  */
 export class Webhook {
-  /** The latest state of each ticket to post, in arrival order. */
-  private readonly queue = new Map<number, Ticket>();
+  /** The tickets to post, in arrival order. */
+  private readonly queue = new Map<number, Queued>();
   private readonly delivered = new Set<number>();
   private readonly bounds: typeof BOUNDS;
-  private readonly gone = new AbortController();
   private round = new AbortController();
   private roundTimer: NodeJS.Timeout | undefined;
-  private posting: Promise<void> | undefined;
+  private wake: (() => void) | undefined;
+  private hasNewTickets = false;
+  /** The number of consecutive failed requests. */
+  private failures = 0;
 
   constructor(
     private readonly parts: WebhookParts,
@@ -89,40 +69,50 @@ export class Webhook {
     this.bounds = { ...BOUNDS, ...bounds };
   }
 
-  /** Posts tickets until `stop` aborts. Rejects if `follow` rejects, and with a CliError after the status 410. */
+  /** Posts tickets until `stop` aborts. Rejects if `follow` rejects, and with a CliError if a retry cannot succeed. */
   async serve(stop: AbortSignal): Promise<void> {
-    const signal = AbortSignal.any([stop, this.gone.signal]);
     const over = new AbortController();
-    const end = (): void => [over, this.round].forEach((each) => each.abort());
-    signal.addEventListener('abort', end);
+    const signal = AbortSignal.any([stop, over.signal]);
+    signal.addEventListener('abort', () => {
+      this.round.abort();
+      this.wake?.();
+    });
+    const loops = [this.fillQueue(signal), this.drainQueue(signal)];
     try {
-      while (!signal.aborted) {
-        [this.round, this.roundTimer] = [new AbortController(), undefined];
-        for await (const ticket of this.parts.follow(this.round.signal)) this.note(ticket, over.signal);
-      }
+      await Promise.all(loops);
     } finally {
-      signal.removeEventListener('abort', end);
-      end();
-      await this.posting;
+      over.abort();
+      await Promise.allSettled(loops);
       clearTimeout(this.roundTimer);
     }
-    if (this.gone.signal.aborted)
-      throw new CliError(
-        EXIT.no,
-        'WEBHOOK_GONE',
-        'the webhook responded with 410 Gone, so no more tickets are posted: create a new webhook, and restart this command with its address.',
-      );
   }
 
-  private note(ticket: Ticket, signal: AbortSignal): void {
+  private async fillQueue(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      this.round = new AbortController();
+      this.roundTimer = undefined;
+      for await (const ticket of this.parts.follow(this.round.signal, (open) => this.keepOnly(open))) this.note(ticket);
+    }
+  }
+
+  /** No change is reported for a ticket that has ended between two scans. */
+  private keepOnly(open: ReadonlySet<number>): void {
+    for (const known of [this.queue, this.delivered])
+      for (const id of known.keys()) if (!open.has(id)) known.delete(id);
+  }
+
+  private note(ticket: Ticket): void {
     const { queue, delivered } = this;
     const { id } = ticket;
+    const queued = queue.get(id);
     if (!this.parts.isDue(ticket)) for (const each of [queue, delivered]) each.delete(id);
     else if (delivered.has(id)) return;
-    else if (!queue.has(id) && queue.size >= this.bounds.queueTicketsMax) this.deferToNextRound();
+    else if (queued !== undefined) queued.ticket = ticket;
+    else if (queue.size >= this.bounds.queueTicketsMax) this.deferToNextRound();
     else {
-      queue.set(id, ticket);
-      this.posting ??= this.postAll(signal);
+      queue.set(id, { ticket, failures: 0 });
+      this.hasNewTickets = true;
+      this.wake?.();
     }
   }
 
@@ -130,86 +120,71 @@ export class Webhook {
     this.roundTimer ??= setTimeout(() => this.round.abort(), this.bounds.roundMs);
   }
 
-  private async postAll(signal: AbortSignal): Promise<void> {
-    // A Map iterator also visits keys that are added during the iteration.
-    for (const id of this.queue.keys()) if (!signal.aborted) await this.deliver(id, signal);
-    this.posting = undefined;
+  private async drainQueue(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted)
+      if (this.queue.size === 0) await new Promise<void>((resolve) => (this.wake = resolve));
+      else {
+        const delayMs = await this.deliver(await this.nextTickets(signal), signal);
+        if (delayMs > 0) await this.parts.pause(delayMs, signal);
+      }
   }
 
-  private async deliver(id: number, signal: AbortSignal): Promise<void> {
-    const { queue, bounds } = this;
-    for (let tries = 1; ; tries++) {
-      const ticket = queue.get(id);
-      if (ticket === undefined) return;
-      const message = await this.parts.messageOf(ticket, signal);
-      // The ticket may have stopped waiting during the lookups.
-      if (!queue.has(id)) return;
-      const failure = await this.post(id, message, signal);
-      if (signal.aborted) return;
-      const isLast = failure === undefined || tries >= bounds.tries;
-      if (isLast) this.conclude(id, failure?.reason);
-      // `Retry-After` applies to the receiver, so after the last attempt it delays the next ticket.
-      const requestedMs = Math.min(failure?.delayMs ?? 0, bounds.retryAfterMsMax);
-      if (requestedMs > 0) this.reportDelay(requestedMs);
-      const delayMs = Math.max(requestedMs, isLast ? 0 : bounds.retryMs * 2 ** (tries - 1));
-      if (delayMs > 0) await pause(delayMs, undefined, { signal }).catch(() => undefined);
-      if (isLast) return;
+  private async nextTickets(signal: AbortSignal): Promise<Ticket[]> {
+    const { quietMs, burstMsMax } = this.bounds;
+    const { combines } = this.parts.receiver;
+    for (let waitedMs = 0; combines && this.hasNewTickets && waitedMs < burstMsMax; waitedMs += quietMs) {
+      this.hasNewTickets = false;
+      await this.parts.pause(quietMs, signal);
     }
+    // A ticket on which the receiver always fails must not block the others.
+    const tickets = [...this.queue.values()].sort((a, b) => a.failures - b.failures).map(({ ticket }) => ticket);
+    return combines ? tickets : tickets.slice(0, 1);
   }
 
-  private reportDelay(delayMs: number): void {
-    const human = `concordat: the webhook responded with Retry-After; posting continues in ${durationText(delayMs)}`;
-    this.parts.output.event({ event: 'delayed', delay_ms: delayMs }, human);
-  }
-
-  private conclude(id: number, failure: string | undefined): void {
-    const { output } = this.parts;
-    const isStillDue = this.queue.delete(id);
-    if (failure === undefined) {
-      if (isStillDue) this.delivered.add(id);
+  /** Makes one attempt. Resolves with the delay until the next request. */
+  private async deliver(tickets: readonly Ticket[], signal: AbortSignal): Promise<number> {
+    const { address, receiver, output } = this.parts;
+    const draft = await this.parts.draftOf(tickets, signal);
+    // Tickets may have stopped waiting during the lookups.
+    const ids = tickets.map(({ id }) => id).filter((id) => this.queue.has(id));
+    const message = draft(new Set(ids));
+    if (message === undefined) return 0;
+    const failure = await post(address, this.signed(message, ids), this.bounds.answerMs, signal);
+    if (signal.aborted) return 0;
+    if (failure !== undefined) return this.backOff(ids, failure);
+    this.failures = 0;
+    for (const id of ids) {
+      if (this.queue.delete(id)) this.delivered.add(id);
       output.event({ event: 'posted', ticket: id }, `concordat: posted ticket ${id} to the webhook`);
-    } else {
-      this.deferToNextRound();
-      const human = `concordat: the webhook did not accept ticket ${id} (${failure}); posting is retried while the ticket is waiting`;
-      output.event({ event: 'not_posted', ticket: id, reason: failure }, human);
     }
+    return receiver.intervalMs;
   }
 
-  /**
-   * Posts a ticket. Resolves with undefined on success, or with the failure. Its reason never includes error or
-   * response text, which may quote the secret URL.
-   */
-  private async post(id: number, { headers, body }: WebhookMessage, signal: AbortSignal): Promise<Failure | undefined> {
+  private signed({ headers, body }: WebhookMessage, ids: readonly number[]): WebhookMessage {
     const { swarmId, address } = this.parts;
-    const { url, signingKey, ...credentials } = address;
-    const messageId = `${swarmId}-${id}`;
-    const cutOff = new AbortController();
-    const cut = (): void => cutOff.abort();
-    const timer = setTimeout(cut, this.bounds.answerMs);
-    signal.addEventListener('abort', cut);
-    try {
-      signal.throwIfAborted();
-      const answer = await fetch(url, {
-        method: 'POST',
-        headers: {
-          ...headers,
-          'idempotency-key': messageId,
-          ...webhookHeaders(messageId, body, signingKey),
-          ...credentials,
-        },
-        body,
-        // Do not follow redirects: send the ticket only to the address that the user specified.
-        redirect: 'manual',
-        signal: cutOff.signal,
-      });
-      if (answer.status === GONE) this.gone.abort();
-      await answer.body?.cancel();
-      return answer.ok ? undefined : { reason: `status ${answer.status}`, delayMs: retryAfterMs(answer.headers) };
-    } catch (thrown) {
-      return { reason: systemCode((thrown as { readonly cause?: unknown }).cause) ?? 'no answer', delayMs: 0 };
-    } finally {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', cut);
+    const list = ids.toSorted((a, b) => a - b).join();
+    const id = `${swarmId}-${ids.length === 1 ? list : createHash('sha256').update(list).digest('hex')}`;
+    return { headers: { ...headers, 'idempotency-key': id, ...webhookHeaders(id, body, address.signingKey) }, body };
+  }
+
+  private backOff(ids: readonly number[], failure: Failure): number {
+    const { receiver, output } = this.parts;
+    const { reason } = failure;
+    throwIfFinal(receiver, failure);
+    for (const id of ids) {
+      const queued = this.queue.get(id);
+      if (queued === undefined || ++queued.failures > 1) continue;
+      const human = `concordat: the webhook did not accept ticket ${id} (${reason}); posting is retried while the ticket is waiting`;
+      output.event({ event: 'not_posted', ticket: id, reason }, human);
     }
+    if (isInvalidMessage(failure)) {
+      for (const id of ids) this.queue.delete(id);
+      this.deferToNextRound();
+      this.failures = 0;
+    }
+    const delayMs = backoffMs(receiver, failure, ++this.failures);
+    const human = `concordat: the request to the webhook failed (${reason}); posting continues in ${durationText(delayMs)}`;
+    output.event({ event: 'delayed', delay_ms: delayMs, reason }, human);
+    return delayMs;
   }
 }

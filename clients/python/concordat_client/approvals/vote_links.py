@@ -19,15 +19,17 @@ def _audiences(swarm: Swarm, ticket: Ticket, live_link: str) -> dict[str, list[s
     key_lists = [each.get("keys", [each["id"]]) for each in approvers if each["id"] in ticket["waiting_for"]]
     audiences: dict[str, list[str]] = {}
     passkeys: set[str] = set()
+    active: set[str] = set()
     for client in swarm.clients.get_many([key for keys in key_lists for key in keys], timeout=LOOKUP_SECONDS):
-        if client is None or "passkey" not in client or client["state"] != "admitted":
+        if client is None or "passkey" not in client:
             continue
+        passkeys.add(client["id"])
         is_expired = client["expires_at"] is not None and client["expires_at"] <= time.time() * 1000
-        if not is_expired and swarm._session.has_party(client["party"]):
+        if client["state"] == "admitted" and not is_expired and swarm._session.has_party(client["party"]):
             link = f"{client['passkey']['origin']}/approve#ticket={ticket['id']}"
             audiences.setdefault(link, []).append(f"{client['party']}/{client['name']}")
-            passkeys.add(client["id"])
-    if live_link and any(passkeys.isdisjoint(keys) for keys in key_lists):
+            active.add(client["id"])
+    if live_link and any(active.isdisjoint(keys) and not passkeys.issuperset(keys) for keys in key_lists):
         audiences[live_link] = ["other approvers"]
     return audiences
 
@@ -35,14 +37,14 @@ def _audiences(swarm: Swarm, ticket: Ticket, live_link: str) -> dict[str, list[s
 def vote_links_text(swarm: Swarm, ticket: Ticket, live_link: str) -> str:
     """Returns a link for each origin of the awaited approvers' passkeys, and `live_link` for the other approvers.
 
-    Returns only `live_link` if a lookup fails, or if the swarm's protocol has no passkeys.
+    Returns no link if a lookup fails, because the live page is for operators and accepts no passkey.
     """
     if (swarm._session.protocol or 0) < 4:
         return live_link
     try:
         audiences = _audiences(swarm, ticket, live_link)
     except (SwarmError, VerificationError):
-        return live_link
+        return ""
     if len(audiences) > 1:
         return " or ".join(f"{link} (for {', '.join(names)})" for link, names in audiences.items())
-    return next(iter(audiences), live_link)
+    return next(iter(audiences), "")

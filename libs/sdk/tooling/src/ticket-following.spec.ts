@@ -34,7 +34,9 @@ describe('streaming unfinished tickets and their updates', () => {
       ],
       [[11]],
     );
-    expect(await idsOf(follow(source, options))).toEqual([9, 3, 11]);
+    const onListed = jest.fn();
+    expect(await idsOf(follow(source, { ...options, onListed }))).toEqual([9, 3, 11]);
+    expect(onListed.mock.calls).toEqual([[new Set([9, 3])]]);
     expect(source.list.mock.calls.map(([filter]) => filter)).toEqual([{ state: 'open' }, { state: 'open', before: 9 }]);
     expect(source.watch.mock.calls).toMatchObject([[{ after: 10 }]]);
   });

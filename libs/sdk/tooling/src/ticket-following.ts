@@ -9,6 +9,8 @@ interface Following {
   readonly kind?: string | undefined;
   /** If this voter's key moves to another approver, the open tickets are yielded again. */
   readonly voter?: Pick<FollowedVoter, 'reload'> | undefined;
+  /** Receives the ids after each complete scan of the open tickets. Other tickets that were yielded before have ended. */
+  readonly onListed?: (open: ReadonlySet<number>) => void;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
@@ -53,13 +55,16 @@ export async function* follow(tickets: Source, following: Following): AsyncGener
   while (!isOver())
     try {
       let after: number | undefined;
+      const open = new Set<number>();
       for await (const page of pagesOf(tickets, { state: 'open', ...(kind && { kind }) }, { timeoutMs, signal })) {
         if (after === undefined) await voter?.reload({ timeoutMs, signal });
         // Start the watch at the revision of the first page. Later pages list only older tickets, so a ticket that is
         // requested after the first page must come from the watch.
         after ??= page.revision;
+        for (const { id } of page.tickets) open.add(id);
         yield* page.tickets;
       }
+      following.onListed?.(open);
       if (!(yield* changesAfter(after, tickets, following))) return;
     } catch (thrown) {
       const isCompacted = thrown instanceof StateError && thrown.code === 'COMPACTED';

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { type StateClient } from '@concordat/client/internal';
 import { follow, FollowedVoter, readText, usageError } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
@@ -6,10 +7,13 @@ import { type Session } from '../../session';
 import { type StateOptions } from '../../state/connection';
 import { FollowedApprover } from '../../ticket/followed-approver';
 import { ticketLinks } from '../../ticket/links';
-import { notificationOf, type NotificationParts, type Recipient } from '../../ticket/notification';
-import { Webhook, webhookAddress, type WebhookAddress } from '../../ticket/webhook';
+import { draftOf, type NotificationParts, type Recipient } from '../../ticket/notification';
+import { Webhook, type WebhookAddress } from '../../ticket/webhook';
 import { WEBHOOK_FORMATS } from '../../ticket/webhook-formats';
 import { readSigningKey, SECRET_SETTING } from '../../ticket/webhook-headers';
+import { proxyFor } from '../../ticket/webhook-proxy';
+import { RECEIVERS } from '../../ticket/webhook-receivers';
+import { parseEndpoint } from '../../ticket/webhook-request';
 
 export interface WebhookOptions extends StateOptions {
   readonly kind?: string;
@@ -71,12 +75,17 @@ export function addressOf(options: WebhookOptions, session: Session): WebhookAdd
     if (flag !== undefined) throw usageError(`${flag} requires --webhook or --webhook-file.`);
     return undefined;
   }
-  const address = webhookAddress(text);
+  const address = parseEndpoint(text);
+  if (address === undefined) throw usageError('the webhook must be an address that begins with http:// or https://.');
   if (format === 'json' && options.webhookArguments === true)
     throw usageError('--webhook-arguments requires --webhook-format slack or ntfy: json always contains the ticket.');
-  if (format === 'ntfy' && !NTFY_TOPIC.test(new URL(address.url).pathname))
+  if (format === 'ntfy' && !NTFY_TOPIC.test(address.url.pathname))
     throw usageError('the address of an ntfy webhook must end with its topic: 1 to 64 letters, digits, _ or -.');
-  return { ...address, signingKey: readSigningKey(options.webhookSecretFile, session) };
+  return {
+    ...address,
+    proxy: proxyFor(address.url, session.env),
+    signingKey: readSigningKey(options.webhookSecretFile, session),
+  };
 }
 
 /** Resolves `--mine` or `--webhook-approver`. Rejects with a CliError if the latter names no client. */
@@ -97,6 +106,9 @@ export async function recipientOf(
   return recipient;
 }
 
+const pause = (delayMs: number, signal: AbortSignal): Promise<void> =>
+  setTimeout(delayMs, undefined, { signal }).catch(() => undefined);
+
 export function createWebhook(
   swarm: StateClient,
   address: WebhookAddress,
@@ -109,16 +121,23 @@ export function createWebhook(
   // Slack and ntfy cannot verify a signature.
   if (format === 'json' && address.signingKey === undefined)
     output.warning(`webhook requests are not signed: pass --webhook-secret-file, or set ${SECRET_SETTING}.`);
-  const parts: NotificationParts = { swarm, recipient, timeoutMs, output, linkOf: ticketLinks(options, session) };
+  const parts: NotificationParts = {
+    swarm,
+    recipient,
+    timeoutMs,
+    output,
+    pause,
+    linkOf: ticketLinks(options, session),
+    format: (notice) => WEBHOOK_FORMATS[format](notice, webhookArguments),
+  };
   return new Webhook({
     address,
+    receiver: RECEIVERS[format],
     swarmId: swarm.tickets.swarmId ?? '',
-    follow: (signal) => follow(swarm.tickets, { kind, voter: recipient, timeoutMs, signal }),
+    follow: (signal, onListed) => follow(swarm.tickets, { kind, voter: recipient, timeoutMs, signal, onListed }),
     isDue: (ticket) => recipient?.awaitsVote(ticket) ?? ticket.waiting_for.length > 0,
-    async messageOf(ticket, signal) {
-      const notification = await notificationOf(parts, ticket, signal);
-      return WEBHOOK_FORMATS[format](notification, webhookArguments);
-    },
+    draftOf: (tickets, signal) => draftOf(parts, tickets, signal),
+    pause,
     output,
   });
 }

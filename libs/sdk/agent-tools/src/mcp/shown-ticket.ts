@@ -70,10 +70,11 @@ export function shownTicket(ticket: Ticket): Answer {
 /** Returns a ticket's address on the live page, if it is known. */
 export type LinkOf = (id: number) => string | undefined;
 
-/** Adds the link to the live page to a result of `shownTicket`, unless it has a link. */
+/** Adds the link to the live page to a result of `shownTicket`, unless `shownWithLinks` has chosen a link or none. */
 export function linked(shown: Answer, linkOf: LinkOf | undefined): Answer {
-  const link = shown['link'] ?? linkOf?.(shown['id'] as number);
-  return link === undefined ? shown : { ...shown, link };
+  const { link: chosen, ...fields } = shown;
+  const link = 'link' in shown ? chosen : linkOf?.(shown['id'] as number);
+  return link === undefined ? fields : { ...shown, link };
 }
 
 /** Returns as many tickets from the start of the list as fit into one tool result, but at least one. */

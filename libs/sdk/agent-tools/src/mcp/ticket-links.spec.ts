@@ -64,3 +64,13 @@ it('the MCP tools link to the live page if the links do not fit', async () => {
   expect(ticket).toHaveProperty('link', LIVE);
   expect(ticket).not.toHaveProperty('links');
 });
+
+it('the MCP tools give no link if the lookup of passkeys fails', async () => {
+  await setPolicy(['alice']);
+  const { id } = await ask('k');
+  jest.spyOn(member.operator.clients, 'getMany').mockRejectedValue(new Error('no quorum'));
+  const waited = await call(member.operator, 'ticket_wait', { ticket: id, wait_ms: 0 });
+  const listed = await call(member.operator, 'ticket_list', {});
+  expect([waited, listed]).toMatchObject([{ ticket: { id } }, { tickets: [{ id }] }]);
+  expect(JSON.stringify([waited, listed])).not.toContain('"link"');
+});

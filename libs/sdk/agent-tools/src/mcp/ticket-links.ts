@@ -25,7 +25,7 @@ export async function shownWithLinks(
   const links = found.map(({ link, passkeys }) => ({ link, passkeys }));
   const shown = { ...shownTicket(ticket), ...warningsOf(compared) };
   const [first] = links;
-  if (first === undefined) return shown;
+  if (first === undefined) return { ...shown, link: undefined };
   if (links.length === 1) return { ...shown, link: first.link };
   // The live page lists all origins.
   if (sizeOf(links) > LINKS_BYTES_MAX) return { ...shown, link: liveLink ?? first.link };

@@ -31,6 +31,8 @@ interface AwaitedKeys {
   readonly awaited: readonly Approver[];
   /** The records of their active keys. */
   readonly records: readonly AdmittedClient[];
+  /** The ids of their passkeys, including the revoked and expired ones. */
+  readonly passkeyIds: readonly string[];
 }
 
 /** Lets tickets that wait for the same approvers share one lookup, even a failed one. Keep it only for seconds. */
@@ -43,22 +45,28 @@ interface LinkOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
 
 /** A message is useful without its best link, so it does not wait long for a read. */
 const LOOKUP_MS = 3_000;
+const PASSKEY_PROTOCOL = 4;
 
 async function lookUpKeys(
-  { tickets, clients }: LinkSource,
+  tickets: SwarmTickets,
+  clients: NonNullable<LinkSource['clients']>,
   ticket: Ticket,
   options: CallOptions,
 ): Promise<AwaitedKeys> {
-  if (clients === undefined || ticket.waiting_for.length === 0) return { awaited: [], records: [] };
   const policy = await currentPolicy(tickets, ticket, options);
   const awaited = policy?.approvers.filter(({ id }) => ticket.waiting_for.includes(id)) ?? [];
   const isActive = (client: AdmittedClient | null): client is AdmittedClient =>
     client !== null && clientStatus(client, Date.now(), clients.parties?.includes(client.party) ?? true) === 'active';
-  const records = (await clients.getMany(awaited.flatMap(keysOf), options)).filter(isActive);
-  return { awaited, records };
+  const found = await clients.getMany(awaited.flatMap(keysOf), options);
+  const passkeyIds = found.flatMap((client) => (client?.passkey === undefined ? [] : [client.id]));
+  return { awaited, records: found.filter(isActive), passkeyIds };
 }
 
-function linksFor({ awaited, records }: AwaitedKeys, ticket: Ticket, liveLink: string | undefined): VoteLink[] {
+function linksFor(
+  { awaited, records, passkeyIds }: AwaitedKeys,
+  ticket: Ticket,
+  liveLink: string | undefined,
+): VoteLink[] {
   const links = [...new Set(records.flatMap(({ passkey }) => passkey?.origin ?? []))].map((origin): VoteLink => {
     const passkeys = records.filter(({ passkey }) => passkey?.origin === origin);
     const owners = awaited.filter((approver) => passkeys.some(({ id }) => keysOf(approver).includes(id)));
@@ -68,33 +76,40 @@ function linksFor({ awaited, records }: AwaitedKeys, ticket: Ticket, liveLink: s
       passkeys: passkeys.map(fullName),
     };
   });
-  const others = awaited.map(({ id }) => id).filter((id) => !links.some(({ approvers }) => approvers.includes(id)));
+  const others = awaited
+    .filter((approver) => keysOf(approver).some((key) => !passkeyIds.includes(key)))
+    .map(({ id }) => id)
+    .filter((id) => !links.some(({ approvers }) => approvers.includes(id)));
   if (liveLink === undefined || others.length === 0) return links;
   return [...links, { link: liveLink, approvers: others, passkeys: [] }];
 }
 
 /**
  * Returns a link for each origin at which an awaited approver has an active passkey, because a passkey works only
- * there. `liveLink` follows for the other approvers, whose browser keys are on the live page. Never rejects: if a
- * lookup fails, only `liveLink` is returned.
+ * there. `liveLink` follows for the approvers with other keys, because browser keys are on the live page. Never
+ * rejects: if a lookup fails, no link is returned, because the live page is for operators and accepts no passkey.
  */
 export async function voteLinks(
-  swarm: LinkSource,
+  { tickets, clients }: LinkSource,
   ticket: Ticket,
   liveLink: string | undefined,
   { signal, timeoutMs = LOOKUP_MS, cache, onFailure }: LinkOptions = {},
 ): Promise<VoteLink[]> {
+  const liveOnly = liveLink === undefined ? [] : [{ link: liveLink, approvers: ticket.waiting_for, passkeys: [] }];
+  if (clients === undefined || ticket.waiting_for.length === 0) return liveOnly;
   try {
+    // A client without a genesis reports protocol 0. It learns of an older protocol from the refusal below.
+    const protocol = tickets.loopParts.protocol();
+    if (protocol > 0 && protocol < PASSKEY_PROTOCOL) return liveOnly;
     const cacheKey = JSON.stringify([ticket.kind, ticket.policy, ticket.policy_version, ticket.waiting_for]);
-    const lookup = cache?.get(cacheKey) ?? lookUpKeys(swarm, ticket, { signal, timeoutMs });
+    const lookup = cache?.get(cacheKey) ?? lookUpKeys(tickets, clients, ticket, { signal, timeoutMs });
     cache?.set(cacheKey, lookup);
-    const links = linksFor(await lookup, ticket, liveLink);
-    if (links.length > 0) return links;
+    return linksFor(await lookup, ticket, liveLink);
   } catch (thrown) {
-    // Before protocol 4, a swarm has no client records, and so no passkeys.
-    if (!hasCode(thrown, 'CHANGE_REFUSED') && signal?.aborted !== true) onFailure?.(thrown);
+    if (hasCode(thrown, 'CHANGE_REFUSED')) return liveOnly;
+    if (signal?.aborted !== true) onFailure?.(thrown);
+    return [];
   }
-  return liveLink === undefined ? [] : [{ link: liveLink, approvers: ticket.waiting_for, passkeys: [] }];
 }
 
 /** Names the approvers who should use a link. */
