@@ -145,4 +145,13 @@ export const AUDIT_TICKETS = [
       test('memory-logger/log/pruner', 'a date that is years ahead on all machines deletes no finished ticket'),
     ],
   },
+  {
+    name: 'list-ignores-witnesses',
+    section: '12',
+    rule: 'A list is from the log that the members witnessed.',
+    patches: [patch('cli/log/tickets/ticket-list', 'must(isConsistent,', 'must(true,')],
+    killers: [
+      test('cli/log/tickets/ticket-list', 'a list is valid only if its log is consistent with the witnessed head'),
+    ],
+  },
 ];

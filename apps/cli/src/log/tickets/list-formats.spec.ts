@@ -1,0 +1,45 @@
+import { type ListedTicket, type TicketListProof } from '@concordat/client/internal';
+import { ClientBench, idOf } from '@concordat/shared-state/testing';
+import { Output } from '../../output/output';
+import { csvFormat, jsonFormat, TABLE_ROWS_MAX, tableFormat } from './list-formats';
+import { rowOf } from './ticket-row';
+
+const bench = new ClientBench();
+const paid = bench.get(bench.ticketIn('done'));
+const votes = [
+  { voter: 'a', key: 'b', name: '', approve: true, reason: '' },
+  { voter: 'c', name: 'n0/ann', approve: false, reason: 'too much' },
+];
+const names = { a: 'n0/ann', b: 'n0/ann-2', c: 'n1/eve', [idOf('agent')]: 'n0/agent' };
+const listed = {
+  ...{ ticket: { ...paid, votes }, note: { names, cost: 1, approved_by: ['c'] } },
+  ...{ time: 0, entry: { index: 7 }, isSigned: false, arguments: '"\u001b[2J"' },
+};
+const row = rowOf(listed as unknown as ListedTicket);
+
+function printed(formatOf: typeof csvFormat, count: number): { out: string; err: string } {
+  const texts = { out: '', err: '' };
+  const writer = (stream: 'out' | 'err') => (text: string) => void (texts[stream] += text);
+  const format = formatOf(new Output({ env: {}, interactive: false, out: writer('out'), err: writer('err') }, false));
+  for (let id = 1; id <= count; id++) format.add({ ...row, id });
+  format.end({ count } as TicketListProof);
+  return texts;
+}
+
+it("the table shows the cost and votes of the receipt, and not those of the logger's summary", () => {
+  expect(printed(tableFormat, 1).out).toMatch(
+    /100 +│ n0\/agent │ n0\/ann with n0\/ann-2; rejected by n1\/eve \(labelled "n0\/ann"\) │ "\\u001b\[2J"/,
+  );
+});
+
+it('the table warns only if it omits tickets', () => {
+  expect(printed(tableFormat, TABLE_ROWS_MAX).err).toBe('');
+  const { out, err } = printed(tableFormat, TABLE_ROWS_MAX + 1);
+  expect(err).toContain('the last 1000 of 1001 tickets');
+  expect(out.match(/^│ (1|2|1001) /gm)).toEqual(['│ 2 ', '│ 1001 ']);
+});
+
+it.each([0, 1, TABLE_ROWS_MAX + 1])('JSON and CSV have all of %i tickets', (count) => {
+  expect(JSON.parse(printed(jsonFormat, count).out)).toHaveProperty('tickets.length', count);
+  expect(printed(csvFormat, count).out.match(/\r\n/g)).toHaveLength(count + 1);
+});
