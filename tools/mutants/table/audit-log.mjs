@@ -152,6 +152,41 @@ export const AUDIT_LOG = [
     killers: [test('storage/audit-log/audit-log-files', 'refuses to delete a file that was altered')],
   },
   {
+    name: 'early-head-forgotten',
+    section: '12',
+    rule: 'A verifier compares known heads before it frees their hashes.',
+    patches: [patch('audit-log/verify', 'if (mismatch !== undefined) return mismatch;', '')],
+    killers: [
+      test(
+        'cli/log/check-log',
+        'verification of a long log compares an early head, although it keeps only the newest hashes',
+      ),
+    ],
+  },
+  {
+    name: 'import-before-verdict',
+    section: '12',
+    rule: 'An import changes the log only after the whole export is verified.',
+    patches: [patch('cli/log/check-log', 'this.finish();', '')],
+    killers: [test('cli/commands/audit/log', 'writes nothing if only the last entry was changed')],
+  },
+  {
+    name: 'downloaded-header-unchecked',
+    section: '12',
+    rule: 'The header of a downloaded log is verified.',
+    patches: [
+      patch('client/protection/log-verifier', 'if (header !== this.checkedHeader) this.checkHeader(header);', ''),
+    ],
+    killers: [test('cli/commands/audit/log', 'keeps the earlier export if the log belongs to another swarm')],
+  },
+  {
+    name: 'download-under-another-name',
+    section: '12',
+    rule: 'A downloaded log is compared with the witnessed head of the name that it signs.',
+    patches: [patch('cli/log/fetch-log', 'header.head.value.log === name', 'true')],
+    killers: [test('cli/commands/audit/log', 'keeps the earlier export if the log has another name than its head')],
+  },
+  {
     name: 'archived-entry-with-any-root',
     section: '12',
     rule: "An archived entry's proof must lead to the root of a pruning receipt.",

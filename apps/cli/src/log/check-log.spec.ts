@@ -1,10 +1,11 @@
 import { LogChain, type LogEvent, type LogHead, pruningReceipt, restoreEvent, signHead } from '@concordat/audit-log';
-import { LOG_FORMAT, type LogFile } from '@concordat/client';
+import { LOG_FORMAT } from '@concordat/client';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint } from '@concordat/guards';
 import { type Epoch, nodeId, swarmId, toHex } from '@concordat/protocol';
 import { createGenesis } from '@concordat/tooling';
 import { checkLog, type CheckedLog, describeLog, type LogTrust } from './check-log';
+import { type OpenLog } from './open-log';
 
 const suite = signatureSuite('ed25519');
 const [operator, logger] = [suite.generate(), suite.generate()].map(({ publicKey, privateKey }) => ({
@@ -18,18 +19,18 @@ const id = swarmId(nativeHash, genesis);
 const guard = { nodeId: 'logger', role: 'memory-logger', publicKey: logger!.publicKey, until: 1 } as const;
 
 const events = (...numbers: number[]): LogEvent[] => numbers.map((from) => ({ kind: 'gap', from, through: from }));
-function logOf(log: string, all: readonly LogEvent[], pruned = 0): LogFile {
+function logOf(log: string, all: readonly LogEvent[], pruned = 0): OpenLog {
   const chain = new LogChain(nativeHash);
   const entries = all.map((event) => chain.append(event, 0, false)).slice(pruned);
   const head = signHead(id, { log, size: chain.size, root: toHex(chain.tree.root()) }, logger!);
   const receipts = pruned === 0 ? [] : [pruningReceipt(id, 'logger', chain, { size: pruned, at: 0 }, logger!)];
   return {
     header: { format: LOG_FORMAT, swarm_id: id, head, appointment: appoint(id, guard, operator!), receipts },
-    entries,
+    items: entries,
   };
 }
-const headOf = ({ header }: LogFile): LogHead => header.head.value;
-const trusting = (...logs: LogFile[]): LogTrust => ({ genesis, across: {}, witnessed: () => logs.map(headOf) });
+const headOf = ({ header }: OpenLog): LogHead => header.head.value;
+const trusting = (...logs: OpenLog[]): LogTrust => ({ genesis, across: {}, witnessed: () => logs.map(headOf) });
 const refusal = (text: string) => ({ holds: false, reason: expect.stringContaining(text) as unknown });
 
 const RESTORED = 'logger_restored_1';
@@ -90,4 +91,10 @@ it.each([
   expect(checkLog(lost, { genesis, across: { trustedTable: { ...trustedTable, guards: [guard] } } })).toMatchObject({
     holds: true,
   });
+});
+
+it('verification of a long log compares an early head, although it keeps only the newest hashes', () => {
+  const long = logOf('logger', events(...Array.from({ length: 4_100 }, (_, at) => at + 1)));
+  expect(checkLog(long, trusting(exported))).toMatchObject({ holds: true, witnessed: 2 });
+  expect(checkLog(long, trusting(logOf('logger', events(1, 9))))).toEqual(refusal('do not match'));
 });

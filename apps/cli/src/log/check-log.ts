@@ -1,7 +1,9 @@
-import { type LogHead, parseLogName } from '@concordat/audit-log';
-import { type AcrossEpochs, type DecisionRefusal, type LogFile, type LogProof, verifyLogFile } from '@concordat/client';
+import { type LogHead } from '@concordat/audit-log';
+import { type AcrossEpochs, CertificateError, type DecisionRefusal, type LogProof } from '@concordat/client';
+import { type LogHeader, type LogItem, LogVerifier, verdictOf } from '@concordat/client/internal';
 import { type Genesis } from '@concordat/protocol';
 import { primitivesOf, renderFields } from '@concordat/tooling';
+import { type OpenLog } from './open-log';
 import { type WitnessedHeads } from './witnesses';
 
 /** The data against which a log is verified. None of it comes from the logger. */
@@ -9,6 +11,8 @@ export interface LogTrust {
   readonly genesis: Genesis;
   readonly across: AcrossEpochs;
   readonly witnessed?: WitnessedHeads | undefined;
+  /** Asks the same members for their current heads. */
+  readonly askAgain?: (() => Promise<WitnessedHeads>) | undefined;
   /** The head of an earlier export. */
   readonly earlier?: LogHead | undefined;
 }
@@ -19,25 +23,83 @@ export interface CheckedLog extends LogProof {
   readonly earlier?: number;
 }
 
-const invalid = (reason: string): DecisionRefusal => ({ holds: false, reason });
+/** Returns a verifier for one log. */
+export const verifierFor = ({ genesis, across }: LogTrust): LogVerifier =>
+  new LogVerifier(genesis, primitivesOf(genesis), across);
 
-/** Verifies a log. With `mayBeOld`, the members may have witnessed later entries than the log contains. */
-export function checkLog(log: LogFile, trust: LogTrust, mayBeOld = false): CheckedLog | DecisionRefusal {
-  const { genesis, across, witnessed, earlier } = trust;
-  const { log: name, size } = log.header.head.value;
-  const { restores } = parseLogName(name);
+/** Converts the CertificateError of an invalid log into a verdict, and throws any other error again. */
+export const refusalFor = (thrown: unknown): DecisionRefusal =>
+  verdictOf(() => {
+    throw thrown;
+  });
+
+/** Returns the members' head of a log, if it has one that covers at most `sizeMax` entries. */
+export const witnessedHead = (name: string, { witnessed }: LogTrust, sizeMax = Infinity): LogHead | undefined =>
+  witnessed?.(name).find(({ log, size }) => log === name && size <= sizeMax);
+
+/** Returns the trusted heads that the entries of a log must match. */
+export const knownHeads = (name: string, trust: LogTrust, sizeMax?: number): LogHead[] =>
+  [witnessedHead(name, trust, sizeMax), trust.earlier].filter((head) => head !== undefined);
+
+/**
+ * The verification of an exported log. With `mayBeOld`, the members may have witnessed later entries than the log
+ * contains. The constructor and the methods throw a CertificateError if the log is invalid.
+ */
+export class FileCheck {
+  private readonly verifier: LogVerifier;
+
+  constructor(
+    private readonly header: LogHeader,
+    private readonly trust: LogTrust,
+    private readonly mayBeOld = false,
+  ) {
+    const { log, size } = header.head.value;
+    this.verifier = verifierFor(trust);
+    this.verifier.addHeader(header, knownHeads(log, trust, mayBeOld ? size : Infinity));
+  }
+
+  add(item: LogItem): void {
+    this.verifier.add(item);
+  }
+
+  /** Passes the items on. The iteration ends without an error only if the whole log is valid. */
+  *verified(items: Iterable<LogItem>): Generator<LogItem> {
+    for (const item of items) {
+      this.add(item);
+      yield item;
+    }
+    this.finish();
+  }
+
+  finish(): CheckedLog {
+    return confirmLog(this.verifier.finish(this.header), this.trust, this.mayBeOld);
+  }
+}
+
+/** Performs a FileCheck, and returns the verdict. */
+export const checkLog = ({ header, items }: OpenLog, trust: LogTrust, mayBeOld = false): CheckedLog | DecisionRefusal =>
+  verdictOf(() => {
+    const check = new FileCheck(header, trust, mayBeOld);
+    for (const item of items) check.add(item);
+    return check.finish();
+  });
+
+/** Completes the verification of a log whose entries match its `knownHeads`. Throws a CertificateError. */
+export function confirmLog(verdict: LogProof, trust: LogTrust, mayBeOld = false): CheckedLog {
+  const { witnessed, earlier } = trust;
+  const { log: name, restores = 0 } = verdict;
   const heads = witnessed?.(name) ?? [];
-  const own = heads.filter((head) => head.log === name && (!mayBeOld || head.size <= size));
-  const verdict = verifyLogFile(log, genesis, primitivesOf(genesis), earlier ? [...own, earlier] : own, across);
-  if (!verdict.holds) return verdict;
+  const own = witnessedHead(name, trust, mayBeOld ? verdict.size : Infinity);
   const successor = heads[restores + 1];
   if (successor !== undefined && !mayBeOld)
-    return invalid(`it is out of date: the members witnessed that it was restored as ${successor.log}`);
+    throw new CertificateError(`it is out of date: the members witnessed that it was restored as ${successor.log}`);
   if (witnessed !== undefined && restores > 0 && heads[restores] === undefined && !mayBeOld)
-    return invalid(`it claims a restore that the members have not witnessed. If ${name} has just started, try again`);
-  const pruned = [...own, earlier].find((head) => head !== undefined && head.size < verdict.oldest);
+    throw new CertificateError(
+      `it claims a restore that the members have not witnessed. If ${name} has just started, try again`,
+    );
+  const pruned = [own, earlier].find((head) => head !== undefined && head.size < verdict.oldest);
   if (pruned !== undefined)
-    return invalid(
+    throw new CertificateError(
       `it cannot be compared with the known head of ${pruned.size} entries, because it begins at entry ${verdict.oldest}`,
     );
   // The members' heads replace the logger's record of them, so that the logger cannot understate a gap.
@@ -45,7 +107,7 @@ export function checkLog(log: LogFile, trust: LogTrust, mayBeOld = false): Check
   return {
     ...verdict,
     ...(gaps && { gaps }),
-    ...(witnessed && { witnessed: own[0]?.size ?? 0 }),
+    ...(witnessed && { witnessed: own?.size ?? 0 }),
     ...(earlier && { earlier: earlier.size }),
   };
 }

@@ -5,7 +5,7 @@ import { nodeFileSystem } from '@concordat/storage';
 import { messageOf, systemCode, usageError } from '@concordat/tooling';
 
 /** Exports contain the arguments of tickets, so only the owner may read them. */
-const MODE = 0o600;
+export const EXPORT_MODE = 0o600;
 const BUFFER_LENGTH = 64 * 1024;
 
 /**
@@ -20,14 +20,13 @@ export class ExportFile {
   private buffered = '';
 
   constructor(private readonly path: string) {
-    const existing = this.attempt(() => statSync(path, { throwIfNoEntry: false }));
-    if (existing?.isFile() === false) {
-      this.descriptor = this.attempt(() => openSync(path, 'w'));
+    const to = fileToReplace(path);
+    if (to === undefined) {
+      this.descriptor = writing(path, () => openSync(path, 'w'));
       return;
     }
-    const to = existing === undefined ? path : this.attempt(() => realpathSync(path));
-    const from = `${to}.${randomBytes(6).toString('hex')}.tmp`;
-    this.descriptor = this.attempt(() => openSync(from, 'wx', MODE));
+    const from = temporaryName(to);
+    this.descriptor = writing(path, () => openSync(from, 'wx', EXPORT_MODE));
     this.move = { from, to };
   }
 
@@ -40,10 +39,10 @@ export class ExportFile {
   /** Makes the file durable, and gives it its name. */
   commit(): void {
     this.flush();
-    this.attempt(() => {
-      if (this.move === undefined) return this.close();
-      fsyncSync(this.descriptor);
+    writing(this.path, () => {
+      if (this.move !== undefined) fsyncSync(this.descriptor);
       this.close();
+      if (this.move === undefined) return;
       nodeFileSystem.rename(this.move.from, this.move.to);
       nodeFileSystem.syncFolder(dirname(this.move.to));
     });
@@ -51,14 +50,14 @@ export class ExportFile {
 
   /** Deletes the incomplete file. It does nothing after `commit`, so it belongs in a `finally` block. */
   discard(): void {
-    this.attempt(() => {
+    writing(this.path, () => {
       this.close();
       if (this.move !== undefined) rmSync(this.move.from, { force: true });
     });
   }
 
   private flush(): void {
-    this.attempt(() => writeFileSync(this.descriptor, this.buffered));
+    writing(this.path, () => writeFileSync(this.descriptor, this.buffered));
     this.buffered = '';
   }
 
@@ -67,14 +66,25 @@ export class ExportFile {
     this.isOpen = false;
     closeSync(this.descriptor);
   }
+}
 
-  private attempt<T>(act: () => T): T {
-    try {
-      return act();
-    } catch (thrown) {
-      throw usageError(`${this.path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, {
-        cause: thrown,
-      });
-    }
+/** Returns the regular file that an export to `path` creates or replaces, or undefined for a pipe or device. */
+export const fileToReplace = (path: string): string | undefined =>
+  writing(path, () => {
+    const existing = statSync(path, { throwIfNoEntry: false });
+    if (existing === undefined) return path;
+    if (existing.isDirectory()) throw new Error('EISDIR');
+    return existing.isFile() ? realpathSync(path) : undefined;
+  });
+
+/** Returns an unpredictable name in the same directory as `path`. */
+export const temporaryName = (path: string): string => `${path}.${randomBytes(6).toString('hex')}.tmp`;
+
+/** Converts an error of the file system into a CliError that names `subject`. */
+export function writing<T>(subject: string, act: () => T): T {
+  try {
+    return act();
+  } catch (thrown) {
+    throw usageError(`${subject} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
   }
 }

@@ -1,92 +1,137 @@
-import { type AnswerOf } from '@concordat/api';
-import { type KeptEntry, keptShape, signedReceipt } from '@concordat/audit-log';
-import { LOG_FORMAT, type LogFile, readLogText } from '@concordat/client';
+import { type AnswerOf, type RequestOf } from '@concordat/api';
+import { signedReceipt } from '@concordat/audit-log';
+import { type DecisionRefusal, LOG_FORMAT } from '@concordat/client';
+import { archivedLine, type LogHeader, logHeaderIn, type LogVerifier, must } from '@concordat/client/internal';
 import { canonicalJson } from '@concordat/protocol';
-import { CliError, EXIT, messageOf, type HttpApi } from '@concordat/tooling';
+import { CliError, EXIT, type HttpApi } from '@concordat/tooling';
+import {
+  type CheckedLog,
+  confirmLog,
+  knownHeads,
+  type LogTrust,
+  refusalFor,
+  verifierFor,
+  witnessedHead,
+} from './check-log';
+import { type ExportBody } from './export-body';
+import { archivedEntries, noLog, parsed, withRetries } from './logger-pages';
 
-/** Maximum size of an audit log. A JavaScript string cannot be much longer. */
-export const LOG_BYTES_MAX = 500 * 1024 * 1024;
-
-/** How often a download, or its part, is tried while the logger keeps pruning. */
-const ATTEMPTS_MAX = 5;
+/** How often a download starts from the beginning. */
+const DOWNLOADS_MAX = 5;
+/** How often one download catches up with the logger's pruning. */
+const ROUNDS_MAX = 25;
 
 type ExportPage = AnswerOf<'export_log'>;
 
-/** Downloads a whole audit log from a memory logger, without verifying it. Rejects with a CliError on failure. */
-export async function fetchLog(api: HttpApi, withArchive = true): Promise<LogFile> {
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+interface FetchOptions {
+  readonly withoutArchive?: boolean | undefined;
+  /** Receives the log, and is saved only if the log is valid. */
+  readonly body?: ExportBody;
+}
+
+/** The logger has pruned so often between two requests that it no longer serves the receipts that link them. */
+class MissedReceipts extends Error {}
+
+const prunesTooFast = (api: HttpApi): CliError =>
+  noLog(api, 'it prunes entries faster than they can be downloaded. Raise its LOG_MEBIBYTES_MAX');
+
+/** Downloads and verifies a memory logger's whole log, one page at a time. Rejects with a CliError on failure. */
+export async function fetchLog(
+  api: HttpApi,
+  trust: LogTrust,
+  options: FetchOptions = {},
+): Promise<CheckedLog | DecisionRefusal> {
+  for (let attempt = 0; attempt < DOWNLOADS_MAX; attempt++) {
     try {
-      const log = await new Download(api).run(withArchive);
-      if (log !== undefined) return log;
+      return await new Download(api, trust, options).run();
     } catch (thrown) {
-      if (!(thrown instanceof CliError && thrown.code === 'UNKNOWN_ENTRY')) throw thrown;
+      if (!(thrown instanceof MissedReceipts)) return refusalFor(thrown);
+      options.body?.truncate(0);
     }
   }
-  throw noLog(api, 'it prunes entries faster than they can be downloaded. Raise its LOG_MEBIBYTES_MAX');
+  throw prunesTooFast(api);
 }
 
-/** Yields a logger's archived entries from index `from` on, without verifying them. Rejects with a CliError. */
-export async function* archivedEntries(api: HttpApi, from = 0): AsyncGenerator<KeptEntry> {
-  for (let next = from; ;) {
-    const page = await api.call('list_log_entries', { kept: true, from: next });
-    if (!('kept' in page)) throw noLog(api, 'the response has no archived entries field');
-    if (page.kept.length === 0) return;
-    for (const kept of parsed(api, () => page.kept.map((each) => keptShape(each, 'kept')))) {
-      if (kept.index < next) throw noLog(api, `the archive does not advance after index ${next}`);
-      next = kept.index + 1;
-      yield kept;
-    }
-  }
-}
-
-/** One attempt to download a log, during which the logger may prune. */
+/** One download, during which the logger may prune. The archived entries that it has fetched remain valid. */
 class Download {
-  private readonly archive: KeptEntry[] = [];
-  private readonly lines: string[] = [];
-  private bytes = 0;
+  private readonly verifier: LogVerifier;
+  private receipts: LogHeader['receipts'] = [];
+  private archived = 0;
+  private nextArchived = 0;
 
-  constructor(private readonly api: HttpApi) {}
-
-  /** Resolves with undefined if the logger pruned so often that the parts do not fit together. */
-  async run(withArchive: boolean): Promise<LogFile | undefined> {
-    const { api, archive } = this;
-    const first = await (withArchive ? this.fetchArchive() : api.call('export_log', {}));
-    if (first === undefined) return undefined;
-    const { swarm_id, head, appointment, epochs } = await this.fetchEntries(first);
-    if (head === null) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
-    const all = parsed(api, () => first.receipts.map((each) => signedReceipt(each, 'receipts')));
-    const receipts = all.filter(({ value }) => value.size <= first.from);
-    if (archive.some(({ size }) => size < (receipts[0]?.value.size ?? 0))) return undefined;
-    const read = readLogText(JSON.stringify({ format: LOG_FORMAT, swarm_id, head, appointment, epochs, receipts }));
-    if (!('header' in read)) throw noLog(api, read.reason);
-    if (archive.length === 0) return { header: read.header, entries: this.lines };
-    return { header: { ...read.header, archived: archive.length }, archive, entries: this.lines };
+  constructor(
+    private readonly api: HttpApi,
+    private trust: LogTrust,
+    private readonly options: FetchOptions,
+  ) {
+    this.verifier = verifierFor(trust);
   }
 
-  /** Fetches the archive, and returns the page of entries that directly follows it. */
-  private async fetchArchive(): Promise<ExportPage | undefined> {
-    const { api, archive } = this;
-    for (let covered = 0, attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const page = await api.call('export_log', {});
+  async run(): Promise<CheckedLog> {
+    const { body, withoutArchive = false } = this.options;
+    for (let covered = 0, round = 0; round < ROUNDS_MAX; round++) {
+      const start = await this.fetchReceipts();
       // Loggers before 0.4.0 omit `archived`. They do not serve the receipts that link their archive to the log.
-      if (page.archived === undefined || page.from === covered) return page;
-      covered = page.from;
-      for await (const kept of archivedEntries(api, (archive.at(-1)?.index ?? -1) + 1)) {
-        this.count(JSON.stringify(kept));
-        archive.push(kept);
+      if (!withoutArchive && start.archived !== undefined && start.from !== covered) {
+        covered = start.from;
+        await this.fetchArchive();
+        continue;
+      }
+      const archiveBytes = body?.bytes ?? 0;
+      try {
+        return this.finish(start.log, await this.fetchEntries(start));
+      } catch (thrown) {
+        if (!(thrown instanceof CliError && thrown.code === 'UNKNOWN_ENTRY')) throw thrown;
+        body?.truncate(archiveBytes);
       }
     }
-    return undefined;
+    throw prunesTooFast(this.api);
   }
 
-  /** Fetches all entries from the first page on, and returns the last page. */
-  private async fetchEntries(first: ExportPage): Promise<ExportPage> {
-    const { api } = this;
-    for (let page = first, from = -1; ; page = await api.call('export_log', { from })) {
+  private get pruned(): number {
+    return this.receipts.at(-1)?.value.size ?? 0;
+  }
+
+  private page(request: RequestOf<'export_log'>): Promise<ExportPage> {
+    return withRetries(() => this.api.call('export_log', request));
+  }
+
+  /** Collects the new pruning receipts, and returns a page that starts at the oldest entry that is not pruned. */
+  private async fetchReceipts(): Promise<ExportPage> {
+    const { api, pruned } = this;
+    const page = await this.page({ limit: 1 });
+    if (page.head === null) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
+    const recent = parsed(api, () => page.receipts.map((each) => signedReceipt(each, 'receipts')));
+    if (pruned > 0 && !recent.some(({ value }) => value.size === pruned)) throw new MissedReceipts();
+    const added = recent.filter(({ value }) => value.size > pruned && value.size <= page.from);
+    this.verifier.addReceipts(added);
+    this.receipts = [...this.receipts, ...added];
+    return page;
+  }
+
+  private async fetchArchive(): Promise<void> {
+    for await (const kept of archivedEntries(this.api, this.nextArchived)) {
+      if (kept.size > this.pruned) await this.fetchReceipts();
+      this.verifier.add(kept);
+      this.options.body?.add(archivedLine(kept));
+      this.archived++;
+      this.nextArchived = kept.index + 1;
+    }
+  }
+
+  /** Fetches all entries that are not pruned, and returns the last page. */
+  private async fetchEntries(start: ExportPage): Promise<ExportPage> {
+    const { api, trust } = this;
+    // During a long download, the logger may have pruned the head that the members reported before it.
+    if (trust.askAgain !== undefined && (witnessedHead(start.log, trust)?.size ?? Infinity) < start.from)
+      this.trust = { ...trust, witnessed: await trust.askAgain() };
+    this.verifier.beginEntries(knownHeads(start.log, this.trust));
+    for (let { from } = start; ;) {
+      const page = await this.page({ from });
       const { entries, next } = page;
       for (const line of parsed(api, () => entries.map((entry) => canonicalJson(entry)))) {
-        this.count(line);
-        this.lines.push(line);
+        this.verifier.add(line);
+        this.options.body?.add(line);
       }
       if (next === null || entries.length === 0) return page;
       if (next <= from) throw noLog(api, `the page of entries after index ${from} does not advance to later entries`);
@@ -94,19 +139,22 @@ class Download {
     }
   }
 
-  private count(line: string): void {
-    this.bytes += line.length + 1;
-    if (this.bytes > LOG_BYTES_MAX) throw noLog(this.api, `it sends more than ${LOG_BYTES_MAX} bytes`);
-  }
-}
-
-const noLog = ({ server }: HttpApi, reason: string): CliError =>
-  new CliError(EXIT.no, 'NO_LOG', `${server} did not return a valid audit log: ${reason}.`);
-
-function parsed<T>(api: HttpApi, parse: () => T): T {
-  try {
-    return parse();
-  } catch (thrown) {
-    throw noLog(api, messageOf(thrown));
+  private finish(name: string, { swarm_id, head, appointment, epochs }: ExportPage): CheckedLog {
+    const { receipts, archived } = this;
+    const fields = {
+      format: LOG_FORMAT,
+      swarm_id,
+      head,
+      appointment,
+      epochs,
+      receipts,
+      ...(archived > 0 && { archived }),
+    };
+    const header = parsed(this.api, () => logHeaderIn(JSON.stringify(fields)));
+    // The name has selected the witnessed head with which the entries were compared.
+    must(header.head.value.log === name, 'its name changed during the download');
+    const checked = confirmLog(this.verifier.finish(header), this.trust);
+    this.options.body?.save(JSON.stringify(header));
+    return checked;
   }
 }

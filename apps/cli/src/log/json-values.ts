@@ -7,7 +7,8 @@ import { CliError, EXIT, messageOf, systemCode, usageError } from '@concordat/to
 export const VALUE_LENGTH_MAX = 64 * 1024 * 1024;
 const CHUNK_BYTES = 64 * 1024;
 
-const notAnExport = (path: string, reason: string): CliError =>
+/** Returns the error for a malformed export. */
+export const notAnExport = (path: string, reason: string): CliError =>
   new CliError(EXIT.no, 'NO_LOG', `${path} is not an exported log: ${reason}.`);
 
 /**

@@ -2,7 +2,7 @@ import { type RequestOf } from '@concordat/api';
 import { readEntry } from '@concordat/audit-log';
 import { CliError, EXIT, type HttpApi } from '@concordat/tooling';
 import { withoutRepetitions, type UnverifiedEntry } from './entry-description';
-import { archivedEntries } from './fetch-log';
+import { archivedEntries, withRetries } from './logger-pages';
 
 /** The maximum number of entries that a memory logger returns per request. */
 const PAGE_MAX = 256;
@@ -41,13 +41,31 @@ export async function newestDistinct(api: HttpApi, limit: number): Promise<Entri
 /** Returns the newest entries of the archive. Rejects with a CliError on failure. */
 export async function newestArchived(api: HttpApi, limit: number): Promise<EntriesPage> {
   const entries: UnverifiedEntry[] = [];
-  for await (const kept of archivedEntries(api)) {
+  for await (const kept of archivedEntries(api, await startOfNewest(api, limit))) {
     const entry = readEntry(kept.entry);
     if (typeof entry === 'string')
       throw new CliError(EXIT.no, 'NO_LOG', `archived entry ${kept.index} from ${api.server} is invalid: ${entry}.`);
     if (entries.push(entry) > limit) entries.shift();
   }
   return { entries };
+}
+
+/**
+ * Returns an index at most one page before the newest `limit` archived entries. It uses a binary search, because a
+ * logger lists its archive only forwards, and the indexes have gaps.
+ */
+async function startOfNewest(api: HttpApi, limit: number): Promise<number> {
+  let low = 0;
+  let { oldest: high } = await withRetries(() => api.call('get_log_status'));
+  while (high - low > PAGE_MAX) {
+    const middle = low + Math.floor((high - low) / 2);
+    const later = archivedEntries(api, middle, limit);
+    let count = 0;
+    while (count < limit && (await later.next()).done !== true) count++;
+    if (count === limit) low = middle;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Fetches up to one page of entries before index `end`. Large entries may need several requests. */

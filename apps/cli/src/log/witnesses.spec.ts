@@ -1,5 +1,6 @@
 import { RecordedSwarm } from '@concordat/recovery/testing';
-import { witnessesIn } from './witnesses';
+import { CliError, EXIT, HttpApi } from '@concordat/tooling';
+import { askWitnesses, witnessesIn } from './witnesses';
 
 const { table } = new RecordedSwarm().genesis;
 const context = {
@@ -17,4 +18,18 @@ describe("the audit log's witnesses in a context", () => {
     expect(witnessesIn(context, 1, older)).toBeUndefined();
     expect(witnessesIn(context, 0, older)).toEqual(context.servers);
   });
+});
+
+/** Returns a client for which the test replaces `call`, so it contacts no server. */
+const unusedApi = (): HttpApi => new HttpApi('no address');
+
+it("asking members for the audit log's recorded checkpoint returns the one that f + 1 members report, even if another member fails", async () => {
+  const failing = unusedApi();
+  jest.spyOn(failing, 'call').mockRejectedValue(new CliError(EXIT.unreachable, 'UNREACHABLE', 'no response.'));
+  const honest = unusedApi();
+  const head = { log: 'logger', size: 3, root: 'r' };
+  jest.spyOn(honest, 'call').mockResolvedValue({ log_heads: [head] } as never);
+  expect((await askWitnesses([failing, honest, honest], 1))('logger')).toEqual([head]);
+  const tooFew = await askWitnesses([failing, honest], 1);
+  expect(() => tooFew('logger')).toThrow('no response');
 });

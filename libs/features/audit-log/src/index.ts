@@ -33,4 +33,4 @@ export { type EntrySummary, summaryOf, type Topic } from './entry-summary';
 export { type FinishedTicket, finishedTicketIn } from './finished-ticket';
 export { signedTicketPage, type TicketPage } from './ticket-page';
 export { isSelected, mayBeSelected, type TicketQuery } from './ticket-query';
-export { validateAgainstHeads, verifyLog, type KnownHeads } from './verify';
+export { ChainVerifier, validateAgainstHeads, verifyLog, type KnownHeads } from './verify';

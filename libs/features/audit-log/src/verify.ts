@@ -20,15 +20,50 @@ export function verifyLog(
   heads: KnownHeads = [],
   base: ChainBase = FIRST,
 ): LogVerdict {
-  const chain = new LogChain(hash, base);
+  const verifier = new ChainVerifier(hash, heads, base);
   for (const text of texts) {
-    const taken = chain.take(text);
-    if (isChainError(taken)) return { holds: false, ...taken };
+    const error = verifier.add(text);
+    if (error !== undefined) return { holds: false, ...error };
   }
-  const mismatch = validateAgainstHeads(chain, heads);
-  return mismatch === undefined
-    ? { holds: true, size: chain.size, root: toHex(chain.tree.root()) }
-    : { holds: false, ...mismatch };
+  return verifier.finish();
+}
+
+/** The number of entries after which a verifier frees their hashes. */
+const HASHES_MAX = 4_096;
+
+/** Performs `verifyLog` one entry at a time, with constant memory. */
+export class ChainVerifier {
+  private readonly chain: LogChain;
+
+  constructor(
+    hash: Hash,
+    private readonly heads: KnownHeads,
+    base: ChainBase,
+  ) {
+    this.chain = new LogChain(hash, base);
+  }
+
+  /** Verifies the next entry. After an error, the log is invalid and the verifier must not be used again. */
+  add(text: string): ChainError | undefined {
+    const { chain } = this;
+    if (chain.size - chain.tree.base.size === HASHES_MAX) {
+      const reached = this.heads.filter(({ size }) => size <= chain.size);
+      const mismatch = validateAgainstHeads(chain, reached);
+      if (mismatch !== undefined) return mismatch;
+      chain.tree.forget(chain.size);
+    }
+    const taken = chain.take(text);
+    return isChainError(taken) ? taken : undefined;
+  }
+
+  /** Returns the verdict. `last` is a further head, which the caller requires to have the size of the log. */
+  finish(last?: KnownHeads[number]): LogVerdict {
+    const { chain, heads } = this;
+    const mismatch = validateAgainstHeads(chain, last === undefined ? heads : [...heads, last]);
+    return mismatch === undefined
+      ? { holds: true, size: chain.size, root: toHex(chain.tree.root()) }
+      : { holds: false, ...mismatch };
+  }
 }
 
 /**

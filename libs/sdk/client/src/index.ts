@@ -19,17 +19,9 @@ export {
 } from './ballots/open-ballot';
 export { verifyBallot, verifyBallotText, type BallotProof } from './ballots/verify-ballot';
 export { verifyBallotPaper, voteFor, type OpenedPaper, type VoteDraft } from './ballots/verify-ballot-paper';
-export {
-  ENTRY_PROOF_FORMAT,
-  LOG_FORMAT,
-  logText,
-  readLogText,
-  verifyEntry,
-  verifyLogFile,
-  type EntryProof,
-  type LogFile,
-  type LogProof,
-} from './protection/verify-log';
+export { LOG_FORMAT, logText, readLogText, type LogFile } from './protection/log-text';
+export { type LogProof } from './protection/log-verifier';
+export { ENTRY_PROOF_FORMAT, verifyEntry, verifyLogFile, type EntryProof } from './protection/verify-log';
 export { batchCertificate, verifyBatch, type BatchCertificate, type DecidedBatch } from './decisions/batch-certificate';
 export { buildDecisionCertificate, decisionText, type DecisionParts } from './decisions/decision-certificate';
 export {

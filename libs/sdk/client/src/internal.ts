@@ -29,6 +29,8 @@ export {
   type TicketListProof,
 } from './protection/verify-ticket-list';
 export { parseExactly } from './json/exact-json';
+export { archivedLine, type LogHeader, logHeaderIn, type LogItem, logItemIn } from './protection/log-text';
+export { LogVerifier } from './protection/log-verifier';
 export { must, verdictOf } from './verdict';
 export { certificateVerifier } from './verifier';
 export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';

@@ -1,18 +1,9 @@
-import { type LogFile, readLogText } from '@concordat/client';
-import {
-  CliError,
-  EXIT,
-  type HttpApi,
-  readChain,
-  readGenesisFile,
-  readText,
-  type SwarmContext,
-} from '@concordat/tooling';
+import { type HttpApi, readChain, readGenesisFile, type SwarmContext } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { httpUrl } from '../../arguments/options';
 import { genesisOption, PartOption } from '../../discovery/parts';
 import { type LogTrust } from '../../log/check-log';
-import { LOG_BYTES_MAX } from '../../log/fetch-log';
+import { headOfExport } from '../../log/open-log';
 import { askWitnesses, newestEpochs, witnessesIn } from '../../log/witnesses';
 import { apiAt } from '../../member-api';
 import { type Session } from '../../session';
@@ -63,17 +54,12 @@ export async function trustOf(options: LogOptions, session: Session, context?: S
   const epochs = listed && (await newestEpochs(apisOf(listed, session), genesis));
   const urls = options.witness ?? (context && witnessesIn(context, genesis.table.f, epochs?.newest.table));
   const members = urls && apisOf(urls, session);
+  const ask = members && (() => askWitnesses(members, epochs?.newest.f ?? genesis.table.f));
   return {
     genesis,
     across: options.epochs === undefined ? { ...(epochs && { epochs }) } : { chain: readChain(options.epochs) },
-    witnessed: members && (await askWitnesses(members, epochs?.newest.f ?? genesis.table.f)),
-    earlier: options.earlier === undefined ? undefined : readLog(options.earlier).header.head.value,
+    witnessed: await ask?.(),
+    askAgain: ask,
+    earlier: options.earlier === undefined ? undefined : await headOfExport(options.earlier),
   };
-}
-
-/** Reads an exported log. Throws a CliError on failure. */
-export function readLog(file: string): LogFile {
-  const read = readLogText(readText(file, 'log', LOG_BYTES_MAX));
-  if ('header' in read) return read;
-  throw new CliError(EXIT.no, 'NO_LOG', `${file} is not an exported log: ${read.reason}.`);
 }

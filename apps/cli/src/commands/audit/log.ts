@@ -1,32 +1,22 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseLogName, ticketNoteIn } from '@concordat/audit-log';
-import { logText, verifyEntry } from '@concordat/client';
+import { verifyEntry } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
-import {
-  CliError,
-  EXIT,
-  messageOf,
-  primitivesOf,
-  renderFields,
-  renderTable,
-  shortened,
-  systemCode,
-  usageError,
-  type ExitCode,
-} from '@concordat/tooling';
+import { CliError, EXIT, primitivesOf, renderFields, renderTable, shortened, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { checkLog, describeLog } from '../../log/check-log';
+import { checkLog, describeLog, FileCheck, refusalFor } from '../../log/check-log';
 import { type EntryDescription, type UnverifiedEntry, describeEntry } from '../../log/entry-description';
+import { ExportBody } from '../../log/export-body';
 import { fetchLog } from '../../log/fetch-log';
 import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
+import { type OpenLog, parseLog, withExport } from '../../log/open-log';
 import { integer } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { reportedNamesIn } from '../../clients/shown-names';
-import { loggerCommand, loggerOf, type LogOptions, readLog, trustOf, verifyingCommand } from './log-options';
 import { registerLogTickets } from './log-tickets';
+import { loggerCommand, loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
 
 /** Registers `concordat log`, which reads and verifies the memory logger's audit log. */
 export function registerLog(program: Command, session: Session): void {
@@ -106,8 +96,8 @@ async function tail({ limit, all, archive, ...options }: TailOptions, session: S
 
 async function verify(file: string | undefined, options: LogOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session, file === undefined ? session.target.context : undefined);
-  const log = file === undefined ? await fetchLog(loggerOf(options, session)) : readLog(file);
-  return printVerdict(checkLog(log, trust), session);
+  if (file === undefined) return printVerdict(await fetchLog(loggerOf(options, session), trust), session);
+  return withExport(file, (first, rest) => printVerdict(checkLog(parseLog(file, first, rest), trust), session));
 }
 
 interface ExportOptions extends LogOptions {
@@ -116,10 +106,13 @@ interface ExportOptions extends LogOptions {
 
 async function exportLog(file: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session);
-  const log = await fetchLog(loggerOf(options, session), options.withoutArchive !== true);
-  const verdict = checkLog(log, trust);
-  if (verdict.holds) write(file, logText(log));
-  return printVerdict(verdict, session);
+  const { withoutArchive } = options;
+  const body = new ExportBody(file);
+  try {
+    return printVerdict(await fetchLog(loggerOf(options, session), trust, { withoutArchive, body }), session);
+  } finally {
+    body.close();
+  }
 }
 
 interface ImportOptions extends LogOptions {
@@ -127,18 +120,19 @@ interface ImportOptions extends LogOptions {
   readonly logKey?: string;
 }
 
-async function importLog(file: string, options: ImportOptions, session: Session): Promise<ExitCode> {
-  const log = readLog(file);
-  const verdict = checkLog(log, await trustOf(options, session), true);
-  if (!verdict.holds) return printVerdict(verdict, session);
+const importLog = (file: string, options: ImportOptions, session: Session): Promise<ExitCode> =>
+  withExport(file, (first, rest) => restore(parseLog(file, first, rest), options, session));
+
+async function restore({ header, items }: OpenLog, options: ImportOptions, session: Session): Promise<ExitCode> {
+  const trust = await trustOf(options, session);
   const { data: folder, logKey = join(folder, 'log-key') } = options;
   try {
-    const { header, entries: texts, archive } = log;
-    const key = readLogKey(logKey);
+    const check = new FileCheck(header, trust, true);
     const added = await restoreAuditLog(
-      { folder, hash: nativeHash, key },
-      { receipts: header.receipts, entries: texts, archive },
+      { folder, hash: nativeHash, readKey: () => readLogKey(logKey) },
+      { receipts: header.receipts, items: check.verified(items) },
     );
+    const verdict = check.finish();
     session.output.result(
       { ...verdict, added },
       () =>
@@ -148,7 +142,7 @@ async function importLog(file: string, options: ImportOptions, session: Session)
   } catch (thrown) {
     if (thrown instanceof OtherLog || thrown instanceof LogDamage || thrown instanceof FolderInUse)
       throw new CliError(EXIT.no, 'IMPORT_REFUSED', `${thrown.message}.`, { cause: thrown });
-    throw thrown;
+    return printVerdict(refusalFor(thrown), session);
   }
 }
 
@@ -187,12 +181,4 @@ function printVerdict(verdict: ReturnType<typeof checkLog>, session: Session): E
     verdict.holds ? describeLog(verdict) : `The log is invalid: ${verdict.reason}.`,
   );
   return verdict.holds ? EXIT.done : EXIT.no;
-}
-
-function write(path: string, text: string): void {
-  try {
-    writeFileSync(path, text);
-  } catch (thrown) {
-    throw usageError(`${path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-  }
 }

@@ -1,17 +1,10 @@
-import type { KeptEntry, PruningReceipt } from '@concordat/audit-log';
-import type { Signed } from '@concordat/guards';
 import { equalBytes, leafHash, utf8Bytes, toHex } from '@concordat/protocol';
 import { AuditLogFiles, type AuditLogOptions } from './audit-log-files';
-import { LogArchive } from './log-archive';
+import { StagedLog, type WrittenLog } from './staged-log';
 
-/** A copy of an audit log to restore from. */
-export interface WrittenLog {
-  /** The pruning receipts, oldest first. The last receipt determines the index of the first entry. */
-  readonly receipts: readonly Signed<PruningReceipt>[];
-  /** The texts of the entries. */
-  readonly entries: readonly string[];
-  /** The archived entries, each with a proof for one of the receipts. */
-  readonly archive?: readonly KeptEntry[] | undefined;
+interface RestoreOptions extends Pick<AuditLogOptions, 'folder' | 'hash'> {
+  /** Returns the MAC key. It is called only for a valid log, so it may create the key. */
+  readonly readKey: () => Uint8Array;
 }
 
 /** The directory already contains a log that is not a prefix of the log being restored. */
@@ -19,8 +12,6 @@ export class OtherLog extends Error {
   override readonly name = 'OtherLog';
 }
 
-/** The number of entries per flush. */
-const GROUP = 4_096;
 /** The bookmark that contains the log's root at the end of an import. */
 const IMPORTED = 'imported';
 
@@ -32,50 +23,46 @@ export const isImported = async (files: AuditLogFiles): Promise<boolean> =>
 export const endImport = (files: AuditLogFiles): Promise<void> => files.setBookmark('', IMPORTED);
 
 /**
- * Restores a verified log into a directory, so that the logger can continue from it. Returns the number of entries
- * added. Any existing log must be a prefix of the restored one. Rejects with an OtherLog if the directory contains a
- * newer or different log, and otherwise like `AuditLogFiles.open`.
+ * Restores a log into a directory, so that the logger can continue from it. Returns the number of entries added. Any
+ * existing log must be a prefix of the restored one, so an interrupted call can be repeated. Rejects with an OtherLog
+ * if the directory contains a newer or different log, with the error of `log.items`, or like `AuditLogFiles.open`.
  */
-export async function restoreAuditLog(options: AuditLogOptions, log: WrittenLog): Promise<number> {
-  const { receipts, entries } = log;
-  await restoreArchive(options.folder, log);
-  const files = await AuditLogFiles.open(options);
+export async function restoreAuditLog({ readKey, ...options }: RestoreOptions, log: WrittenLog): Promise<number> {
+  const staged = await StagedLog.write(options.folder, log);
   try {
-    const { chain } = files;
-    const begin = receipts.at(-1)?.value.size ?? 0;
-    const known = chain.size - begin;
-    if (known < 0 || known > entries.length)
-      throw new OtherLog(
-        `${options.folder} already contains a log with ${String(chain.size)} entries, and the restored log is not a continuation of it`,
-      );
-    const { tree } = chain;
-    for (let at = Math.max(begin, tree.base.size); at < chain.size; at++)
-      if (!equalBytes(tree.leaf(at), leafHash(options.hash, utf8Bytes(entries[at - begin] ?? ''))))
-        throw new OtherLog(`${options.folder} contains a different log: entry ${String(at)} differs`);
-    const added = entries.slice(known);
-    for (const [at, text] of added.entries()) {
-      files.adopt(text);
-      if (at % GROUP === GROUP - 1) await files.flush();
+    const key = readKey();
+    staged.installArchive();
+    const files = await AuditLogFiles.open({ ...options, key });
+    try {
+      return await appendEntries(files, staged, options);
+    } finally {
+      await files.close();
     }
-    await files.flush();
-    await files.setBookmark(toHex(tree.root()), IMPORTED);
-    return added.length;
   } finally {
-    await files.close();
+    staged.remove();
   }
 }
 
-/** Stores the receipts and archived entries if the directory has no log yet. An existing log keeps its own. */
-async function restoreArchive(folder: string, { receipts, archive: entries = [] }: WrittenLog): Promise<void> {
-  const archive = await LogArchive.open(folder);
-  try {
-    if (archive.isBegun) return;
-    for (const receipt of receipts.slice(archive.receipts.length))
-      await archive.keep(
-        receipt,
-        entries.filter(({ size }) => size === receipt.value.size),
-      );
-  } finally {
-    await archive.close();
+async function appendEntries(
+  files: AuditLogFiles,
+  staged: StagedLog,
+  { folder, hash }: Omit<RestoreOptions, 'readKey'>,
+): Promise<number> {
+  const { size: known, tree } = files.chain;
+  if (known < staged.begin || known > staged.end)
+    throw new OtherLog(
+      `${folder} already contains a log with ${String(known)} entries, and the restored log is not a continuation of it`,
+    );
+  let index = staged.begin;
+  for (const group of staged.takeEntries()) {
+    for (const text of group) {
+      if (index >= known) files.adopt(text);
+      else if (index >= tree.base.size && !equalBytes(tree.leaf(index), leafHash(hash, utf8Bytes(text))))
+        throw new OtherLog(`${folder} contains a different log: entry ${String(index)} differs`);
+      index++;
+    }
+    await files.flush();
   }
+  await files.setBookmark(toHex(tree.root()), IMPORTED);
+  return index - known;
 }

@@ -2,15 +2,8 @@ import { LogChain, pruningReceipt, signHead, type KnownHeads, type LogEvent } fr
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { appoint, type KeySigner, type SignedAppointment } from '@concordat/guards';
 import { createEpochTable, digest, nodeId, swarmId, toHex, type Genesis } from '@concordat/protocol';
-import {
-  ENTRY_PROOF_FORMAT,
-  LOG_FORMAT,
-  logText,
-  readLogText,
-  verifyEntry,
-  verifyLogFile,
-  type LogFile,
-} from './verify-log';
+import { LOG_FORMAT, logText, readLogText, type LogFile } from './log-text';
+import { ENTRY_PROOF_FORMAT, verifyEntry, verifyLogFile } from './verify-log';
 
 const suite = signatureSuite('ed25519');
 const primitives = verifierPrimitives('ed25519');
