@@ -90,6 +90,9 @@ it('an exported list verifies without the logger, and fails with a changed digit
   await logger.end('SIGKILL');
   expect(await offline('verify', file('list.jsonl'))).toMatchObject({ exitCode: 0, body: { holds: true, count: 2 } });
   expect(await offline('tickets', file('list.jsonl'), '--approver', 'alice')).toMatchObject({ body: { count: 1 } });
+  expect(await offline('tickets', file('log.jsonl'), '--once', 'large')).toMatchObject({
+    body: { tickets: [{ arguments: JSON.stringify(LARGE) }], unsigned: 0 },
+  });
   writeFileSync(file('changed.jsonl'), readFileSync(file('list.jsonl'), 'utf8').replace('129900', '129901'));
   expect(await offline('verify', file('changed.jsonl'))).toMatchObject({ exitCode: 1, body: { holds: false } });
 });

@@ -105,14 +105,14 @@ export const AUDIT_TICKETS = [
     name: 'list-receipt-unverified',
     section: '12',
     rule: 'The logger cannot invent a signed vote.',
-    patches: [patch('client/protection/verify-ticket-list', 'must(verdict.holds,', 'must(true,')],
+    patches: [patch('client/protection/logged-tickets', 'if (!verdict.holds)', 'if (verdict.holds === undefined)')],
     killers: [test('memory-logger/api/ticket-search', 'if the logger has invented a vote')],
   },
   {
     name: 'list-arguments-unverified',
     section: '12',
     rule: 'Large arguments match the signed digest.',
-    patches: [patch('client/protection/verify-ticket-list', 'this.digestOf(ticket, text) === ticket.digest', 'true')],
+    patches: [patch('client/protection/logged-tickets', 'this.digestOf(ticket, text) === ticket.digest', 'true')],
     killers: [test('memory-logger/api/ticket-search', 'if the logger has invented large arguments')],
   },
   {

@@ -49,7 +49,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.node }} drops {{ $labels.class }} entries of the audit log before their retention time'
-          description: 'These entries alone exceed their part of LOG_MEBIBYTES_MAX. Export the log, and raise the limit.'
+          description: 'These entries alone exceed their part of ARCHIVE_MEBIBYTES_MAX. Export the log, and raise the limit.'
           runbook: https://concordat.example/docs/operating/alerts.md#logarchivefull
       - alert: LogHasGap
         # The second condition covers a count that rose before the first scrape.

@@ -22,12 +22,8 @@ export {
 } from './epochs/succession';
 export { examineSuccession, genesisIn, provenCheckpoint, type SuccessionStatus } from './epochs/verify-succession';
 export { Fields } from './json/json-fields';
-export {
-  type ListedTicket,
-  TICKET_LIST_FORMAT,
-  TicketListCheck,
-  type TicketListProof,
-} from './protection/verify-ticket-list';
+export { type ListedTicket, LoggedTickets, type TicketListProof } from './protection/logged-tickets';
+export { TICKET_LIST_FORMAT, TicketListCheck } from './protection/verify-ticket-list';
 export { parseExactly } from './json/exact-json';
 export { archivedLine, type LogHeader, logHeaderIn, type LogItem, logItemIn } from './protection/log-text';
 export { LogVerifier } from './protection/log-verifier';

@@ -1,14 +1,26 @@
 import { isSelected, type TicketQuery } from '@concordat/audit-log';
+import { CertificateError } from '@concordat/client';
+import { type ListedTicket } from '@concordat/client/internal';
+import { ShapeError } from '@concordat/guards';
 import { DAY_MS } from '@concordat/protocol';
-import { EXIT, type ExitCode, type HttpApi, usageError } from '@concordat/tooling';
+import { cellText, CliError, EXIT, type ExitCode, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { dayOrTime } from '../../arguments/time';
-import { ExportFile } from '../../log/export-file';
-import { jsonValuesIn } from '../../log/json-values';
+import { type LogTrust } from '../../log/check-log';
+import { ExportBody } from '../../log/export-body';
+import { parseLog, withExport } from '../../log/open-log';
 import { csvFormat, jsonFormat, type ListFormat, tableFormat } from '../../log/tickets/list-formats';
 import { describeList, listWarnings, selectionText } from '../../log/tickets/list-summary';
-import { checkList, fetchedValues, parsedValues } from '../../log/tickets/ticket-list';
+import {
+  type CheckedList,
+  checkList,
+  fetchedValues,
+  isTicketList,
+  type ListValues,
+  parsedValues,
+} from '../../log/tickets/ticket-list';
 import { rowOf } from '../../log/tickets/ticket-row';
+import { ticketsInLog } from '../../log/tickets/tickets-in-log';
 import { type Session } from '../../session';
 import { loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
 
@@ -18,6 +30,13 @@ interface TicketsOptions extends LogOptions, Omit<TicketQuery, 'key'> {
   readonly export?: string;
 }
 
+interface Listing {
+  readonly query: TicketQuery;
+  readonly options: TicketsOptions;
+  readonly session: Session;
+  readonly take: (ticket: ListedTicket) => void;
+}
+
 /** Registers `concordat log tickets`. */
 export function registerLogTickets(log: Command, session: Session): void {
   verifyingCommand(
@@ -25,7 +44,7 @@ export function registerLogTickets(log: Command, session: Session): void {
     'tickets',
     'List and verify finished tickets, with their arguments and the names of their approvers. Exits with 1 if the list is invalid.',
   )
-    .argument('[file]', 'list that --export wrote (default: ask the memory logger)')
+    .argument('[file]', 'exported list or log (default: ask the memory logger)')
     .option('--since <date>', 'first day in UTC, such as 2027-01-01, or a time with a zone', dayOrTime(0))
     .option('--until <date>', 'last day in UTC, or the time at which the period ends', dayOrTime(DAY_MS))
     .option('--kind <kind>', 'only tickets of this kind')
@@ -51,45 +70,89 @@ function formatOf({ csv }: TicketsOptions, { output }: Session): ListFormat {
   return csvFormat(output);
 }
 
-async function list(file: string | undefined, options: TicketsOptions, session: Session): Promise<ExitCode> {
-  if (file !== undefined && options.export !== undefined)
-    throw usageError('only the memory logger can sign a new list: omit the file, or --export.');
-  const query = queryOf(options);
-  const format = formatOf(options, session);
-  const logger = (): HttpApi => loggerOf(options, session);
-  const trust = await trustOf(options, session, file === undefined ? session.target.context : undefined);
-  const values = file === undefined ? fetchedValues(logger(), query) : parsedValues(jsonValuesIn(file));
-  const exported = options.export === undefined ? undefined : new ExportFile(options.export);
+/** Returns the reason why a verification has failed, and throws any other error again. */
+function reasonOf(thrown: unknown): string {
+  if (thrown instanceof CertificateError && thrown.missing === 'epochs')
+    throw new CliError(EXIT.no, 'UNKNOWN_EPOCH', `${thrown.message}. Pass the current epoch chain with --epochs.`);
+  if (thrown instanceof CertificateError || thrown instanceof ShapeError || thrown instanceof RangeError)
+    return thrown.message;
+  throw thrown;
+}
+
+async function listOfLogger({ query, options, session, take }: Listing): Promise<CheckedList> {
+  const trust = await trustOf(options, session, session.target.context);
+  const logger = loggerOf(options, session);
+  const body = options.export === undefined ? undefined : new ExportBody(options.export);
+  let header = '';
   try {
-    let count = 0;
-    const checked = await checkList(values, trust, logger, (value, ticket) => {
-      exported?.write(`${JSON.stringify(value)}\n`);
-      if (ticket === undefined || !isSelected(ticket.entry, query)) return;
-      format.add(rowOf(ticket));
-      count++;
-    });
-    exported?.commit();
-    format.end({ ...checked, count });
-    if (file !== undefined && Object.keys(checked.query).length > 0)
-      session.output.warning(`the file has only a selection of the tickets: ${selectionText(checked.query)}.`);
-    for (const warning of listWarnings(checked)) session.output.warning(warning);
-    return EXIT.done;
+    const checked = await checkList(
+      fetchedValues(logger, query),
+      trust,
+      () => logger,
+      (value, ticket) => {
+        if (header === '') header = JSON.stringify(value);
+        else body?.add(JSON.stringify(value));
+        if (ticket !== undefined) take(ticket);
+      },
+    );
+    body?.save(header);
+    return checked;
   } finally {
-    exported?.discard();
+    body?.close();
   }
 }
 
-/** Verifies the JSON texts of an exported list, for `concordat log verify`. */
+async function listOfFile(file: string, { query, options, session, take }: Listing): Promise<CheckedList> {
+  if (options.export !== undefined)
+    throw usageError('only the memory logger can sign a new list: omit the file, or --export.');
+  const trust = await trustOf(options, session);
+  return withExport(file, async (first, rest) => {
+    if (!isTicketList(first)) return ticketsInLog(parseLog(file, first, rest), trust, query, take);
+    let count = 0;
+    const checked = await checkList(
+      parsedValues(first, rest),
+      trust,
+      () => loggerOf(options, session),
+      (_, ticket) => {
+        if (ticket === undefined || !isSelected(ticket.entry, query)) return;
+        take(ticket);
+        count++;
+      },
+    );
+    const selection = selectionText(checked.query);
+    if (selection !== '') session.output.warning(`the file has only a selection of the tickets: ${selection}.`);
+    return { ...checked, count };
+  });
+}
+
+async function list(file: string | undefined, options: TicketsOptions, session: Session): Promise<ExitCode> {
+  const format = formatOf(options, session);
+  const listing: Listing = { query: queryOf(options), options, session, take: (ticket) => format.add(rowOf(ticket)) };
+  const checked = await (file === undefined ? listOfLogger(listing) : listOfFile(file, listing)).catch(
+    (thrown: unknown) => {
+      throw new CliError(EXIT.no, 'INVALID_LIST', `the list of tickets is invalid: ${reasonOf(thrown)}.`);
+    },
+  );
+  format.end(checked);
+  for (const warning of listWarnings(checked)) session.output.warning(warning);
+  return EXIT.done;
+}
+
+/** Verifies an exported list and prints the verdict, for `concordat log verify`. */
 export async function verifyTicketList(
-  texts: Iterable<string>,
+  values: ListValues,
+  trust: LogTrust,
   options: LogOptions,
   session: Session,
 ): Promise<ExitCode> {
-  if (options.earlier !== undefined) throw usageError('--earlier applies to a whole log, not to a list of tickets.');
-  const checked = await checkList(parsedValues(texts), await trustOf(options, session), () =>
-    loggerOf(options, session),
-  );
-  session.output.result(checked, () => describeList(checked));
-  for (const warning of listWarnings(checked)) session.output.warning(warning);
+  const { output } = session;
+  if (trust.earlier !== undefined) throw usageError('--earlier applies to a whole log, not to a list of tickets.');
+  const checked = await checkList(values, trust, () => loggerOf(options, session)).catch(reasonOf);
+  if (typeof checked === 'string') {
+    output.result({ holds: false, reason: checked }, () => `The list of tickets is invalid: ${cellText(checked)}.`);
+    return EXIT.no;
+  }
+  output.result(checked, () => describeList(checked));
+  for (const warning of listWarnings(checked)) output.warning(warning);
   return EXIT.done;
 }

@@ -11,11 +11,12 @@ import { ExportBody } from '../../log/export-body';
 import { fetchLog } from '../../log/fetch-log';
 import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
 import { type OpenLog, parseLog, withExport } from '../../log/open-log';
+import { isTicketList, parsedValues } from '../../log/tickets/ticket-list';
 import { integer } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { reportedNamesIn } from '../../clients/shown-names';
-import { registerLogTickets } from './log-tickets';
+import { registerLogTickets, verifyTicketList } from './log-tickets';
 import { loggerCommand, loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
 
 /** Registers `concordat log`, which reads and verifies the memory logger's audit log. */
@@ -41,7 +42,7 @@ export function registerLog(program: Command, session: Session): void {
     "Verify a whole audit log: an exported file, or the memory logger's log if no file is given. Exits with 1 if the log is invalid.",
   )
     .option('--earlier <file>', 'an earlier export that you trust, whose entries must be unchanged')
-    .argument('[file]', "exported log (default: the memory logger's log)")
+    .argument('[file]', "exported log or list of tickets (default: the memory logger's log)")
     .action(session.action((file: string | undefined, options: LogOptions) => verify(file, options, session)));
   verifyingCommand(log, 'export', 'Download the whole audit log, verify it, and write it to a file.')
     .argument('<file>', 'file to write the log to')
@@ -97,7 +98,11 @@ async function tail({ limit, all, archive, ...options }: TailOptions, session: S
 async function verify(file: string | undefined, options: LogOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session, file === undefined ? session.target.context : undefined);
   if (file === undefined) return printVerdict(await fetchLog(loggerOf(options, session), trust), session);
-  return withExport(file, (first, rest) => printVerdict(checkLog(parseLog(file, first, rest), trust), session));
+  return withExport(file, (first, rest) =>
+    isTicketList(first)
+      ? verifyTicketList(parsedValues(first, rest), trust, options, session)
+      : printVerdict(checkLog(parseLog(file, first, rest), trust), session),
+  );
 }
 
 interface ExportOptions extends LogOptions {

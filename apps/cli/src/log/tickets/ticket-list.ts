@@ -1,5 +1,4 @@
 import { type TicketQuery, validateGrowth } from '@concordat/audit-log';
-import { CertificateError } from '@concordat/client';
 import {
   type ListedTicket,
   must,
@@ -9,10 +8,10 @@ import {
   type TicketListProof,
 } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import { ShapeError } from '@concordat/guards';
 import { canonicalJson } from '@concordat/protocol';
 import { CliError, EXIT, type HttpApi, primitivesOf, usageError } from '@concordat/tooling';
 import { type LogTrust } from '../check-log';
+import { withRetries } from '../logger-pages';
 
 /** The JSON values of a list of tickets, unverified. */
 export type ListValues = Iterable<unknown> | AsyncIterable<unknown>;
@@ -24,12 +23,14 @@ export interface CheckedList extends TicketListProof {
 
 /** Yields a logger's list. The consumer must verify each value before it takes the next. Rejects with a CliError. */
 export async function* fetchedValues(api: HttpApi, query: TicketQuery): AsyncGenerator {
-  const { size, audit_retention_days: days, damage } = await api.call('get_log_status');
+  const { size, audit_retention_days: days, damage } = await withRetries(() => api.call('get_log_status'));
   if (damage !== null) throw new CliError(EXIT.no, 'LOG_DAMAGED', `the audit log is damaged: ${damage}.`);
   if (days === undefined) throw usageError(`${api.server} cannot list tickets: upgrade that memory logger to 0.5.0.`);
   if (size === 0) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
   for (let from = 0; from < size;) {
-    const { head, appointment, epochs, page, entries } = await api.call('list_log_tickets', { ...query, from, size });
+    const { head, appointment, epochs, page, entries } = await withRetries(() =>
+      api.call('list_log_tickets', { ...query, from, size }),
+    );
     if (from === 0) yield { format: TICKET_LIST_FORMAT, head, appointment, epochs };
     yield page;
     must(canonicalJson(page.value.query) === canonicalJson(query), 'the logger answered another query');
@@ -38,9 +39,13 @@ export async function* fetchedValues(api: HttpApi, query: TicketQuery): AsyncGen
   }
 }
 
+/** Returns true if the first JSON text of an export begins a list of tickets, and not a whole log. */
+export const isTicketList = (first: string): boolean => first.includes(`"${TICKET_LIST_FORMAT}"`);
+
 /** Parses the JSON texts of an export, and rejects those that another program could read differently. */
-export function* parsedValues(texts: Iterable<string>): Generator {
-  for (const text of texts) yield parseExactly(text);
+export function* parsedValues(first: string, rest: Iterable<string>): Generator {
+  yield parseExactly(first);
+  for (const text of rest) yield parseExactly(text);
 }
 
 /** Compares the list's log with the head that the members witnessed. The logger proves that one extends the other. */
@@ -60,7 +65,7 @@ async function witnessedSize({ head }: TicketListCheck, trust: LogTrust, logger:
   return earlier.size;
 }
 
-/** Verifies a list, and passes each valid value to `take`. Rejects with the CliError INVALID_LIST at the first fault. */
+/** Verifies a list, and passes each valid value to `take`. Rejects like a TicketListCheck at the first fault. */
 export async function checkList(
   values: ListValues,
   trust: LogTrust,
@@ -69,20 +74,12 @@ export async function checkList(
 ): Promise<CheckedList> {
   let check: TicketListCheck | undefined;
   let witnessed: number | undefined;
-  try {
-    for await (const value of values) {
-      const ticket = check?.add(value);
-      check ??= new TicketListCheck(value, trust.genesis, primitivesOf(trust.genesis), trust.across);
-      if (trust.witnessed !== undefined) witnessed ??= await witnessedSize(check, trust, logger);
-      take?.(value, ticket);
-    }
-    must(check !== undefined, 'the file is empty');
-    return { ...check.end(), ...(witnessed !== undefined && { witnessed }) };
-  } catch (thrown) {
-    if (!(thrown instanceof CertificateError || thrown instanceof ShapeError || thrown instanceof RangeError))
-      throw thrown;
-    throw new CliError(EXIT.no, 'INVALID_LIST', `the list of tickets is invalid: ${thrown.message}.`, {
-      cause: thrown,
-    });
+  for await (const value of values) {
+    const ticket = check?.add(value);
+    check ??= new TicketListCheck(value, trust.genesis, primitivesOf(trust.genesis), trust.across);
+    if (trust.witnessed !== undefined) witnessed ??= await witnessedSize(check, trust, logger);
+    take?.(value, ticket);
   }
+  must(check !== undefined, 'the file is empty');
+  return { ...check.end(), ...(witnessed !== undefined && { witnessed }) };
 }
