@@ -4,7 +4,16 @@ import { rolldown } from 'rolldown';
 import { ROOT } from './ensure.mjs';
 
 /** Packages that are not bundled, because they load their own files at run time or are large. */
-const LEFT_OUT = [/^node:/, 'sodium-native', '@chainsafe/blst', 'classic-level', 'nats', 'zod', /^@nestjs\//];
+const LEFT_OUT = [
+  /^node:/,
+  'sodium-native',
+  '@chainsafe/blst',
+  'classic-level',
+  'nats',
+  'playwright-core',
+  'zod',
+  /^@nestjs\//,
+];
 
 /**
  * Bundles a project's current source file with its imports, loads the bundle, and returns its exports. Used by

@@ -1,8 +1,9 @@
 /**
  * The benchmarks by name. `file` is a Python script, or a module that exports `main(...args)`. A benchmark with
- * `processes` starts members or guards, so it needs the built bundles and a nats-server.
+ * `processes` starts members or guards, so it needs the built bundles and a nats-server. One with `browser` needs
+ * Chromium.
  *
- * @type {Readonly<Record<string, { file: string, about: string, args?: string, processes?: true }>>}
+ * @type {Readonly<Record<string, { file: string, about: string, args?: string, processes?: true, browser?: true }>>}
  */
 export const BENCHMARKS = {
   releases: {
@@ -34,6 +35,13 @@ export const BENCHMARKS = {
     about: 'the rate of reads, and the share of them that is not ordered',
     args: '[pbft | hotstuff | both]',
     processes: true,
+  },
+  epochs: {
+    file: 'swarm/epochs.ts',
+    about: "the second start of the command, both clients and the approvers' page, in an old and a new swarm",
+    args: '[EPOCHS] [ROUNDS]',
+    processes: true,
+    browser: true,
   },
   apps: {
     file: 'swarm/apps.ts',

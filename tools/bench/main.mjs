@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import {
   ensureBuilt,
+  ensureChromium,
   ensureDependencies,
   ensureNatsServer,
   ensureNode,
@@ -37,12 +38,13 @@ function runPython(file, args) {
 }
 
 /** Bundles a module with the current sources of the libraries, and runs its `main`. */
-async function runModule({ file, processes }, args) {
+async function runModule({ file, processes, browser }, args) {
   ensureDependencies();
   if (processes) {
     ensureBuilt();
     process.env.NATS_SERVER_BIN = ensureNatsServer();
   }
+  if (browser) process.env.CHROMIUM_BIN = ensureChromium();
   // The bundler can be loaded only after the dependencies are installed.
   const { bundled } = await import('../../scripts/bundled.mjs');
   // The helpers of the end-to-end tests locate the repository relative to their own source directory.

@@ -1,8 +1,20 @@
-import type { AnswerOf } from '@concordat/api';
 import { genesisFromJson, portablePrimitives, verifyDecision, type DecisionVerdict } from '@concordat/client/browser';
+import { AFTER_ALL_EPOCHS, browserEpochStore, Proofs } from '@concordat/client/proofs';
+import type { ask } from './feed/requests';
 
-/** Verifies every hash and signature of a certificate in the browser. */
-export function verify(certificate: unknown, { genesis, epochs }: AnswerOf<'get_page_trust'>): DecisionVerdict {
-  const trusted = genesisFromJson(genesis);
-  return verifyDecision(certificate, trusted, portablePrimitives(trusted.table.signatureScheme), { chain: epochs });
+/** Fetches the epochs that a certificate needs, and verifies its every hash and signature in the browser. */
+export async function verify(
+  certificate: Readonly<Record<string, unknown>> | undefined,
+  askServer: typeof ask,
+): Promise<{ readonly verdict: DecisionVerdict; readonly tookMs: number }> {
+  const genesis = genesisFromJson((await askServer('get_page_trust', { after: AFTER_ALL_EPOCHS })).genesis);
+  const primitives = portablePrimitives(genesis.table.signatureScheme);
+  const proofs = new Proofs(
+    { genesis, primitives, epochStore: browserEpochStore },
+    async (after) => (await askServer('get_page_trust', { after })).epochs,
+  );
+  const across = await proofs.acrossNewest(certificate);
+  const startMs = performance.now();
+  const verdict = verifyDecision(certificate, genesis, primitives, across);
+  return { verdict, tookMs: performance.now() - startMs };
 }

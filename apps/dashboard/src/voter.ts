@@ -7,6 +7,7 @@ import {
   type Ticket,
   UnreachableError,
 } from '@concordat/client/browser-client';
+import { AFTER_ALL_EPOCHS, browserEpochStore } from '@concordat/client/proofs';
 import { createSignedTickets } from '@concordat/client/signed-access';
 import { portableClientSigner } from '@concordat/crypto/portable';
 import { type ask, Refused } from './feed/requests';
@@ -21,12 +22,13 @@ const VOTE_TIMEOUT_MS = 20_000;
 
 /** Creates a client link that sends all requests to this page's server, which forwards votes to a member. */
 function linkThrough(askServer: AskServer): Link {
-  const answerTo: Link['ask'] = async (endpoint, { envelope, nonce, proposal_id: id }, { timeoutMs }) => {
+  const answerTo: Link['ask'] = async (endpoint, { after, envelope, nonce, proposal_id: id }, { timeoutMs }) => {
     if (endpoint === 'state.submit') return askServer('submit_page_vote', { envelope: envelope as string }, timeoutMs);
     // The client library fetches the certificate of the decision that contains the vote, and uses it to confirm the
     // current epoch.
     if (endpoint === 'consensus') return askServer('get_page_proposal', { proposal_id: id as string }, timeoutMs);
-    if (endpoint === 'cluster.epochs' && nonce === undefined) return (await askServer('get_page_trust', {})).epochs;
+    if (endpoint === 'cluster.epochs' && nonce === undefined)
+      return (await askServer('get_page_trust', { after: after as number })).epochs;
     throw new RangeError(`the live page does not support the request ${endpoint}`);
   };
   return {
@@ -91,7 +93,7 @@ export interface Voter {
 
 /** Creates a Voter. Rejects if the server does not respond, or if the swarm does not use Ed25519. */
 export async function openVoter(askServer: AskServer, seed: Uint8Array): Promise<Voter> {
-  const genesis = genesisFromJson((await askServer('get_page_trust', {})).genesis);
+  const genesis = genesisFromJson((await askServer('get_page_trust', { after: AFTER_ALL_EPOCHS })).genesis);
   const { signatureScheme: scheme } = genesis.table;
   if (scheme !== 'ed25519')
     throw new RangeError(`this swarm uses ${scheme} signatures, but the browser supports only Ed25519`);
@@ -99,6 +101,7 @@ export async function openVoter(askServer: AskServer, seed: Uint8Array): Promise
     ...{ genesis, primitives: portablePrimitives(scheme), signer: portableClientSigner(genesis, seed) },
     // All tabs share the same signing key, so each tab signs with a temporary session key to avoid nonce collisions.
     ...{ createSession: () => portableClientSigner(genesis), isKeyShared: true },
+    epochStore: browserEpochStore,
   };
   // A whole SwarmClient would add ballots and proposals to the bundle.
   const tickets = createSignedTickets(linkThrough(askServer), trust, new AbortController().signal);

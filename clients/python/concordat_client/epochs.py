@@ -12,6 +12,8 @@ from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
 from .errors import must, well_formed
 
 PROTOCOL = 5
+# The largest `after` of `list_epochs`. Its response contains no epoch.
+AFTER_ALL_EPOCHS = 2**53 - 1
 KINDS = {"prePrepare": 1, "prepare": 2, "commit": 3, "checkpoint": 4, "vote": 16}
 CHOICES = {
     "engine": ["pbft", "hotstuff"],
@@ -221,55 +223,41 @@ def checked_pin(pin: EpochPin | None) -> EpochPin:
 
 
 class Epochs:
-    """The epochs that are verified so far. When a later epoch is needed, `fetch(n)` returns the chain after epoch n."""
+    """The epochs that are verified so far. `known` is the latest one."""
 
-    def __init__(
-        self,
-        genesis: Json,
-        chain: Json | None = None,
-        fetch: Callable[[int], Json] | None = None,
-        pin: EpochPin | None = None,
-    ) -> None:
+    def __init__(self, genesis: Json, chain: Json | None = None, pin: EpochPin | None = None) -> None:
         self.pin = checked_pin(pin)
         with well_formed("the genesis"):
             must(genesis["signature_scheme"] == "ed25519", "this verifier supports Ed25519 only")
             self.swarm_id = swarm_id_of(genesis)
-            # Keyed by epoch number, so that threads that verify the same chain concurrently need no lock.
-            self._proven = {0: Epoch(genesis, self.swarm_id)}
-        self._fetch = fetch
+            self.known = Epoch(genesis, self.swarm_id)
+        self._proven = {0: self.known}
         if chain:
             self.extend(0, chain)
-
-    @property
-    def known(self) -> Epoch:
-        """The latest verified epoch."""
-        return self._proven[len(self._proven) - 1]
 
     @property
     def pin_error(self) -> str | None:
         """The reason why the verified epochs do not satisfy the pin, or None if they do."""
         number, table_hash = self.pin
-        if number not in self._proven:
+        if number > self.known.number:
             return f"the pinned epoch {number} cannot be verified: the epoch chain ends with epoch {self.known.number}"
-        proven_hash = self._proven[number].hash.hex()
-        if table_hash in (None, proven_hash):
+        # The pinned epoch is absent if it was skipped, because an earlier client has verified it with the same pin.
+        pinned = self._proven.get(number)
+        if pinned is None or table_hash in (None, pinned.hash.hex()):
             return None
-        return f"the table of epoch {number} has the hash {proven_hash}, not the pinned {table_hash}"
+        return f"the table of epoch {number} has the hash {pinned.hash.hex()}, not the pinned {table_hash}"
 
     def extend(self, after: int, chain: Json) -> None:
-        """Verifies and adds the epoch changes that follow the verified epoch `after`. Raises VerificationError."""
+        """Verifies and adds the unknown epochs of a chain that follows epoch `after`. Raises VerificationError."""
         with well_formed("the epoch chain"):
             is_own = (chain["format"], chain["swarm_id"]) == ("concordat.epochs.v1", self.swarm_id.hex())
             must(is_own, "not an epoch chain of this swarm")
             for number, change in enumerate(chain["changes"], after):
-                self._proven.setdefault(number + 1, follow(self._proven[number], change))
+                if number >= self.known.number:
+                    self._proven[number + 1] = self.known = follow(self.known, change)
 
     def numbered(self, number: int) -> Epoch:
-        while self._fetch and (known := len(self._proven)) <= number:
-            self.extend(known - 1, self._fetch(known - 1))
-            if len(self._proven) == known:
-                break
-        must(number in self._proven, f"no epoch chain leads to epoch {number}")
+        must(0 <= number <= self.known.number, f"no epoch chain leads to epoch {number}")
         must(number >= self.pin.epoch, f"epoch {number} is before the pinned epoch {self.pin.epoch}")
         error = self.pin_error
         must(error is None, error or "")
@@ -277,7 +265,7 @@ class Epochs:
 
     def newest(self, at_least: int) -> Epoch:
         """Returns the latest verified epoch, after verifying the chain up to epoch `at_least`."""
-        return self.numbered(max(at_least, len(self._proven) - 1))
+        return self.numbered(max(at_least, self.known.number))
 
     def ordering(self, number: int, sequence: int) -> Epoch:
         """Returns the epoch with this number. Raises VerificationError unless the sequence belongs to that epoch."""

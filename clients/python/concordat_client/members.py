@@ -15,6 +15,7 @@ from .answers import Json
 from .back_off import is_overload, retry_overloads
 from .causes import Causes
 from .connections import Connections
+from .epochs import AFTER_ALL_EPOCHS
 from .errors import KeyUnknown, NotSent, SwarmError
 from .operations import OPERATIONS, http_call
 from .outcomes import IDEMPOTENT_WRITES, Tries, is_denial, is_in_doubt, is_refusal, unknown, was_not_accepted
@@ -251,7 +252,7 @@ class Members:
 
     def _check_key_known(self, server: str, headers: dict[str, str], timeout: float) -> None:
         """Tests the key with a read, so that a member that does not know it never leaves a write's outcome unknown."""
-        path, _ = http_call(OPERATIONS["list_epochs"], {"after": 0})
+        path, _ = http_call(OPERATIONS["list_epochs"], {"after": AFTER_ALL_EPOCHS})
         try:
             with while_waiting(None):
                 self._connections[server].send(path, None, headers, timeout, once=False)

@@ -8,8 +8,9 @@ from typing import cast
 
 from .answers import Decision, Json
 from .decisions import check_envelope, proven_value
-from .epochs import EpochPin, Epochs
+from .epochs import EpochPin
 from .errors import SwarmError, VerificationError, must, well_formed
+from .known_epochs import KnownEpochs
 from .members import Members
 from .values import opened
 
@@ -25,15 +26,15 @@ class Proofs:
     def __init__(self, members: Members, genesis: Json | None, pin: EpochPin | None = None) -> None:
         self._members, self._genesis, self._pin = members, genesis, pin
         self._lock = threading.Lock()
-        self._epochs: Epochs | None = None
+        self._epochs: KnownEpochs | None = None
 
     @property
-    def epochs(self) -> Epochs:
+    def epochs(self) -> KnownEpochs:
         """The verified epochs. All threads share them, so that every thread knows when an epoch has ended."""
         with self._lock:
             if self._epochs is None:
                 call = self._members.call
-                self._epochs = Epochs(
+                self._epochs = KnownEpochs(
                     self._genesis or {}, fetch=lambda after: call("list_epochs", {"after": after}), pin=self._pin
                 )
             return self._epochs

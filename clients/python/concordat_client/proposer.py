@@ -13,7 +13,7 @@ from .deadlines import renewed_deadline
 from .ed25519 import Key
 from .encoding import base64url
 from .envelope import Request, client_name, create_request, sign_envelope
-from .epochs import swarm_id_of
+from .epochs import AFTER_ALL_EPOCHS, swarm_id_of
 from .errors import SwarmError, VerificationError
 from .members import Members
 from .moment import now
@@ -132,7 +132,7 @@ class Proposer:
         if token == self._checked_token or len(required) > self._genesis["f"]:
             return
         try:
-            self._members.call("list_epochs", {"after": self._proofs.known_epoch}, timeout=min(3, timeout / 3))
+            self._members.call("list_epochs", {"after": AFTER_ALL_EPOCHS}, timeout=min(3, timeout / 3))
         except SwarmError as failed:
             if failed.status == 401:
                 raise

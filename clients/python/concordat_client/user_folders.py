@@ -66,6 +66,14 @@ def state_folder() -> Path:
     return _xdg_folder("XDG_STATE_HOME", _system_home(), ".local/state", MOVE_STATE)
 
 
+def cache_folders() -> list[Path]:
+    """Returns the possible cache directories, the preferred one first. The last needs no home directory."""
+    folders = [Path(setting("XDG_CACHE_HOME"), "concordat"), expand_home("~/.cache/concordat")]
+    if os.name == "posix":
+        folders.append(Path(setting("TMPDIR") or "/tmp", f"concordat-{os.getuid()}"))
+    return [folder for folder in folders if folder and folder.is_absolute()]
+
+
 @contextlib.contextmanager
 def keeping(what: str, folder: Path, remedy: str) -> Iterator[None]:
     """Adds the cause and the remedy to an OSError in a directory that the user did not choose."""

@@ -31,11 +31,11 @@ def executing(result_of: Callable[[Any], Any]) -> Callable[[Call], Any]:
     return lambda call: results(call, result_of(call.values[0]))
 
 
-def checkpoint(sequence: int, state_digest: bytes, after: Epoch | None = None) -> dict[str, Any]:
+def checkpoint(sequence: int, state_digest: bytes, after: Epoch | None = None, epoch: Epoch = EPOCH) -> dict[str, Any]:
     boundary, table_hash = (sequence, after.hash) if after else (0, bytes(32))
     digest = H("checkpoint", u64(sequence) + state_digest + u64(boundary) + table_hash)
     signatures = [
-        {"node_id": name, "signature": base64url(key.sign(EPOCH.statement("checkpoint", place, 0, sequence, digest)))}
+        {"node_id": name, "signature": base64url(key.sign(epoch.statement("checkpoint", place, 0, sequence, digest)))}
         for place, (name, key) in enumerate(SIGNERS[:3])
     ]
     content = {"state_digest": state_digest.hex(), "boundary": boundary, "next_table_hash": table_hash.hex()}

@@ -6,7 +6,7 @@ from unittest import mock
 from concordat_client import Key, VerificationError, verify_ballot, verify_decision
 from concordat_client.decisions import proven_value
 from concordat_client.ed25519 import BASE, NEUTRAL, L, Multiples, P, add, encode, signed_by, times
-from concordat_client.epochs import Epochs
+from concordat_client.known_epochs import KnownEpochs
 
 from .fakes import golden
 
@@ -85,7 +85,7 @@ class GoldenFiles(unittest.TestCase):
         chain, forged, certificate = golden("epochs"), golden("epochs"), golden("decision-epoch-1")
         del forged["changes"][0]["checkpoint"]["signatures"][1:]
         fetch = mock.Mock(side_effect=[{**chain, "changes": []}, forged, chain])
-        epochs = Epochs(golden("genesis"), fetch=fetch)
+        epochs = KnownEpochs(golden("genesis"), fetch=fetch)
         self.assertRaisesRegex(VerificationError, "no epoch chain", proven_value, epochs, certificate)
         self.assertRaisesRegex(VerificationError, "less than a quorum", proven_value, epochs, certificate)
         self.assertEqual([proven_value(epochs, certificate) for _ in range(2)], [b'"c"'] * 2)

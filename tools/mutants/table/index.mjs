@@ -20,6 +20,7 @@ import { CONTEXTS } from './contexts.mjs';
 import { DEPLOYMENTS } from './deployments.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
+import { EPOCH_CACHE } from './epoch-cache.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { KEY_ACCESS } from './key-access.mjs';
 import { REPLACED_KEYS } from './replaced-keys.mjs';
@@ -164,6 +165,7 @@ export const MUTANTS = [
   ...SUSPENSION,
   ...LOCK_REQUESTS,
   ...EPOCH_CONFIRMATION,
+  ...EPOCH_CACHE,
   ...UNORDERED_READS,
   ...ADMITTED_CLIENTS,
   ...KEEP_ALIVES,

@@ -2,9 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { type AnswerOf } from '@concordat/api';
 import { VOTE_SEED_BYTES } from '@concordat/ballots';
 import { verifyBallotPaper, voteFor } from '@concordat/client';
+import { oldestEpochOf } from '@concordat/client/internal';
 import { signatureSuite, type StoredKey } from '@concordat/crypto';
 import { ballotCastBytes, equalBytes, toBase64Url, type Genesis } from '@concordat/protocol';
-import { CliError, EXIT, fetchChain, primitivesOf, usageError, type HttpApi } from '@concordat/tooling';
+import { CliError, EXIT, fetchEpochs, primitivesOf, usageError, type HttpApi } from '@concordat/tooling';
 import { refusedBallot } from './check-record';
 
 /** A voter's key and choice, and the genesis that the voter trusts. */
@@ -32,7 +33,8 @@ export async function castVote(
   { ballot: id, paper }: AnswerOf<'get_ballot'>,
   { genesis, key, choice, reason, mayBeSeen }: Voting,
 ): Promise<AnswerOf<'get_ballot'>> {
-  const opened = verifyBallotPaper(paper, genesis, primitivesOf(genesis), { chain: await fetchChain(api, genesis) });
+  const epochs = await fetchEpochs(api, genesis, { since: oldestEpochOf(paper) });
+  const opened = verifyBallotPaper(paper, genesis, primitivesOf(genesis), { epochs });
   if (!opened.holds) throw refusedBallot(id, opened.reason);
   if (opened.ballot !== id) throw refusedBallot(id, `the member returned ballot ${opened.ballot} instead`);
   const { question, terms, digest } = opened;

@@ -1,18 +1,16 @@
-import { fetchEpochChain } from '@concordat/client';
 import type { StateClient } from '@concordat/client/internal';
 import { type Epochs, operatorThresholdOf } from '@concordat/protocol';
-import { CliError, epochsIn, EXIT, primitivesOf, readGenesisFile } from '@concordat/tooling';
+import { CliError, EXIT, fetchEpochs, readGenesisFile } from '@concordat/tooling';
 import { apiOf } from '../member-api';
 import { type ServerOptions, type Session } from '../session';
 
 const THRESHOLD_TIMEOUT_MS = 3_000;
 
-/** Fetches and verifies the epochs, at least up to one that a quorum has confirmed. */
-export async function currentEpochs(swarm: StateClient, genesisFile: string): Promise<Epochs> {
+/** Fetches and verifies the newest epochs and all from `since` on, at least up to one that a quorum has confirmed. */
+export async function currentEpochs(swarm: StateClient, genesisFile: string, since = Infinity): Promise<Epochs> {
   const genesis = readGenesisFile(genesisFile);
   const { epoch } = await swarm.confirmedEpoch();
-  const chain = await fetchEpochChain((after) => swarm.call('list_epochs', { after }), genesis, primitivesOf(genesis));
-  const epochs = epochsIn(chain, genesis);
+  const epochs = await fetchEpochs(swarm, genesis, { since });
   if (epochs.newest.epoch >= epoch) return epochs;
   throw new CliError(
     EXIT.unreachable,

@@ -52,7 +52,7 @@ export async function keepingGuards(
   if (change.remove === undefined && !raisesThreshold(change)) return change;
   // Above 1, no signed appointment is valid, and all operators must arrive at the same change.
   if ((await swarm.changes.list({ timeoutMs: options.timeoutMs })).threshold > 1) return change;
-  const { all, newest } = await currentEpochs(swarm, options.genesis);
+  const { all, newest } = await currentEpochs(swarm, options.genesis, 0);
   const { verifySignature: verify } = primitivesOf(readGenesisFile(options.genesis));
   const basis = { ...newest.table, ...swarmOf(options.genesis), verify };
   const problemOf = (appointment: SignedAppointment): string | undefined =>

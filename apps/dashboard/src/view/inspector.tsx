@@ -7,15 +7,9 @@ import { Readable } from './parts';
 type Verdict = Awaited<ReturnType<typeof check>>;
 
 async function check(id: string) {
-  const [answer, trust, { verify }] = await Promise.all([
-    ask('get_page_proposal', { proposal_id: id }),
-    ask('get_page_trust', {}),
-    import('../verify'),
-  ]);
+  const [answer, { verify }] = await Promise.all([ask('get_page_proposal', { proposal_id: id }), import('../verify')]);
   const decision = answer.status === 'decided' ? answer : undefined;
-  const startMs = performance.now();
-  const verdict = verify(decision?.certificate, trust);
-  return { decision, verdict, tookMs: performance.now() - startMs };
+  return { decision, ...(await verify(decision?.certificate, ask)) };
 }
 
 function Proof({ decision, verdict, tookMs }: Verdict) {

@@ -131,11 +131,10 @@ class EpochSurvey:
         return self._members.call_at(server, name, fields, ANSWER_SECONDS)
 
     def _learn_from(self, server: str) -> None:
-        epochs, after = self._proofs.epochs, -1
-        while after < epochs.known.number:
-            after = epochs.known.number
-            epochs.extend(after, self._call(server, "list_epochs", after=after))
+        def on_chain() -> None:
             self.has_answer = True
+
+        self._proofs.epochs.learn_from(lambda after: self._call(server, "list_epochs", after=after), on_chain)
 
     def _ask_to_confirm(self, server: str, nonce: bytes) -> None:
         response, epochs = self._call(server, "confirm_epoch", nonce=nonce.hex()), self._proofs.epochs

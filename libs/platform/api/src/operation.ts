@@ -65,8 +65,8 @@ export interface Operation {
   /** The fields of a POST that are sent in the query. */
   readonly query?: readonly string[];
   /**
-   * If set, the operation ignores any query string, because process supervisors and released clients may send one.
-   * Other operations reject unknown query parameters.
+   * If set, the operation ignores unknown query parameters, because process supervisors and released clients may send
+   * some. Other operations reject them.
    */
   readonly ignoresQuery?: true;
   /**

@@ -24,6 +24,7 @@ export { createShareAdder, createShareSigner, readBlsKeys } from './bls/aggregat
 export { verifierPrimitives } from './verifier-primitives';
 export { loadBlsCommittee } from './bls/committee';
 export { isBlsRefusal } from './bls/refusal';
+export { isOwnerWritableOnly, userCaches, writableUserCache } from './user-cache';
 export { configFolder, expandHome, homeFolder, stateFolder, systemHome } from './user-folders';
 export { ensureKeyFile, userKeyFile } from './user-key';
 export { RecentCache } from './recent-cache';

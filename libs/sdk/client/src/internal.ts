@@ -14,6 +14,8 @@ export { createStateClient, type StateClient } from './swarm/state-client';
 export { pendingMessage } from './changes/approvals';
 export { type OperatorEnvelope, OperatorEnvelopes, UNWATCHED_OPERATIONS } from './decisions/operator-envelopes';
 export { provenEpochs } from './epochs/epoch-chain';
+export { fileEpochStore } from './epochs/file-epoch-store';
+export { KnownEpochs, oldestEpochOf } from './epochs/known-epochs';
 export {
   addSuccessionSignature,
   draftSuccession,

@@ -1,5 +1,6 @@
 import {
   CertificateError,
+  EPOCH_AGE_MAX,
   fetchEpochChain,
   verifyDecision,
   verifyDecisionText,
@@ -9,6 +10,7 @@ import {
   type EpochChainJson,
   type VerifierPrimitives,
 } from '@concordat/client';
+import { fileEpochStore, KnownEpochs } from '@concordat/client/internal';
 import { verifierPrimitives } from '@concordat/crypto';
 import { type Epochs, type Genesis } from '@concordat/protocol';
 import { CliError, EXIT } from './errors';
@@ -46,6 +48,34 @@ export async function fetchChain(api: HttpApi, genesis: Genesis, maxEpochAge?: n
   } catch (thrown) {
     if (thrown instanceof CertificateError) throw refusedChain(thrown.message);
     throw thrown;
+  }
+}
+
+/** A member, or a client of several members. */
+interface EpochSource {
+  call(name: 'list_epochs', request: { readonly after: number }): Promise<unknown>;
+}
+
+/**
+ * Returns a member's newest epochs, and all from `since` on. It relies on the user's epoch cache, so an audit uses
+ * `fetchChain` instead. Rejects with a CliError if the chain is invalid.
+ */
+export async function fetchEpochs(
+  source: EpochSource,
+  genesis: Genesis,
+  { since = Infinity, maxEpochAge = EPOCH_AGE_MAX }: { readonly since?: number; readonly maxEpochAge?: number } = {},
+): Promise<Epochs> {
+  const known = new KnownEpochs({ genesis, primitives: primitivesOf(genesis), epochStore: fileEpochStore() });
+  const ask = (after: number): Promise<unknown> => source.call('list_epochs', { after });
+  try {
+    await known.learnFrom(ask, () => {
+      const { epoch } = known.epochs.newest;
+      if (epoch > maxEpochAge)
+        throw refusedChain(`the trusted epoch 0 is ${epoch} epochs old, but the limit is ${maxEpochAge}`);
+    });
+    return await known.since(since, ask);
+  } catch (thrown) {
+    throw thrown instanceof CertificateError ? refusedChain(thrown.message) : thrown;
   }
 }
 

@@ -20,7 +20,7 @@ export {
   type ContextMember,
   type SwarmContext,
 } from './context-file';
-export { checkDecision, checkDecisionText, epochsIn, fetchChain, primitivesOf } from './decision-check';
+export { checkDecision, checkDecisionText, epochsIn, fetchChain, fetchEpochs, primitivesOf } from './decision-check';
 export { inSignedOrder, withoutControls } from './displayed-text';
 export {
   CliError,
@@ -47,7 +47,7 @@ export { checkSnapshotStart, keepSnapshot, type SnapshotStart } from './snapshot
 export { cellText, oneLine, renderFields, shortened } from './table';
 export { FollowedVoter } from './followed-voter';
 export { follow, pagesOf, waitingFor } from './ticket-following';
-export { userCaches, writableUserCache } from './user-cache';
+export { userCaches, writableUserCache } from '@concordat/crypto';
 export { makeFile, replaceFile, type FileOwner } from './whole-file';
 export { withArguments } from './ticket-arguments';
 export { withEqual } from './ticket-comparison';

@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { type AnswerOf } from '@concordat/api';
+import { oldestEpochOf } from '@concordat/client/internal';
 import { DAY_MS } from '@concordat/protocol';
 import {
   EXIT,
-  fetchChain,
+  fetchEpochs,
   messageOf,
   readBallot,
   readChain,
@@ -172,8 +173,10 @@ async function tally(
     progress.update(`${votes} of ${voters} have voted`);
   const isReady = ({ status }: AnswerOf<'get_ballot'>): boolean => status === 'tallied';
   await waitForBallot(api, id, isReady, { timeoutMs, onState }).finally(() => progress.stop());
-  const record = JSON.stringify(await api.call('get_ballot_record', { ballot: id }), undefined, 2);
-  const verdict = checkRecord(record, genesis, { chain: await fetchChain(api, genesis) });
+  const fetched = await api.call('get_ballot_record', { ballot: id });
+  const epochs = await fetchEpochs(api, genesis, { since: oldestEpochOf(fetched) });
+  const record = JSON.stringify(fetched, undefined, 2);
+  const verdict = checkRecord(record, genesis, { epochs });
   if (!verdict.holds) throw refusedBallot(id, verdict.reason);
   if (verdict.ballot !== id) throw refusedBallot(id, `the member returned ballot ${verdict.ballot} instead`);
   if (out !== undefined) write(out, record);

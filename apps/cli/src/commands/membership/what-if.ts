@@ -14,9 +14,8 @@ import {
 } from '@concordat/protocol';
 import {
   CliError,
-  epochsIn,
   EXIT,
-  fetchChain,
+  fetchEpochs,
   readGenesisFile,
   renderTable,
   usageError,
@@ -141,7 +140,7 @@ async function tableOf(
   const { epoch, next_epoch: next, node_statuses: nodes } = await api.call('get_cluster_status');
   const idle = new Set(nodes.filter(isIdle).map((node) => node.node_id));
   if (next !== null) return { table: decodeEpochTable(fromBase64Url(next.table)), pending: true, idle };
-  const current = epochsIn(await fetchChain(api, genesis, maxEpochAge), genesis).of(epoch as Epoch);
+  const current = (await fetchEpochs(api, genesis, { since: epoch, maxEpochAge })).of(epoch as Epoch);
   if (current === undefined)
     throw new CliError(EXIT.no, 'EPOCH_UNKNOWN', `the member did not return the member table of epoch ${epoch}.`);
   return { table: current.table, pending: false, idle };

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { namedOperators, OPERATORS_MAX } from '@concordat/protocol';
 import { checkQuorum, type PartyChange, partyChange, PartyFolder, tableAfter } from '@concordat/provisioning';
-import { epochsIn, type ExitCode, fetchChain } from '@concordat/tooling';
+import { type ExitCode, fetchEpochs } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
@@ -48,7 +48,7 @@ async function approve(options: ChangeOptions, session: Session): Promise<ExitCo
   const folder = PartyFolder.open(options.dir);
   const genesis = folder.genesis();
   const api = apiOf(options, session);
-  const { table } = epochsIn(await fetchChain(api, genesis), genesis).newest;
+  const { table } = (await fetchEpochs(api, genesis)).newest;
   const change = partyChange(folder, table, options);
   const changed = tableAfter(table, change);
   if (options.force !== true) {

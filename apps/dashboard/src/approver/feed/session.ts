@@ -1,4 +1,4 @@
-import { Proofs } from '@concordat/client/proofs';
+import { AFTER_ALL_EPOCHS, browserEpochStore, Proofs } from '@concordat/client/proofs';
 import { portablePrimitives } from '@concordat/crypto/portable';
 import { type Digest, genesisFromJson, protocolOf, swarmId as swarmIdOf } from '@concordat/protocol';
 import {
@@ -36,14 +36,13 @@ const randomBytes = (length: number): Uint8Array => crypto.getRandomValues(new U
 
 /** Fetches the genesis, and rejects unless it is that of the passkey's swarm. */
 export async function openSession(server: Server, identity: Identity): Promise<Session> {
-  const genesis = genesisFromJson((await server('get_approver_trust', {})).genesis);
+  const genesis = genesisFromJson((await server('get_approver_trust', { after: AFTER_ALL_EPOCHS })).genesis);
   const primitives = portablePrimitives(genesis.table.signatureScheme);
   const { hash, verifySignature: verify } = primitives;
   const swarmId = swarmIdOf(hash, genesis);
   if (!isHandleOf(swarmId, identity.userHandle)) throw new ProblemError('other_swarm');
   const proofs = new Proofs(
-    genesis,
-    primitives,
+    { genesis, primitives, epochStore: browserEpochStore },
     async (after) => (await server('get_approver_trust', { after })).epochs,
   );
 

@@ -1,11 +1,12 @@
 import { TIMEOUT_MS } from '@concordat/api';
 import { type DecisionProof } from '@concordat/client';
+import { oldestEpochOf } from '@concordat/client/internal';
 import { type Genesis } from '@concordat/protocol';
 import {
   checkDecision,
   CliError,
   EXIT,
-  fetchChain,
+  fetchEpochs,
   messageOf,
   type HttpApi,
   type ProposalState,
@@ -107,7 +108,8 @@ export async function decideFirst<Asked extends { readonly url: string }>(
 async function decideAt(api: HttpApi, genesis: Genesis, timeoutMs: number): Promise<FirstDecision> {
   const state = await api.decide({ value: FIRST_VALUE, category: 'strategy_change', timeout_ms: timeoutMs });
   if (state.status !== 'decided') throw new NotDecided(state);
-  const verdict = checkDecision(state.certificate, genesis, { chain: await fetchChain(api, genesis) });
+  const epochs = await fetchEpochs(api, genesis, { since: oldestEpochOf(state.certificate) });
+  const verdict = checkDecision(state.certificate, genesis, { epochs });
   if (verdict.holds) return { state, proof: verdict };
   const message = `the certificate of the first proposal ${state.proposal_id} is invalid: ${verdict.reason}.`;
   throw new CliError(EXIT.no, 'CERTIFICATE_REFUSED', message);

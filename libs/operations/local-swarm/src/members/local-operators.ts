@@ -4,9 +4,8 @@ import { genesisToJson, operatorThresholdOf, type EpochTable, type TableChange }
 import {
   ChangeRequester,
   CliError,
-  epochsIn,
   EXIT,
-  fetchChain,
+  fetchEpochs,
   messageOf,
   usageError,
   type RequestedChange,
@@ -59,8 +58,8 @@ export class LocalOperators {
   /** Returns the operators of the swarm's current epoch. Rejects with a CliError on failure. */
   static async of(access: LocalAccess): Promise<LocalOperators> {
     const { genesis } = access.state;
-    const chain = await fetchChain(memberApi(access.url, access.token), genesis);
-    return new LocalOperators(access, epochsIn(chain, genesis).newest.table);
+    const { newest } = await fetchEpochs(memberApi(access.url, access.token), genesis);
+    return new LocalOperators(access, newest.table);
   }
 
   /** Changes a member, in any protocol. Resolves with the first epoch that has the change, which may not have begun. */

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { added, text, texts, whole, openEnum, yesNo } from '../answer-fields';
 import { NOT_KNOWN } from '../errors';
 import { topic } from '../operation';
-import { fields, id } from '../request-fields';
+import { fields, id, integer } from '../request-fields';
 import { CHANGES } from './changes';
 import { LOG, WITNESSES } from './log';
 import { PROPOSALS } from './proposals';
@@ -88,9 +88,10 @@ export const PAGE = topic('The live page', ['page'], {
     }),
   },
   get_page_trust: {
-    summary: 'Returns the genesis and the epoch chain, against which the live page verifies certificates.',
+    summary: 'Returns the genesis, and the epoch chain after a given epoch, for verification in the live page.',
     ...read,
     http: 'GET /api/v1/page/trust',
+    request: fields({ after: integer(0).default(0) }),
     answer: z.object({ genesis: z.unknown(), epochs: z.unknown() }),
   },
   get_page_proposal: {

@@ -43,9 +43,9 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
   const answers = new PageAnswers(source);
   return {
     get_page: () => answers.all(),
-    get_page_trust: async () => ({
+    get_page_trust: async ({ after }) => ({
       genesis: genesisToJson(source.genesis),
-      epochs: await source.ask('cluster.epochs', {}),
+      epochs: await source.ask('cluster.epochs', { after }),
     }),
     get_page_proposal: (request) => answers.ofMembers('get_proposal', request),
     explain_page_proposal: (request) => answers.ofMembers('explain_proposal', request),

@@ -14,6 +14,9 @@ import { CertificateError, Fields } from '../json/json-fields';
 /** The `format` field of an epoch chain. */
 export const EPOCH_CHAIN_FORMAT = 'concordat.epochs.v1';
 
+/** The largest `after` of a request for an epoch chain. Its response contains no epoch. */
+export const AFTER_ALL_EPOCHS = Number.MAX_SAFE_INTEGER;
+
 /** One epoch change as JSON: the next member table, and the checkpoint that certifies it (Spec §7.7). */
 export interface EpochChangeJson {
   /** The member table of the new epoch. {@link epochTableFromJson} parses it. */

@@ -27,6 +27,19 @@ export interface EpochFollowerOptions {
  */
 const ASK_EVERY_MS = 250;
 
+/** Limits `fetch` to one run at a time, and one start per interval. The result resolves when the current run ends. */
+export function throttledFetch(fetch: () => Promise<void>, monotonicMs: () => number): () => Promise<void> {
+  let running: Promise<void> | undefined;
+  let startMs = -Infinity;
+  return () => {
+    if (running === undefined && monotonicMs() - startMs >= ASK_EVERY_MS) {
+      startMs = monotonicMs();
+      running = fetch().finally(() => (running = undefined));
+    }
+    return running ?? Promise.resolve();
+  };
+}
+
 /**
  * Tracks a swarm's epochs from the genesis on. It verifies each new epoch with the keys of the previous one (Spec
  * §7.7).
@@ -34,12 +47,12 @@ const ASK_EVERY_MS = 250;
 export class EpochFollower {
   /** All epochs that are verified so far. */
   readonly epochs: Epochs;
-  private asking: Promise<void> | undefined;
-  private askedMs = -Infinity;
+  private readonly fetch: () => Promise<void>;
   private failure: string | undefined;
 
   constructor(private readonly options: EpochFollowerOptions) {
     this.epochs = new Epochs(options.primitives.hash, options.genesis.table);
+    this.fetch = throttledFetch(() => this.askForAll(), options.monotonicMs);
   }
 
   /**
@@ -60,12 +73,7 @@ export class EpochFollower {
 
   /** Fetches newer epochs, at most every 250 ms. Call it when a message names an unknown epoch. Never rejects. */
   catchUp(): Promise<void> {
-    const { monotonicMs } = this.options;
-    if (this.asking === undefined && monotonicMs() - this.askedMs >= ASK_EVERY_MS) {
-      this.askedMs = monotonicMs();
-      this.asking = this.askForAll().finally(() => (this.asking = undefined));
-    }
-    return this.asking ?? Promise.resolve();
+    return this.fetch();
   }
 
   private async askForAll(): Promise<void> {

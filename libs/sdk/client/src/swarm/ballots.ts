@@ -125,7 +125,7 @@ export class SwarmBallots {
 
   private async check(record: unknown, ballot: string): Promise<BallotProof> {
     const { genesis, primitives } = this.trust;
-    const verdict = verifyBallot(record, genesis, primitives, await this.proofs.acrossNewest());
+    const verdict = verifyBallot(record, genesis, primitives, await this.proofs.acrossNewest(record));
     if (verdict.holds && verdict.ballot === ballot) return verdict;
     throw new UnprovenError(
       `the record of ${ballot} is invalid: ${verdict.holds ? 'it belongs to another ballot' : verdict.reason}`,
@@ -138,7 +138,7 @@ export class SwarmBallots {
     for (let polls = 1; ; polls++) {
       const { paper, status } = await call(this.link, 'get_ballot', { ballot }, options);
       if (paper !== undefined) {
-        const opened = verifyBallotPaper(paper, genesis, primitives, await this.proofs.acrossNewest());
+        const opened = verifyBallotPaper(paper, genesis, primitives, await this.proofs.acrossNewest(paper));
         if (opened.holds && opened.ballot === ballot) return opened;
         throw new UnprovenError(
           `the paper of ${ballot} is invalid: ${opened.holds ? 'it belongs to another ballot' : opened.reason}`,

@@ -1,5 +1,6 @@
 import { portableClientSigner, portablePrimitives } from '@concordat/crypto/portable';
 import { genesisFromJson } from '@concordat/protocol';
+import { browserEpochStore } from '../epochs/browser-epoch-store';
 import { checkedPin, type EpochPin } from '../epochs/epoch-pin';
 import { HttpLink } from './links/http-link';
 import type { OpenSocket, SocketLike } from './live-frames';
@@ -55,6 +56,6 @@ export function connect(options: BrowserConnectOptions): SwarmClient {
   return new SwarmClient({
     link,
     confirmsAtOnce: true,
-    trust: { genesis, pin, primitives, signer, clientId, ...sessions },
+    trust: { genesis, pin, primitives, epochStore: browserEpochStore, signer, clientId, ...sessions },
   });
 }

@@ -91,13 +91,14 @@ export class EpochSurvey {
     return this.link.addresses?.() ?? [this.link];
   }
 
-  private async learnFrom(address: MemberAddress): Promise<void> {
-    for (let after = this.proofs.epochs.newest.epoch; ; after = this.proofs.epochs.newest.epoch) {
-      this.proofs.learn(await call(address, 'list_epochs', { after }, this.options));
-      this.hasAnswer = true;
-      this.onAnswer();
-      if (this.proofs.epochs.newest.epoch === after) return;
-    }
+  private learnFrom(address: MemberAddress): Promise<void> {
+    return this.proofs.learnFrom(
+      (after) => call(address, 'list_epochs', { after }, this.options),
+      () => {
+        this.hasAnswer = true;
+        this.onAnswer();
+      },
+    );
   }
 
   private async askToConfirm(address: MemberAddress, nonce: Digest): Promise<void> {

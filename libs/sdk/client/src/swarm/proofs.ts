@@ -1,34 +1,43 @@
-import type { Epochs, Genesis } from '@concordat/protocol';
-import { type AcrossEpochs, verifyEpochChain } from '../epochs/epoch-chain';
-import type { EpochChainJson } from '../epochs/epoch-chain-format';
-import { EpochFollower } from '../epochs/epoch-follower';
+import type { Epochs } from '@concordat/protocol';
+import type { AcrossEpochs, AskForChanges } from '../epochs/epoch-chain';
+import { throttledFetch } from '../epochs/epoch-follower';
 import { type EpochPin, pinErrorOf } from '../epochs/epoch-pin';
-import type { CertificateError } from '../json/json-fields';
-import type { VerifierPrimitives } from '../verifier';
+import { type EpochTrust, KnownEpochs, oldestEpochOf } from '../epochs/known-epochs';
+import { CertificateError } from '../json/json-fields';
 import { verifyDecision, type DecisionProof } from '../decisions/verify-decision';
 import { UnprovenError } from './errors';
 
+// This file is also the entry point of the pages.
+export { browserEpochStore } from '../epochs/browser-epoch-store';
+export { AFTER_ALL_EPOCHS } from '../epochs/epoch-chain-format';
+
+function throwAsUnproven(thrown: unknown): never {
+  throw thrown instanceof CertificateError
+    ? new UnprovenError(`the epoch chain is invalid: ${thrown.message}`)
+    : thrown;
+}
+
 /** Verifies members' responses against the trusted genesis, and tracks the epochs that follow it. */
 export class Proofs {
-  private readonly follower: EpochFollower;
+  private readonly known: KnownEpochs;
+  private readonly pin: EpochPin | undefined;
+  private readonly catchUp = throttledFetch(
+    () => this.known.learnFrom(this.ask).catch(() => undefined),
+    () => performance.now(),
+  );
 
   constructor(
-    private readonly genesis: Genesis,
-    private readonly primitives: VerifierPrimitives,
-    ask: (afterEpoch: number) => Promise<unknown>,
-    private readonly pin?: EpochPin,
+    private readonly trust: EpochTrust,
+    private readonly ask: AskForChanges,
   ) {
-    this.follower = new EpochFollower({
-      ...{ genesis, primitives, ask, monotonicMs: () => performance.now() },
-      onEpoch: () => undefined,
-      onFailed: () => undefined,
-    });
+    this.known = new KnownEpochs(trust);
+    this.pin = trust.pin;
   }
 
-  /** Fetches newer epochs, and resolves with all known epochs and the pin, as options for a verifier. */
-  async acrossNewest(): Promise<AcrossEpochs> {
-    await this.follower.catchUp();
-    return { epochs: this.epochs, pin: this.pin };
+  /** Fetches newer epochs and those that `signed` names. Resolves with them and the pin, as options for a verifier. */
+  async acrossNewest(signed: unknown): Promise<AcrossEpochs> {
+    await this.catchUp();
+    return { epochs: await this.epochsFor(signed), pin: this.pin };
   }
 
   /** The reason why the known epochs do not satisfy the pin, or undefined if they do or there is no pin. */
@@ -36,34 +45,28 @@ export class Proofs {
     return this.pin && pinErrorOf(this.epochs, this.pin);
   }
 
-  /**
-   * Verifies an epoch chain and adds the epochs that are not known yet. Throws if the chain is malformed or invalid.
-   */
-  learn(response: unknown): void {
-    const { epoch, table } = this.epochs.newest;
-    const changes = (response as EpochChainJson).changes.filter((change) => Number(change.table['epoch']) > epoch);
-    const chain = { ...(response as EpochChainJson), changes };
-    const verdict = verifyEpochChain(this.genesis, this.primitives, { chain, trustedTable: table });
-    if (!verdict.holds) throw new UnprovenError(`the epoch chain is invalid: ${verdict.reason}`);
-    for (const change of verdict.epochs.changesAfter(epoch, Infinity)) this.follower.learn(change);
+  /** Fetches the newer epochs of one member. Rejects with an UnprovenError if its epoch chain is invalid. */
+  learnFrom(ask: AskForChanges, onChain: () => void): Promise<void> {
+    return this.known.learnFrom(ask, onChain).catch(throwAsUnproven);
   }
 
   /** The epochs that are verified so far. Reading this sends no request. */
   get epochs(): Epochs {
-    return this.follower.epochs;
+    return this.known.epochs;
   }
 
   /** Fetches newer epochs if a response names an unknown one. Never rejects. */
   async reach(epoch: unknown): Promise<void> {
-    if (typeof epoch === 'number' && epoch > this.epochs.newest.epoch) await this.follower.catchUp();
+    if (typeof epoch === 'number' && epoch > this.epochs.newest.epoch) await this.catchUp();
   }
 
   /** Verifies a decision certificate. Rejects with an UnprovenError if it is invalid or belongs to another proposal. */
   async check(certificate: unknown, proposalId: string): Promise<DecisionProof> {
-    const { epochs } = this.follower;
+    const { genesis, primitives } = this.trust;
     const { epoch } = (certificate ?? {}) as { readonly epoch?: unknown };
     await this.reach(epoch);
-    const verdict = verifyDecision(certificate, this.genesis, this.primitives, { epochs });
+    const epochs = await this.epochsFor(certificate);
+    const verdict = verifyDecision(certificate, genesis, primitives, { epochs });
     if (!verdict.holds) throw new UnprovenError(`the certificate of ${proposalId} is invalid: ${verdict.reason}`);
     if (verdict.epoch < (this.pin?.epoch ?? 0))
       throw new UnprovenError(`the certificate of ${proposalId} is from epoch ${verdict.epoch}, before the pinned one`);
@@ -71,5 +74,9 @@ export class Proofs {
     if (pinError !== undefined) throw new UnprovenError(pinError.message);
     if (verdict.proposal_id === proposalId) return verdict;
     throw new UnprovenError(`the certificate belongs to ${verdict.proposal_id}, not to ${proposalId}`);
+  }
+
+  private epochsFor(signed: unknown): Promise<Epochs> {
+    return this.known.since(oldestEpochOf(signed), this.ask).catch(throwAsUnproven);
   }
 }

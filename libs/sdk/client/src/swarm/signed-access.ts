@@ -19,12 +19,7 @@ export interface SignedAccess {
 
 /** Assembles the parts of a client that has a genesis. They stop when `closed` aborts. */
 export function createSignedAccess(link: SwarmLink, trust: Trust, closed: AbortSignal): SignedAccess {
-  const proofs = new Proofs(
-    trust.genesis,
-    trust.primitives,
-    (after) => call(link, 'list_epochs', { after }, { signal: closed }),
-    trust.pin,
-  );
+  const proofs = new Proofs(trust, (after) => call(link, 'list_epochs', { after }, { signal: closed }));
   const submitter = new Submitter(link, trust, proofs);
   const nonces = noncesFrom(Date.now());
   const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed });

@@ -2,6 +2,7 @@ import type { AnswerOf } from '@concordat/api';
 import { ANSWER_MS } from '@concordat/api/routes';
 import { type Envelope, proposalId, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
+import { AFTER_ALL_EPOCHS } from '../epochs/epoch-chain-format';
 import type { DecisionCertificate } from '../decisions/decision-format';
 import { isInadmissible, type SubmitOptions } from './envelopes';
 import { NotDecidedError, UnprovenError } from './errors';
@@ -127,7 +128,7 @@ export class Submitter {
   private async checkToken({ timeoutMs }: SubmitOptions): Promise<void> {
     const options = { timeoutMs: Math.ceil(Math.max(1, Math.min(TRY_MS, timeoutMs / 3))) };
     try {
-      await call(this.link, 'list_epochs', { after: this.proofs.epochs.newest.epoch }, options);
+      await call(this.link, 'list_epochs', { after: AFTER_ALL_EPOCHS }, options);
     } catch (thrown) {
       if (!(thrown instanceof RefusedRequest && thrown.status === 401)) return;
       this.tokenCheck = undefined;

@@ -1,6 +1,7 @@
 import { type ClientSigner, createClientSigner, nativeHash, readKeyFile, signatureSuite } from '@concordat/crypto';
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { checkedPin, type EpochPin } from '../epochs/epoch-pin';
+import { fileEpochStore } from '../epochs/file-epoch-store';
 import type { VerifierPrimitives } from '../verifier';
 import { checkedClientId, type Trust } from './trust';
 
@@ -49,7 +50,15 @@ export function trustOf(genesis: Genesis, primitives: VerifierPrimitives, option
   const signerOf = (key = suite.generate().privateKey): ClientSigner =>
     createClientSigner({ suite, privateKey: key, hash: nativeHash, swarmId: id });
   const sessions = { createSession: () => signerOf(), isKeyShared: privateKey !== undefined };
-  return { genesis, pin, primitives, signer: signerOf(privateKey), clientId, ...sessions };
+  return {
+    genesis,
+    pin,
+    primitives,
+    epochStore: fileEpochStore(),
+    signer: signerOf(privateKey),
+    clientId,
+    ...sessions,
+  };
 }
 
 /** Returns the identity whose key the client proves to members. */

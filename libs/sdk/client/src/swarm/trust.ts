@@ -1,7 +1,5 @@
 import type { ClientSigner } from '@concordat/crypto';
-import type { Genesis } from '@concordat/protocol';
-import type { EpochPin } from '../epochs/epoch-pin';
-import type { VerifierPrimitives } from '../verifier';
+import type { EpochTrust } from '../epochs/known-epochs';
 
 /** Returns the option `clientId`. Throws a TypeError if it is invalid, or has no `privateKey` to describe. */
 export function checkedClientId(options: {
@@ -16,11 +14,7 @@ export function checkedClientId(options: {
 }
 
 /** A client's trusted genesis and its identity. */
-export interface Trust {
-  readonly genesis: Genesis;
-  readonly primitives: VerifierPrimitives;
-  /** The oldest epoch whose signatures are accepted. */
-  readonly pin?: EpochPin | undefined;
+export interface Trust extends EpochTrust {
   /** Signs the client's proposals and votes. */
   readonly signer: ClientSigner;
   /** The client's id, if `signer` has a key that replaces an earlier one. */

@@ -45,6 +45,7 @@ import {
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
+import type { EpochStore } from '../epochs/epoch-cache';
 import type { EpochPin } from '../epochs/epoch-pin';
 import { keyProof, type KeyProof } from '../state/key-proof';
 import { UnreachableError } from '../swarm/errors';
@@ -109,6 +110,8 @@ export class StateLink implements SwarmLink {
   answersUnordered = false;
   /** The epoch in which the members sign. */
   epoch = 0;
+  /** The store of the clients that `client` creates. */
+  epochStore: EpochStore | undefined;
   /** How far log time is ahead of the clock. */
   aheadMs = 0;
   private current = 0;
@@ -150,7 +153,13 @@ export class StateLink implements SwarmLink {
     };
     return new SwarmClient({
       link: this,
-      trust: { genesis: this.history.genesis, pin, primitives: verifierPrimitives('ed25519'), ...keys },
+      trust: {
+        genesis: this.history.genesis,
+        pin,
+        epochStore: this.epochStore,
+        primitives: verifierPrimitives('ed25519'),
+        ...keys,
+      },
     });
   }
 

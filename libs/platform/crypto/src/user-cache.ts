@@ -1,8 +1,8 @@
-import { accessSync, constants, existsSync, lstatSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, lstatSync, mkdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
-import { homeFolder } from '@concordat/crypto';
-import { normalizeText } from '@concordat/service/given';
+import { normalizeText } from '@concordat/protocol';
+import { homeFolder } from './user-folders';
 
 type Env = Readonly<NodeJS.ProcessEnv>;
 
@@ -39,18 +39,21 @@ function isSafeParent(folder: string): boolean {
   return isSafe && (dirname(folder) === folder || isSafeParent(dirname(folder)));
 }
 
+/** Returns true if this user owns a file or directory, and no other user can write to it. */
+export const isOwnerWritableOnly = ({ uid, mode }: Stats): boolean =>
+  USER === undefined || (uid === USER && (mode & (GROUP_WRITES | OTHERS_WRITE)) === 0);
+
 /**
  * Returns the directory's real path if no other user can write to it, and undefined otherwise. This matters because
- * programs in the cache are executed.
+ * programs in the cache are executed, and its epoch records are trusted.
  */
 function privatePath(folder: string): string | undefined {
   try {
     const real = realpathSync(folder);
     if (USER === undefined) return real;
     const stats = statSync(real);
-    const isOwn = stats.isDirectory() && stats.uid === USER && lstatSync(folder).uid === USER;
-    const isClosed = (stats.mode & (GROUP_WRITES | OTHERS_WRITE)) === 0;
-    return isOwn && isClosed && isSafeParent(dirname(real)) ? real : undefined;
+    const isOwn = stats.isDirectory() && isOwnerWritableOnly(stats) && lstatSync(folder).uid === USER;
+    return isOwn && isSafeParent(dirname(real)) ? real : undefined;
   } catch {
     return undefined;
   }
