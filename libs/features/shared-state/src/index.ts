@@ -67,6 +67,7 @@ export { splitArguments } from './tickets/split-arguments';
 export {
   type Ask,
   type EqualTickets,
+  type ListTickets,
   type TicketFilter,
   type TicketOperation,
   type TicketOutcomes,

@@ -45,6 +45,7 @@ export const SPACES = {
   version: 0x76,
   retention: 0x77,
   halt: 0x78,
+  voted: 0x7a,
 } as const;
 export type Space = keyof typeof SPACES;
 

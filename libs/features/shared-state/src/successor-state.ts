@@ -41,6 +41,7 @@ const INHERITED: readonly Space[] = [
   'ticketGroup',
   'ranAction',
   'shrinkable',
+  'voted',
   'keyRecord',
   'recordExpiry',
 ];

@@ -32,7 +32,7 @@ function clientFields(request: StateOperation, idOf: IdOf): object | undefined {
     case 'get_quotas':
       return { client: request.client && idOf(request.client) };
     case 'list_tickets':
-      return { party: request.party && idOf(request.party) };
+      return { party: request.party && idOf(request.party), voter: request.voter && idOf(request.voter) };
     default:
       return undefined;
   }

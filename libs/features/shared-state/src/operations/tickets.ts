@@ -277,6 +277,7 @@ export const TICKET_OPERATIONS = {
         limit: integer(1, BOUNDS.listed),
       },
     ],
+    added: { 5: { voter: clientIdText } },
     permission: 'anybody',
     restricted: 'filtered',
     read: 'unordered',

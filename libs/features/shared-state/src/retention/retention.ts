@@ -37,11 +37,19 @@ const CURSOR_KEY = storageKeyOf('retention', 'cursor');
 const NOTHING = new Uint8Array(0);
 /** The size of a ticket's entries in `dropping` and `shrinkable`. */
 const INDEX_BYTES = 58;
+/** The position in a key of `shrinkable` of the bytes that order a group's tickets. */
+const RANK_OFFSET = 9;
 /** The tickets of a group of this size are due at multiples of this interval. */
 const BUSY = { tickets: 1000, intervalMs: 600_000 };
 
 const shrinkablesOf = ({ id }: Group): Writer => inSpace('shrinkable').u64(id);
-const shrinkableKey = (group: Group, id: number): Uint8Array => shrinkablesOf(group).u64(id).bytes();
+
+/** Tickets with votes sort last, so that automatic approvals cannot displace them. An id never uses its first byte. */
+function shrinkableKey(group: Group, { id, votes }: Ticket): Uint8Array {
+  const storageKey = shrinkablesOf(group).u64(id).bytes();
+  storageKey[RANK_OFFSET] = Number(votes.length > 0);
+  return storageKey;
+}
 
 /** From protocol 5 on, shrinks ended tickets to records of their keys, and later deletes those (Spec §15.11). */
 export class Retention {
@@ -104,14 +112,14 @@ export class Retention {
     const findOldest = (group: Group): void => {
       const [first] = store.below(shrinkablesOf(group).bytes());
       if (first === undefined) oldest.delete(group);
-      else oldest.set(group, first[0].subarray(9));
+      else oldest.set(group, first[0].subarray(RANK_OFFSET));
     };
     for (const group of groups) if (policies.of(group.kind)?.shrink_early === true) findOldest(group);
     const hasAny = oldest.size > 0;
     for (let left = max; left > 0 && oldest.size > 0; left--) {
-      const [group, idBytes] = [...oldest].reduce((one, other) => (compareKey(one[1], other[1]) < 0 ? one : other));
-      const id = new Reader(idBytes).u64();
-      const dueAt = new Reader(store.tree.get(shrinkableKey(group, id)) ?? NOTHING).u64();
+      const [group, rank] = [...oldest].reduce((one, other) => (compareKey(one[1], other[1]) < 0 ? one : other));
+      const id = new Reader(Uint8Array.of(0, ...rank.subarray(1))).u64();
+      const dueAt = new Reader(store.tree.get(shrinkablesOf(group).raw(rank).bytes()) ?? NOTHING).u64();
       this.shrink(this.endedAt(droppingKey(dueAt, id), time), { isEarly: true });
       findOldest(group);
     }
@@ -178,22 +186,23 @@ export class Retention {
     return ended;
   }
 
-  /** Stores the time of a ticket's end. If the ticket has run, indexes it, and returns its group. */
+  /** Stores the time of a ticket's end, and indexes its votes. If it has run, indexes its action, and returns its group. */
   private adopt(ended: Ended): Group | undefined {
     const { ticket } = ended;
     const account = this.parts.registry.accountOf(ticket.id);
     const group = hasRun(ticket) ? this.groups.groupOf(account, ticket) : undefined;
     this.schedule(ended, account, group);
+    this.parts.registry.votes.add(ticket, account);
     if (group === undefined) return undefined;
     this.records.addRun(ticket, group);
     this.groups.change(group, { tickets: 1, shrinkableBytes: this.shrinkableBytes(ticket, account) });
     return group;
   }
 
-  private schedule({ ticket: { id }, dueAt, time, clock }: Ended, account: Account, group: Group | undefined): void {
+  private schedule({ ticket, dueAt, time, clock }: Ended, account: Account, group: Group | undefined): void {
     const { store } = this.parts;
-    store.set(droppingKey(dueAt, id), new Writer(16).u64(time).u64(clock).bytes(), account);
-    if (group !== undefined) store.set(shrinkableKey(group, id), new Writer(8).u64(dueAt).bytes(), account);
+    store.set(droppingKey(dueAt, ticket.id), new Writer(16).u64(time).u64(clock).bytes(), account);
+    if (group !== undefined) store.set(shrinkableKey(group, ticket), new Writer(8).u64(dueAt).bytes(), account);
   }
 
   private postpone(ended: Ended, dueAt: number): void {
@@ -211,7 +220,7 @@ export class Retention {
       const account = registry.accountOf(ticket.id);
       const group = this.groups.groupOf(account, ticket);
       const { keepMs, rememberMs } = this.periods.of(ticket);
-      store.remove(shrinkableKey(group, ticket.id), account);
+      store.remove(shrinkableKey(group, ticket), account);
       this.groups.change(group, { tickets: -1, shrinkableBytes: -this.shrinkableBytes(ticket, account) });
       if (isEarly || rememberMs > 0) this.records.add(ticket, group, clock, Math.max(keepMs, rememberMs));
       else this.records.removeRun(ticket, group);
@@ -221,7 +230,10 @@ export class Retention {
   }
 
   private shrinkableBytes(ticket: Ticket, account: Account): number {
-    return this.parts.registry.storedBytes(ticket, account) + INDEX_BYTES + RUN_BYTES - RECORD_BYTES;
+    const { registry } = this.parts;
+    return (
+      registry.storedBytes(ticket, account) + registry.votes.bytesOf(ticket) + INDEX_BYTES + RUN_BYTES - RECORD_BYTES
+    );
   }
 
   private firstFrom(storageKey: Uint8Array): Uint8Array | undefined {

@@ -93,6 +93,13 @@ export interface TicketFilter {
   readonly limit?: number;
 }
 
+/** Lists tickets, newest first. */
+export interface ListTickets extends TicketFilter {
+  readonly op: 'list_tickets';
+  /** Lists only tickets on which this approver or key has voted. Requires protocol 5. */
+  readonly voter?: string;
+}
+
 /** Finds the tickets of an action, and the started and unsure tickets of similar ones. Requires protocol 5. */
 export interface EqualTickets extends Tolerance {
   readonly op: 'equal_tickets';
@@ -141,7 +148,7 @@ export type TicketOperation =
   | { readonly op: 'get_ticket'; readonly ticket: number }
   | FindTicket
   | EqualTickets
-  | ({ readonly op: 'list_tickets' } & TicketFilter)
+  | ListTickets
   | { readonly op: 'get_policy'; readonly name: string; readonly version?: number }
   | { readonly op: 'list_policies'; readonly after?: string }
   | { readonly op: 'list_budgets' }

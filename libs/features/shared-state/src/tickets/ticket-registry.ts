@@ -8,9 +8,10 @@ import { ownerName } from '../ownership';
 import { full, type Failure } from '../results';
 import { UNRESTRICTED } from '../scopes/scope';
 import { TICKET_BOUNDS } from './bounds';
-import type { TicketFilter, TicketOutcomes } from './requests';
+import type { ListTickets, TicketFilter, TicketOutcomes } from './requests';
 import type { TicketParts } from './named-store';
 import { isFinal, type Ticket, type TicketState } from './types';
+import { VoteIndex } from './vote-index';
 
 /**
  * Returns a ticket's storage key. The id is inverted so that the newest ticket sorts first, because the tree iterates
@@ -52,6 +53,7 @@ export const ticketBytes = (ticket: Ticket): number =>
 const isRunning = ({ state }: Ticket): boolean => state === 'started' || state === 'unsure';
 
 function matches(ticket: Ticket, { state, kind, party }: TicketFilter): boolean {
+  if (state === 'open' && isFinal(ticket.state)) return false;
   if (
     (state !== undefined && state !== 'open' && ticket.state !== state) ||
     (kind !== undefined && ticket.kind !== kind)
@@ -67,6 +69,7 @@ function matches(ticket: Ticket, { state, kind, party }: TicketFilter): boolean 
  * are in `Lifecycle`.
  */
 export class TicketRegistry {
+  readonly votes: VoteIndex;
   private readonly openById = new Map<number, Ticket>();
   private readonly timedById = new Map<number, Timed>();
   private readonly endedByState = new Map<TicketState, number>();
@@ -79,6 +82,7 @@ export class TicketRegistry {
   private readonly waiting = new Map<string, Set<number>>();
 
   constructor(private readonly parts: TicketParts) {
+    this.votes = new VoteIndex(parts.store, this.openById);
     for (const [storageKey, votes] of parts.store.below(inSpace('open').bytes()))
       this.remember(this.stored(idAt(storageKey)), decodeJson(votes) as ExpiryVotes);
   }
@@ -141,17 +145,16 @@ export class TicketRegistry {
     return storageKey.length + (this.parts.store.tree.valueLength(storageKey) ?? 0) + ofKey + ofAccount;
   }
 
-  list(filter: TicketFilter, scope = UNRESTRICTED): TicketOutcomes['list_tickets'] {
+  list(filter: Omit<ListTickets, 'op'>, scope = UNRESTRICTED): TicketOutcomes['list_tickets'] {
     const { store } = this.parts;
-    const { state, before = Number.MAX_SAFE_INTEGER, limit = TICKET_BOUNDS.listed } = filter;
-    const space = state === 'open' || (state !== undefined && !isFinal(state)) ? 'open' : 'ticket';
+    const { before = Number.MAX_SAFE_INTEGER, limit = TICKET_BOUNDS.listed } = filter;
     const tickets: Ticket[] = [];
     let [next, resultBytes, steps] = [before, 0, 0];
-    for (const [storageKey, stored] of store.below(inSpace(space).bytes(), storageKeyIn(space, before - 1))) {
+    for (const [id, bytes] of this.candidates(filter, before)) {
       if (tickets.length >= limit || resultBytes > BOUNDS.answerBytes || steps >= TICKET_BOUNDS.scanSteps)
         return { tickets, next };
-      next = idAt(storageKey);
-      const [ticket, cost] = [this.stored(next), Math.ceil(stored.length / BYTES_PER_STEP)];
+      next = id;
+      const [ticket, cost] = [this.stored(next), Math.ceil(bytes / BYTES_PER_STEP)];
       [steps, store.steps] = [steps + cost, store.steps + cost];
       if (!matches(ticket, filter) || !scope.hasTicket(ticket)) continue;
       tickets.push(ticket);
@@ -242,13 +245,15 @@ export class TicketRegistry {
   }
 
   /** Deletes an ended ticket. `storageKey` is its entry in the key space `dropping`. */
-  delete({ id, kind, key }: Ticket, storageKey: Uint8Array): void {
+  delete(ticket: Ticket, storageKey: Uint8Array): void {
+    const { id, kind, key } = ticket;
     const { store } = this.parts;
     const account = this.accountOf(id);
     if (this.idWith(kind, key) === id) store.remove(keyIndexKey(kind, key), account);
     store.remove(storageKeyIn('ticket', id), account);
     store.remove(storageKey, account);
     store.remove(storageKeyIn('ticketAccount', id), account);
+    this.votes.remove(ticket, account);
   }
 
   /** Returns a ticket that must exist. */
@@ -256,6 +261,22 @@ export class TicketRegistry {
     const ticket = this.get(id);
     invariant(ticket !== undefined, 'a ticket that an index refers to must exist');
     return ticket;
+  }
+
+  /** Yields the tickets that a list must examine, newest first, each with the bytes that count as work. */
+  private *candidates(
+    { state, voter }: Omit<ListTickets, 'op'>,
+    before: number,
+  ): Generator<[id: number, bytes: number]> {
+    const { store } = this.parts;
+    if (voter !== undefined) {
+      for (const id of this.votes.idsOf(voter, before))
+        yield [id, store.tree.valueLength(storageKeyIn('ticket', id)) ?? 0];
+      return;
+    }
+    const space = state === 'open' || (state !== undefined && !isFinal(state)) ? 'open' : 'ticket';
+    for (const [storageKey, stored] of store.below(inSpace(space).bytes(), storageKeyIn(space, before - 1)))
+      yield [idAt(storageKey), stored.length];
   }
 
   private idWith(kind: string, key: string): number | undefined {
