@@ -186,6 +186,7 @@ const CONSTANT_MESSAGE = {
  * timeout based on the wall clock lasts an hour longer.
  */
 const TIME_STAMPS = [
+  'apps/dashboard/src/approver/feed/participants.ts',
   'apps/consensus-node/src/clocks/system-clock.ts',
   'libs/platform/service/src/guard/guard-standing.ts',
   'libs/platform/service/src/page/page-answers.ts',

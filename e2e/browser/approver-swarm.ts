@@ -1,3 +1,4 @@
+import { createHash, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '@concordat/until';
@@ -15,16 +16,31 @@ export const BROWSER_FLAGS = [
   '--ignore-certificate-errors',
 ];
 
+/** Also trusts the certificate of a party's running proxy. Chromium caches nothing from a server that it only tolerates. */
+export function trustingFlags(party: Party): string[] {
+  const key = new X509Certificate(party.read('proxy/node-0/tls.pem')).publicKey.export({ type: 'spki', format: 'der' });
+  return [
+    ...BROWSER_FLAGS,
+    `--ignore-certificate-errors-spki-list=${createHash('sha256').update(key).digest('base64')}`,
+  ];
+}
+
 const GUIDE = readFileSync(join(ROOT, 'docs/operating/approver-page.md'), 'utf8');
 const EXAMPLE = /```nginx\n([^`]+)```/.exec(GUIDE)?.[1] ?? '';
 
-/** Serves a party's page behind the nginx example of the docs. */
+const LOGS = 'access_log access.log; error_log error.log warn;';
+
+/** Returns the link of a new invitation. */
+export const invite = async (party: Party, name: string, url: string, more = ''): Promise<string> =>
+  /https:\S+/.exec(await party.run(`concordat party invite ${name} --url ${url} ${more}`))?.[0] ?? '';
+
+/** Serves a party's page behind the nginx example of the docs. The logs are in the party's directory `proxy`. */
 export async function servePage(party: Party): Promise<{ origin: string; stop: () => Promise<void> }> {
   const host = `approve.${party.name}.test`;
   const port = await freePort();
   const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))?.[1] ?? '';
   await party.run(`concordat provision --out proxy --nodes 1 --host ${host}`);
-  const site = EXAMPLE.replace('listen 443', `listen 127.0.0.1:${port}`)
+  const site = EXAMPLE.replace('listen 443', `${LOGS} listen 127.0.0.1:${port}`)
     .replace(':8002', `:${memberPort}`)
     .replace(/\S+fullchain.pem/, 'node-0/tls.pem')
     .replace(/\S+privkey.pem/, 'node-0/tls-key.pem')

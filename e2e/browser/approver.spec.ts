@@ -3,7 +3,7 @@ import { connect, type SwarmClient, type TicketRequest } from '@concordat/client
 import { until } from '@concordat/until';
 import type { Browser } from 'playwright-core';
 import type { Party } from '../installed/party';
-import { ApproverSwarm, BROWSER_FLAGS } from './approver-swarm';
+import { ApproverSwarm, BROWSER_FLAGS, invite } from './approver-swarm';
 import { startBrowser } from './browser';
 import { DRAWN_IN_ORDER, drawnOrder } from './drawn-order';
 import { Phone } from './phone';
@@ -19,19 +19,9 @@ let origin: string;
 let agent: SwarmClient;
 let alice: Phone;
 
-const invite = async (party: Party, name: string, url: string, more = ''): Promise<string> =>
-  /https:\S+/.exec(await party.run(`concordat party invite ${name} --url ${url} ${more}`))![0];
 const request = async (fields: Partial<TicketRequest>): Promise<number> =>
   (await agent.tickets.request({ kind: 'pay', key: randomUUID(), arguments: { cents: 7_000 }, ...fields })).id;
 const linkTo = (id: number, at = origin): string => `${at}/approve#ticket=${id}`;
-
-async function enrol(link: string): Promise<Phone> {
-  const phone = await Phone.create(browser);
-  await phone.open(link);
-  await phone.tap('Create passkey');
-  await phone.sees('Your passkey is ready');
-  return phone;
-}
 
 /** Requests a ticket, and opens it on Alice's phone. */
 async function show(fields: Partial<TicketRequest>): Promise<number> {
@@ -91,7 +81,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
 
   it('approves a payment with two taps from the link, after the approver of another party', async () => {
     const other = await swarm.serve(globex);
-    const bob = await enrol(await invite(globex, 'bob', other));
+    const bob = await Phone.enrol(browser, await invite(globex, 'bob', other));
     await acme.run(
       `concordat ticket policy update pay --add-approver globex/bob:${await bob.code()} --up-to 100000=1 --rule 2`,
     );
@@ -240,7 +230,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await alice.sees('This passkey no longer works');
     await alice.page.close();
 
-    alice = await enrol(await invite(acme, 'alice', origin));
+    alice = await Phone.enrol(browser, await invite(acme, 'alice', origin));
     await acme.run(`concordat ticket policy update pay --add-key acme/alice=acme/alice:${await alice.code()}`);
     await alice.signInAt(linkTo(id));
     await alice.tap('Approve');
@@ -265,7 +255,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await Promise.all(others.map((party) => party.stop()));
     await alice.sees('Too few of its servers');
     await acme.stop();
-    await alice.sees('There is no connection');
+    await alice.sees('approval server is down');
     for (const party of [acme, ...others]) party.start('concordat run');
     await alice.sees('You were signed out');
     await until('the swarm decides', () => acme.run('concordat state put k v'));

@@ -54,6 +54,15 @@ export class Phone {
     return new Phone(page);
   }
 
+  /** Returns a new phone that has used an invitation. */
+  static async enrol(browser: Browser, link: string): Promise<Phone> {
+    const phone = await Phone.create(browser);
+    await phone.open(link);
+    await phone.tap('Create passkey');
+    await phone.sees('Your passkey is ready');
+    return phone;
+  }
+
   /** Loads a link anew, as from a message. */
   async open(link: string): Promise<void> {
     await this.page.goto('about:blank');

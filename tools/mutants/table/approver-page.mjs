@@ -166,4 +166,73 @@ export const APPROVER_PAGE = [
     patches: [patch('dashboard/approver/feed/vote', 'refusal === undefined || ', '')],
     killers: [test('dashboard/approver/feed/vote', 'is not confirmed by the response of the server')],
   },
+  {
+    name: 'approver-page-buries-urgent-tickets',
+    section: '18',
+    rule: "The approvers' page starts with the tickets that expire first.",
+    patches: [patch('dashboard/approver/feed/inbox', 'a.expires_at - b.expires_at || ', '')],
+    killers: [
+      test(
+        'dashboard/approver/feed/inbox',
+        'counts all waiting tickets, starts with those that expire first, and reports an incomplete search',
+      ),
+    ],
+  },
+  {
+    name: 'approver-page-loses-votes',
+    section: '18',
+    rule: "From protocol 5 on, other tickets do not hide an approver's votes.",
+    patches: [patch('dashboard/approver/feed/inbox', 'session.protocol() < 5', 'true')],
+    killers: [
+      test(
+        'dashboard/approver/feed/inbox',
+        'finds a vote behind other tickets, which takes further steps in protocol 4',
+      ),
+    ],
+  },
+  {
+    name: 'approver-page-hides-revocation',
+    section: '18',
+    rule: "The approvers' page reports a revoked requester.",
+    patches: [patch('dashboard/approver/feed/participants', 'statusOf(requester)', "'active'")],
+    killers: [
+      test(
+        'dashboard/approver/feed/review',
+        'is reported once it is revoked, and after it has continued with a new key',
+      ),
+    ],
+  },
+  {
+    name: 'approver-page-hides-replaced-key',
+    section: '18',
+    rule: "The approvers' page reports a request of a replaced key.",
+    patches: [patch('dashboard/approver/feed/participants', "'replaced'", 'status')],
+    killers: [
+      test(
+        'dashboard/approver/feed/review',
+        'is reported once it is revoked, and after it has continued with a new key',
+      ),
+    ],
+  },
+  {
+    name: 'approver-page-counts-on-revoked-approver',
+    section: '18',
+    rule: 'The note beside Reject counts only approvers who can vote.',
+    patches: [patch('dashboard/approver/model/rejection', 'others.filter(canVote)', 'others')],
+    killers: [test('dashboard/approver/feed/review', 'does not count on an approver who was revoked or has rejected')],
+  },
+  {
+    name: 'voted-tickets-shrink-first',
+    section: '15.11',
+    rule: 'Tickets with votes are the last to shrink early.',
+    patches: [patch('shared-state/retention/retention', 'Number(votes.length > 0)', '0')],
+    killers: [test('shared-state/tickets/vote-index', 'shrink early only after the tickets without votes')],
+  },
+  {
+    name: 'vote-index-keeps-deleted-tickets',
+    section: '15.11',
+    rule: 'A deleted ticket leaves the index of voters.',
+    patches: [patch('shared-state/tickets/ticket-registry', 'this.votes.remove(ticket, account);', '')],
+    killers: [test('shared-state/tickets/vote-index', 'leave the index with their deletion')],
+  },
 ];

@@ -9,6 +9,8 @@ import { type Digest, digestBytes } from '@concordat/protocol';
 export const PROMPT_MS = 5 * 60_000;
 /** With the longest name, a user handle has the 64 bytes that WebAuthn allows. */
 const HANDLE_BYTES = { swarm: 16, random: 8 } as const;
+/** An authenticator may drop the rest of a label (WebAuthn Level 3, section 6.4.1). */
+const LABEL_BYTES_KEPT = 64;
 
 const handlePrefix = (swarmId: Digest): Uint8Array => digestBytes(swarmId).subarray(0, HANDLE_BYTES.swarm);
 
@@ -17,6 +19,16 @@ export const invalidPasskey = (message: string): ApiError => new ApiError(403, '
 /** The random part is necessary, because an authenticator overwrites a passkey that has the same handle. */
 export const createUserHandle = (swarmId: Digest, name: string): string =>
   Buffer.concat([handlePrefix(swarmId), randomBytes(HANDLE_BYTES.random), Buffer.from(name)]).toString('base64url');
+
+/**
+ * Returns the text by which a device lists a passkey. A revoked passkey or a failed attempt can have the same name, so
+ * the time shows which is newer. On localhost, the list includes the passkeys of other swarms.
+ */
+export function createLabel(name: string, swarm: string, timeMs: number): string {
+  const minute = new Date(timeMs).toISOString().slice(0, 16).replace('T', ' ');
+  const stamp = `, ${minute} UTC, ${randomBytes(3).toString('hex')}`;
+  return `${name.slice(stamp.length - LABEL_BYTES_KEPT)}${stamp} (${swarm})`;
+}
 
 /** Returns the client's name, or undefined for a handle of another swarm. Authenticators do not sign the handle. */
 export function nameInUserHandle(swarmId: Digest, handle: string): string | undefined {

@@ -13,7 +13,7 @@ import {
 import { orderState } from '../api/order-state';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type MemberPort } from '../member/member-port';
-import { challengeOf, challengeTokenIn, createUserHandle, invalidPasskey, PROMPT_MS } from './ceremony';
+import { challengeOf, challengeTokenIn, createLabel, createUserHandle, invalidPasskey, PROMPT_MS } from './ceremony';
 
 /** How long the repetition of a successful enrolment starts a session. */
 export const REPEAT_MS = 10 * 60_000;
@@ -50,8 +50,7 @@ export class Enrolment {
     const { ALGORITHM_IDS } = await import('./webauthn');
     const { swarm } = this.identity.genesis;
     const name = this.nameOf(invitation);
-    // A device lists its passkeys by this label. On localhost, that list includes the passkeys of other swarms.
-    const label = `${name} (${swarm})`;
+    const label = createLabel(name, swarm, this.member.now());
     const options = {
       challenge: challengeOf(challengesOf(request.invitation).create([randomBytes(16).toString('base64url')])),
       rp: { id: relyingPartyOf(request.origin), name: 'Concordat' },

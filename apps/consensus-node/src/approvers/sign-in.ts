@@ -28,7 +28,7 @@ export class SignIn {
     this.challenges = new ExpiringTokens(member, CHALLENGE_MS);
   }
 
-  /** Without `rpId`, the browser uses the page's host name, which a member behind a proxy does not know. */
+  /** The page adds `rpId`, because a member behind a proxy does not know the page's host name. */
   begin(): AnswerOf<'begin_sign_in'> {
     const token = this.challenges.create(String(++this.issued).padStart(SERIAL_DIGITS, '0'));
     const options = { challenge: challengeOf(token), userVerification: 'required', timeout: PROMPT_MS };

@@ -18,6 +18,13 @@ export class Refused extends Error {
   }
 }
 
+/** The error page of a proxy, which is not JSON. It is no refusal, because the server may have received the request. */
+export class ProxyError extends Error {
+  constructor(readonly status: number) {
+    super(`the server or its proxy responded with status ${status}`);
+  }
+}
+
 /** Returns this tab's access token, or undefined if it has none. */
 export const accessToken = (): string | undefined => sessionStorage.getItem(tokenKey()) ?? undefined;
 
@@ -55,9 +62,8 @@ export async function send(
     ...(order === undefined ? {} : { method: 'POST', body: JSON.stringify(order) }),
   });
   if (response.ok) return response.json();
-  // The error page of a proxy is not JSON. It is no refusal either, because the server may have received the request.
   const { error } = (await response.json().catch(() => {
-    throw new Error(`the server or its proxy responded with status ${response.status}`);
+    throw new ProxyError(response.status);
   })) as { readonly error?: { readonly code?: string; readonly message?: string } };
   throw new Refused(response.status, error?.message ?? `status ${response.status}`, error?.code);
 }

@@ -14,6 +14,8 @@ export class ApproverScene extends PasskeyBench {
   passkey: SoftwarePasskey = this.alice;
   /** The protocol that the session reports. */
   protocol = PROTOCOL_VERSION;
+  /** A party that the session does not report as a member. */
+  departed = '';
   /** Changes each read on its way to the state. */
   changeRead = (read: UnorderedRead): UnorderedRead => read;
   relay = (vote: PasskeyVote): Promise<unknown> => settled(this.run('n0', vote));
@@ -28,7 +30,8 @@ export class ApproverScene extends PasskeyBench {
       name === 'submit_passkey_vote'
         ? this.relay({ ...vote, op: 'passkey_vote' })
         : Promise.resolve({ budgets: [this.budget] });
-    return { id, swarmId: ZERO_DIGEST, read, server, protocol: () => this.protocol } as unknown as Session;
+    const hasParty = (party: string): boolean => party !== this.departed;
+    return { id, swarmId: ZERO_DIGEST, read, server, hasParty, protocol: () => this.protocol } as unknown as Session;
   }
 
   review(id = this.ticket): Promise<Review> {

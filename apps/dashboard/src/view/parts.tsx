@@ -20,9 +20,9 @@ export function UntrustedText({ text }: { readonly text: string }) {
   );
 }
 
-/** Renders untrusted text safely and in full. */
+/** Renders untrusted text safely and in full. With the key, a new text also replaces a browser's translation. */
 export const Whole = ({ text }: { readonly text: string }) => (
-  <span class="whole">
+  <span class="whole" key={text}>
     <Readable text={visible(text)} />
   </span>
 );

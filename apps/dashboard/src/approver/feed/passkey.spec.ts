@@ -59,7 +59,17 @@ function signInAsAlice(challenge = new Uint8Array(40)): ReturnType<typeof signIn
   return signIn({ options: { challenge: toBase64Url(challenge) } });
 }
 
+beforeAll(() => {
+  Object.assign(globalThis, { location: new URL(ORIGIN) });
+});
+
 describe('signing in', () => {
+  it('names the relying party', async () => {
+    serve();
+    await signInAsAlice();
+    expect(jest.mocked(startAuthentication).mock.lastCall?.[0].optionsJSON.rpId).toBe('approve.example.com');
+  });
+
   it('takes the name from a verified read', async () => {
     serve();
     expect(await signInAsAlice()).toMatchObject({ id: alice.id, name: 'n0/alice', swarmId });
@@ -91,9 +101,6 @@ describe('enrolment', () => {
   const modulus = new Uint8Array(256).fill(0xab);
   const carol = new SoftwarePasskey('n0', ORIGIN, { ...alice.signer, algorithm: 'RS256', publicKey: modulus });
   const es256 = { 3: -7, '-2': point.slice(1, 33), '-3': point.slice(33) };
-  beforeAll(() => {
-    Object.assign(globalThis, { location: new URL(ORIGIN) });
-  });
 
   function enrolKey(cose: Readonly<Record<string, CBORType>>): ReturnType<typeof enrol> {
     const key = encodeCBOR(new Map(Object.entries(cose).map(([label, value]) => [Number(label), value])));

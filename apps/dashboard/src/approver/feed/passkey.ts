@@ -48,7 +48,8 @@ export async function signIn({ options }: AnswerOf<'begin_sign_in'>): Promise<Se
   const challenge = fromBase64Url(options.challenge);
   // Otherwise the server could obtain a vote from a person who only wants to sign in.
   if (challenge.length === VOTE_CHALLENGE_BYTES) throw new ProblemError('unverified');
-  const credential = await startAuthentication({ optionsJSON: options });
+  // WebAuthn has a default for `rpId`, but some password managers find no passkey without it.
+  const credential = await startAuthentication({ optionsJSON: { ...options, rpId: location.hostname } });
   const { id, name, session: token } = await serverWith()('sign_in', { credential });
   const userHandle = credential.response.userHandle ?? '';
   const session = await openSession(serverWith(token), { id, name, userHandle, credentialId: credential.id });

@@ -1,15 +1,8 @@
-import {
-  type AdmittedClient,
-  CLIENT_BOUNDS,
-  type Policy,
-  type Ticket,
-  type TicketFilter,
-} from '@concordat/shared-state';
-import { type ClientNames, namesOf } from '@concordat/shared-state/display-names';
+import type { ListTickets, Policy, Ticket } from '@concordat/shared-state';
 import { Refused } from '../../feed/requests';
 import type { Session } from './session';
 
-/** Tickets, newest first. */
+/** The result of a search that starts at the newest ticket. */
 export interface Found {
   readonly tickets: readonly Ticket[];
   /** True if older tickets were not searched. */
@@ -23,7 +16,7 @@ export const unless = <T>(code: string, reading: Promise<T>): Promise<T | undefi
     throw thrown;
   });
 
-export async function readTickets(session: Session, filter: TicketFilter, pagesMax: number): Promise<Found> {
+export async function readTickets(session: Session, filter: Omit<ListTickets, 'op'>, pagesMax: number): Promise<Found> {
   const tickets: Ticket[] = [];
   let rest = filter;
   for (let pages = 0; pages < pagesMax; pages++) {
@@ -54,14 +47,4 @@ export async function recordedPolicy(
 ): Promise<Policy | undefined> {
   const found = known.find((policy) => policy.name === name && policy.version === version);
   return found ?? (await unless('NO_POLICY', session.read({ op: 'get_policy', name, version })))?.policy;
-}
-
-export async function readNames(session: Session, ids: readonly string[]): Promise<ClientNames> {
-  const wanted = [...new Set(ids)].filter((id) => id !== '');
-  const clients: (AdmittedClient | null)[] = [];
-  while (wanted.length > 0)
-    clients.push(
-      ...(await session.read({ op: 'get_clients', clients: wanted.splice(0, CLIENT_BOUNDS.listed) })).clients,
-    );
-  return namesOf(clients);
 }

@@ -1,9 +1,8 @@
 import { portableHash } from '@concordat/protocol';
 import { splitArguments } from '@concordat/shared-state';
-import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
+import { idOf, replacement, seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { ApproverScene } from '../../testing/approver-scene';
 import { SEARCH_PAGES_MAX } from './equal';
-import { INBOX_STEP, readInbox } from './inbox';
 
 let scene: ApproverScene;
 beforeEach(() => {
@@ -98,14 +97,45 @@ describe("a ticket on the approvers' page", () => {
   });
 });
 
-describe("the lists of the approvers' page", () => {
-  it('separates waiting tickets from earlier votes, and continues after its limit', async () => {
-    await scene.cast(await scene.review());
-    for (let count = 0; count <= INBOX_STEP.entries; count++) scene.ticketIn('asked');
-    const { waiting, voted } = await readInbox(scene.session, 1);
-    expect([waiting.entries.length, waiting.isCutOff]).toEqual([INBOX_STEP.entries, true]);
-    expect(voted.entries).toMatchObject([{ ticket: { id: scene.ticket }, ownVote: { approve: true } }]);
-    const all = (await readInbox(scene.session, 2)).waiting;
-    expect([all.entries.length, all.isCutOff]).toEqual([INBOX_STEP.entries + 1, false]);
+describe('the requester of a ticket', () => {
+  const status = async (id?: number): Promise<string> => (await scene.review(id)).requester;
+
+  it('is reported once it is revoked, and after it has continued with a new key', async () => {
+    scene.admit('n1', 'agent');
+    expect(await status()).toBe('active');
+    scene.run('n1', { op: 'revoke_client', id: idOf('agent') });
+    expect(await status()).toBe('revoked');
+    scene.run('operator', replacement('agent', 'agent-2'));
+    expect(await status()).toBe('replaced');
+    expect(await status(scene.ask({ key: 'later' }, 'agent-2').ticket!.id)).toBe('active');
+  });
+
+  it('is reported once it has expired, or its party has left', async () => {
+    scene.admit('n1', 'agent', { expires_at: scene.time + 1 });
+    expect(await status()).toBe('expired');
+    scene.departed = 'n1';
+    expect(await status()).toBe('departed');
+  });
+});
+
+describe('the note beside Reject', () => {
+  it.each([
+    [1, 'open', 'asked'],
+    [2, 'final', 'refused'],
+    ['unanimous', 'final', 'refused'],
+  ] as const)('agrees with the members under the rule %s of a tier', async (rule, rejection, state) => {
+    const approvers = [{ id: scene.alice.id, weight: 2 }, { id: idOf('bob') }];
+    scene.policy({ approvers, rule: 3, cost_from: '/amount', tiers: [{ up_to: 100, rule }] });
+    const shown = await scene.review(scene.ticketIn('asked'));
+    expect([shown.rejection, (await scene.cast(shown, false)).review.ticket.state]).toEqual([rejection, state]);
+  });
+
+  it('does not count on an approver who was revoked or has rejected', async () => {
+    scene.admit('n1', 'bob');
+    expect((await scene.review()).rejection).toBe('open');
+    scene.run('n1', { op: 'revoke_client', id: idOf('bob') });
+    expect((await scene.review()).rejection).toBe('blocked');
+    scene.vote(scene.ticket, 'cat', { approve: false });
+    expect((await scene.review()).rejection).toBe('final');
   });
 });

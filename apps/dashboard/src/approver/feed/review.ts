@@ -1,10 +1,20 @@
 import { portableHash } from '@concordat/protocol';
-import { argumentsDigest, keysOf, type Policy, type Ticket, type TicketBudget } from '@concordat/shared-state';
+import {
+  type Approver,
+  argumentsDigest,
+  keysOf,
+  type Policy,
+  type Ticket,
+  type TicketBudget,
+} from '@concordat/shared-state';
 import { type ClientNames, shownKey } from '@concordat/shared-state/display-names';
 import { ProblemError } from '../model/problems';
+import { type Rejection, rejectionOf } from '../model/rejection';
 import { isApprover, type Standing, standingOf } from '../model/standing';
+import type { RequesterStatus } from '../model/wording';
 import { type Equal, findEqual } from './equal';
-import { readNames, readPolicies, recordedPolicy, unless } from './reads';
+import { readParticipants } from './participants';
+import { readPolicies, recordedPolicy, unless } from './reads';
 import type { Session } from './session';
 
 /** Everything that the page shows of one ticket. A quorum has signed all of it, except for the budget. */
@@ -18,6 +28,9 @@ export interface Review extends Standing {
   readonly names: ClientNames;
   readonly budget: TicketBudget | undefined;
   readonly equal: Equal;
+  readonly requester: RequesterStatus;
+  /** What a rejection would do while the passkey's vote is awaited. */
+  readonly rejection: Rejection | undefined;
 }
 
 export const digestOf = ({ kind, resource }: Ticket, json: string): string =>
@@ -37,10 +50,8 @@ async function readArguments(session: Session, ticket: Ticket): Promise<string |
 }
 
 /** Names an approver after a current key, because the approver's id may be that of a lost key. */
-async function readParticipants(session: Session, ticket: Ticket, policies: readonly Policy[]): Promise<ClientNames> {
-  const approvers = policies.find(({ kinds }) => kinds.includes(ticket.kind))?.approvers ?? [];
-  const ids = [ticket.requester, ...ticket.waiting_for, ...ticket.votes.map(({ voter }) => voter)];
-  const names = { ...(await readNames(session, [...ids, ...approvers.flatMap(keysOf)])) };
+function withApproverNames(known: ClientNames, ticket: Ticket, approvers: readonly Approver[]): ClientNames {
+  const names = { ...known };
   for (const approver of approvers) {
     const name = names[shownKey(approver, names)];
     if (name !== undefined && approver.id !== ticket.requester) names[approver.id] = name;
@@ -61,14 +72,21 @@ export async function readReview(session: Session, id: number, last?: Review): P
   ]);
   if (found === undefined) throw new ProblemError(isApprover(policies, session.id) ? 'no_ticket' : 'not_approver');
   const { ticket, revision } = found;
-  const [policy, json, names, budget, equal] = await Promise.all([
+  const approvers = policies.find(({ kinds }) => kinds.includes(ticket.kind))?.approvers ?? [];
+  const ids = [ticket.requester, ...ticket.waiting_for, ...ticket.votes.map(({ voter }) => voter)];
+  const [policy, json, participants, budget, equal] = await Promise.all([
     last?.policy ?? recordedPolicy(session, ticket, policies),
     last?.json ?? unless('ARGUMENTS_DROPPED', readArguments(session, ticket)),
-    readParticipants(session, ticket, policies),
+    readParticipants(session, [...ids, ...approvers.flatMap(keysOf)]),
     readBudget(session, ticket),
     findEqual(session, ticket, last?.equal),
   ]);
   const standing = standingOf(ticket, policies, session.id);
   if (standing.isAwaited && policy === undefined) throw new ProblemError('unverified');
-  return { ...standing, revision, ticket, policy, json, names, budget, equal };
+  const able = approvers.filter((each) => keysOf(each).some((key) => participants.statusOf(key) === 'active'));
+  const canVote = (approver: string): boolean => able.some((each) => each.id === approver);
+  const rejection = policy && rejectionOf(ticket, policy, standing.approver, canVote);
+  const names = withApproverNames(participants.names, ticket, approvers);
+  const requester = participants.requesterOf(ticket);
+  return { ...standing, revision, ticket, policy, json, names, budget, equal, requester, rejection };
 }

@@ -28,6 +28,8 @@ export interface Session extends Identity {
   readonly server: Server;
   /** Returns the protocol of the epoch that signed the latest read. */
   protocol(): number;
+  /** Returns true if a party is a member in that epoch. */
+  hasParty(party: string): boolean;
   /** Resolves only with a result that a quorum has signed for this call. */
   read<R extends UnorderedRead>(read: R): Promise<AtRevision & Outcomes[R['op']]>;
 }
@@ -57,5 +59,7 @@ export async function openSession(server: Server, identity: Identity): Promise<S
     if (isFailure(result)) throw new Refused(FAILURES[result.error], `cannot read ${request.op}`, result.error);
     return result as AtRevision & Outcomes[R['op']];
   }
-  return { ...identity, swarmId, server, read, protocol: () => protocolOf(proofs.epochs.newest.table) };
+  const hasParty = (party: string): boolean =>
+    proofs.epochs.newest.table.members.some(({ nodeId }) => nodeId === party);
+  return { ...identity, swarmId, server, read, hasParty, protocol: () => protocolOf(proofs.epochs.newest.table) };
 }

@@ -10,7 +10,7 @@ export interface Verdict {
 }
 
 /** Failures after which the vote may still be executed. */
-const UNCERTAIN: readonly Problem[] = ['unreachable', 'no_quorum', 'unexpected'];
+const UNCERTAIN: readonly Problem[] = ['unreachable', 'party_down', 'no_quorum', 'unexpected'];
 
 /** A person cannot approve what the page cannot show. */
 export const mayApprove = ({ json }: Review): boolean => json !== undefined;

@@ -2,7 +2,11 @@ import { Refused } from '../../feed/requests';
 
 /** What happened and what to do next, for a person who does not program. */
 export const PROBLEMS = {
-  cancelled: ['The passkey prompt was closed', 'Nothing was sent. Try again, and unlock your device when it asks.'],
+  // An app's web view reports the same error as a prompt that the person has closed.
+  cancelled: [
+    'The passkey prompt was closed or did not open',
+    'Nothing was sent. If you are inside another app, such as mail or chat, open the link in a browser: choose “Open in browser” in the app’s menu. Otherwise try again, and unlock your device when it asks.',
+  ],
   no_passkeys: [
     'Open this page in your browser',
     'Passkeys do not work here. If you opened the link inside another app, choose “Open in browser” in its menu.',
@@ -32,11 +36,15 @@ export const PROBLEMS = {
     'There is no connection',
     'Check your internet connection. If it works, the service is down: try again later.',
   ],
+  party_down: [
+    'Your organisation’s approval server is down',
+    'Your connection works. Try again in a few minutes. If this message stays, tell your administrator.',
+  ],
   no_quorum: [
     'The service is not available right now',
     'Too few of its servers are responding. Try again in a few minutes.',
   ],
-  busy: ['The service is busy', 'Try again in a minute.'],
+  busy: ['The service is busy', 'It has received too many requests. Try again in a minute.'],
   unverified: [
     'This information could not be verified',
     'It may have been changed on its way to you. If this message stays, tell your administrator.',

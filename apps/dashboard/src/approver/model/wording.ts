@@ -1,4 +1,4 @@
-import type { Policy, Ticket } from '@concordat/shared-state';
+import type { ClientStatus, Policy, Ticket } from '@concordat/shared-state';
 import { amountText, ruleFor } from '@concordat/shared-state/cost-terms';
 import type { ClientNames } from '@concordat/shared-state/display-names';
 import { numberWord, sentence } from '../../model/format';
@@ -28,6 +28,21 @@ export const statusOf = ({ state, votes }: Ticket): Status =>
   state === 'refused' && votes.at(-1)?.approve === true
     ? { text: 'Stopped: too little budget was left', tone: 'bad' }
     : STATUS[state];
+
+/** `replaced` means that the requester got a new key after its request. */
+export type RequesterStatus = ClientStatus | 'replaced';
+
+export const REQUESTER_WARNINGS: Readonly<Record<Exclude<RequesterStatus, 'active'>, string>> = {
+  revoked: 'This requester’s access was revoked',
+  expired: 'This requester’s access has expired',
+  departed: 'This requester’s organisation has left',
+  replaced: 'This requester’s key was replaced',
+};
+
+export function waitingText(count: number, isCutOff: boolean): string {
+  if (count === 0) return 'Waiting for you';
+  return `${isCutOff ? 'At least ' : ''}${count} ${count === 1 ? 'request is' : 'requests are'} waiting for you`;
+}
 
 /** Groups the digits with spaces, because a comma is the decimal separator in many countries. */
 export const moneyText = (cost: number, unit: Policy['unit']): string =>

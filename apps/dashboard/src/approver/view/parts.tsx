@@ -52,13 +52,15 @@ export const Pending = ({ problem }: { readonly problem: Problem | undefined }) 
   );
 
 interface ButtonProps extends Parent {
-  readonly look?: 'primary' | 'good' | 'bad';
+  readonly look?: 'primary' | 'good' | 'bad' | 'link';
+  /** The id of the element that explains the button. */
+  readonly describedBy?: string;
   readonly isBusy?: boolean;
   readonly onTap: () => void;
 }
 
-export const Button = ({ look = 'primary', isBusy = false, onTap, children }: ButtonProps) => (
-  <button type="button" class={look} aria-disabled={isBusy} onClick={onTap}>
+export const Button = ({ look = 'primary', isBusy = false, describedBy, onTap, children }: ButtonProps) => (
+  <button type="button" class={look} aria-disabled={isBusy} aria-describedby={describedBy} onClick={onTap}>
     {children}
   </button>
 );

@@ -6,7 +6,8 @@ import { readReview, type Review } from '../feed/review';
 import type { Session } from '../feed/session';
 import { castVote, mayApprove } from '../feed/vote';
 import { ProblemError } from '../model/problems';
-import { statusOf } from '../model/wording';
+import { REJECTIONS } from '../model/rejection';
+import { REQUESTER_WARNINGS, statusOf } from '../model/wording';
 import { Button, Notice, Pending, ProblemNotice, Title } from './parts';
 import { Action, Details, Summary, Votes, Warnings } from './ticket-facts';
 
@@ -76,8 +77,17 @@ export function TicketScreen({ session, id }: { readonly session: Session; reado
               onInput={(event) => setReason(event.currentTarget.value)}
             />
           </label>
+          {review.requester !== 'active' && (
+            <div role="alert">
+              <Notice tone="bad" title={REQUESTER_WARNINGS[review.requester]}>
+                That happened after it made this request. If you approve, the action may still be carried out. Ask your
+                administrator first.
+              </Notice>
+            </div>
+          )}
+          {review.rejection !== undefined && <p id="rejection">{REJECTIONS[review.rejection]}</p>}
           <div class="verdicts">
-            <Button look="bad" isBusy={task.isBusy} onTap={() => vote(false)}>
+            <Button look="bad" describedBy="rejection" isBusy={task.isBusy} onTap={() => vote(false)}>
               Reject
             </Button>
             {mayApprove(review) && (

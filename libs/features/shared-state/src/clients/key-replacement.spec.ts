@@ -1,16 +1,8 @@
-import { digestOfBytes, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
-import { basisIn, delegation, idOf, keyOf, signatureOf, signedBy } from '../testing/bench';
+import { digestOfBytes } from '@concordat/protocol';
+import { basisIn, delegation, idOf, keyOf, signedBy } from '../testing/bench';
 import { ClientBench } from '../testing/client-bench';
+import { replacement } from '../testing/replacement';
 import { outcomeOf } from '../testing/ticket-bench';
-import { replacementBytes } from './client-record';
-import type { ReplaceClientKey } from './types';
-
-const replacement = (client: string, key: string, swarmId = ZERO_DIGEST): ReplaceClientKey => ({
-  op: 'replace_client_key',
-  id: idOf(client),
-  key: toBase64Url(keyOf(key)),
-  proof: toBase64Url(signatureOf(key, replacementBytes(swarmId, idOf(client)))),
-});
 
 let bench: ClientBench;
 const replace = (client = 'agent', key = 'renewed') => bench.run('operator', replacement(client, key));

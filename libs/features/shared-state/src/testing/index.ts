@@ -3,3 +3,4 @@ export { PasskeyBench } from './passkey-bench';
 export { registrationBy, type RegistrationChanges, signInBy } from './passkey-ceremonies';
 export { idOf } from './bench';
 export { ClientBench } from './client-bench';
+export { replacement } from './replacement';
