@@ -31,7 +31,9 @@ function* entriesOf(version: Version | undefined): Generator<readonly [Uint8Arra
 /** Returns the id of the ticket that an entry belongs to, if only a whole ticket has that entry. */
 function wholeTicketOf(space: string, name: Uint8Array, value: Uint8Array): number | undefined {
   if ('toT'.includes(space)) return ticketIdIn(name);
-  if ('dS'.includes(space)) return numberAt(name, 8);
+  if (space === 'z') return ticketIdIn(name.subarray(-8));
+  // In `S`, the first byte of the id says whether the ticket has votes.
+  if ('dS'.includes(space)) return numberAt(Uint8Array.of(0, ...name.subarray(9)), 0);
   return space === 'i' ? numberAt(value, 0) : undefined;
 }
 

@@ -5,6 +5,8 @@ import type { QuotaChecker } from './quotas';
 import { hasRun, isShrunk, lifeOf, type Known } from './ticket-memory';
 
 const idsOf = (tickets: readonly Known[]): number[] => tickets.map(({ ticket }) => ticket.id);
+const votedLast = (tickets: readonly Known[]): Known[] =>
+  tickets.toSorted((a, b) => Math.sign(a.ticket.votes.length) - Math.sign(b.ticket.votes.length));
 const isWhole = ({ ticket }: Known, { tickets }: Census): boolean => tickets.has(ticket.id);
 
 /**
@@ -122,13 +124,14 @@ export class RetentionChecker {
   }
 
   /** A write that lacks bytes shrinks its account's oldest tickets, as far as their policies allow, unless it cannot fit. */
-  private checkEarly(step: Step, shrunk: readonly Known[]): void {
+  private checkEarly(step: Step, gone: readonly Known[]): void {
+    const shrunk = votedLast(gone);
     const { model, findings, quotas } = this;
     const { actor, request, result, before, after } = step;
     const isFull = isFailure(result) && result.limit === 'bytes' && request.op !== 'call_app';
     if (!isFull && shrunk.length === 0) return;
     const own = model.memory.runs.filter((known) => !isShrunk(known) && known.account === model.accountOf(actor));
-    const allowed = own.filter(({ ticket }) => model.policyOf(ticket.kind)?.shrink_early === true);
+    const allowed = votedLast(own).filter(({ ticket }) => model.policyOf(ticket.kind)?.shrink_early === true);
     const [missing] = quotas.missingBytes(step, before);
     const isExact = request.op === 'put' && request.lease === undefined;
     const isUseless = missing === undefined || (isExact && missing > before.reclaimableBytes(idsOf(allowed)));
