@@ -149,7 +149,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await alice.tap('All requests', 'link');
     await alice.sees('Your earlier votes');
     expect(await alice.page.innerText('main')).toMatch(
-      /90\.00 EUR[^]+edit-file[^]+earlier votes[^]+You rejected\s+Rejected[^]+You approved\s+Carried out/,
+      /edit-file[^]+90\.00 EUR[^]+earlier votes[^]+You rejected\s+Rejected[^]+You approved\s+Carried out/,
     );
     await alice.audit('list');
   });
