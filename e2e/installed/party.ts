@@ -44,6 +44,22 @@ export class Party {
     return new Party(name, { cwd, env }, ports);
   }
 
+  /** Founds and starts a swarm of alpha, beta, gamma and delta, without guards. */
+  static async found(installed: Pick<EmptyFolder, 'env' | 'file'>, flags: string): Promise<Party[]> {
+    const parties = await Promise.all(['alpha', 'beta', 'gamma', 'delta'].map((name) => Party.create(installed, name)));
+    await Promise.all(parties.map((party) => party.init('concordat party init name --host host --no-guards')));
+    for (const party of parties) {
+      for (const other of parties) if (other !== party) party.receive(other);
+      await party.run(`concordat party found --swarm prod ${flags} *.party.json`);
+    }
+    for (const party of parties) party.start('concordat run');
+    await until('the swarm runs', () => parties[0]?.run('concordat state put k v')).catch(async (thrown: unknown) => {
+      await Promise.all(parties.map((party) => party.stop()));
+      throw thrown;
+    });
+    return parties;
+  }
+
   file(name: string): string {
     return join(this.shell.cwd, name);
   }

@@ -41,15 +41,8 @@ describe('an approver in a closed swarm of four parties', () => {
   let alice: ApproverDevice;
 
   beforeAll(async () => {
-    parties = await Promise.all(['alpha', 'beta', 'gamma', 'delta'].map((name) => Party.create(shell, name)));
+    parties = await Party.found(shell, '--operator-threshold 1');
     alpha = parties[0]!;
-    await Promise.all(parties.map((party) => party.init('concordat party init name --host host --no-guards')));
-    for (const party of parties) {
-      for (const other of parties) if (other !== party) party.receive(other);
-      await party.run('concordat party found --swarm prod --operator-threshold 1 *.party.json');
-      party.start('concordat run');
-    }
-    await until('the swarm runs', () => alpha.run('concordat state put k v'));
     await alpha.run('concordat state close');
   });
   afterAll(() => Promise.all(parties.map((party) => party.stop())));

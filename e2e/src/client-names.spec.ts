@@ -187,14 +187,10 @@ describe('the commands, with admitted clients and two operators', () => {
       new RegExp(`warning: .*${stranger}[^]*effect +refuses the key ${stranger}`),
     );
     expect((await run('state put a b --key', at('stranger'))).err).toMatch(/the swarm is closed.*--key/);
-    for (const read of [
-      'change list',
-      'operator list',
-      'state quota',
-      'client show node-0/agent',
-      'ticket policy list',
-    ])
+    for (const read of ['change list', 'operator list', 'state quota', 'client show node-0/agent'])
       expect(await run(read)).toMatchObject({ exitCode: 0, err: '' });
+    const { exitCode, err: warning } = await run('ticket policy list');
+    expect([exitCode, warning]).toEqual([0, expect.stringContaining('refund can no longer be satisfied')]);
     for (const refused of [run('state put a b'), run('change list --key', at('stranger'))])
       expect((await refused).err).toContain('the swarm is closed');
     expect(await byTwo('state open')).toContain('open the swarm');

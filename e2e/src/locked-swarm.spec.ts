@@ -35,13 +35,20 @@ describe('a swarm with TLS and broker authentication', () => {
     expect((await swarm.ask('node-0', '/')).text).toContain('<!doctype html>');
   });
 
-  it('enrols an approver who is invited from the provisioned directory', async () => {
+  it('enrols and removes an approver from the provisioned directory', async () => {
     const members = ['node-0', 'node-1', 'node-2', 'node-3'].flatMap((node) => [
       '--member',
       `${node}=${swarm.urlOf(node)}`,
     ]);
-    const flags = ['--dir', swarm.provisioned.folder, '--url', 'https://approve.example.com', ...members];
-    const invited = await concordatIn({}, 'party', 'invite', 'node-1/alice', ...flags);
+    const flags = ['--dir', swarm.provisioned.folder, ...members];
+    const invited = await concordatIn(
+      {},
+      'party',
+      'invite',
+      'node-1/alice',
+      '--url=https://approve.example.com',
+      ...flags,
+    );
     expect(invited).toMatchObject({ exitCode: 0, body: { client: 'node-1/alice' } });
     const device = new ApproverDevice('node-1', String(invited.body['link']), async (path, body, bearer) => {
       const headers = { authorization: `Bearer ${bearer}`, 'content-type': 'application/json' };
@@ -53,6 +60,8 @@ describe('a swarm with TLS and broker authentication', () => {
       return JSON.parse(text) as unknown;
     });
     expect(await (await device.enrol()).tickets()).toEqual([]);
+    const removed = await concordatIn({}, 'party', 'remove-person', 'node-1/alice', ...flags);
+    expect(removed).toMatchObject({ exitCode: 0, body: { revoked: ['node-1/alice'], invitations_withdrawn: true } });
   });
 
   it.each(['http:', 'ws:'])('resets a connection without TLS: %s', async (protocol) => {

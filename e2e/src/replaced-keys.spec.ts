@@ -201,6 +201,9 @@ describe('a client with a token and an nkey', () => {
   it('gets no key that a policy lists, and operators are warned of such a change by another party', async () => {
     const id = (await alpha.run('concordat state id --context ./planner-new')).trim();
     const keyId = clientId(nativeHash, createKeyFile(alpha.file('used.json'), 'ed25519', id).publicKey);
+    const { clients } = await connectAs(beta, '.', beta.file('operator.json'));
+    const proof = (await connectAs(alpha, '.', alpha.file('used.json'))).clients.proveKey(id);
+    await expect(clients.replaceKey(id, proof)).rejects.toMatchObject({ code: 'APPROVALS_PENDING' });
     await change(`ticket policy set other --requester ${keyId} --executor alpha/planner --approver beta/bob`);
     const problem = 'the policy other lists the new key under its own id';
     const request = await alpha.run('concordat party request alpha/planner --genesis genesis.json --key used.json');
@@ -208,12 +211,10 @@ describe('a client with a token and an nkey', () => {
     await expect(
       alpha.run('concordat party replace-key planner --request used-request.json --out used'),
     ).rejects.toThrow(problem);
-    const { clients } = await connectAs(beta, '.', beta.file('operator.json'));
-    const proof = (await connectAs(alpha, '.', alpha.file('used.json'))).clients.proveKey(id);
-    await expect(clients.replaceKey(id, proof)).rejects.toMatchObject({ code: 'APPROVALS_PENDING' });
     const shown = await alpha.run('concordat change list');
     expect(shown).toContain(`the change will fail: ${problem}`);
     expect(shown).toContain('alpha has not approved this change');
+    await expect(clients.replaceKey(id, proof)).rejects.toMatchObject({ reason: 'key_in_policy' });
   });
 
   it("continues after a theft with a key that it keeps to itself, while its party's operator key is offline", async () => {

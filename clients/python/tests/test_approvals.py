@@ -23,8 +23,9 @@ from .fakes import GENESIS, Call, Member
 from .test_ticket_executors import Executor
 from .ticket_fakes import PAYER, PAYMENT, folder_of
 
-POLICY = {"name": "pay", "version": 1, "kinds": ["pay"]}
-ASKED = {"state": "asked", "requester": "", "policy": "pay", "policy_version": 1, "budget": None}
+POLICY = {"name": "pay", "version": 1, "kinds": ["pay"], "approvers": []}
+NO_VOTES: Any = {"votes": [], "waiting_for": []}
+ASKED = {"state": "asked", "requester": "", "policy": "pay", "policy_version": 1, "budget": None, **NO_VOTES}
 
 
 class TicketMember(Member):
@@ -228,6 +229,7 @@ class RepeatedApprovalCalls(unittest.TestCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         stack.enter_context(mock.patch.object(TicketChoice, "select", return_value=self.ticket))
+        stack.enter_context(mock.patch.object(type(swarm.tickets), "policy", return_value=POLICY))
         self.printed = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
 
     def assert_waits(self, call: Any) -> None:

@@ -11,7 +11,7 @@ from concordat_client.state.errors import UnprovenError, refusal
 
 TICKET: Any = {"id": 7, "kind": "pay", "policy": "pay", "waiting_for": ["alice", "bob"]}
 POLICY = {"kinds": ["pay"], "approvers": [{"id": "alice", "keys": ["phone"]}, {"id": "bob"}]}
-PHONE = {"id": "phone", "party": "acme", "name": "alice", "state": "admitted", "expires_at": None}
+PHONE = {"id": "phone", "party": "acme", "name": "alice", "role": "restricted", "state": "admitted", "expires_at": None}
 LINK = "https://a.test/approve#ticket=7"
 
 

@@ -84,6 +84,8 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
 
   admit_client: plain(() => [{ party: 'node-1', name: 'second', key: 'AA', role: 'reader' }]),
   revoke_client: plain(({ client }) => [{ id: client }]),
+  invite_person: plain(() => [{ party: 'node-1', person: 'second' }]),
+  withdraw_invitations: plain(() => [{ party: 'node-1', person: 'second' }]),
   free_client: plain(({ client }) => [{ id: client }]),
   // Every client may look up a client whose id or name it knows, so this probe does not use the planted id.
   get_clients: plain(({ ticket }) => [{ clients: [ticket.requester, 'node-0/planted'] }]),

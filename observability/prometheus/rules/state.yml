@@ -39,3 +39,12 @@ groups:
           summary: 'In swarm {{ $labels.swarm }}, {{ $value }} of the clients of {{ $labels.node }} will expire within 7 days'
           description: 'After its expiry, members refuse all calls of that client. The log of this member names it.'
           runbook: https://concordat.example/docs/operating/alerts.md#clientexpiring
+      - alert: PolicyUnsatisfiable
+        expr: max by (swarm) (state_policies_unsatisfiable) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'In swarm {{ $labels.swarm }}, too few approvers can vote under {{ $value }} of the policies'
+          description: 'Tickets that need their votes cannot be approved. The log of each member names the policy.'
+          runbook: https://concordat.example/docs/operating/alerts.md#policyunsatisfiable

@@ -392,6 +392,7 @@ tests:
           values: '0x240',
         }
       - { series: 'state_clients_expiring{swarm="s", service="consensus-node", node="n0"}', values: '0x240' }
+      - { series: 'state_policies_unsatisfiable{swarm="s", service="consensus-node", node="n0"}', values: '0x240' }
       - { series: 'state_clients_near_quota{swarm="s", service="consensus-node", node="n0"}', values: '0x240' }
       - {
           series: 'state_share_used_ratio{swarm="s", service="consensus-node", node="n0", party="n0", limit="leases"}',

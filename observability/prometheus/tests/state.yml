@@ -106,3 +106,19 @@ tests:
       - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 8m
         exp_samples: []
+
+  - name: the only approver of a policy leaves, and the operators add another
+    interval: 15s
+    input_series:
+      - {
+          series: 'state_policies_unsatisfiable{swarm="s", service="consensus-node", node="n0"}',
+          values: '0x8 1x16 0x16',
+        }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="PolicyUnsatisfiable"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []

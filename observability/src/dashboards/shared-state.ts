@@ -45,6 +45,7 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
       { expr: `max by (party) (state_admitted_clients{${members}})`, legend: '{{party}}' },
       { expr: `state_clients_near_quota{${members}}`, legend: '{{node}}: quota nearly full' },
       { expr: `state_clients_expiring{${members}}`, legend: '{{node}}: expiring' },
+      { expr: `max(state_policies_unsatisfiable{${members}})`, legend: 'policies with too few approvers' },
     ],
   }),
   lines({

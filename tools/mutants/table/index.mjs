@@ -85,6 +85,7 @@ import { APPROVER_VIEWS } from './approver-views.mjs';
 import { KEY_MARKERS } from './key-markers.mjs';
 import { LARGE_ARGUMENTS } from './large-arguments.mjs';
 import { PASSKEY_RULES } from './passkey-rules.mjs';
+import { PEOPLE } from './people.mjs';
 import { TICKET_PAGE } from './ticket-page.mjs';
 import { TICKET_COMMANDS } from './ticket-commands.mjs';
 import { TICKET_CLIENT } from './ticket-client.mjs';
@@ -181,6 +182,7 @@ export const MUTANTS = [
   ...TICKET_KEYS,
   ...TICKET_PAGE,
   ...APPROVER_ROUTES,
+  ...PEOPLE,
   ...NOTIFICATIONS,
   ...PASSKEY_RULES,
   ...APPROVER_PAGE,

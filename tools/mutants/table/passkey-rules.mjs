@@ -214,7 +214,7 @@ export const PASSKEY_RULES = [
     name: 'passkey-invitation-reused',
     section: '18.1',
     rule: 'An invitation works once.',
-    patches: [patch('shared-state/clients/admissions', 'this.usedInvitation(request) ??', '')],
+    patches: [patch('shared-state/clients/admissions', 'this.endedInvitation(request) ??', '')],
     killers: [test('shared-state/passkeys/voter', 'uses up its invitation, even after a revocation')],
   },
   {

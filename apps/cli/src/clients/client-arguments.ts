@@ -40,6 +40,9 @@ export const isFile = (path: string): boolean => existsSync(path) && !statSync(p
 
 /** Resolves the clients on a command line. Names are looked up with a verified read. All methods reject with CliErrors. */
 export class ClientArguments {
+  /** The user's own id, once the command line has named it as `me` or by default. */
+  me: string | undefined;
+
   /** `signer` is the key with which the command will connect. */
   constructor(
     private readonly options: OfflineOptions,
@@ -50,7 +53,7 @@ export class ClientArguments {
   /** Returns the id of a client in one of the CLIENT_FORMS. Errors begin with `flag`. */
   async id(text: string, flag: string, purpose: Purpose): Promise<string> {
     const { options, session } = this;
-    if (text === 'me') return ownKey(options, session).id;
+    if (text === 'me') return this.ownId();
     if (isClientId(text)) return text;
     if (!isFile(text)) {
       if (isFullName(text)) return (await this.named(text, purpose)).id;
@@ -65,6 +68,11 @@ export class ClientArguments {
         `${flag}: ${text} is both a client and a file with another key: write ${namesake.id} for the client, or ./${text} for the file.`,
       );
     return id;
+  }
+
+  ownId(): string {
+    this.me = ownKey(this.options, this.session).id;
+    return this.me;
   }
 
   async ids(texts: readonly string[], flag: string, purpose: Purpose): Promise<string[]> {

@@ -75,6 +75,14 @@ export const PARTY_HELP: Readonly<Record<string, CommandHelp>> = {
           summary: "End a client's access",
           examples: { "Reject an agent's credentials.": 'concordat party revoke planner' },
         },
+        uninvite: {
+          summary: "Withdraw a person's open invitations",
+          examples: { 'End a link that went to the wrong address.': 'concordat party uninvite alice' },
+        },
+        'remove-person': {
+          summary: 'End all devices and invitations of a person',
+          examples: { 'Remove an approver who has left.': 'concordat party remove-person alice' },
+        },
         free: {
           summary: 'Delete what a revoked client holds',
           examples: { "Delete an agent's keys and leases.": 'concordat party free planner' },

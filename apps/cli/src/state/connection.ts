@@ -204,13 +204,14 @@ export interface OfflineOptions extends StateOptions {
 export function withWrite<T>(
   options: OfflineOptions,
   session: Session,
-  write: (swarm: Pick<StateClient, 'state' | 'tickets' | 'clients' | 'apps'>) => Promise<T>,
+  write: (swarm: Pick<StateClient, 'state' | 'tickets' | 'clients' | 'apps' | 'changes'>) => Promise<T>,
   signer: 'client' | 'operator' = 'client',
 ): Promise<T> {
   const { out } = options;
   if (out === undefined) return withSwarm(options, session, write, signer);
   return withSwarm(options, session, async (swarm) => {
     const { endWithDraft } = await import('../changes/draft');
-    return endWithDraft(swarm, await swarm.changes.of(write), { ...options, out });
+    const { changes } = swarm;
+    return endWithDraft(swarm, await changes.of((captured) => write({ ...captured, changes })), { ...options, out });
   });
 }

@@ -1,10 +1,11 @@
-import { type CallOptions, type Policy } from '@concordat/client';
-import { fullName, keysOf } from '@concordat/shared-state';
+import { type CallOptions, type Policy, StateError } from '@concordat/client';
+import { failureMessage, fullName, keysOf, validatePolicy } from '@concordat/shared-state';
 import { readGenesisFile, usageError } from '@concordat/tooling';
 import { type Output } from '../output/output';
 import { type ApproverArguments } from './approver-arguments';
 import { namesakeWarnings, originWarnings } from './key-warnings';
 import { type ClientRecords, type PolicySwarm, recordsIn } from './policy-reads';
+import { unmetRuleWarnings } from './unmet-rules';
 
 /** A policy before and after a change. */
 interface PolicyChange {
@@ -52,6 +53,15 @@ function refuseSharedKeys({ approvers }: Policy, records: ClientRecords): void {
     }
 }
 
+/** Members check a policy only at its last approval before protocol 5, and never see one that goes to a file. */
+function refuseInvalid({ before, after }: PolicyChange): void {
+  const failure = validatePolicy(after);
+  if (failure === undefined) return;
+  const hasFewer = after.approvers.length < (before?.approvers.length ?? 0);
+  const advice = hasFewer ? '. To remove an approver, add another one or lower the rule in the same command' : '';
+  throw new StateError(failure.error, failureMessage(failure) + advice, failure);
+}
+
 /** Returns the warnings about the keys of a policy that an operator sets or approves. */
 export const keyWarnings = (
   swarm: Parties,
@@ -60,6 +70,7 @@ export const keyWarnings = (
   { genesis }: ReviewOptions,
 ): string[] => [
   ...namesakeWarnings(before, after, records),
+  ...unmetRuleWarnings([after], [...records.values()], swarm.clients),
   ...(hasSeveralParties(swarm, genesis) ? originWarnings(after, records) : []),
 ];
 
@@ -75,5 +86,6 @@ export async function reviewKeys(
   refuseSigningPasskeys(change.after, records);
   given.requireCodes(change.before);
   refuseSharedKeys(change.after, records);
+  refuseInvalid(change);
   for (const warning of keyWarnings(swarm, change, records, options)) output.warning(warning);
 }

@@ -1,5 +1,5 @@
 import { type AdmittedClient, type Approver, type Policy } from '@concordat/client';
-import { fullName, keysOf, suffice } from '@concordat/shared-state';
+import { fullName, keysOf, suffice, withoutDeviceNumber } from '@concordat/shared-state';
 import { displayName } from '@concordat/shared-state/display-names';
 import { type ClientRecords } from './policy-reads';
 
@@ -10,7 +10,7 @@ const recordsOf = (approver: Approver, records: ClientRecords): AdmittedClient[]
 
 function areNamesakes(one: AdmittedClient, other: AdmittedClient): boolean {
   const isNumbered = (copy: AdmittedClient, { name }: AdmittedClient): boolean =>
-    copy.name.replace(/-\d+$/, '') === name;
+    (copy.person ?? withoutDeviceNumber(copy.name)) === name;
   return one.party === other.party && (one.name === other.name || isNumbered(one, other) || isNumbered(other, one));
 }
 

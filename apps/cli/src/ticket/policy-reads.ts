@@ -5,6 +5,7 @@ import { EXIT, type ExitCode } from '@concordat/tooling';
 import { namesIn } from '../clients/shown-names';
 import { type Session } from '../session';
 import { policyText } from './policy-text';
+import { unmetRuleWarnings } from './unmet-rules';
 
 export type PolicySwarm = Pick<StateClient, 'tickets' | 'clients'>;
 
@@ -33,6 +34,21 @@ export async function recordsIn(
     throw thrown;
   });
   return new Map(found.flatMap((client) => (client === null ? [] : [[client.id, client]])));
+}
+
+/** Warns of each policy that can no longer be satisfied. */
+export async function warnOfUnmetRules(
+  swarm: PolicySwarm,
+  policies: readonly Policy[],
+  options: CallOptions,
+  { output }: Session,
+): Promise<void> {
+  const records = await recordsIn(
+    swarm,
+    policies.map(({ approvers }) => approvers),
+    options,
+  );
+  for (const warning of unmetRuleWarnings(policies, [...records.values()], swarm.clients)) output.warning(warning);
 }
 
 /** Prints a policy with the names of its clients. */

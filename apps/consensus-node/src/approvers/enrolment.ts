@@ -6,6 +6,7 @@ import {
   type AdmitClient,
   admittedId,
   fullName,
+  type InvitedAdmission,
   type PasskeyCredential,
   passkeyScheme,
   relyingPartyOf,
@@ -72,11 +73,9 @@ export class Enrolment {
     if (this.repeatable(invitation, challenge) === undefined) this.checkUsable(invitation);
     const admission: AdmitClient = {
       ...(await this.credentialIn(request, challenge)),
+      ...this.termsOf(invitation),
       op: 'admit_client',
-      party: member.nodeId,
-      name: invitation.name,
       role: 'restricted',
-      invited_at: invitation.invitedAt,
     };
     const attempt = this.attemptFor(invitation, admittedId(nativeHash, admission), challenge);
     if (member.shared.view.clients.get(attempt.id)?.name === invitation.name) return attempt.id;
@@ -85,6 +84,7 @@ export class Enrolment {
       () => (attempt.ordering = undefined),
     );
     await attempt.ordering.catch((thrown: unknown) => {
+      this.checkNotWithdrawn(invitation);
       throw thrown instanceof ApiError && thrown.code === 'CONFLICT' ? used() : thrown;
     });
     return attempt.id;
@@ -147,8 +147,24 @@ export class Enrolment {
   private checkUsable(invitation: Invitation): void {
     const { member } = this;
     if ((member.shared.view.clients.get(this.nameOf(invitation))?.revision ?? 0) > invitation.invitedAt) throw used();
+    this.checkNotWithdrawn(invitation);
     if (member.now() >= invitation.expiresAtSeconds * 1_000)
       throw new ApiError(410, 'INVITATION_EXPIRED', 'this invitation has expired: ask for a new one');
+  }
+
+  private checkNotWithdrawn(invitation: Invitation): void {
+    if (this.member.shared.view.clients.isWithdrawn(this.termsOf(invitation)))
+      throw new ApiError(410, 'INVITATION_WITHDRAWN', 'this invitation was withdrawn: ask for a new one');
+  }
+
+  private termsOf(invitation: Invitation): InvitedAdmission {
+    const { name, person } = invitation;
+    return {
+      party: this.member.nodeId,
+      name,
+      invited_at: invitation.invitedAt,
+      ...(person !== undefined && { person }),
+    };
   }
 
   private nameOf({ name }: Invitation): string {

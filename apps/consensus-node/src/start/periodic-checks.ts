@@ -9,6 +9,7 @@ import { ConsensusMember } from '../member/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
 import { ExpiryWatch } from '../member/expiry-watch';
 import { memoryProblems } from '../member/memory-budget';
+import { PolicyWatch } from '../member/policy-watch';
 import { timeProblems } from '../member/time-problems';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
@@ -26,6 +27,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private stopWatchingServers: (() => void) | undefined;
   private takesPart = false;
   private readonly expiryWatch: ExpiryWatch;
+  private readonly policyWatch: PolicyWatch;
   private readonly genesisWatch: GenesisWatch;
 
   constructor(
@@ -39,6 +41,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     @Inject(METRICS) metrics: NodeMetrics,
   ) {
     this.expiryWatch = new ExpiryWatch(member, logger);
+    this.policyWatch = new PolicyWatch(member, logger);
     this.genesisWatch = new GenesisWatch(member, member.peerBus);
     // A halted member ignores its peers, so their silence is no problem of its own.
     problems.add(() =>
@@ -48,6 +51,8 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     );
     problems.add(() => this.expiryWatch.problems());
     metrics.sampleBeforeScrape(() => metrics.shares.clientsExpiring.set(this.expiryWatch.count));
+    problems.add(() => this.policyWatch.problems());
+    metrics.sampleBeforeScrape(() => metrics.shares.policiesUnsatisfiable.set(this.policyWatch.count));
     problems.add(() => member.disk.problems());
     problems.add(() => memoryProblems(member.memory, member.shared.view.limits.bytes));
     problems.add(() => timeProblems(member));
@@ -90,6 +95,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     if (this.member.halt === undefined) this.genesisWatch.check();
     this.member.quotas.check(performance.now());
     this.expiryWatch.check(performance.now());
+    this.policyWatch.check(performance.now());
     if ((absentBecause(this.member).length === 0) === this.takesPart) return;
     this.takesPart = !this.takesPart;
     void this.strategy.setReady(this.takesPart);

@@ -14,8 +14,9 @@ from ..state.errors import StateError
 from ..steps import Notify, Steps, Switch
 from ..tickets.answers import Ticket
 from ..tickets.ticket_wait import TicketWait
-from .replaced_approvers import has_replaced_approvers
-from .ticket_states import is_over_budget, is_rejected, is_unused, rejection, still_waiting, withdraw
+from .approver_keys import ApproverKeys, have_changed
+from .replaced_approvers import outlook_of
+from .ticket_states import is_over_budget, is_rejected, is_unused, rejection, still_waiting, too_few_approvers, withdraw
 
 if TYPE_CHECKING:
     from ..tickets.client import Tickets
@@ -112,8 +113,18 @@ class ApprovalLoop:
         return ticket
 
     def _is_stuck(self, ticket: Ticket) -> bool:
+        """Returns whether the ticket's approvers were replaced. Raises TOO_FEW_APPROVERS if too few can vote."""
         with interruptible():
-            return has_replaced_approvers(self._tickets, ticket, self._waiting.timeout)
+            outlook, keys = outlook_of(self._tickets, ticket, self._waiting.timeout)
+        self._waiting.needs_check = functools.partial(self._have_changed, keys) if keys.watched else None
+        if outlook == "stranded":
+            raise too_few_approvers(ticket)
+        return outlook == "replaced"
+
+    def _have_changed(self, keys: ApproverKeys) -> bool:
+        timeout = min(self._waiting.timeout, max(self._waiting.left, PAUSE_MAX_SECONDS))
+        with interruptible():
+            return have_changed(self._tickets._session(), keys, timeout)
 
     def _wait_or_raise(self, failed: SwarmError) -> Steps[None]:
         """Waits if the cause of an error can pass, and raises the error otherwise."""

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal
 
 from ..ballot_rules import counted
 from ..state.errors import StateError
 from ..tickets.answers import Policy, Ticket
+from .approver_keys import ApproverKeys, keys_of
 
 if TYPE_CHECKING:
     from ..tickets.client import Tickets
 
 PARTS_PER_VOTE = 1000
+
+# A ticket is "replaced" if this client should request it again under the current policy, and "stranded" if it cannot
+# get enough votes until the operators or a party act.
+Outlook = Literal["open", "replaced", "stranded"]
 
 
 def suffice(policy: Policy, ids: set[str], cost: int) -> bool:
@@ -39,23 +44,50 @@ def current_policy(tickets: Tickets, ticket: Ticket, timeout: float) -> Policy |
     return next((each for each in tickets.policies(timeout=timeout) if ticket["kind"] in each["kinds"]), None)
 
 
-def has_replaced_approvers(tickets: Tickets, ticket: Ticket, timeout: float) -> bool:
-    """Returns whether a waiting ticket of this client should be requested again under the current policy.
+def _possible_voters(policy: Policy, unusable: frozenset[str], used: set[str | None]) -> set[str]:
+    """Returns the approvers who have a usable key, and none of the keys that have acted on the ticket."""
+    keys = {each["id"]: each.get("keys", [each["id"]]) for each in policy["approvers"]}
+    return {voter for voter, own in keys.items() if used.isdisjoint([voter, *own]) and not unusable.issuperset(own)}
 
-    Members accept a vote only from an approver of both the ticket's and the current policy. A ticket that has votes is
-    kept as long as the remaining approvers can grant it.
+
+def _outlook_with(
+    tickets: Tickets, ticket: Ticket, current: Policy, unusable: frozenset[str], timeout: float
+) -> Outlook:
+    """Members accept a vote only from an approver of both the ticket's and the current policy.
+
+    A ticket that has votes is kept as long as the remaining approvers can grant it.
     """
-    current = current_policy(tickets, ticket, timeout) if ticket["requester"] == tickets.id else None
-    if current is None or (current["name"] == ticket["policy"] and current["version"] <= ticket["policy_version"]):
-        return False
-    # An approver cannot vote after receiving a key that has requested the ticket or voted on it.
+    is_changed = current["name"] != ticket["policy"] or current["version"] > ticket["policy_version"]
+    may_replace = is_changed and ticket["requester"] == tickets.id
     used = {ticket["requester"], *(each for vote in ticket["votes"] for each in (vote["voter"], vote.get("key")))}
-    voters = {each["id"] for each in current["approvers"] if used.isdisjoint([each["id"], *each.get("keys", [])])}
+    voters = _possible_voters(current, frozenset(), used)
     remaining = voters.intersection(ticket["waiting_for"])
-    if len(remaining) == len(ticket["waiting_for"]):
-        return False
-    if not ticket["votes"] and voters > remaining:
-        return True
-    original = tickets.policy(ticket["policy"], version=ticket["policy_version"], timeout=timeout)
+    is_complete = len(remaining) == len(ticket["waiting_for"])
+    if is_complete and not unusable:
+        return "open"
+    if may_replace and not is_complete and not ticket["votes"] and voters > remaining:
+        return "replaced"
+    original = current
+    if is_changed:
+        original = tickets.policy(ticket["policy"], version=ticket["policy_version"], timeout=timeout)
     approving = {vote["voter"] for vote in ticket["votes"] if vote["approve"]}
-    return not suffice(original, remaining | approving, ticket["cost_max"])
+    cost = ticket["cost_max"]
+    if suffice(original, (remaining & _possible_voters(current, unusable, used)) | approving, cost):
+        return "open"
+    if not may_replace:
+        return "stranded"
+    is_new_better = suffice(current, _possible_voters(current, unusable, {ticket["requester"]}), cost)
+    return "replaced" if is_new_better or not suffice(original, remaining | approving, cost) else "stranded"
+
+
+def outlook_of(tickets: Tickets, ticket: Ticket, timeout: float) -> tuple[Outlook, ApproverKeys]:
+    """Returns what can become of a waiting ticket, and the keys on which that depends."""
+    current = current_policy(tickets, ticket, timeout)
+    if current is None:
+        return "open", ApproverKeys()
+    keys = keys_of(tickets._session(), current, timeout)
+    outlook = _outlook_with(tickets, ticket, current, keys.unusable, timeout)
+    # An approver may have voted just before her key was revoked.
+    if outlook == "stranded" and tickets.get(ticket["id"], timeout=timeout)["revision"] > ticket["revision"]:
+        return "open", keys
+    return outlook, keys

@@ -88,6 +88,14 @@ def still_waiting(ticket: Ticket) -> StateError:
     return ticket_error("STILL_WAITING", f"{message}: repeat the same call to keep waiting", ticket)
 
 
+def too_few_approvers(ticket: Ticket) -> StateError:
+    message = f"ticket {ticket['id']} cannot be approved, because too few of its approvers can still vote"
+    advice = f"ask an operator to check `concordat ticket policy show {ticket['policy']}`"
+    return ticket_error(
+        "TOO_FEW_APPROVERS", f"{message}. The action has not run: {advice}, and then repeat the same call", ticket
+    )
+
+
 def still_running(ticket: Ticket) -> StateError:
     message = f"another call is still running this action under ticket {ticket['id']}"
     return ticket_error("STILL_RUNNING", f"{message}: repeat this call later, and do not settle the ticket", ticket)

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import time
-
+from ..actions.approver_keys import can_vote
 from ..actions.replaced_approvers import current_policy
 from ..errors import SwarmError, VerificationError
 from ..swarm import Swarm
@@ -24,8 +23,7 @@ def _audiences(swarm: Swarm, ticket: Ticket, live_link: str) -> dict[str, list[s
         if client is None or "passkey" not in client:
             continue
         passkeys.add(client["id"])
-        is_expired = client["expires_at"] is not None and client["expires_at"] <= time.time() * 1000
-        if client["state"] == "admitted" and not is_expired and swarm._session.has_party(client["party"]):
+        if can_vote(swarm._session, client):
             link = f"{client['passkey']['origin']}/approve#ticket={ticket['id']}"
             audiences.setdefault(link, []).append(f"{client['party']}/{client['name']}")
             active.add(client["id"])

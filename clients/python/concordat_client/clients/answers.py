@@ -8,6 +8,7 @@ from typing import Literal, TypedDict
 class _OptionalFields(TypedDict, total=False):
     key_id: str
     replaced_at: int
+    person: str
     passkey: dict[Literal["origin", "algorithm"], str]
 
 
@@ -16,6 +17,7 @@ class AdmittedClient(_OptionalFields):
 
     `passkey` is present if the key is a WebAuthn credential, which only votes on tickets. If the operators
     have replaced the first key, `key_id` is the hash of `key`, and `replaced_at` the revision of that change.
+    `person` is the name under which a passkey's owner was invited.
     """
 
     id: str

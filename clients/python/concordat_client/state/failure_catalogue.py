@@ -122,6 +122,7 @@ FAILURE_MESSAGES = {
             "the new key takes part in the open ticket {ticket} under its own id: use a key that was never used"
         ),
         "name_taken": "{client} has another key: revoke that client first, or choose another name",
+        "invitation_withdrawn": "the invitation for {client} was withdrawn: ask for a new one",
         "invitation_used": "the invitation for {client} has already been used: ask for a new one",
         "client_changed": "the record of {client} has changed: read it again",
     },

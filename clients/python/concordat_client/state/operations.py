@@ -73,6 +73,8 @@ STATE_OPERATIONS = {
     "set_share": Operation("operator", repeat="never"),
     "set_access": Operation("operator", repeat="never"),
     "replace_client_key": Operation("operator", repeat="idempotent"),
+    "invite_person": Operation("party", repeat="idempotent"),
+    "withdraw_invitations": Operation("party", repeat="idempotent", reserved=True),
     "passkey_vote": Operation("anybody", repeat="never"),
     "deploy_app": Operation("operator", repeat="never"),
     "remove_app": Operation("operator", repeat="never"),

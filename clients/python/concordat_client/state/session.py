@@ -86,6 +86,8 @@ class Session:
         self.upload_lock = threading.Lock()
         self.waiters = Waiters(self, self.pools.locks)
         self.ticket_feed = TicketFeed(self.poll)
+        # The approvers' keys that cannot vote, by the keys of a policy, and the time until which calls use them.
+        self.unusable_keys: tuple[float, dict[tuple[str, ...], frozenset[str]]] = (-math.inf, {})
         # Counts the calls of `close`, so that a waiter whose lease was ended by `close` does not queue again.
         self.closings = 0
         # Without a genesis: the time until which the client assumes that members do not support the `lock` request.

@@ -45,6 +45,8 @@ class TicketWait:
         self._closings = session.closings
         # Called regularly during a pause. It raises an error if the wait can no longer succeed.
         self.check_swarm: Callable[[], None] | None = None
+        # Called every CHECK_SECONDS. It returns whether `is_stuck` must run although no ticket or policy has changed.
+        self.needs_check: Callable[[], bool] | None = None
 
     @property
     def left(self) -> float:
@@ -76,6 +78,7 @@ class TicketWait:
         `is_stuck` receives the ticket after it or a policy may have changed. If it returns True, the wait ends.
         """
         self._is_stuck = is_stuck
+        self._check_at = time.monotonic() + CHECK_SECONDS
         self._is_abandoned = False
         number = id_of(ticket, "kind", "state", "revision")
         self._states = TICKET_STATES[1:] if states is None else [states] if isinstance(states, str) else states
@@ -124,7 +127,7 @@ class TicketWait:
                 policies = feed.subscribe(POLICIES, None, max(self._after, subscription.since), subscription.woken)
                 stack.callback(feed.unsubscribe, policies)
             while not self._is_over() and self.left:
-                if policies and self._is_stuck and self._has_changed(policies):
+                if policies and self._is_stuck and (self._has_changed(policies) or self._is_check_due()):
                     self._is_abandoned = self._is_stuck(self._ticket)
                 elif self._after >= subscription.since:
                     yield from self._receive(subscription)
@@ -143,6 +146,13 @@ class TicketWait:
         self._checked_ticket = self._ticket
         return has_changed
 
+    def _is_check_due(self) -> bool:
+        if self.needs_check is None or time.monotonic() < self._check_at:
+            return False
+        is_due = self.needs_check()
+        self._check_at = time.monotonic() + CHECK_SECONDS
+        return is_due
+
     def _poll(self, wait: float) -> bool:
         """Reads this ticket's changes, and returns whether the response had a later revision."""
         after = self._after
@@ -153,7 +163,8 @@ class TicketWait:
         return self._after > after
 
     def _receive(self, subscription: Subscription) -> Steps[None]:
-        yield from self.pause(math.inf, subscription.woken)
+        seconds = self._check_at - time.monotonic() if self._is_stuck and self.needs_check else math.inf
+        yield from self.pause(seconds, subscription.woken)
         subscription.woken.clear()
         while subscription.changes:
             change = subscription.changes.popleft()

@@ -118,6 +118,7 @@ export {
   hasFastPath,
   hasKeepAlive,
   hasKeyRecords,
+  hasEarlyRefusals,
   hasKeyReplacement,
   hasAccessHistory,
   hasLockRequest,

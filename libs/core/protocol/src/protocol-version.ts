@@ -61,5 +61,8 @@ export const hasAccessHistory = (table: Pick<EpochTable, 'members'>): boolean =>
 /** Returns true if the operators can replace a client's key (Spec §17.10). */
 export const hasKeyReplacement = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
 
+/** Returns true if each approval of a change checks the state request in it (Spec §16.4). */
+export const hasEarlyRefusals = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
+
 /** Returns true if an epoch has admitted clients, quotas and read permissions (Spec §17). */
 export const hasAdmittedClients = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;

@@ -25,6 +25,8 @@ it('the history records every audited operation once, with its caller', () => {
     ['operator', { op: 'replace_client_key', id, key: toBase64Url(keyOf('next')), proof }],
     ['n0', { op: 'revoke_client', id }],
     ['n0', { op: 'free_client', id }],
+    ['n0', { op: 'invite_person', party: 'n0', person: 'bob' }],
+    ['n0', { op: 'withdraw_invitations', party: 'n0', person: 'bob' }],
     ['operator', { op: 'set_share', party: 'n0', keys: 5 }],
     ['operator', { op: 'set_access', closed: true }],
     ['operator', { op: 'set_limits', leases: 10_000 }],

@@ -108,6 +108,8 @@ export class Dispatcher {
       case 'admit_client':
       case 'revoke_client':
       case 'replace_client_key':
+      case 'invite_person':
+      case 'withdraw_invitations':
       case 'free_client':
       case 'get_clients':
       case 'list_clients':

@@ -145,6 +145,7 @@ export {
   currentKeyId,
   fullName,
   replacementBytes,
+  withoutDeviceNumber,
 } from './clients/client-record';
 export { EXPIRY_NOTICE_DAYS, expiresSoon } from './clients/expiry-notice';
 export {
@@ -171,10 +172,14 @@ export {
   type Share,
   SHARE_NAMES,
   type TicketForecast,
+  type InvitedAdmission,
+  type Invitee,
 } from './clients/types';
 export { callerIdOf, NO_DIGEST, partialTicket } from './tickets/partial';
 export { similarTo, type Tolerance } from './tickets/similar-arguments';
 export { RECORD_BYTES } from './retention/key-records';
+export { validatePolicy } from './tickets/policies';
+export { canBeGranted, possibleVoters, unmetRules, unusableKeys } from './tickets/satisfiable';
 export { TicketsOfKey } from './tickets/tickets-of-key';
 export { defaultPoolShare } from './clients/shares';
 export { limitingHolder, shareUse, sharesOfMembers } from './clients/share-use';

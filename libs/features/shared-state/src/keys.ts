@@ -71,8 +71,8 @@ export class Keys {
     return { entries, more: false };
   }
 
-  /** Executes a single put or delete outside a transaction. Returns the number of keys changed. */
-  writeOne(caller: Caller, request: Put | Delete): number | Failure {
+  /** Plans and checks a single put or delete outside a transaction. */
+  checkOne(caller: Caller, request: Put | Delete): Write | Failure {
     const write = this.plan(request, caller);
     const { key, if_revision: wanted } = request;
     const found = write.before?.revision ?? 0;
@@ -83,8 +83,14 @@ export class Keys {
           : fail('CONFLICT', 'revision_differs', { key, revision: found });
       return { ...conflict, entry: this.get(key) };
     }
-    const refusal = this.refusal(caller, [write]);
-    if (refusal !== undefined || !changes(write)) return refusal ?? 0;
+    return this.refusal(caller, [write]) ?? write;
+  }
+
+  /** Executes a single put or delete outside a transaction. Returns the number of keys changed. */
+  writeOne(caller: Caller, request: Put | Delete): number | Failure {
+    const write = this.checkOne(caller, request);
+    if (isFailure(write)) return write;
+    if (!changes(write)) return 0;
     this.parts.store.revision++;
     this.apply(write);
     return 1;
@@ -92,13 +98,19 @@ export class Keys {
 
   /** Deletes up to `BOUNDS.keysAtOnce` keys in the scope that have the prefix, all at one revision. */
   deletePrefix(caller: Caller, prefix: string, scope: Scope): Outcomes['delete_prefix'] | Failure {
-    const { entries, more } = this.list({ prefix, keys_only: true }, scope);
-    const writes = entries.map(({ key }) => this.plan({ key }));
-    const refusal = this.refusal(caller, writes);
-    if (refusal !== undefined) return refusal;
+    const checked = this.checkPrefix(caller, prefix, scope);
+    if (isFailure(checked)) return checked;
+    const { writes, more } = checked;
     if (writes.length > 0) this.parts.store.revision++;
     for (const write of writes) this.apply(write);
     return { deleted: writes.length, more };
+  }
+
+  /** Plans and checks the deletes of `deletePrefix`. */
+  checkPrefix(caller: Caller, prefix: string, scope: Scope): { writes: Write[]; more: boolean } | Failure {
+    const { entries, more } = this.list({ prefix, keys_only: true }, scope);
+    const writes = entries.map(({ key }) => this.plan({ key }));
+    return this.refusal(caller, writes) ?? { writes, more };
   }
 
   /** Prepares a write without changing the state. A write without a value is a delete. */

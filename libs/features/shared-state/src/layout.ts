@@ -24,6 +24,7 @@ export const SPACES = {
   upload: 0x55,
   voteGeneration: 0x56,
   cancelledCall: 0x58,
+  invitation: 0x59,
   attachment: 0x61,
   budget: 0x62,
   dropping: 0x64,

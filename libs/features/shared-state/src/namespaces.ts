@@ -95,15 +95,21 @@ export class Namespaces {
   }
 
   /** Creates, changes or removes a namespace. */
-  set({ prefix, writers, readers }: SetNamespace): Failure | undefined {
-    if (writers !== null && !this.writers.has(prefix) && this.writers.size >= BOUNDS.namespaces)
-      return full('namespaces', BOUNDS.namespaces);
+  set(request: SetNamespace): Failure | undefined {
+    const { prefix, writers, readers } = request;
+    const refusal = this.lackOfRoom(request);
+    if (refusal !== undefined) return refusal;
     this.keep(this.writers, 'namespace', prefix, writers);
     if (writers === null || readers?.length === 0) this.keep(this.readers, 'readers', prefix, null);
     else if (readers !== undefined) this.keep(this.readers, 'readers', prefix, readers);
     this.ranges = undefined;
     this.store.revision++;
     return undefined;
+  }
+
+  lackOfRoom({ prefix, writers }: SetNamespace): Failure | undefined {
+    const isFull = writers !== null && !this.writers.has(prefix) && this.writers.size >= BOUNDS.namespaces;
+    return isFull ? full('namespaces', BOUNDS.namespaces) : undefined;
   }
 
   private nearest(name: string): string | undefined {

@@ -1,6 +1,7 @@
 import type { Version } from '@concordat/page-tree';
 import {
   hasAdmittedClients,
+  hasEarlyRefusals,
   hasFailureReasons,
   hasKeyRecords,
   hasSignatureLimits,
@@ -19,6 +20,7 @@ import { AppRegistry } from './applications/app-registry';
 import type { RunObserver } from './applications/run-observer';
 import { Callers, type Basis } from './callers';
 import { ChangeHandler } from './changes/change-handler';
+import { dryRun } from './changes/dry-run';
 import { ChangeEffects } from './changes/effects';
 import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
 import type { Signers } from './changes/signers';
@@ -114,6 +116,8 @@ export class SharedState implements StateView {
       table: () => this.basis.tableAccess,
       canReplaceKeys: () => hasKeyRecords(this.basis.committee.table),
       withClientIds: (request) => this.clients.withClientIds(request),
+      refusesEarly: () => hasEarlyRefusals(this.basis.committee.table),
+      dryRun: (request, time): Failure | undefined => dryRun({ ...parts, ...handlers }, request, time),
       execute: (request, time) => this.runApproved(request, time),
     });
     this.operatorChanges = new ChangeHandler({ ...parts, basis, signers, effects });

@@ -1,11 +1,11 @@
 import { equalBytes, utf8Bytes } from '@concordat/protocol';
-import { changes, type Keys } from './keys';
+import { changes, type Keys, type Write } from './keys';
 import { entryLength, later, valueOfEntry } from './layout';
 import { BOUNDS } from './limits';
 import type { Locks } from './locks';
 import type { Caller } from './namespaces';
 import type { Comparison, RELATIONS, Txn } from './requests';
-import { fail, type Failure, type Outcomes, type StepResult } from './results';
+import { fail, isFailure, type Failure, type Outcomes, type StepResult } from './results';
 import type { Store } from './store';
 
 /** The components that a transaction reads and writes. */
@@ -37,12 +37,15 @@ function evaluate({ keys, locks }: TxnParts, comparison: Comparison): boolean {
   return RELATION_TESTS[is]((before?.lease ?? 0) - comparison.lease);
 }
 
-/**
- * Evaluates the comparisons and runs the `then` or the `else` branch atomically, at one revision. A `get` sees the
- * earlier writes of the branch.
- */
-export function transact(parts: TxnParts, caller: Caller, txn: Txn): Outcomes['txn'] | Failure {
-  const { store, keys } = parts;
+interface Branch {
+  readonly succeeded: boolean;
+  readonly steps: readonly { readonly op: 'get' | 'put' | 'delete'; readonly plan: Write }[];
+  readonly writes: readonly Write[];
+}
+
+/** Plans and checks the branch that the comparisons select. Changes nothing. */
+export function checkTransaction(parts: TxnParts, caller: Caller, txn: Txn): Branch | Failure {
+  const { keys } = parts;
   const succeeded = (txn.if ?? []).every((comparison) => evaluate(parts, comparison));
   const steps = ((succeeded ? txn.then : txn.else) ?? []).map((step) => ({
     op: step.op,
@@ -56,8 +59,18 @@ export function transact(parts: TxnParts, caller: Caller, txn: Txn): Outcomes['t
   }
   if (read > BOUNDS.txnAnswerBytes)
     return fail('ANSWER_TOO_LARGE', 'transaction_reads_too_much', { max: BOUNDS.txnAnswerBytes });
-  const refusal = keys.refusal(caller, writes);
-  if (refusal !== undefined) return refusal;
+  return keys.refusal(caller, writes) ?? { succeeded, steps, writes };
+}
+
+/**
+ * Evaluates the comparisons and runs the `then` or the `else` branch atomically, at one revision. A `get` sees the
+ * earlier writes of the branch.
+ */
+export function transact(parts: TxnParts, caller: Caller, txn: Txn): Outcomes['txn'] | Failure {
+  const { store, keys } = parts;
+  const branch = checkTransaction(parts, caller, txn);
+  if (isFailure(branch)) return branch;
+  const { succeeded, steps, writes } = branch;
   if (writes.some(changes)) store.revision++;
   const results = steps.map(({ op, plan }): StepResult => {
     if (op === 'get') return { entry: keys.get(plan.key) };

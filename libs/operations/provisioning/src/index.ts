@@ -18,6 +18,8 @@ export { refreshClient } from './clients/refresh-client';
 export { clientToReplace, finishReplacement, getsNewToken, prepareReplacement } from './clients/replace-key';
 export { clientIdIn } from './clients/client-store';
 export { inviteApprover } from './clients/invite-approver';
+export { keysOfPerson, personOf } from './clients/person-keys';
+export { readKeyDirectory, removePerson, withdrawInvitations } from './clients/remove-person';
 export type { ContextRoute } from './clients/swarm-access';
 export { accessOf, isPartyDir, isProvisionedDir, withSponsor } from './clients/open-sponsor';
 export type { ClientResult, Sponsor } from './clients/sponsor';

@@ -122,6 +122,7 @@ export const ERRORS = {
   DECISIONS_GONE: [410, 'The member stores only decisions from sequence `details.oldest` onward. Try another member.'],
   INVITATION_EXPIRED: [410, 'The invitation has expired. Ask for a new one.'],
   INVITATION_USED: [410, 'The invitation was already used. Sign in, or ask for a new one.'],
+  INVITATION_WITHDRAWN: [410, 'The party has withdrawn the invitation. Ask for a new one.'],
   SNAPSHOT_GONE: [410, 'The member no longer has a part of this snapshot. Start again, or try another member.'],
   ANSWER_TOO_LARGE: [413, 'The transaction would read more than 256 KiB. Nothing was changed.'],
   PAYLOAD_TOO_LARGE: [413, 'The request exceeds the size limit.'],

@@ -27,6 +27,11 @@ export function createShareMetrics({ registry }: Pick<Meters, 'registry'>) {
       help: "Clients of this member's party that expire within 7 days.",
       registers: [registry],
     }),
+    policiesUnsatisfiable: new Gauge({
+      name: 'state_policies_unsatisfiable',
+      help: 'Policies under which too few approvers can vote, for a rule or for a waiting ticket.',
+      registers: [registry],
+    }),
     /** Replaces all series, so that those of a party that has left disappear. */
     sample(shares: readonly QuotaReport[]): void {
       used.reset();

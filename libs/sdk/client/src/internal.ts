@@ -65,7 +65,8 @@ export { revokeCommand, settleAdvice } from './actions/advice';
 export { equalTickets } from './actions/equal-tickets';
 export { LATEST_MAX, latestTickets } from './actions/listed-tickets';
 export { hasEqualSearch, SEARCH_PROTOCOL } from './actions/loop-client';
-export { currentPolicy, hasReplacedApprovers } from './actions/replaced-approvers';
+export { KEY_CHECK_MS } from './tickets/key-lookup';
+export { currentPolicy, type Outlook, outlookOf } from './actions/replaced-approvers';
 export { lastBegunId } from './actions/remembered-run';
 export { runAction } from './actions/run-action';
 export { storeExecutor } from './actions/store-executor';
@@ -77,6 +78,7 @@ export {
   isUnstarted,
   isUnused,
   isWithdrawn,
+  tooFewApprovers,
   withdraw,
   hiddenOpenTicket,
   isUnfinished,

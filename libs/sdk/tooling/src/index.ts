@@ -51,4 +51,4 @@ export { userCaches, writableUserCache } from '@concordat/crypto';
 export { makeFile, replaceFile, type FileOwner } from './whole-file';
 export { withArguments } from './ticket-arguments';
 export { withEqual } from './ticket-comparison';
-export { needsNewRequest, requestTicket } from './ticket-request';
+export { requestTicket } from './ticket-request';

@@ -17,9 +17,10 @@ export interface NamedClient {
   readonly fullName: string;
 }
 
-/** The result of a command. All fields except `lines` are printed with `--json`. */
+/** The result of a command. All fields except `lines` and `exitCode` are printed with `--json`. */
 export interface Report extends ClientResult {
   readonly lines: readonly string[];
+  readonly exitCode?: ExitCode;
   readonly context?: string;
   /** The client's full name, if the command line may have its id. */
   readonly client?: string;
@@ -59,16 +60,17 @@ export async function runForClient(
   const options = command.opts<SponsorOptions>();
   const context = new SponsorContext(command, session);
   const dir = await dirOf(options, context, session);
-  const { lines, ...value } = await withSponsor(
-    { ...options, dir, party, routeTo: context.routeTo },
-    async (sponsor) => {
-      context.check(sponsor.genesis, dir);
-      const fullName = `${sponsor.party}/${name}`;
-      const report = await work({ sponsor, dir, name, fullName });
-      const summary = output.json && sponsor.folder !== undefined ? summaryOf(sponsor.folder) : {};
-      return { ...summary, party: sponsor.party, client: fullName, ...report };
-    },
-  ).catch((thrown: unknown) => {
+  const {
+    lines,
+    exitCode = EXIT.done,
+    ...value
+  } = await withSponsor({ ...options, dir, party, routeTo: context.routeTo }, async (sponsor) => {
+    context.check(sponsor.genesis, dir);
+    const fullName = `${sponsor.party}/${name}`;
+    const report = await work({ sponsor, dir, name, fullName });
+    const summary = output.json && sponsor.folder !== undefined ? summaryOf(sponsor.folder) : {};
+    return { ...summary, party: sponsor.party, client: fullName, ...report };
+  }).catch((thrown: unknown) => {
     throw toCliError(thrown);
   });
   if (value.deferred !== undefined)
@@ -76,5 +78,5 @@ export async function runForClient(
       `the change applies only locally, at ${value.party}, until that member can order it with a quorum. The swarm has not confirmed it: ${cellText(value.deferred)}`,
     );
   output.result(value, () => lines.join('\n'));
-  return EXIT.done;
+  return exitCode;
 }

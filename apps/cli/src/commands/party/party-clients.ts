@@ -1,14 +1,18 @@
 import { join } from 'node:path';
 import { isId } from '@concordat/protocol';
 import {
+  type ClientResult,
   freeClient,
   grantClient,
+  keysOfPerson,
   openAccessWarning,
+  personOf,
   poolWarning,
   refreshClient,
   revokeClient,
   revokedNamesake,
   signRequest,
+  type Sponsor,
   updateClient,
   updatedTerms,
 } from '@concordat/provisioning';
@@ -22,7 +26,7 @@ import {
   usageError,
 } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
-import { readmissionWarnings } from '../../clients/key-replacement';
+import { otherKeysWarning, revocationWarnings } from '../../clients/after-revocation';
 import { type Output } from '../../output/output';
 import { type Session } from '../../session';
 import { type NamedClient, type Report, runForClient, splitName } from './client-command';
@@ -85,7 +89,11 @@ export function registerClients(party: Command, session: Session): void {
   )
     .option('--out <dir>', "the client's directory, or a new one to copy over it (default: its name)")
     .option('--key <file>', 'for a client that has only a token: its signing key, to admit in place of a new key');
-  command('revoke', revoke, "Reject a client's key, token and nkey from now on, and end its connections.");
+  command(
+    'revoke',
+    revoke,
+    "Reject a client's key, token and nkey from now on, and end its connections. An approver's other devices keep working.",
+  );
   command(
     'free',
     free,
@@ -164,6 +172,26 @@ async function refresh(
   return { ...result, context, lines };
 }
 
+/** Without a quorum, the party's own member can still name a person's other devices. */
+async function warningsAfter({ party, swarm }: Sponsor, { id, deferred }: ClientResult): Promise<readonly string[]> {
+  if (id === undefined) return [];
+  if (deferred === undefined) return swarm.withClient((client, limits) => revocationWarnings(client, id, limits));
+  const clients = await swarm.ownView();
+  const revoked = clients.find((client) => client.id === id);
+  if (revoked === undefined) return [];
+  const invitee = { party, person: personOf(revoked) };
+  const { own, uncertain } = keysOfPerson(invitee, { clients, policies: [] });
+  const others = [...own, ...uncertain].filter((client) => client.state === 'admitted' && client !== revoked);
+  return others.length === 0
+    ? []
+    : [
+        otherKeysWarning(
+          invitee,
+          others.map(({ name }) => `${party}/${name}`),
+        ),
+      ];
+}
+
 async function revoke(
   { sponsor, dir, name, fullName }: NamedClient,
   _options: ClientOptions,
@@ -171,12 +199,7 @@ async function revoke(
 ): Promise<Report> {
   const selector = dir === '.' ? '' : ` --dir ${shellWord(dir)}`;
   const result = await revokeClient(sponsor, name);
-  if (result.id !== undefined && result.deferred === undefined) {
-    const pending = await sponsor.swarm
-      .withClient(({ changes }, limits) => changes.list(limits))
-      .catch(() => undefined);
-    for (const warning of readmissionWarnings(pending?.changes ?? [], result.id)) output.warning(warning);
-  }
+  for (const warning of await warningsAfter(sponsor, result)) output.warning(warning);
   const lines = [
     `Revoked ${fullName}${result.deferred === undefined ? '' : ', so far only locally'}.`,
     ...(result.id === undefined

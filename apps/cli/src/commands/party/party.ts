@@ -5,6 +5,7 @@ import { registerChanges } from './party-changes';
 import { registerClients } from './party-clients';
 import { registerFounding } from './party-founding';
 import { registerInvite } from './party-invite';
+import { registerPeople } from './party-people';
 import { registerReplaceKey } from './party-replace-key';
 
 /** Registers `concordat party` and its subcommands. */
@@ -19,5 +20,6 @@ export function registerParty(program: Command, session: Session): void {
   registerClients(party, session);
   registerReplaceKey(party, session);
   registerInvite(party, session);
+  registerPeople(party, session);
   registerChanges(party, session);
 }

@@ -112,6 +112,7 @@ async function show(text: string, options: StateOptions, session: Session): Prom
         ['status', client.state === 'freed' ? 'revoked and freed' : statusText(client, status)],
         ['role', client.role],
         ['passkey', client.passkey && `${client.passkey.algorithm}, at ${client.passkey.origin}`],
+        ['person', client.person],
         ['expires', expiryText(client)],
         ['id', client.id],
         ['public key', client.key],
@@ -128,7 +129,17 @@ async function show(text: string, options: StateOptions, session: Session): Prom
 async function revoke(text: string, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
   const id = await new ClientArguments(options, session, 'operator').id(text, 'client', 'refer');
-  const client = await withWrite(options, session, ({ clients }) => clients.revoke(id, { timeoutMs }), 'operator');
+  const client = await withWrite(
+    options,
+    session,
+    async (swarm) => {
+      const revoked = await swarm.clients.revoke(id, { timeoutMs });
+      const { revocationWarnings } = await import('../../clients/after-revocation');
+      for (const warning of await revocationWarnings(swarm, id, { timeoutMs })) session.output.warning(warning);
+      return revoked;
+    },
+    'operator',
+  );
   session.output.result(
     client,
     () =>

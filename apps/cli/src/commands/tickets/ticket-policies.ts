@@ -3,6 +3,7 @@ import { keysOf, policyWithDefaults, RULES } from '@concordat/shared-state';
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer, repeated } from '../../arguments/options';
+import { refuseSecondVariant } from '../../changes/personal-changes';
 import { type Session } from '../../session';
 import {
   keyOption,
@@ -20,9 +21,9 @@ import { mergedApprover, withEarlierIds } from '../../ticket/approver-edit';
 import { reviewKeys } from '../../ticket/key-review';
 import { PERIOD_FLAGS, type PeriodFlags, periodOptions, withPeriods } from '../../ticket/period-flags';
 import { readTerms, ruleOf } from '../../ticket/policy-input';
-import { existingPolicy, type PolicySwarm, printPolicy } from '../../ticket/policy-reads';
+import { existingPolicy, type PolicySwarm, printPolicy, warnOfUnmetRules } from '../../ticket/policy-reads';
 import { policyDifferences, ruleTexts } from '../../ticket/policy-text';
-import { CLIENT_FORMS, ClientArguments, ownKey } from '../../clients/client-arguments';
+import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { namesIn } from '../../clients/shown-names';
 import { registerPolicyUpdate } from './ticket-policy-update';
 
@@ -124,8 +125,8 @@ async function termsOf(name: string, options: PolicyFlags, keys: ApproverArgumen
 }
 
 /** Returns the terms that omitted flags stand for. The user's key is read only if one of them needs it. */
-function flagDefaults(name: string, options: SetOptions, session: Session): PolicyTerms {
-  const me = options.requester === undefined || options.executor === undefined ? [ownKey(options, session).id] : [];
+function flagDefaults(name: string, options: SetOptions, clients: ClientArguments): PolicyTerms {
+  const me = options.requester === undefined || options.executor === undefined ? [clients.ownId()] : [];
   return { name, kinds: [name], requesters: me, approvers: [], executors: me, rule: 'majority' };
 }
 
@@ -161,7 +162,7 @@ async function set(text: string, options: SetOptions, session: Session): Promise
   const keys = new ApproverArguments(new ClientArguments(options, session, 'operator'));
   const hasFlags = FLAGS.some((flag) => options[flag] !== undefined);
   const given = await (hasFlags ? termsOf(text, options, keys) : readTerms(text, keys));
-  const terms = { ...(hasFlags && flagDefaults(text, options, session)), ...given } as PolicyTerms;
+  const terms = { ...(hasFlags && flagDefaults(text, options, keys.clients)), ...given } as PolicyTerms;
   checkInput({ ...terms, version: undefined, op: 'set_policy' });
   for (const warning of tierWarnings(terms)) session.output.warning(warning);
   return withWrite(
@@ -174,7 +175,9 @@ async function set(text: string, options: SetOptions, session: Session): Promise
       const signed = { ...terms, ...(approvers && { approvers }) };
       await reviewKeys(swarm, { before, after: policyWithDefaults(signed, 0) }, keys, options, session.output);
       await warnOfResets(swarm, signed, given, before, session);
-      return printPolicy(swarm, await swarm.tickets.setPolicy(signed, limits), session);
+      const write = ({ tickets }: PolicySwarm): Promise<Policy> => tickets.setPolicy(signed, limits);
+      await refuseSecondVariant(swarm, write, keys.clients.me, options.timeoutMs);
+      return printPolicy(swarm, await write(swarm), session);
     },
     'operator',
   );
@@ -182,7 +185,11 @@ async function set(text: string, options: SetOptions, session: Session): Promise
 
 async function list(options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
-  const policies = await withRead(options, session, ({ tickets }) => tickets.policies({ timeoutMs }));
+  const policies = await withRead(options, session, async (swarm) => {
+    const found = await swarm.tickets.policies({ timeoutMs });
+    await warnOfUnmetRules(swarm, found, { timeoutMs }, session);
+    return found;
+  });
   const rows = policies.map((policy) => {
     const { name, version, kinds, approvers, budget } = policy;
     return [name, version, kinds, approvers.length, ruleTexts(policy).join('; '), budget];
@@ -198,7 +205,9 @@ async function list(options: StateOptions, session: Session): Promise<ExitCode> 
 async function show(name: string, options: ShowOptions, session: Session): Promise<ExitCode> {
   const { at: version, timeoutMs } = options;
   checkInput({ op: 'get_policy', name, version });
-  return withRead(options, session, async (swarm) =>
-    printPolicy(swarm, await swarm.tickets.policy(name, { version, timeoutMs }), session),
-  );
+  return withRead(options, session, async (swarm) => {
+    const policy = await swarm.tickets.policy(name, { version, timeoutMs });
+    if (version === undefined) await warnOfUnmetRules(swarm, [policy], { timeoutMs }, session);
+    return printPolicy(swarm, policy, session);
+  });
 }

@@ -3,6 +3,7 @@ import { RULES } from '@concordat/shared-state';
 import { CliError, EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { repeated } from '../../arguments/options';
+import { refuseSecondVariant } from '../../changes/personal-changes';
 import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { type Session } from '../../session';
 import { keyOption, type OfflineOptions, operatorOptions, withWrite } from '../../state/connection';
@@ -109,9 +110,16 @@ async function update(name: string, options: UpdateOptions, session: Session): P
     session,
     async (swarm) => {
       const keys = await keyEditOf(swarm, name, options, given, limits);
-      const policy = await updatePolicy(swarm.tickets, name, { ...edit, keys }, limits, (before, after) => {
+      const policy = await updatePolicy(swarm.tickets, name, { ...edit, keys }, limits, async (before, after) => {
         for (const warning of tierWarnings(after)) session.output.warning(warning);
-        return reviewKeys(swarm, { before, after }, given, options, session.output);
+        await reviewKeys(swarm, { before, after }, given, options, session.output);
+        const condition = { ...limits, ifVersion: before.version };
+        await refuseSecondVariant(
+          swarm,
+          ({ tickets }) => tickets.setPolicy(after, condition),
+          given.clients.me,
+          options.timeoutMs,
+        );
       });
       // With `--out`, a write ends the command before this point.
       if (options.out !== undefined)

@@ -11,6 +11,7 @@ import { writeOut } from '../../state/user-input';
 import { checkInput, ticketArgument } from '../../ticket/user-input';
 import { approverNotes, argumentsSummary, shownPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
 import { linkFields, ticketLinks } from '../../ticket/links';
+import { warnIfStranded } from '../../ticket/watch-approvers';
 import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { namesIn } from '../../clients/shown-names';
 
@@ -73,6 +74,7 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
     output.result({ ...ticket, ...linkFields(links) }, () =>
       ticketText(ticket, { names, policy, link: linksText(links), columns: session.surroundings.columns }),
     );
+    await warnIfStranded(tickets, ticket, timeoutMs, output);
     return EXIT.done;
   });
 }

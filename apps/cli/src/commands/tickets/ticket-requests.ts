@@ -1,7 +1,7 @@
 import { type TicketState } from '@concordat/client';
 import { voteLinks } from '@concordat/client/internal';
 import { costWarning } from '@concordat/shared-state/warnings';
-import { EXIT, needsNewRequest, requestTicket, type ExitCode } from '@concordat/tooling';
+import { EXIT, requestTicket, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { type Session } from '../../session';
@@ -20,6 +20,7 @@ import {
 } from '../../ticket/user-input';
 import { stateText } from '../../ticket/text';
 import { linkFields, ticketLinks } from '../../ticket/links';
+import { waitWhileApprovable, warnIfStranded } from '../../ticket/watch-approvers';
 import { ownKey } from '../../clients/client-arguments';
 
 interface NamedAskOptions extends AskOptions, ArgumentOptions {
@@ -31,7 +32,7 @@ interface WaitOptions extends StateOptions {
   readonly end?: boolean;
 }
 
-const WAIT_HELP = `\nExit codes:\n  0   the ticket is granted, started or done\n  ${EXIT.no}   the ticket ended as refused, revoked, lapsed (expired), failed or no_effect\n  ${EXIT.stillWaiting}  the time in --wait has passed\n  ${EXIT.unsure}  the ticket is unsure: its action started, but the outcome is unknown`;
+const WAIT_HELP = `\nExit codes:\n  0   the ticket is granted, started or done\n  ${EXIT.no}   the ticket ended as refused, revoked, lapsed (expired), failed or no_effect, or too few approvers can vote\n  ${EXIT.stillWaiting}  the time in --wait has passed\n  ${EXIT.unsure}  the ticket is unsure: its action started, but the outcome is unknown`;
 
 /** Registers the requester's commands: `concordat ticket whoami`, `request` and `wait`. */
 export function registerTicketRequests(ticket: Command, session: Session): void {
@@ -80,6 +81,7 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
     output.result({ ...ticket, ...linkFields(links) }, () => String(ticket.id));
     const warning = request.costMax === undefined ? costWarning(ticket) : undefined;
     if (warning !== undefined) output.warning(`${warning} Declare the cost with --cost-max.`);
+    await warnIfStranded(tickets, ticket, options.timeoutMs, output);
     const isOver = hadNoEffect(ticket);
     if (output.json) return isOver ? EXIT.no : EXIT.done;
     if (ticket.state === 'asked') await printAwaited(swarm, ticket, output, options.timeoutMs, links);
@@ -98,11 +100,9 @@ function exitCodeAfterWait(state: TicketState, toEnd: boolean): ExitCode {
 async function wait(id: number, options: WaitOptions, session: Session): Promise<ExitCode> {
   const { wait: waitMs, end = false, timeoutMs } = options;
   const until: readonly TicketState[] | undefined = end ? ['unsure'] : undefined;
-  const ticket = await withSwarm(options, session, async ({ tickets }) => {
-    if (await needsNewRequest(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs }))
-      session.output.warning(`the approvers of ticket ${id} were replaced: repeat your request to get a new ticket.`);
-    return tickets.wait(id, { until, waitMs, timeoutMs });
-  });
+  const ticket = await withSwarm(options, session, ({ tickets }) =>
+    waitWhileApprovable(tickets, id, { until, waitMs, timeoutMs }, session.output),
+  );
   session.output.result(ticket, () => stateText(ticket));
   return exitCodeAfterWait(ticket.state, end);
 }

@@ -32,7 +32,15 @@ interface Job {
 }
 
 /** The error codes with which the swarm refuses to approve or start an action. Some of the refusals are temporary. */
-const NOT_GRANTED_CODES = ['NOT_PERMITTED', 'NO_POLICY', 'HALTED', 'OVER_BUDGET', 'KEY_REUSED', 'WRONG_STATE'];
+const NOT_GRANTED_CODES = [
+  'NOT_PERMITTED',
+  'NO_POLICY',
+  'HALTED',
+  'TOO_FEW_APPROVERS',
+  'OVER_BUDGET',
+  'KEY_REUSED',
+  'WRONG_STATE',
+];
 
 const HELP = `\nThe ticket's arguments are {"command":[...]}. The command receives CONCORDAT_TICKET and FENCE in its environment.\nThe exit code is that of the command (or of an earlier run with the same --once), or 128 + n after signal n,\nor one of these:\n  ${EXIT.stillWaiting}   the time in --wait has passed\n  ${EXIT.noLeave}   the command was not approved\n  ${EXIT.unsure}   the ticket is unsure: the command was started, but its outcome is unknown\n  ${EXIT.notRunnable}  the command cannot be executed\n  ${EXIT.notFound}  the command was not found`;
 

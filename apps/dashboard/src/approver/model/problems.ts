@@ -21,6 +21,7 @@ export const PROBLEMS = {
     'If you used it, sign in. If you did not, tell your administrator now.',
   ],
   invitation_expired: ['This invitation has expired', 'Ask your administrator for a new one.'],
+  invitation_withdrawn: ['This invitation was withdrawn', 'Ask your administrator for a new one.'],
   invitation_invalid: ['This invitation is not valid', 'Open the whole link, or ask your administrator for a new one.'],
   unknown_passkey: [
     'This passkey was not accepted',
@@ -92,6 +93,7 @@ const KNOWN: ReadonlyMap<string | undefined, Problem> = new Map([
   ['NotSupportedError', 'no_passkeys'],
   ['SecurityError', 'wrong_address'],
   ['INVITATION_USED', 'invitation_used'],
+  ['INVITATION_WITHDRAWN', 'invitation_withdrawn'],
   ['INVITATION_EXPIRED', 'invitation_expired'],
   ['INVALID_INVITATION', 'invitation_invalid'],
   ['INVALID_PASSKEY', 'unknown_passkey'],

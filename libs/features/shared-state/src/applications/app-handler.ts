@@ -60,7 +60,8 @@ export class AppHandler {
     return removed !== undefined;
   }
 
-  private deploy({ app: name, code, callers, readers = [], quota_bytes: quotaBytes }: DeployApp): object {
+  /** Returns the record that a deployment would store. It loads the module, and changes nothing. */
+  checkDeploy({ app: name, code, callers, readers = [], quota_bytes: quotaBytes }: DeployApp): AppRecord | Failure {
     const { store, apps } = this.parts;
     const before = apps.get(name);
     if (before?.status === 'removed') return fail('CONFLICT', 'app_being_removed', { app: name });
@@ -73,7 +74,7 @@ export class AppHandler {
     const program = { code, sha256: toHex(this.basis.hash(utf8Bytes(code))) };
     const exported = this.metered(name, (sandbox) => sandbox.inspect(program));
     if (isFailure(exported)) return exported;
-    const record: AppRecord = {
+    return {
       name,
       status: 'active',
       version: (before?.version ?? 0) + 1,
@@ -85,6 +86,12 @@ export class AppHandler {
       readers,
       quota_bytes: quotaBytes ?? APP_BOUNDS.defaultQuotaBytes,
     };
+  }
+
+  private deploy(request: DeployApp): object {
+    const { store, apps } = this.parts;
+    const record = this.checkDeploy(request);
+    if (isFailure(record)) return record;
     apps.set(record);
     store.revision++;
     return { app: apps.summaryOf(record) };

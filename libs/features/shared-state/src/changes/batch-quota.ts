@@ -1,5 +1,8 @@
 import { fail, type Failure } from '../results';
-import { CHANGE_BOUNDS } from './types';
+import { CHANGE_BOUNDS, type OperationInChange, type OperatorChange } from './types';
+
+/** The requests whose check loads a module, or reads a page of keys or all open tickets. */
+const COSTLY: readonly OperationInChange[] = ['deploy_app', 'delete_prefix', 'replace_client_key'];
 
 /**
  * Limits the work that one signer causes in one batch (Spec §16.7). Approvals are exempt from the shared work limit, so
@@ -7,6 +10,7 @@ import { CHANGE_BOUNDS } from './types';
  */
 export class BatchQuota {
   private readonly spent = new Map<string, number>();
+  private readonly hasChecked = new Set<string>();
 
   /** Counts the steps, or returns a failure after which clients retry. Replayed signatures must not be counted. */
   take(key: string, steps: number): Failure | undefined {
@@ -16,7 +20,16 @@ export class BatchQuota {
     return undefined;
   }
 
+  /** Allows each key one costly check of a pending change. A change without that check can still fail later. */
+  mayCheck(key: string, change: OperatorChange): boolean {
+    if (change.kind !== 'state' || !COSTLY.includes(change.request.op)) return true;
+    const isFirst = !this.hasChecked.has(key);
+    this.hasChecked.add(key);
+    return isFirst;
+  }
+
   reset(): void {
+    this.hasChecked.clear();
     this.spent.clear();
   }
 }

@@ -8,6 +8,7 @@ import { BatchQuota } from './batch-quota';
 import { ClosedChanges } from './closed-changes';
 import type { ChangeEffects } from './effects';
 import { PendingChanges } from './pending-changes';
+import { mayResolve } from './prerequisites';
 import type { Signers } from './signers';
 import { approvalBytes, changeId, withdrawalBytes } from './signing';
 import { EVERYTHING } from './subject';
@@ -100,6 +101,9 @@ export class ChangeHandler implements ChangeView {
     if (refusal !== undefined) return this.failed(id, [signer], refusal, time);
     if (role !== undefined)
       return this.apply(id, change, { role, approvers: approvals.filter((each) => each.role === role) }, time);
+    const failure = this.quota.mayCheck(key, change) ? effects.expectedFailure(change, time) : undefined;
+    if (failure !== undefined && !this.pending.hasOther(id, time, (other) => mayResolve(other, failure)))
+      return this.failed(id, [signer], failure, time);
     store.revision++;
     this.pending.prune(time);
     this.pending.set(id, change, approvals);

@@ -12,6 +12,10 @@ export interface ChangeTargets {
   readonly canReplaceKeys: () => boolean;
   /** Replaces the ids of clients' later keys with the ids of their clients. */
   readonly withClientIds: (request: OperatorRequest) => OperatorRequest;
+  /** Returns true from protocol 5 on. */
+  readonly refusesEarly: () => boolean;
+  /** Returns the failure that `execute` would return, and changes nothing. */
+  readonly dryRun: (request: OperatorRequest, time: number) => Failure | undefined;
   /** Executes a state request with operator rights. */
   readonly execute: (request: OperatorRequest, time: number) => object;
 }
@@ -32,6 +36,12 @@ export class ChangeEffects {
     if (change.kind === 'state') return this.resumeRefusal(this.requestOf(change), revision);
     const refusal = this.targets.table()?.check(change);
     return refusal && changeRefused(refusal);
+  }
+
+  /** From protocol 5 on, returns the failure that a change of the state would have if it were applied now. */
+  expectedFailure(change: OperatorChange, time: number): Failure | undefined {
+    const { refusesEarly, dryRun } = this.targets;
+    return change.kind === 'state' && refusesEarly() ? dryRun(this.requestOf(change), time) : undefined;
   }
 
   /** Applies a change, and returns its result or failure. */

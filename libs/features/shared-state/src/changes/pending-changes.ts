@@ -41,6 +41,13 @@ export class PendingChanges {
     return this.records.unordered.filter(([id]) => this.approvalsOf(id, time).some((each) => each.key === key)).length;
   }
 
+  /** Returns true if a pending change other than the one with this id passes the test. */
+  hasOther(id: string, time: number, test: (change: OperatorChange) => boolean): boolean {
+    return this.records.unordered.some(
+      ([other, { change }]) => other !== id && test(change) && this.approvalsOf(other, time).length > 0,
+    );
+  }
+
   progressOf(id: string, time: number): ChangeProgress {
     const { threshold, all } = this.signers();
     const approvals = this.approvalsOf(id, time);

@@ -26,6 +26,7 @@ const TRANSIENT: ReadonlySet<number | undefined> = new Set([
   SPACES.queue,
   SPACES.upload,
   SPACES.uploadExpiry,
+  SPACES.invitation,
 ]);
 
 const zero = (): Counters => ({ bytes: 0, keys: 0, leases: 0, tickets: 0, clients: 0, transient: 0 });

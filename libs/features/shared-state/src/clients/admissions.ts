@@ -7,6 +7,7 @@ import { admissionsAccount } from './accounts';
 import type { ClientParts } from './client-parts';
 import { admissionBytes, admittedId, currentKeyId, fullName } from './client-record';
 import { recordBytes } from './client-registry';
+import type { Invitations } from './invitations';
 import type { AdmitClient, AdmittedClient } from './types';
 
 /** The work that verifying a signature counts toward the work limits, in tree steps. */
@@ -18,7 +19,10 @@ export const unknownClient = (id: string): Failure => fail('UNKNOWN_CLIENT', 'no
 
 /** Admits and revokes clients (Spec §17.1). */
 export class Admissions {
-  constructor(private readonly parts: ClientParts) {}
+  constructor(
+    private readonly parts: ClientParts,
+    private readonly invitations: Invitations,
+  ) {}
 
   admit(caller: Caller, request: AdmitClient): Outcome {
     const { registry, rules, store, basis, signers } = this.parts;
@@ -34,18 +38,20 @@ export class Admissions {
     if (before !== undefined && currentKeyId(before) !== keyId)
       return fail('CONFLICT', 'key_revoked', { client: fullName(before) });
     const id = before?.id ?? keyId;
+    const { person } = before ?? request;
     const terms = { id, party, name, key: toBase64Url(publicKey), role, quota, expires_at: expiresAt };
     const client: AdmittedClient = {
       ...terms,
       ...(before?.replaced_at !== undefined && { key_id: keyId, replaced_at: before.replaced_at }),
       ...(passkey && { passkey }),
+      ...(person !== undefined && { person }),
       state: 'admitted',
       revision: store.revision + 1,
     };
     if (before !== undefined && canonicalJson(before) === canonicalJson({ ...client, revision: before.revision }))
       return { client: before };
     const refusal =
-      this.usedInvitation(request) ??
+      this.endedInvitation(request) ??
       this.conflict(client, before, request.if_revision) ??
       (before?.party === party ? undefined : (this.proofRefusal(publicKey, request) ?? this.lackOfRoom(client)));
     if (refusal !== undefined) return refusal;
@@ -69,8 +75,9 @@ export class Admissions {
     return fail('NOT_PERMITTED', 'not_managing_party', { party: client.party, client: fullName(client) });
   }
 
-  private usedInvitation(request: AdmitClient): Failure | undefined {
+  private endedInvitation(request: AdmitClient): Failure | undefined {
     const name = fullName(request);
+    if (this.invitations.isWithdrawn(request)) return fail('CONFLICT', 'invitation_withdrawn', { client: name });
     const isUsed = (this.parts.registry.byName(name)?.revision ?? 0) > (request.invited_at ?? Infinity);
     return isUsed ? fail('CONFLICT', 'invitation_used', { client: name }) : undefined;
   }

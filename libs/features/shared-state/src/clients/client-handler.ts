@@ -11,7 +11,8 @@ import { currentKeyId, fullName } from './client-record';
 import { ClientRegistry, RECORD_STEPS } from './client-registry';
 import { Forecasts } from './forecasts';
 import { ClientCleanup, type HoldingParts } from './free-client';
-import { replaceClientKey } from './key-replacement';
+import { Invitations } from './invitations';
+import { checkReplacement, replaceClientKey } from './key-replacement';
 import { Quotas } from './quotas';
 import { Rules } from './rules';
 import { Shares } from './shares';
@@ -24,6 +25,7 @@ import {
   type ClientStatus,
   type ClientsView,
   type Holdings,
+  type InvitedAdmission,
   type QuotaReport,
   type TicketForecast,
 } from './types';
@@ -35,6 +37,7 @@ export class ClientHandler implements ClientsView {
   readonly parts: ClientParts;
   readonly access: ClientAccess;
   private readonly admissions: Admissions;
+  private readonly invitations: Invitations;
 
   /** `genesis` is passed only for an empty state. `holders` is a function, because those components are created later: they need the quotas. */
   constructor(
@@ -48,7 +51,8 @@ export class ClientHandler implements ClientsView {
     const quotas = new Quotas(store, shares, registry, (resource) => this.totalOf(resource));
     this.parts = { ...base, registry, rules, shares, quotas };
     this.access = new ClientAccess(this.parts);
-    this.admissions = new Admissions(this.parts);
+    this.invitations = new Invitations(this.parts);
+    this.admissions = new Admissions(this.parts, this.invitations);
   }
 
   get rules(): AccessRules {
@@ -68,7 +72,16 @@ export class ClientHandler implements ClientsView {
   mayRenew({ id, owner }: { readonly id: number; readonly owner: string }, time: number): boolean {
     const client = this.parts.registry.byId(owner);
     if (id < (client?.replaced_at ?? 0)) return false;
-    return this.access.refusal(client === undefined ? owner : currentKeyId(client), true, time) === undefined;
+    return this.mayWrite(owner, time);
+  }
+
+  mayWrite(id: string, time: number): boolean {
+    const client = this.parts.registry.byId(id);
+    return this.access.refusal(client === undefined ? id : currentKeyId(client), true, time) === undefined;
+  }
+
+  isWithdrawn(admission: InvitedAdmission): boolean {
+    return this.invitations.isWithdrawn(admission);
   }
 
   withClientIds<Request extends StateOperation>(request: Request): Request {
@@ -119,6 +132,10 @@ export class ClientHandler implements ClientsView {
         return this.admissions.revoke(caller, request.id);
       case 'replace_client_key':
         return replaceClientKey(this.parts, this.holders().tickets, request);
+      case 'invite_person':
+        return this.invitations.invite(caller, request);
+      case 'withdraw_invitations':
+        return this.invitations.withdraw(caller, request);
       case 'free_client':
         return this.free(caller, request, time);
       case 'get_clients':
@@ -133,6 +150,14 @@ export class ClientHandler implements ClientsView {
       case 'set_access':
         return this.setAccess(request);
     }
+  }
+
+  /** Returns the failure that `run` would return, if there is one. Changes nothing. */
+  check(caller: Caller, request: RequestOf<'revoke_client' | 'free_client' | 'replace_client_key'>): object {
+    if (request.op === 'replace_client_key') return checkReplacement(this.parts, this.holders().tickets, request);
+    return request.op === 'free_client'
+      ? this.freeable(caller, request.id)
+      : this.admissions.managed(caller, request.id);
   }
 
   private getQuotas(id: string | undefined, time: number): ClientOutcomes['get_quotas'] | Failure {
@@ -161,13 +186,19 @@ export class ClientHandler implements ClientsView {
     return this.rules;
   }
 
-  private free(caller: Caller, { id, after }: RequestOf<'free_client'>, time: number): object {
+  private freeable(caller: Caller, id: string): AdmittedClient | Failure {
     const client = this.admissions.managed(caller, id);
     if (isFailure(client)) return client;
     if (client.state === 'admitted') return fail('WRONG_STATE', 'client_not_revoked', { client: fullName(client) });
     // Members accept such a key although it is revoked, so the party could delete its new items at any time.
     if (this.access.isInMemberTable(id))
       return fail('WRONG_STATE', 'client_in_member_table', { client: fullName(client) });
+    return client;
+  }
+
+  private free(caller: Caller, { id, after }: RequestOf<'free_client'>, time: number): object {
+    const client = this.freeable(caller, id);
+    if (isFailure(client)) return client;
     const freed = new ClientCleanup(this.holders(), id, time).run(after === undefined ? undefined : bytesOf(after));
     if (client.state === 'freed') return freed;
     const { registry } = this.parts;

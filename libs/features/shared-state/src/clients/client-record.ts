@@ -18,6 +18,9 @@ const REPLACEMENT_DOMAIN = asciiBytes('concordat/1 replace client key\n');
 /** Returns `party/name`. Neither part can contain a slash, so no party can form the name of another party's client. */
 export const fullName = ({ party, name }: Pick<AdmittedClient, 'party' | 'name'>): string => `${party}/${name}`;
 
+/** Removes the number that the name of a person's further device has, as in `alice-2`. */
+export const withoutDeviceNumber = (name: string): string => name.replace(/-\d+$/, '');
+
 /** Returns the id of the client that a request admits. Throws a RangeError if the key is not base64url. */
 export const admittedId = (hash: Hash, { party, key, passkey }: AdmitClient): string =>
   passkey === undefined ? clientId(hash, fromBase64Url(key)) : passkeyId(hash, { party, key, passkey });

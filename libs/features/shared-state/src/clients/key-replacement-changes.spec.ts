@@ -1,25 +1,16 @@
-import { Committee, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
-import { approvalBytes, changeId } from '../changes/signing';
-import type { OperatorChange, StateChange } from '../changes/types';
-import { basisOf, Bench, idOf, keyOf, signatureOf } from '../testing/bench';
+import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
+import type { StateChange } from '../changes/types';
+import { Bench, idOf, keyOf, signatureOf } from '../testing/bench';
 import { admissionOf } from '../testing/client-bench';
+import { approvalBy, OPERATORS, withThreshold } from '../testing/threshold-bench';
 import { replacementBytes } from './client-record';
 
 type Request = StateChange['request'];
 
-const OPERATORS = ['first', 'second'];
-const single = basisOf();
-const table = { ...single.committee.table, operators: OPERATORS.map(keyOf), operatorThreshold: 2 };
-const basis = { ...single, committee: new Committee(table, single.hash) };
-
 let bench: Bench;
 
-function approve(operator: string, request: Request, revision = bench.state.revision): unknown {
-  const change: OperatorChange = { kind: 'state', request };
-  const draft = { change, revision, expires_at: 1000 };
-  const signature = toBase64Url(signatureOf(operator, approvalBytes(changeId(basis, change), draft)));
-  return bench.ask(operator, { op: 'approve_change', ...draft, key: toBase64Url(keyOf(operator)), signature });
-}
+const approve = (operator: string, request: Request, revision = bench.state.revision): unknown =>
+  bench.ask(operator, approvalBy(operator, request, revision));
 
 const apply = (request: Request): unknown => OPERATORS.map((operator) => approve(operator, request)).at(-1);
 
@@ -32,7 +23,7 @@ const replacement = (named: string, key: string): Request => ({
 });
 
 beforeEach(() => {
-  bench = new Bench(basis);
+  bench = new Bench(withThreshold());
   bench.ask('n0', admissionOf('n0', 'agent'));
   apply(replacement('agent', 'renewed'));
 });

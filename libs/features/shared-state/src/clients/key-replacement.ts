@@ -1,6 +1,6 @@
 import { clientId, toBase64Url } from '@concordat/protocol';
 import { bytesOf } from '../callers';
-import { fail, type Failure } from '../results';
+import { fail, isFailure, type Failure } from '../results';
 import { belongsTo } from '../tickets/approver-keys';
 import type { TicketHandler } from '../tickets/ticket-handler';
 import type { Policy, Ticket } from '../tickets/types';
@@ -37,12 +37,18 @@ function clientRefusal({ registry }: ClientParts, client: AdmittedClient): Failu
   return isTaken ? fail('CONFLICT', 'name_taken', { client: name }) : undefined;
 }
 
-/** Replaces a client's key (Spec §17.10). The client may already be revoked, as it should be at once after a theft. */
-export function replaceClientKey(
+/** A valid replacement. It has no `next` if the client already has the key. */
+interface Replacement {
+  readonly client: AdmittedClient;
+  readonly next?: { readonly key: string; readonly keyId: string };
+}
+
+/** Checks a replacement, and changes nothing. The client may already be revoked, as it should be at once after a theft. */
+export function checkReplacement(
   parts: ClientParts,
   tickets: Tickets,
   { id, key, proof }: ReplaceClientKey,
-): ClientOutcomes['replace_client_key'] | Failure {
+): Replacement | Failure {
   const { registry, store, signers } = parts;
   const { hash, swarmId, verify } = parts.basis();
   const client = registry.byId(id);
@@ -63,8 +69,20 @@ export function replaceClientKey(
   if (signature === undefined || !verify(publicKey, replacementBytes(swarmId, id), signature))
     return fail('INVALID_FIELD', 'invalid_replacement_proof', { field: 'proof' });
   const refusal = clientRefusal(parts, client) ?? useRefusal(tickets, keyId);
-  if (refusal !== undefined) return refusal;
+  return refusal ?? { client, next: { key: toBase64Url(publicKey), keyId } };
+}
+
+/** Replaces a client's key (Spec §17.10). */
+export function replaceClientKey(
+  parts: ClientParts,
+  tickets: Tickets,
+  request: ReplaceClientKey,
+): ClientOutcomes['replace_client_key'] | Failure {
+  const checked = checkReplacement(parts, tickets, request);
+  if (isFailure(checked) || checked.next === undefined) return checked;
+  const { key, keyId } = checked.next;
+  const { id } = request;
   // From now on, no caller has the key's own id, and no request can name it.
   tickets.halts.move(keyId, id);
-  return { client: registry.replaceKey(client, toBase64Url(publicKey), keyId) };
+  return { client: parts.registry.replaceKey(checked.client, key, keyId) };
 }

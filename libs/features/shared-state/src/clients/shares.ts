@@ -1,6 +1,6 @@
 import type { EpochTable } from '@concordat/protocol';
 import type { Limits } from '../limits';
-import { fail, type Failure } from '../results';
+import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
 import { ARGUMENT_SHARES, TICKET_BOUNDS } from '../tickets/bounds';
 import type { Rules, Terms } from './rules';
@@ -61,6 +61,14 @@ export class Shares {
   }
 
   set(request: SetShare): Failure | undefined {
+    const checked = this.check(request);
+    if (isFailure(checked)) return checked;
+    this.rules.set(checked);
+    return undefined;
+  }
+
+  /** Returns the shares as they would be after a request. */
+  check(request: SetShare): Pick<Terms, 'shares'> | Failure {
     const { party } = request;
     if (party !== POOL && !this.isParty(party)) return fail('INVALID_FIELD', 'not_party', { field: 'party', party });
     if (party === POOL && typeof request.clients === 'number')
@@ -71,9 +79,12 @@ export class Shares {
     });
     const others = this.current.filter(([holder]) => holder !== party);
     const shares: Terms['shares'] = limits.length === 0 ? others : [...others, [party, Object.fromEntries(limits)]];
-    const refusal = this.excess(shares, this.store.limits);
-    if (refusal === undefined) this.rules.set({ shares });
-    return refusal;
+    return this.excess(shares, this.store.limits) ?? { shares };
+  }
+
+  /** Returns the failure of `fitInto`, and changes nothing. */
+  checkLimits(limits: Limits): Failure | undefined {
+    return this.excess(this.current, limits);
   }
 
   /** Prepares for new limits of the state. Returns a failure if the shares would exceed them. */

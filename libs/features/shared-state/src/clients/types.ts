@@ -47,6 +47,8 @@ export interface AdmittedClient {
   readonly replaced_at?: number;
   /** Present if the key is a WebAuthn credential, which only votes on tickets. `id` then also covers these fields. */
   readonly passkey?: Passkey;
+  /** The name under which the passkey's owner was invited. All her devices have it. Absent before protocol 5. */
+  readonly person?: string;
   /** What the client may read and write. */
   readonly role: ClientRole;
   /** The limits that the party has set. The others are a part of the party's share. */
@@ -65,7 +67,7 @@ export interface AdmittedClient {
 export type ClientStatus = 'active' | 'expired' | 'revoked' | 'departed';
 
 /** Admits a client, or replaces the role, quota and expiry of one that the same party admitted under the same name. */
-export interface AdmitClient extends Pick<AdmittedClient, 'party' | 'name' | 'key' | 'role' | 'passkey'> {
+export interface AdmitClient extends Pick<AdmittedClient, 'party' | 'name' | 'key' | 'role' | 'passkey' | 'person'> {
   readonly op: 'admit_client';
   /** The client's signature over `admissionBytes`, in base64url. A passkey or an existing client needs none. */
   readonly proof?: string;
@@ -77,6 +79,9 @@ export interface AdmitClient extends Pick<AdmittedClient, 'party' | 'name' | 'ke
   readonly invited_at?: number;
 }
 
+/** The fields of an admission that come from its invitation. */
+export type InvitedAdmission = Pick<AdmitClient, 'party' | 'name' | 'person' | 'invited_at'>;
+
 /** Gives a client a new key, and revokes its old one. The client keeps its id, and therefore all its rights and items. */
 export interface ReplaceClientKey {
   readonly op: 'replace_client_key';
@@ -85,6 +90,12 @@ export interface ReplaceClientKey {
   readonly key: string;
   /** The new key's signature over `replacementBytes`, in base64url. */
   readonly proof: string;
+}
+
+/** A person whom a party invites to create passkeys. */
+export interface Invitee {
+  readonly party: string;
+  readonly person: string;
 }
 
 /** Changes the listed limits of a party's share, or of `POOL`. Null restores the default. */
@@ -117,6 +128,8 @@ export interface SetAccess {
 export type ClientOperation =
   | AdmitClient
   | ReplaceClientKey
+  | ({ readonly op: 'invite_person' } & Invitee)
+  | ({ readonly op: 'withdraw_invitations' } & Invitee)
   | { readonly op: 'revoke_client'; readonly id: string }
   /** `after` is the `next` of the previous result. */
   | { readonly op: 'free_client'; readonly id: string; readonly after?: string }
@@ -161,6 +174,9 @@ export interface ClientOutcomes {
   admit_client: { readonly client: AdmittedClient };
   revoke_client: { readonly client: AdmittedClient };
   replace_client_key: { readonly client: AdmittedClient };
+  invite_person: { readonly invited_at: number };
+  /** `was_invited` is false if no `invite_person` has ever named the person. */
+  withdraw_invitations: { readonly was_invited: boolean };
   /** `next` is null when nothing is left to do. */
   free_client: Freed & { readonly next: string | null };
   get_clients: { readonly clients: readonly (AdmittedClient | null)[] };
@@ -178,6 +194,10 @@ export interface ClientsView {
   /** Looks up a client by its id, the id of any key that it has had, or its full name. A name refers to the client that took it last. */
   get(client: string): AdmittedClient | undefined;
   status(client: AdmittedClient, time: number): ClientStatus;
+  /** Returns whether members accept a write, such as a vote, of the client with this id. It need not be admitted. */
+  mayWrite(id: string, time: number): boolean;
+  /** Returns true if the party has withdrawn the invitation for this admission. */
+  isWithdrawn(admission: InvitedAdmission): boolean;
   /** Returns whether the session that took a lease may still renew it. A replaced key's session may not. */
   mayRenew(lease: { readonly id: number; readonly owner: string }, time: number): boolean;
   list(question: { readonly party?: string; readonly after?: string }): ClientOutcomes['list_clients'];

@@ -1,5 +1,5 @@
 import { invariant } from '@concordat/protocol';
-import { fail, full, type Failure } from '../results';
+import { fail, full, isFailure, type Failure } from '../results';
 import { TICKET_BOUNDS } from './bounds';
 import type { TicketOutcomes } from './requests';
 import { NamedStore, type TicketParts } from './named-store';
@@ -39,6 +39,16 @@ export class Budgets {
 
   /** Creates or updates a budget. An update keeps the spent and reserved amounts. */
   set(name: string, limit: number, windowMs: number | undefined, time: number): TicketOutcomes['set_budget'] | Failure {
+    return this.publish(this.checkSet(name, limit, windowMs, time));
+  }
+
+  /** Returns the result of `set`, and changes nothing. */
+  checkSet(
+    name: string,
+    limit: number,
+    windowMs: number | undefined,
+    time: number,
+  ): TicketOutcomes['set_budget'] | Failure {
     const known = this.items.get(name);
     if (known === undefined && this.items.size >= TICKET_BOUNDS.budgets) return full('budgets', TICKET_BOUNDS.budgets);
     const before = at(known ?? { name, limit, window_ms: 0, window_start: time, spent: 0, reserved: 0 }, time);
@@ -48,15 +58,18 @@ export class Budgets {
     // could already have ended, and `spent` would be reset.
     const isNewWindow = windowMs !== undefined && windowMs !== before.window_ms;
     const budget = { ...before, limit, ...(isNewWindow && { window_ms: windowMs, window_start: time }) };
-    this.items.publish(name, budget);
     return { budget };
   }
 
   /** Starts a new window now. As at the end of any window, reservations are kept. */
   restart(name: string, time: number): TicketOutcomes['restart_budget'] | Failure {
+    return this.publish(this.checkRestart(name, time));
+  }
+
+  /** Returns the result of `restart`, and changes nothing. */
+  checkRestart(name: string, time: number): TicketOutcomes['restart_budget'] | Failure {
     if (!this.has(name)) return fail('INVALID_FIELD', 'no_such_budget', { field: 'name', budget: name });
     const budget = { ...this.get(name, time), window_start: time, spent: 0 };
-    this.items.publish(name, budget);
     return { budget };
   }
 
@@ -75,6 +88,11 @@ export class Budgets {
   /** Releases a ticket's reservation, and adds the actual cost `spent` to the budget. */
   release({ budget: name, cost_max: cost }: Reservation, spent: number, time: number): void {
     if (name !== null) this.change(name, -cost, spent, time);
+  }
+
+  private publish(outcome: TicketOutcomes['set_budget'] | Failure): TicketOutcomes['set_budget'] | Failure {
+    if (!isFailure(outcome)) this.items.publish(outcome.budget.name, outcome.budget);
+    return outcome;
   }
 
   private change(name: string, reserved: number, spent: number, time: number): void {

@@ -55,10 +55,12 @@ export class Halts {
 
   /** Sets a halt. Setting the same halt again changes nothing. */
   set(name: HaltName, reason: string, by: string): TicketOutcomes['halt'] | Failure {
+    return this.checkSet(name) ?? { halt: this.put(name, reason, by) };
+  }
+
+  checkSet(name: HaltName): Failure | undefined {
     const isFull = name.scope !== 'all' && !this.has(name) && this.ofOperators >= TICKET_BOUNDS.halts;
-    return (
-      validateHaltName(name) ?? (isFull ? full('halts', TICKET_BOUNDS.halts) : { halt: this.put(name, reason, by) })
-    );
+    return validateHaltName(name) ?? (isFull ? full('halts', TICKET_BOUNDS.halts) : undefined);
   }
 
   resume(name: HaltName): TicketOutcomes['resume'] | Failure {

@@ -40,6 +40,12 @@ export interface LifecycleParts extends Pick<Basis, 'hash' | 'committee'> {
 
 type Step = { readonly ticket: Ticket } | Failure;
 
+/** A valid change of a ticket that is not stored yet. A repeated request has no `change`. */
+interface Transition {
+  readonly ticket: Ticket;
+  readonly change?: Partial<Ticket> & Pick<Ticket, 'state'>;
+}
+
 /**
  * The final states in which a ticket's action had no effect. After a ticket ends in one of these states, its ticket key
  * may be used for a new ticket.
@@ -153,13 +159,17 @@ export class Lifecycle {
   }
 
   revoke(caller: Caller, ticket: Ticket, reason: string, time: number): Step {
+    return this.take(this.checkRevoke(caller, ticket, reason), time);
+  }
+
+  checkRevoke(caller: Caller, ticket: Ticket, reason: string): Transition | Failure {
     if (!caller.isOperator && !isOwner(caller, { id: ticket.requester, party: ticket.party }))
       return refuse(ticket, fail('NOT_PERMITTED', 'may_not_revoke'));
     if (ticket.state === 'revoked') return { ticket };
     if (ticket.state !== 'asked' && ticket.state !== 'granted') return wrongState(ticket);
     // A revocation must not fail for lack of room, but a long reason can be several times the size of its ticket.
     const fits = this.parts.quotas.refusal(caller, { bytes: encodeJson(reason).length, tickets: 0 }) === undefined;
-    return this.move(ticket, { state: 'revoked', ended_by: caller.id, reason: fits ? reason : '' }, time);
+    return { ticket, change: { state: 'revoked', ended_by: caller.id, reason: fits ? reason : '' } };
   }
 
   start(caller: Caller, ticket: Ticket, { kind, resource, digest, cost = 0, store }: Start, time: number): Step {
@@ -196,6 +206,10 @@ export class Lifecycle {
   }
 
   finish(caller: Caller, ticket: Ticket, request: Finish, time: number): Step {
+    return this.take(this.checkFinish(caller, ticket, request, time), time);
+  }
+
+  checkFinish(caller: Caller, ticket: Ticket, request: Finish, time: number): Transition | Failure {
     const { outcome: state, result = null, reason = '' } = request;
     const costMax = state === 'no_effect' ? 0 : ticket.cost_max;
     // Another reported cost is replaced and not rejected, because the action has already run.
@@ -208,7 +222,7 @@ export class Lifecycle {
     // Only the executor may finish a started ticket. An operator must wait until the ticket is `unsure`, because until
     // then a resource may still accept the ticket's receipt.
     if (ticket.state !== 'unsure' && !(ticket.state === 'started' && isExecutor)) return wrongState(ticket);
-    if (state === 'unsure') return this.move(ticket, { state, reason }, time);
+    if (state === 'unsure') return { ticket, change: { state, reason } };
     if (cost > costMax) return refuse(ticket, fail('INVALID_FIELD', 'cost_too_high', { field: 'cost', max: costMax }));
     const early = !isExecutor && time < (ticket.use_by ?? 0);
     if (early && request.early !== true)
@@ -217,7 +231,7 @@ export class Lifecycle {
         fail('WRONG_STATE', 'receipt_still_valid', { ticket: ticket.id, left_ms: (ticket.use_by ?? 0) - time }),
       );
     const settled: Ticket = early ? { ...ticket, settled_early: true } : ticket;
-    return this.move(settled, { state, cost, result, reason, ended_by: caller.id }, time);
+    return { ticket: settled, change: { state, cost, result, reason, ended_by: caller.id } };
   }
 
   /**
@@ -233,6 +247,11 @@ export class Lifecycle {
     else if (ticket.state === 'started')
       this.move(ticket, { state: 'unsure', reason: 'its executor has not reported in time' }, time);
     else this.move(ticket, { state: 'lapsed' }, time);
+  }
+
+  private take(transition: Transition | Failure, time: number): Step {
+    if (isFailure(transition) || transition.change === undefined) return transition;
+    return this.move(transition.ticket, transition.change, time);
   }
 
   /** Returns the policy of a kind, if the caller may request tickets under it. */

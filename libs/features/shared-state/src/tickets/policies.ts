@@ -3,7 +3,7 @@ import { canonicalJson, invariant, utf8Bytes } from '@concordat/protocol';
 import { answerBytes } from '../work-limit';
 import { decodeJson, encodeJson, inSpace } from '../layout';
 import { BOUNDS } from '../limits';
-import { fail, full, type Failure } from '../results';
+import { fail, full, isFailure, type Failure } from '../results';
 import { UNRESTRICTED } from '../scopes/scope';
 import { sharedKey } from './approver-keys';
 import { TICKET_BOUNDS } from './bounds';
@@ -38,7 +38,7 @@ function validateTiers(policy: Policy, all: readonly string[]): Failure | undefi
  * Checks the constraints that involve several fields of a policy. Returns undefined if the policy
  * is valid.
  */
-function validatePolicy(policy: Policy): Failure | undefined {
+export function validatePolicy(policy: Policy): Failure | undefined {
   const { approvers, caps, rule } = policy;
   const bytes = encodeJson(policy).length;
   if (bytes > TICKET_BOUNDS.policyBytes)
@@ -116,8 +116,8 @@ export class Policies {
     return { policies, more: false };
   }
 
-  /** Stores a new version of a policy, unless the terms equal those of the newest version. */
-  set(terms: PolicyTerms & { readonly if_version?: number }): TicketOutcomes['set_policy'] | Failure {
+  /** Returns the result of `set`, and changes nothing. */
+  checkSet(terms: PolicyTerms & { readonly if_version?: number }): TicketOutcomes['set_policy'] | Failure {
     const { store } = this.parts;
     const before = this.newest.get(terms.name);
     const policy = policyWithDefaults(terms, (before?.version ?? 0) + 1);
@@ -127,7 +127,16 @@ export class Policies {
     if (terms.if_version !== undefined && terms.if_version !== version)
       return fail('CONFLICT', 'policy_version_differs', { name: terms.name, version, expected: terms.if_version });
     const refusal = this.refusal(policy) ?? store.lackOfRoom(before === undefined ? encodeJson(policy).length : 0);
-    if (refusal !== undefined) return refusal;
+    return refusal ?? { policy };
+  }
+
+  /** Stores a new version of a policy, unless the terms equal those of the newest version. */
+  set(terms: PolicyTerms & { readonly if_version?: number }): TicketOutcomes['set_policy'] | Failure {
+    const { store } = this.parts;
+    const before = this.newest.get(terms.name);
+    const checked = this.checkSet(terms);
+    if (isFailure(checked) || checked.policy === before) return checked;
+    const { policy } = checked;
     if (before !== undefined) store.set(versionKey(before.name, before.version), encodeJson(before));
     for (const kind of before?.kinds ?? []) this.byKind.delete(kind);
     for (const kind of policy.kinds) this.byKind.set(kind, policy);

@@ -6,7 +6,7 @@ import type { Caller } from '../namespaces';
 import type { Renewal } from '../expiry';
 import { fail, isFailure, type Failure } from '../results';
 import { Retention } from '../retention/retention';
-import type { Scope } from '../scopes/scope';
+import { UNRESTRICTED, type Scope } from '../scopes/scope';
 import type { Parts } from '../parts';
 import { answerBytes } from '../work-limit';
 import { Budgets } from './budgets';
@@ -25,7 +25,7 @@ import type { Ticket } from './types';
 /** Read-only access to one member's current tickets, policies, budgets and halts. */
 export interface TicketView {
   readonly registry: Pick<TicketRegistry, 'open' | 'get' | 'find' | 'list' | 'timed' | 'ended'>;
-  readonly policies: Pick<Policies, 'get' | 'list'>;
+  readonly policies: Pick<Policies, 'get' | 'list' | 'all' | 'recordedIn'>;
   readonly budgets: Pick<Budgets, 'all'>;
   readonly halts: Pick<Halts, 'all'>;
   readonly large: { readonly stored: Pick<StoredArguments, 'read'> };
@@ -173,6 +173,20 @@ export class TicketHandler implements TicketView {
       default:
         return this.runOn(caller, request, time, scope);
     }
+  }
+
+  /** Returns the failure with which an operator's request to end a ticket would fail, if any. Changes nothing. */
+  checkEnd(operator: Caller, request: Extract<Request, { op: 'revoke_ticket' | 'finish' }>, time: number): object {
+    const ticket = this.registry.get(request.ticket);
+    if (ticket === undefined) return this.unknown(request, UNRESTRICTED);
+    return request.op === 'finish'
+      ? this.lifecycle.checkFinish(operator, ticket, request, time)
+      : this.lifecycle.checkRevoke(operator, ticket, '');
+  }
+
+  /** Returns true if `withRoom` may overcome this failure of a write. */
+  canMakeRoom({ account = POOL_ACCOUNT }: Caller, failure: Failure): boolean {
+    return failure.limit === 'bytes' && this.reclaimableBytes(account) > 0;
   }
 
   /** A restricted client gets the same failure for a hidden policy as for a missing one. */

@@ -26,7 +26,9 @@ export interface ClientUpdate {
 export const CLIENT_ID = /^[\w-]{43}$/;
 
 export const unknownClient = ({ party }: Sponsor, name: string): CliError =>
-  usageError(`${name} is not a client of ${party}: \`concordat client list\` lists the admitted clients.`);
+  usageError(
+    `${name} is not a client of ${party}: \`concordat client list\` lists the admitted clients, and \`concordat party uninvite\` withdraws an invitation.`,
+  );
 
 /** Returns true if a token or an nkey would let a client bypass its terms. */
 export const hasLimits = ({
@@ -59,7 +61,7 @@ export async function currentClient(sponsor: Sponsor, name: string): Promise<Adm
 }
 
 /** Makes the party's own services reject a client. Returns the client's id if they know it. */
-async function revokeLocally({ store, folder, swarm }: Sponsor, name: string): Promise<string | undefined> {
+export async function revokeLocally({ store, folder, swarm }: Sponsor, name: string): Promise<string | undefined> {
   if (store === undefined) return undefined;
   const record = store.record(name);
   const id = record && clientIdIn(record);

@@ -31,7 +31,13 @@ const signedIn = z.object({
 
 const open = { since: '0.4.0', role: 'anybody' } as const;
 const inSession = { since: '0.4.0', role: 'reader', restricted: 'filtered', session: true } as const;
-const INVITATION_ERRORS = ['INVALID_INVITATION', 'INVITATION_EXPIRED', 'INVITATION_USED', 'ACCESS_PENDING'] as const;
+const INVITATION_ERRORS = [
+  'INVALID_INVITATION',
+  'INVITATION_EXPIRED',
+  'INVITATION_USED',
+  'INVITATION_WITHDRAWN',
+  'ACCESS_PENDING',
+] as const;
 const SESSION_ERRORS = ['SESSION_ENDED', 'ACCESS_ENDED', 'ACCESS_CHANGED', 'ACCESS_PENDING'] as const;
 
 /** All paths start with `/api/v1/approver/`, so that a public proxy can expose them and no others. */

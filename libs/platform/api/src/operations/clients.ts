@@ -30,6 +30,7 @@ const client = named(
       .object({ origin: text, algorithm: openEnum(PASSKEY_ALGORITHMS) })
       .exactOptional()
       .describe('Present if the key is a WebAuthn credential, which only votes on tickets.'),
+    person: text.exactOptional().describe("The name under which the passkey's owner was invited."),
     role: openEnum(CLIENT_ROLES),
     quota: limits(QUOTA_NAMES).describe('The limits that the party has set.'),
     expires_at: whole.nullable().describe('In milliseconds since 1970.'),

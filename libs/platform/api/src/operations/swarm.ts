@@ -35,6 +35,7 @@ const PROBLEM_CODES = [
   'share_nearly_full',
   'quota_nearly_full',
   'client_expiring',
+  'policy_unsatisfiable',
   'limit_exceeds_memory',
 ] as const;
 /** The kinds of problem that a process reports. */

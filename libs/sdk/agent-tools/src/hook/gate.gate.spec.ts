@@ -69,6 +69,15 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     },
   );
 
+  it('denies a call whose only approver is revoked', async () => {
+    const { clients } = member.party;
+    const { id } = await clients.admit(new SoftwarePasskey('n0', 'https://a.test', seededSigner('a')).admission('a'));
+    await setPolicy({ approvers: [{ id }] });
+    await clients.revoke(id);
+    const { decision, reason } = await before(callOf('Pay'));
+    expect([decision, reason]).toEqual(['deny', expect.stringContaining('too few of its approvers')]);
+  });
+
   it('rejects a rule with a fractional cost, and suggests counting in cents', () => {
     const rules = [{ tool: 'Pay', ticket: { kind: 'act', cost: 19.99 } }];
     expect(() => parseRules({ rules }, 'a test')).toThrow(/rules.0.ticket.cost: .* in cents/);

@@ -68,6 +68,8 @@ export class Verdicts {
         'wait',
         'is waiting for votes from its approvers. Nothing has run. Repeat exactly this call to keep waiting.',
       );
+    if (code === 'TOO_FEW_APPROVERS')
+      return { decision: 'deny', reason: `${message}. Leave this to your user.`, ticket: ticket.id };
     if (code === 'RESOURCE_BUSY') return this.busy(ticket, thrown, options);
     if (code === 'KEY_REUSED' && isUnstarted(ticket))
       return { decision: 'deny', reason: `${message}. Nothing has run. Leave this to your user.`, ticket: ticket.id };

@@ -74,3 +74,14 @@ it('the MCP tools give no link if the lookup of passkeys fails', async () => {
   expect([waited, listed]).toMatchObject([{ ticket: { id } }, { tickets: [{ id }] }]);
   expect(JSON.stringify([waited, listed])).not.toContain('"link"');
 });
+
+it('the MCP tools tell the model to stop waiting for a revoked approver', async () => {
+  await setPolicy(['alice']);
+  const { id, waiting_for: awaited } = await ask('k');
+  await member.party.clients.revoke(awaited[1]!);
+  const answers = [
+    await call(member.client(), 'ticket_wait', { ticket: id, wait_ms: 0 }),
+    await call(member.client(), 'ticket_ask', { kind: 'pay', idempotency_key: 'other', arguments: {} }),
+  ];
+  for (const answer of answers) expect(answer['next']).toContain('too few of its approvers can still vote');
+});

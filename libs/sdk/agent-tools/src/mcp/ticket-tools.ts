@@ -1,8 +1,8 @@
 import { costField } from '@concordat/api';
-import { type Ticket, type TicketState } from '@concordat/client';
-import { hiddenOpenTicket, isOverBudget, type LinkCache } from '@concordat/client/internal';
+import { type SwarmTickets, type Ticket, type TicketState } from '@concordat/client';
+import { hiddenOpenTicket, isOverBudget, type LinkCache, outlookOf } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
-import { needsNewRequest, requestTicket } from '@concordat/tooling';
+import { requestTicket } from '@concordat/tooling';
 import { z } from 'zod';
 import { type Answer } from './answer';
 import { fittingTickets, isTooLarge, type LinkOf, shownTicket, TicketReader } from './shown-ticket';
@@ -36,6 +36,8 @@ const NEXT: Readonly<Record<TicketState, string>> = {
 const OVER_BUDGET =
   'The budget had too little left. Do not act. Tell your user. When the budget has room, call ticket_ask with the argument "again" set to the id of this ticket.';
 const REPLACED = 'The approvers were replaced. Do not act yet: repeat your call of ticket_ask to get a new ticket.';
+const STRANDED =
+  'The ticket cannot be approved, because too few of its approvers can still vote. Do not act, and stop waiting. Tell your user: an operator has to check the policy. Afterwards, repeat your call of ticket_ask.';
 
 const HIDDEN_UNSTARTED =
   'Another client has requested this action, and you cannot use its ticket. Do not act, and do not request it under another idempotency_key. Tell your user: an operator can revoke the ticket. Repeat this call after it has ended.';
@@ -54,7 +56,13 @@ function nextOf(ticket: Ticket): string {
   return isOverBudget(ticket) ? OVER_BUDGET : NEXT[ticket.state];
 }
 
-const answerOf = (ticket: Ticket, shown = shownTicket(ticket)): Answer => ({ ticket: shown, next: nextOf(ticket) });
+/** Also checks the approvers. The host's timeout leaves little time. If the check fails, the next call repeats it. */
+async function checkedNextOf(tickets: SwarmTickets, ticket: Ticket, signal: AbortSignal | undefined): Promise<string> {
+  const outlook = await outlookOf(tickets, ticket, { timeoutMs: CHECK_MS, signal }).catch(() => 'open' as const);
+  return { open: nextOf(ticket), replaced: REPLACED, stranded: STRANDED }[outlook];
+}
+
+const answerOf = (ticket: Ticket): Answer => ({ ticket: shownTicket(ticket), next: nextOf(ticket) });
 
 const id = z.int().min(1).describe("The ticket's id.");
 const reasonText = z.string().max(TICKET_BOUNDS.reasonBytes);
@@ -116,7 +124,8 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         return hidden;
       });
       if (ticket.partial !== undefined) return answerOf(ticket);
-      return answerOf(ticket, await shownWithLinks(swarm, ticket, linkOf, limits));
+      const next = await checkedNextOf(swarm.tickets, ticket, limits.signal);
+      return { ticket: await shownWithLinks(swarm, ticket, linkOf, limits), next };
     },
   }),
   tool({
@@ -151,12 +160,10 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         ...{ waitMs: offset > 0 ? 0 : waitMs, signal, timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) },
         until: until === 'ended' ? ['unsure'] : undefined,
       });
-      // The host's timeout leaves little time after the wait. If this check fails, the next call repeats it.
-      const [isStuck, shown] = await Promise.all([
-        needsNewRequest(tickets, ticket, { timeoutMs: CHECK_MS, signal }).catch(() => false),
+      const [step, shown] = await Promise.all([
+        checkedNextOf(tickets, ticket, signal),
         shownWithLinks(swarm, ticket, linkOf, { signal }),
       ]);
-      const step = isStuck ? REPLACED : nextOf(ticket);
       if (!isTooLarge(ticket)) return { ticket: shown, next: step };
       const part = reader.part(await reader.load(tickets, ticket, { timeoutMs, signal }), offset);
       const next = part['next_offset'] === null ? step : `${step} ${READ_ON}`;

@@ -52,6 +52,8 @@ export async function answerToError(thrown: unknown, { howToVote, log }: AnswerO
       return waiting(
         `ticket ${id} is waiting for approval. Ask your user to ${await howToVote(ticket)} (never vote yourself).`,
       );
+    case 'TOO_FEW_APPROVERS':
+      return interim(notice('error', `${message}. Tell your user. ${NO_BYPASS}`, id));
     case 'RESOURCE_BUSY':
       return waiting(`ticket ${id} is granted, but ${message}.`);
     case 'STILL_RUNNING':

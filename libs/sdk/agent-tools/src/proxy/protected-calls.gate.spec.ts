@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { until } from '@concordat/until';
 import { parseRules } from '../hook/rules';
 import { DONE, ProxyScene } from '../testing/proxy-scene';
@@ -192,6 +193,14 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     expect((await (await scene.proxy({ rules, waitMs: 0 }, { exclusive: true })).call('dim')).status).toBe('waiting');
     proxy.server.respond(first, DONE);
     expect((await second).result).toEqual(DONE);
+  });
+
+  it('tells the model that its only approver is revoked', async () => {
+    const { clients } = scene.member.party;
+    const passkey = new SoftwarePasskey('n0', 'https://a.test', seededSigner('a'));
+    const { id } = await clients.revoke((await clients.admit(passkey.admission('a'))).id);
+    const proxy = await scene.proxy({}, { rule: 1, approvers: [{ id }] });
+    expect((await proxy.call()).text).toMatch(/too few of its approvers.*Tell your user/);
   });
 
   it('returns the command that creates an approval policy if none exists', async () => {

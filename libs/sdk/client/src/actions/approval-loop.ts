@@ -1,4 +1,4 @@
-import type { Policy, Ticket } from '@concordat/shared-state';
+import type { Ticket } from '@concordat/shared-state';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { isTemporary } from '../swarm/errors';
@@ -6,8 +6,16 @@ import { isDeniedWrite } from '../swarm/links/access-refusals';
 import { pause, PAUSE_MS, setLongTimer, underAny } from '../swarm/waiting';
 import type { LoopClient, LoopParts } from './loop-client';
 import type { AwaitApprovalOptions } from '../tickets/types';
-import { currentPolicy, hasReplacedApprovers } from './replaced-approvers';
-import { isOverBudget, isRejected, isUnused, rejection, stillWaiting, withdraw } from './ticket-states';
+import { outlookOf, outlookWith } from './replaced-approvers';
+import {
+  isOverBudget,
+  isRejected,
+  isUnused,
+  rejection,
+  stillWaiting,
+  tooFewApprovers,
+  withdraw,
+} from './ticket-states';
 
 /** The steps in which the users of the loop differ. */
 export interface LoopSteps<Result> {
@@ -85,20 +93,21 @@ export class ApprovalLoop<Result> {
     return this.ticket;
   }
 
-  /** Waits for the votes on a ticket. Withdraws the ticket if its approvers were replaced. */
+  /** Waits for the votes on a ticket. Withdraws the ticket if its approvers were replaced, and throws if too few can vote. */
   private async decided(ticket: Ticket): Promise<Ticket> {
     if (ticket.state !== 'asked') return ticket;
     const { tickets, options } = this;
-    const isStuck = (asked: Ticket, policy: Policy | undefined): Promise<boolean> =>
-      hasReplacedApprovers(tickets, asked, policy, options);
-    if (await isStuck(ticket, await currentPolicy(tickets, ticket, options)))
-      return withdraw(tickets, ticket, 'its approvers were replaced', options);
+    const outlook = await outlookOf(tickets, ticket, options);
+    if (outlook === 'stranded') throw tooFewApprovers(ticket);
+    if (outlook === 'replaced') return withdraw(tickets, ticket, 'its approvers were replaced', options);
     if (this.announced !== ticket.id) await options.onWaiting?.(ticket);
     this.announced = ticket.id;
     this.ticket = await this.inTime(stillWaiting(ticket), ({ signal }) =>
-      this.parts.feeds.decision(ticket, signal, (changed, policy) => {
+      this.parts.feeds.decision(ticket, signal, async (changed, voters) => {
         this.obstacle = stillWaiting(changed);
-        return isStuck(changed, policy);
+        // The feed's voters can be seconds old.
+        const seemsStuck = (await outlookWith(tickets, changed, voters, options)) !== 'open';
+        return seemsStuck && (await outlookOf(tickets, changed, options)) !== 'open';
       }),
     );
     return this.ticket;

@@ -1,5 +1,6 @@
 import type { Policy, Ticket, TicketBudget } from '@concordat/shared-state';
 import type { CallOptions } from '../state/types';
+import type { KeyLookup } from '../tickets/key-lookup';
 import type { TicketFeeds } from '../tickets/ticket-feeds';
 import type { TicketRequest } from '../tickets/types';
 
@@ -7,6 +8,7 @@ import type { TicketRequest } from '../tickets/types';
 export interface LoopParts {
   readonly feeds: TicketFeeds;
   readonly closed: AbortSignal;
+  readonly keysOf: KeyLookup;
   /** The oldest protocol under which a ticket of this swarm may have been requested. */
   readonly firstProtocol: number;
   /** Returns the protocol of the newest verified epoch. Every response updates it. */
@@ -26,6 +28,7 @@ export interface LoopClient {
   readonly id: string | undefined;
   readonly loopParts: LoopParts;
   request(action: TicketRequest, options: CallOptions): Promise<Ticket>;
+  get(id: number, options: CallOptions): Promise<Ticket>;
   revoke(id: number, options: CallOptions & { readonly reason: string }): Promise<Ticket>;
   policy(name: string, options: CallOptions & { readonly version?: number }): Promise<Policy>;
   policies(options: CallOptions): Promise<readonly Policy[]>;

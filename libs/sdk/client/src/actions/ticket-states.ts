@@ -75,6 +75,11 @@ export function stillWaiting(ticket: Ticket): StateError {
   return new StateError('STILL_WAITING', message, { ticket });
 }
 
+export function tooFewApprovers(ticket: Ticket): StateError {
+  const message = `ticket ${ticket.id} cannot be approved, because too few of its approvers can still vote. The action has not run: ask an operator to check \`concordat ticket policy show ${ticket.policy}\`, and then repeat the same call`;
+  return new StateError('TOO_FEW_APPROVERS', message, { ticket });
+}
+
 /** Returns the cost that counts for a call with this ticket's action. A cost from the arguments replaces the declared one. */
 export const effectiveCost = (ticket: Ticket, declared = 0): number =>
   ticket.cost_from === undefined ? declared : ticket.cost_max;

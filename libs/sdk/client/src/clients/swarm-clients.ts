@@ -28,6 +28,7 @@ const OWNERSHIP = {
   isIn: (table: EpochTable): boolean => protocolOf(table) >= 5,
   requirement: 'ownership by party requires protocol 5',
 };
+const INVITATIONS = { ...OWNERSHIP, requirement: 'invitations that can be withdrawn require protocol 5' };
 const REPLACEMENT = { isIn: hasKeyReplacement, requirement: 'replaced keys require protocol 5' };
 
 /** A client's new public key, and that key's signature over the swarm and the client's id. Both are in base64url. */
@@ -99,6 +100,18 @@ export class SwarmClients {
   /** Admits a client, or replaces its role, quota and expiry. Requires the key of the party's member. */
   async admit(admission: Omit<AdmitClient, 'op'>, options: CallOptions = {}): Promise<AdmittedClient> {
     return (await this.order({ ...admission, op: 'admit_client' }, options)).client;
+  }
+
+  /** Records an invitation, and resolves with its `invited_at`. Requires the key of the party's member, and protocol 5. */
+  async invite(party: string, person: string, options: CallOptions = {}): Promise<number> {
+    await checkProtocol(this.parts, INVITATIONS, options);
+    return (await this.order({ op: 'invite_person', party, person }, options)).invited_at;
+  }
+
+  /** Ends all open invitations of a person. Resolves with false if `invite` has never named her. Requires the same key. */
+  async withdrawInvitations(party: string, person: string, options: CallOptions = {}): Promise<boolean> {
+    await checkProtocol(this.parts, INVITATIONS, options);
+    return (await this.order({ op: 'withdraw_invitations', party, person }, options)).was_invited;
   }
 
   /** Revokes a client's key permanently. Requires the key of its party's member, or an operator key. */

@@ -23,6 +23,7 @@ export type StateErrorCode =
   | 'LOCK_TIMEOUT'
   | 'UNKNOWN_OUTCOME'
   | 'STILL_WAITING'
+  | 'TOO_FEW_APPROVERS'
   | 'REJECTED'
   | 'NO_EFFECT'
   | 'FAILED'

@@ -21,6 +21,7 @@ import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText } from './action-digest';
 import { awaitApproval } from './await-approval';
 import { fetchReceipt } from './fetch-receipt';
+import { lookUpKeys } from './key-lookup';
 import { type ArgumentsSender, askWithArguments, createSenders, readArguments } from './large-arguments';
 import { ticketChanges, waitForTicket } from './ticket-changes';
 import { TicketFeeds } from './ticket-feeds';
@@ -87,6 +88,7 @@ export class SwarmTickets {
       revision: async (signal) => (await order(this.channel, { op: 'tick' }, { signal })).revision,
       get: (id, signal) => this.get(id, { signal }),
       policyOf: (ticket, signal) => currentPolicy(this, ticket, { signal }),
+      keysOf: (policy, signal) => lookUpKeys(parts, policy, { signal }),
       watch: (prefix, after, signal) => ticketChanges(this.parts, prefix, after, signal),
     });
     // A successor inherits tickets, and its genesis does not name their protocol.
@@ -94,6 +96,7 @@ export class SwarmTickets {
     this.loopParts = {
       feeds,
       closed: parts.closed,
+      keysOf: (policy, options) => lookUpKeys(parts, policy, options),
       firstProtocol: isFirst ? protocolOf(trust.genesis.table) : 0,
       protocol: () => (parts.checks === undefined ? 0 : protocolOf(parts.checks.proofs.epochs.newest.table)),
     };
@@ -150,7 +153,8 @@ export class SwarmTickets {
    * started. Requests a new ticket after a lapse, after `no_effect`, if the approvers were replaced, and if the action
    * differs from the rejected one with the same key. The wait continues through outages.
    *
-   * @throws A {@link StateError}: `REJECTED` with the approvers' reasons, `STILL_WAITING`, or an error of `request`.
+   * @throws A {@link StateError}: `REJECTED` with the approvers' reasons, `STILL_WAITING`, `TOO_FEW_APPROVERS`,
+   * or an error of `request`.
    * @example
    * ```ts
    * const ticket = await swarm.tickets.awaitApproval({ kind: 'pay', key: 'invoice-17', arguments: payment });

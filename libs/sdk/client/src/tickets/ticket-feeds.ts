@@ -1,5 +1,6 @@
 import type { Policy, Ticket } from '@concordat/shared-state';
-import { unlessAborted } from '../swarm/waiting';
+import { pause, unlessAborted } from '../swarm/waiting';
+import { type ApproverKeys, KEY_CHECK_MS } from './key-lookup';
 import type { TicketChange } from './types';
 
 /** The calls of the client that a feed uses. */
@@ -8,11 +9,17 @@ export interface FeedSource {
   revision(signal: AbortSignal): Promise<number>;
   get(id: number, signal: AbortSignal): Promise<Ticket>;
   policyOf(ticket: Ticket, signal: AbortSignal): Promise<Policy | undefined>;
+  keysOf(policy: Policy | undefined, signal: AbortSignal): Promise<ApproverKeys>;
   watch(prefix: string, after: number, signal: AbortSignal): AsyncIterable<TicketChange>;
 }
 
-/** Receives a waiting ticket and the current policy of its kind after either has changed. True ends the wait. */
-type OnChange = (ticket: Ticket, policy: Policy | undefined) => Promise<boolean>;
+/** The current policy of a kind, and the state of its approvers' keys. */
+export interface Voters extends ApproverKeys {
+  readonly policy: Policy | undefined;
+}
+
+/** Receives a waiting ticket and the voters of its kind after either has changed. True ends the wait. */
+type OnChange = (ticket: Ticket, voters: Voters) => Promise<boolean>;
 
 interface Waiter {
   readonly id: number;
@@ -25,7 +32,7 @@ interface Feed {
   readonly stop: AbortController;
   /** The revision after which the feed's watches start. */
   readonly start: Promise<number>;
-  policy?: Policy | undefined;
+  voters: Voters;
 }
 
 /**
@@ -51,7 +58,7 @@ export class TicketFeeds {
         if (changed.revision > latest.revision) latest = changed;
         if (latest.state !== 'asked') resolve(latest);
         else if (waiter !== undefined)
-          onChange(latest, feed.policy).then((isOver) => {
+          onChange(latest, feed.voters).then((isOver) => {
             if (isOver) resolve(latest);
           }, fail);
       };
@@ -72,12 +79,15 @@ export class TicketFeeds {
   private open(ticket: Ticket): Feed {
     const { kind } = ticket;
     const stop = new AbortController();
-    const feed = { waiters: new Set<Waiter>(), stop, start: this.source.revision(stop.signal) };
+    const voters: Voters = { policy: undefined, unusable: [], canChange: false };
+    const feed = { waiters: new Set<Waiter>(), stop, voters, start: this.source.revision(stop.signal) };
     this.feeds.set(kind, feed);
-    Promise.all([this.followTickets(kind, feed), this.followPolicy(ticket, feed)]).catch((thrown: unknown) => {
-      for (const waiter of feed.waiters) waiter.fail(thrown);
-      this.close(kind, feed);
-    });
+    Promise.all([this.followTickets(kind, feed), this.followPolicy(ticket, feed), this.followKeys(feed)]).catch(
+      (thrown: unknown) => {
+        for (const waiter of feed.waiters) waiter.fail(thrown);
+        this.close(kind, feed);
+      },
+    );
     return feed;
   }
 
@@ -90,12 +100,25 @@ export class TicketFeeds {
   private async followPolicy(ticket: Ticket, feed: Feed): Promise<void> {
     const { waiters, stop } = feed;
     const update = async (): Promise<void> => {
-      feed.policy = await this.source.policyOf(ticket, stop.signal);
+      const policy = await this.source.policyOf(ticket, stop.signal);
+      feed.voters = { policy, ...(await this.source.keysOf(policy, stop.signal)) };
       for (const waiter of waiters) waiter.see();
     };
     const after = await feed.start;
     await update();
     for await (const change of this.source.watch('~policy/', after, stop.signal)) if ('terms' in change) await update();
+  }
+
+  private async followKeys(feed: Feed): Promise<void> {
+    const { waiters, stop } = feed;
+    for (;;) {
+      await pause(KEY_CHECK_MS, stop.signal);
+      const before = feed.voters;
+      const keys = before.canChange ? await this.source.keysOf(before.policy, stop.signal) : before;
+      if (feed.voters !== before || keys.unusable.join() === before.unusable.join()) continue;
+      feed.voters = { ...before, ...keys };
+      for (const waiter of waiters) waiter.see();
+    }
   }
 
   private close(kind: string, feed: Feed): void {

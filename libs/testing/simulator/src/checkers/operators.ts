@@ -1,4 +1,10 @@
-import { toBase64Url, type Committee, type MemberChange, type MemberIndex } from '@concordat/protocol';
+import {
+  hasEarlyRefusals,
+  toBase64Url,
+  type Committee,
+  type MemberChange,
+  type MemberIndex,
+} from '@concordat/protocol';
 import type { OperatorChange, StateChange, StateOperation, StateView } from '@concordat/shared-state';
 import { factsAfter, factsOf, thresholdIn, type Facts } from '../operators/facts';
 import type { Intent } from '../operators/keyring';
@@ -121,8 +127,10 @@ export class OperatorsChecker {
       if (suffices) this.report('operator-progress', request, `${keys.length} approvals count, which is enough`);
       this.noteShortfall(approval, operators.keys);
     } else if (request.status === 'failed') {
-      const wasExecuted = suffices && this.mayFail(change);
-      if (wasExecuted) this.withRights.add(request.id);
+      // An early refusal must be the failure that the execution would have, so the same checkers verify it.
+      const wasChecked = (suffices || hasEarlyRefusals(this.now.committee.table)) && this.mayFail(change);
+      const wasExecuted = suffices && wasChecked;
+      if (wasChecked) this.withRights.add(request.id);
       else if (after !== undefined) this.report('operator-progress', request, 'the change is valid');
       approvals.cancel('failed', approval, wasExecuted ? keys : [approval.key]);
       reached.add('change_failed');
