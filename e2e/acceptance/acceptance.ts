@@ -127,6 +127,24 @@ function dailyUse(deployment: Deployment): void {
     expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ output: 5 });
   });
 
+  it('removes the approver, whose passkey then cannot sign in', async () => {
+    expect(await deployment.operator('party remove-person alice')).toContain(`${member}/alice`);
+    expect(await deployment.operator(`client show ${member}/alice`)).toContain('revoked');
+    await phone.signInAt(`${origin}/approve`);
+    await phone.sees('This passkey no longer works');
+    await phone.page.goto('about:blank');
+    await until('the revocation in the audit log', async () =>
+      (await deployment.operator('log tail --limit 100')).includes(`revoke_client ${member}/alice by ${member}`),
+    );
+  });
+
+  it('lists who approved the payment, with a proof that verifies offline', async () => {
+    const votes = [{ approve: true, approver: { name: `${member}/alice` } }];
+    const payment = { key: 'invoice-17', state: 'done', cost: 129900, requester: { name: payer }, votes };
+    expect(await json('log tickets --approver alice --export tickets.jsonl')).toMatchObject({ tickets: [payment] });
+    expect(await json('log verify tickets.jsonl')).toMatchObject({ holds: true, count: 1, unsigned: 0 });
+  });
+
   it('verifies the audit log, whose export has the payment', async () => {
     await until('a witnessed log with the payment', async () => {
       await deployment.operator('log export log.json');

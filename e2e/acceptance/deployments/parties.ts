@@ -28,7 +28,7 @@ export class Parties extends Deployment {
   private parties: Party[] = [];
   private stopProxy: (() => Promise<void>) | undefined;
 
-  private get alpha(): Party {
+  get alpha(): Party {
     const [first] = this.parties;
     assert(first, 'no swarm is installed');
     return first;

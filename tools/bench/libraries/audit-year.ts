@@ -57,7 +57,6 @@ export async function main(perDayText = '1000', daysText = '400'): Promise<void>
     await timed('restart', () => log.restart());
     await timed('list and verify the first day', list({ until: FIRST_DAY + DAY_MS }, perDay));
     await timed('search all days for one key', list({ key: 'invoice-0-0' }, 1));
-    print(`peak memory: ${Math.round(process.resourceUsage().maxRSS / 1024)} MiB`);
   } finally {
     await log.remove();
   }

@@ -1,0 +1,147 @@
+import { renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { DAY_MS } from '@concordat/protocol';
+import { until } from '@concordat/until';
+import type { Browser } from 'playwright-core';
+import { servePage, trustingFlags } from '../browser/approver-swarm';
+import { startBrowser } from '../browser/browser';
+import { Phone } from '../browser/phone';
+import { measureOpening } from '../browser/transfer';
+import { ROOT } from '../installed/empty-folder';
+import { installed } from './acceptance';
+import { Parties } from './deployments/parties';
+import type { Job } from './terminal';
+
+// The quarter ends today, and each step continues where the previous one ended.
+
+const WEEKS = 13;
+const SMALL_PAYMENTS = 20_000;
+
+const swarm = new Parties();
+const { terminal } = swarm;
+const phones: Record<string, Phone> = {};
+/** The bytes that each approver's phone transferred to open a ticket. */
+const openings: number[] = [];
+let browser: Browser;
+let page: Awaited<ReturnType<typeof servePage>>;
+let offsetMs: number;
+let firstDay: string;
+let week = 0;
+
+const json = async (line: string) => JSON.parse(await swarm.operator(`${line} --json`)) as Record<string, unknown>;
+const today = (): string => new Date(Date.now() + offsetMs).toISOString().slice(0, 10);
+const pay = (first: number, count: number, cents: number): Job =>
+  terminal.start(
+    `CONCORDAT_CONTEXT=alpha/payer node '${join(__dirname, 'programs/payments.mjs')}' ${first} ${count} ${cents}`,
+  );
+
+function setClocks(): void {
+  offsetMs = (week - WEEKS) * 7 * DAY_MS;
+  terminal.write('next-clock', String(offsetMs));
+  renameSync(terminal.file('next-clock'), terminal.file('clock'));
+}
+
+async function workUntil(lastWeek: number): Promise<void> {
+  const paidBefore = (number: number): number => Math.round((SMALL_PAYMENTS * number) / WEEKS);
+  while (week < lastWeek) {
+    const count = paidBefore(week + 1) - paidBefore(week);
+    expect(await pay(100 + paidBefore(week), count, 1999).result()).toEqual({ paid: count });
+    week++;
+    setClocks();
+  }
+}
+
+/** Enrols a device, and returns its name and code as operators type them. */
+async function enrol(person: string, device = person): Promise<string> {
+  const link = /\S+#invite=\S+/.exec(await swarm.operator(`party invite ${person} --url ${page.origin}`))![0];
+  const phone = (phones[device] = await Phone.create(browser));
+  await phone.open(link);
+  await phone.tap('Create passkey');
+  const code = await phone.code();
+  await phone.page.goto('about:blank');
+  return `alpha/${device}:${code}`;
+}
+
+async function payApprovedBy(invoice: number, ...devices: string[]): Promise<void> {
+  const payment = pay(invoice, 1, 129_900);
+  const link = `${page.origin}/approve#ticket=${await payment.prints(/"waiting":(\d+)/)}`;
+  for (const phone of devices.map((device) => phones[device]!)) {
+    await phone.page.clock.setSystemTime(Date.now() + offsetMs);
+    openings.push((await measureOpening(phone, link)).totalBytes);
+    await phone.tap('Approve');
+    await phone.sees('You approved this request');
+    await phone.page.goto('about:blank');
+  }
+  expect(await payment.result()).toEqual({ paid: 1 });
+}
+
+beforeAll(() => {
+  setClocks();
+  terminal.env['CLOCK_FILE'] = terminal.file('clock');
+  terminal.env['NODE_OPTIONS'] = `--require "${join(ROOT, 'e2e/src/testing/set-clock.cjs')}"`;
+});
+installed(swarm);
+afterAll(() => Promise.all([browser.close(), page.stop()]));
+
+it('Alice and Bob approve a payment on the first day', async () => {
+  page = await servePage(swarm.alpha);
+  browser = await startBrowser(trustingFlags(swarm.alpha));
+  await swarm.operator('party grant payer --role restricted');
+  let people = '--requester alpha/payer --executor alpha/payer';
+  for (const person of ['alice', 'bob', 'carol']) people += ` --approver ${await enrol(person)}`;
+  await swarm.change(`ticket policy set pay ${people} --cost-from /cents --up-to 5000=0 --rule 2 --shrink-early`);
+  await payApprovedBy(1, 'alice', 'bob');
+  firstDay = today();
+  expect(Date.now() - Date.parse(firstDay)).toBeGreaterThan(90 * DAY_MS);
+});
+
+it('Alice loses her phone in week 3, and approves with a new one', async () => {
+  await workUntil(3);
+  await swarm.change(`ticket policy update pay --add-key alpha/alice=${await enrol('alice', 'alice-2')}`);
+  expect(await swarm.operator('party revoke alice 2>&1')).toContain('alice-2');
+  await payApprovedBy(2, 'alice-2', 'bob');
+});
+
+it('Bob leaves in week 6, with both of his devices', async () => {
+  await swarm.change(`ticket policy update pay --add-key alpha/bob=${await enrol('bob', 'bob-2')}`);
+  await workUntil(6);
+  await swarm.operator('party remove-person bob');
+  for (const device of ['bob', 'bob-2'])
+    expect(await swarm.operator(`client show alpha/${device}`)).toContain('revoked');
+  await swarm.change('ticket policy update pay --remove-approver alpha/bob');
+});
+
+it("the agent's key is replaced in week 9, and it works until the end of the quarter", async () => {
+  await workUntil(9);
+  await swarm.change('party replace-key payer');
+  await terminal.run('mv alpha/payer alpha/old-payer', 'mv alpha/payer-new alpha/payer');
+  await workUntil(WEEKS);
+  await payApprovedBy(3, 'alice-2', 'carol');
+});
+
+it('opening a ticket transfers at most 50 kB, also at the end of the quarter', () => {
+  expect(openings).toHaveLength(6);
+  expect(Math.max(...openings)).toBeLessThanOrEqual(50_000);
+});
+
+it('the audit log has every payment with its receipt, and no gap', async () => {
+  await until('the last payment in the log', async () => (await json('log tickets --once invoice-3'))['count'] === 1);
+  await swarm.operator('log tickets --agent payer --export all.jsonl --csv > all.csv');
+  expect(await json('log verify all.jsonl')).toMatchObject({ count: SMALL_PAYMENTS + 3, unsigned: 0, gaps: [] });
+  expect(await json('log tickets --approver alice')).toMatchObject({ count: 3 });
+});
+
+it('one command names the approvers of the first payment, which is in the archive', async () => {
+  await until('a pruned log', async () => Number((await json('log verify'))['archived']) > SMALL_PAYMENTS / 2, 300_000);
+  expect(await swarm.operator(`log tickets --until ${firstDay} --once invoice-1 --export first.jsonl`)).toMatch(
+    /invoice-1 .* 129900 .* alpha\/payer .* alpha\/alice, alpha\/bob /,
+  );
+});
+
+it('a changed digit in the export is detected while the swarm is stopped', async () => {
+  await swarm.remove();
+  const verify = (file: string) => terminal.start(`concordat log verify ${file} --genesis alpha/genesis.json`).ended;
+  await terminal.run(String.raw`sed 's/cents\\":129900/cents\\":129901/' alpha/first.jsonl > changed.jsonl`);
+  expect(await verify('alpha/first.jsonl')).toMatchObject({ exitCode: 0 });
+  expect(await verify('changed.jsonl')).toMatchObject({ exitCode: 1, out: expect.stringContaining('was changed') });
+});
