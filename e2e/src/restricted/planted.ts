@@ -55,6 +55,7 @@ async function plantTickets(operator: SwarmClient, owner: Agent): Promise<Pick<P
   await tickets.halt({ kind: 'wire' }, { reason: SECRET });
   const request = (key: string, note: string): Promise<Ticket> =>
     owner.client.tickets.request({ kind: 'pay', key, arguments: { note } });
+  await owner.client.tickets.revoke((await request('finished', SECRET)).id);
   return { ticket: await request('small', SECRET), largeTicket: await request('large', SECRET.repeat(1000)) };
 }
 

@@ -43,6 +43,11 @@ it('a list selects finished tickets from the archive and the files', async () =>
   for (const [query, keys] of cases) expect([query, (await log.keys(query)).join(' ')]).toEqual([query, keys]);
 });
 
+it("an approver's name finds the votes of her second device if a policy lists only that", async () => {
+  await log.finish({ key: 'second', votes: [{ voter: idOf('ann-2'), name: '', approve: true, reason: '' }] });
+  expect(await log.keys({ approver: 'ann' })).toEqual(['old', 'refused', 'second']);
+});
+
 it('a list has the tickets that an earlier release logged, and counts them as unsigned', async () => {
   await log.record(ticketNoteOf({ kind: 'ticket', key: '', revision: 9, value: JSON.stringify(PAID) }));
   expect(verified(await log.list({ since: day(10) }))).toMatchObject({ unsigned: 1, tickets: [{ arguments: null }] });

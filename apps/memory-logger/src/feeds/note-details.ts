@@ -51,6 +51,11 @@ function idsIn(note: TicketNote, finished: Ticket | undefined): string[] {
   return clientIdsIn([note, finished?.votes.map(({ voter }) => voter)]).slice(0, NAMES_MAX);
 }
 
+function tableOf(known: ReadonlyMap<string, string>, ids: readonly string[] = []): Record<string, string> | undefined {
+  const entries = ids.filter((id) => known.has(id)).map((id) => [id, known.get(id) ?? ''] as const);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
 /** Adds what an auditor needs to notes: clients' names, and a finished ticket's receipt and arguments (Spec §12.6). */
 export class NoteDetails {
   private failures = 0;
@@ -78,12 +83,14 @@ export class NoteDetails {
     ]);
     const notes: TicketNote[] = [];
     for (const [at, { note }] of drafts.entries()) {
-      const names = (ids[at] ?? []).filter((id) => known.has(id)).map((id) => [id, known.get(id) ?? ''] as const);
+      const names = tableOf(known.names, ids[at]);
+      const persons = tickets[at] && tableOf(known.persons, ids[at]);
       const receipt = receipts[at];
       const parts = await this.argumentNotes(tickets[at]);
       notes.push(...parts, {
         ...note,
-        ...(names.length > 0 && { names: Object.fromEntries(names) }),
+        ...(names && { names }),
+        ...(persons && { persons }),
         ...(receipt && { receipt }),
         ...(parts.length > 0 && { parts: parts.length }),
       });
@@ -91,16 +98,22 @@ export class NoteDetails {
     return notes;
   }
 
-  private async namesOf(ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  private async namesOf(ids: readonly string[]): Promise<Record<'names' | 'persons', ReadonlyMap<string, string>>> {
     const { client, follower } = this.options;
     const { table } = follower.epochs.newest;
     const names = new Map<string, string>();
-    if (ids.length === 0) return names;
+    const persons = new Map<string, string>();
+    if (ids.length === 0) return { names, persons };
     for (const { key, name } of namedOperators(table))
       names.set(clientId(nativeHash, fromBase64Url(key)), `operator:${name}`);
     const clients = hasAdmittedClients(table) ? await this.optional('names', client.clients.getMany(ids, CALL)) : [];
-    for (const [at, each] of (clients ?? []).entries()) if (each !== null) names.set(ids[at] ?? '', fullName(each));
-    return names;
+    for (const [at, each] of (clients ?? []).entries()) {
+      if (each === null) continue;
+      const { party, name, person = name } = each;
+      names.set(ids[at] ?? '', fullName(each));
+      if (person !== name) persons.set(each.id, fullName({ party, name: person }));
+    }
+    return { names, persons };
   }
 
   private async receiptOf(ticket: Ticket): Promise<Record<string, unknown>> {

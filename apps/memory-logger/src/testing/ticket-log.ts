@@ -78,7 +78,9 @@ export function verified([header, ...values]: readonly unknown[]): TicketListPro
 
 function clientOf(client: string): AdmittedClient | null {
   const name = NAMES.find((each) => idOf(each) === client);
-  return name === undefined ? null : ({ party: 'n0', name } as AdmittedClient);
+  return name === undefined
+    ? null
+    : ({ id: client, party: 'n0', name, person: name.replace('-2', '') } as AdmittedClient);
 }
 
 /** A logger's real files, pruning and API. Tests can replace the members' responses in `client`. */

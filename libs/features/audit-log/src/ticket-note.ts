@@ -71,6 +71,8 @@ const nameTable: Shape<Readonly<Record<string, string>>> = (value, path) =>
 const DETAILS = {
   /** The names that the client ids in the note had when it was logged. */
   names: nameTable,
+  /** The owners of those among them that are a person's further devices. */
+  persons: nameTable,
   /** A finished ticket as a whole, with the members' signatures (Spec §15.8). It has none if they were unavailable. */
   receipt: anyObject,
   /** The number of entries with the ticket's large arguments. */
@@ -110,8 +112,8 @@ export const ticketEvent = (note: TicketNote): LogEvent => ({
 export function ticketNoteIn(event: { readonly kind: string; readonly note?: unknown }): TicketNote | undefined {
   if (event.kind !== 'note') return undefined;
   try {
-    const { settled_early, names, receipt, parts, ...required } = anyObject(event.note, 'note');
-    const details = Object.entries({ names, receipt, parts }).filter(([, value]) => value !== undefined);
+    const { settled_early, names, persons, receipt, parts, ...required } = anyObject(event.note, 'note');
+    const details = Object.entries({ names, persons, receipt, parts }).filter(([, value]) => value !== undefined);
     return {
       ...ticketNoteShape(required, 'note'),
       ...detailsShape(Object.fromEntries(details), 'note'),
