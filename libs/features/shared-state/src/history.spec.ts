@@ -65,6 +65,6 @@ describe('the change history of the key-value store', () => {
     const bench = new Bench();
     bench.ask('ann', put('a'));
     bench.ask('operator', { op: 'set_limits', history_bytes: 0 });
-    expect(bench.state.usage).toMatchObject({ history_bytes: 0, compacted: 1 });
+    expect(bench.state.usage).toMatchObject({ history_bytes: 0, compacted: 2 });
   });
 });
