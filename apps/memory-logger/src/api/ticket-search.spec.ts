@@ -48,6 +48,12 @@ it("an approver's name finds the votes of her second device if a policy lists on
   expect(await log.keys({ approver: 'ann' })).toEqual(['old', 'refused', 'second']);
 });
 
+it("an operator's name finds her votes, with or without its prefix", async () => {
+  const note = ticketNoteOf({ kind: 'ticket', key: '', revision: 9, value: JSON.stringify(PAID) });
+  await log.record({ ...note, names: { [idOf('bob')]: 'operator:olga' } });
+  for (const approver of ['operator:olga', 'olga']) expect(await log.keys({ approver })).toHaveLength(1);
+});
+
 it('a list has the tickets that an earlier release logged, and counts them as unsigned', async () => {
   await log.record(ticketNoteOf({ kind: 'ticket', key: '', revision: 9, value: JSON.stringify(PAID) }));
   expect(verified(await log.list({ since: day(10) }))).toMatchObject({ unsigned: 1, tickets: [{ arguments: null }] });

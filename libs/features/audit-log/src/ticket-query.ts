@@ -35,7 +35,7 @@ export function mayBeSelected({ topic, time }: EntrySummary, query: TicketQuery)
 function matches({ note, ticket }: FinishedTicket, { kind, key, approver, agent }: TicketQuery): boolean {
   const termsOf = (id: string | null): (string | null | undefined)[] => {
     const names = [note.names?.[id ?? ''], note.persons?.[id ?? '']];
-    return [id, ...names, ...names.map((name) => name?.split('/')[1])];
+    return [id, ...names, ...names.map((name) => name?.split(/[/:]/)[1])];
   };
   const voters = [
     ...[...note.approved_by, ...note.rejected_by].flatMap(termsOf),
