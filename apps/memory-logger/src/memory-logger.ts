@@ -74,6 +74,7 @@ export class MemoryLogger implements LoggerPort {
   private readonly running = new Map<keyof typeof SCHEDULES, PeriodicTask>();
   private readonly gate: Gate;
   private feed: DecisionFeed | undefined;
+  private ticketFeed: TicketFeed | undefined;
   /**
    * `found` describes damage to the log files. `contradiction` describes a mismatch between the log and the head that
    * the members have recorded.
@@ -167,6 +168,10 @@ export class MemoryLogger implements LoggerPort {
     return this.options.bus.status() === 'connected';
   }
 
+  get isBehind(): boolean {
+    return !this.isConnected || (this.ticketFeed?.isBehind ?? true);
+  }
+
   get epochs(): Epochs {
     return this.follower.epochs;
   }
@@ -237,7 +242,7 @@ export class MemoryLogger implements LoggerPort {
       this.wakeFeeds(feed.isBehind);
       return true;
     });
-    this.followHistory('tickets');
+    this.ticketFeed = this.followHistory('tickets');
     this.followHistory('changes');
     this.followEpochs();
     const search = new ProofSearch({ ask, threats, members: () => this.members.nodeIds });
@@ -266,7 +271,7 @@ export class MemoryLogger implements LoggerPort {
     return this.verifying;
   }
 
-  private followHistory(of: 'tickets' | 'changes'): void {
+  private followHistory(of: 'tickets' | 'changes'): TicketFeed {
     const { follower, primitives, ask, files } = this;
     const feed = new TicketFeed({
       ...{ of, swarmId: this.identity.swarmId, follower, primitives, ask },
@@ -297,6 +302,7 @@ export class MemoryLogger implements LoggerPort {
       if (hasMoved) this.wake(of);
       return hasMoved;
     });
+    return feed;
   }
 
   private followEpochs(): void {

@@ -25,6 +25,8 @@ export interface LoggerPort {
   readonly droppedEarly?: Readonly<Record<string, number>>;
   /** Absent if the log was found damaged at startup. */
   readonly retention?: RetentionBounds;
+  /** True if the members may have finished tickets that the log does not have yet. */
+  readonly isBehind?: boolean;
   readonly damage: string | undefined;
   readonly witnessed: WitnessedHead | undefined;
   readonly sequence: number;
@@ -118,7 +120,7 @@ export class LogApi {
     size = this.files.durableSize,
     ...terms
   }: InputOf<'list_log_tickets'>): Promise<AnswerOf<'list_log_tickets'>> {
-    const { identity, epochs } = this.logger;
+    const { identity, epochs, isBehind } = this.logger;
     const { swarmId, genesis, signer } = identity;
     const query = terms as TicketQuery;
     this.checkDurable('size', size);
@@ -128,7 +130,14 @@ export class LogApi {
       throw error instanceof RangeError ? unknown('size', error.message) : error;
     });
     const indexes = entries.map(({ entry }) => entry.index);
-    const page = { root: head?.value.root ?? '', query, from, next, indexes };
+    const page = {
+      root: head?.value.root ?? '',
+      query,
+      from,
+      next,
+      indexes,
+      ...(isBehind === true && { behind: true }),
+    };
     return {
       head,
       ...credentialsOf(identity, undefined),

@@ -54,6 +54,11 @@ it("an operator's name finds her votes, with or without its prefix", async () =>
   for (const approver of ['operator:olga', 'olga']) expect(await log.keys({ approver })).toHaveLength(1);
 });
 
+it('a list says if its logger was behind', async () => {
+  expect(verified(await log.list({}, { isBehind: true })).behind).toBe(true);
+  expect(verified(await log.list({}, { isBehind: false })).behind).toBeUndefined();
+});
+
 it('a list has the tickets that an earlier release logged, and counts them as unsigned', async () => {
   await log.record(ticketNoteOf({ kind: 'ticket', key: '', revision: 9, value: JSON.stringify(PAID) }));
   expect(verified(await log.list({ since: day(10) }))).toMatchObject({ unsigned: 1, tickets: [{ arguments: null }] });

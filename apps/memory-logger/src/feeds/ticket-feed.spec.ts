@@ -95,6 +95,18 @@ it('the audit logger logs each ticket change once and in order, and saves the la
   expect({ logged: logged(), settled }).toEqual({ logged: [2, 4, 7], settled: [5, 9] });
 });
 
+it('the audit logger is behind at its start, after a full page, while its log is full, and after a failure', async () => {
+  const { swarm, feed } = begun();
+  const backlog = { changes: Array.from({ length: 300 }, (_, at) => changeAt(10 + at)), revision: 400 };
+  const seen = [feed.isBehind];
+  for (const step of [{}, backlog, {}, { isOpen: false }, { isOpen: true }, { epoch: 1, revision: 401 }]) {
+    Object.assign(swarm, step);
+    await feed.pull();
+    seen.push(feed.isBehind);
+  }
+  expect(seen).toEqual([true, false, true, false, true, false, true]);
+});
+
 it('the audit logger rejects ticket changes signed in an outdated epoch', async () => {
   const { swarm, feed, logged, failures } = begun();
   swarm.epoch = 1;

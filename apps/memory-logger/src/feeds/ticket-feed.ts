@@ -1,6 +1,7 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { AttestedPages, type AttestedPagesOptions } from '@concordat/client/internal';
 import { errorMessage, hasAccessHistory, hasSharedState, hasOperatorThreshold } from '@concordat/protocol';
+import { BOUNDS } from '@concordat/shared-state';
 import { changeNoteOf } from './change-note';
 import { type NoteDetails } from './note-details';
 import { ticketNoteOf } from './ticket-note';
@@ -24,6 +25,8 @@ const SOURCES = {
   tickets: { exists: hasSharedState, noteOf: ticketNoteOf, gap: 'gap' },
   changes: { exists: hasOperatorThreshold, noteOf: changeNoteOf, gap: 'change-gap' },
 } as const;
+/** A member may have cut a page whose changes have this size as JSON. */
+const FULL_PAGE_BYTES = BOUNDS.answerBytes / 2;
 
 /**
  * Logs one part of the shared state's history, exactly once and in order: tickets and their rules, or the changes by
@@ -32,6 +35,7 @@ const SOURCES = {
  */
 export class TicketFeed {
   private after: number | undefined;
+  private hasCaughtUp = false;
   private readonly pages: AttestedPages;
   /** The same part from protocol 5 on, in which the changes include the audited requests. */
   private readonly auditedPages: AttestedPages;
@@ -39,6 +43,12 @@ export class TicketFeed {
   constructor(private readonly options: TicketFeedOptions) {
     this.pages = new AttestedPages(options);
     this.auditedPages = options.of === 'changes' ? new AttestedPages({ ...options, of: 'access' }) : this.pages;
+  }
+
+  /** True if the feed has a backlog, or cannot fetch or log changes. */
+  get isBehind(): boolean {
+    const { of, follower, mayRecord } = this.options;
+    return SOURCES[of].exists(follower.epochs.newest.table) && !(this.hasCaughtUp && mayRecord());
   }
 
   /**
@@ -51,6 +61,7 @@ export class TicketFeed {
     if (!source.exists(follower.epochs.newest.table) || !mayRecord()) return false;
     const after = (this.after ??= await findPlace());
     const page = await this.fetchNotes(after).catch((error: unknown) => {
+      this.hasCaughtUp = false;
       onFailed(errorMessage(error));
     });
     // Check `mayRecord` again. While the request was in progress, the logger may have found that its log is an outdated
@@ -73,7 +84,10 @@ export class TicketFeed {
     const { changes, ...range } = await pages.nextPage(after);
     // The response has revealed an upgrade, so the page may have skipped audited requests.
     if (pages !== this.currentPages) return this.fetchNotes(after);
+    const isFull = Buffer.byteLength(JSON.stringify(changes)) >= FULL_PAGE_BYTES;
+    if (isFull) this.hasCaughtUp = false;
     const notes = await details.complete(changes.map((change) => ({ change, note: SOURCES[of].noteOf(change) })));
+    this.hasCaughtUp = !isFull;
     return { ...range, notes };
   }
 }

@@ -151,8 +151,8 @@ export class TicketLog {
   }
 
   /** Returns the values of a list, as an export contains them. */
-  async list(query: TicketQuery = {}): Promise<unknown[]> {
-    const api = new LogApi({ identity: IDENTITY, logName: 'logger', files: this.files, epochs } as LoggerPort);
+  async list(query: TicketQuery = {}, port: Partial<LoggerPort> = {}): Promise<unknown[]> {
+    const api = new LogApi({ identity: IDENTITY, logName: 'logger', files: this.files, epochs, ...port } as LoggerPort);
     const size = this.files.durableSize;
     const values: unknown[] = [];
     for (let from = 0; from < size;) {

@@ -13,7 +13,7 @@ function deletedBefore({ event }: LogEntry): number {
 }
 
 /** Returns the reasons why a valid list may be incomplete, or is only partly signed by members. */
-export function listWarnings({ gaps, unsigned }: CheckedList): string[] {
+export function listWarnings({ gaps, unsigned, behind }: CheckedList): string[] {
   const before = gaps.reduce((latest, gap) => Math.max(latest, deletedBefore(gap)), 0);
   const missed = gaps.filter((gap) => deletedBefore(gap) === 0);
   const warnings = missed
@@ -24,6 +24,8 @@ export function listWarnings({ gaps, unsigned }: CheckedList): string[] {
     warnings.push(
       `the logger has deleted tickets from before ${timeText(before)}, because of AUDIT_RETENTION_DAYS or ARCHIVE_MEBIBYTES_MAX.`,
     );
+  if (behind === true)
+    warnings.push('the list may lack the newest tickets, because the logger had not caught up with the members.');
   if (unsigned > 0) warnings.push(`${unsigned} of the tickets were logged without the members' receipt.`);
   return warnings;
 }

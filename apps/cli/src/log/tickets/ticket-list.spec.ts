@@ -4,6 +4,7 @@ import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, signValue } from '@concordat/guards';
 import { nodeId, swarmId, toHex } from '@concordat/protocol';
 import { createGenesis, type HttpApi } from '@concordat/tooling';
+import { listWarnings } from './list-summary';
 import { checkList, fetchedValues } from './ticket-list';
 
 const suite = signatureSuite('ed25519');
@@ -40,4 +41,8 @@ it('a list is valid only if its log is consistent with the witnessed head', asyn
 
 it('a list is invalid if the logger answers another query', async () => {
   await expect(check(headAt(4), { kind: 'pay' })).rejects.toThrow('another query');
+});
+
+it.each([[{ behind: true }, 'may lack the newest tickets']])('a list with %j has a warning', async (fields, text) => {
+  expect(listWarnings({ ...(await check(headAt(4))), ...fields })).toEqual([expect.stringContaining(text)]);
 });

@@ -5,6 +5,7 @@ import {
   type LogEntry,
   type LogHead,
   ticketNoteIn,
+  type TicketPage,
   type TicketQuery,
 } from '@concordat/audit-log';
 import type { Epochs, Genesis } from '@concordat/protocol';
@@ -23,8 +24,11 @@ export interface ListedTicket extends FinishedTicket {
   readonly arguments: string | null;
 }
 
+/** The logger's own reasons why a list may be incomplete. */
+export type Caveats = Pick<TicketPage, 'behind'>;
+
 /** The summary of a valid list. */
-export interface TicketListProof extends LogHead {
+export interface TicketListProof extends LogHead, Caveats {
   readonly holds: true;
   readonly query: TicketQuery;
   readonly count: number;

@@ -21,7 +21,7 @@ import { canonicalJson, type Digest, type Genesis, swarmId } from '@concordat/pr
 import { type AcrossEpochs, provenEpochs } from '../epochs/epoch-chain';
 import { must } from '../verdict';
 import type { VerifierPrimitives } from '../verifier';
-import { type ListedTicket, LoggedTickets, type TicketListProof } from './logged-tickets';
+import { type Caveats, type ListedTicket, LoggedTickets, type TicketListProof } from './logged-tickets';
 import { checkHead } from './verify-head';
 
 /** The `format` field of an exported list of tickets. */
@@ -49,6 +49,7 @@ export class TicketListCheck {
   /** The indexes of the current page's remaining entries, last first. */
   private expected: number[] = [];
   private lastIndex = -1;
+  private caveats: Caveats = {};
 
   constructor(
     header: unknown,
@@ -78,18 +79,19 @@ export class TicketListCheck {
 
   end(): TicketListProof {
     must(this.next === this.head.value.size && this.expected.length === 0, 'the end of the list is missing');
-    return this.tickets.proofFor(this.head.value, this.query);
+    return { ...this.tickets.proofFor(this.head.value, this.query), ...this.caveats };
   }
 
   private addPage(value: unknown): void {
     const page = signedTicketPage(value, 'page');
-    const { root, query, from, next, indexes } = page.value;
+    const { root, query, from, next, indexes, ...caveats } = page.value;
     const name = `the page from entry ${this.next}`;
     must(page.key === this.head.key, `${name} is signed by another key`);
     must(isSignedByItsKey('log-tickets', this.swarm, page, this.primitives.verifySignature), `${name} was changed`);
     must(from === this.next && next > from, `${name} is missing`);
     const isSameQuery = from === 0 || canonicalJson(query) === canonicalJson(this.query);
     must(isSameQuery && root === this.head.value.root, `${name} belongs to another list`);
+    if (from === 0) this.caveats = caveats;
     this.query = query;
     this.next = next;
     this.expected = indexes.toReversed();
