@@ -198,7 +198,7 @@ const TIME_STAMPS = [
   'apps/consensus-node/src/api/local-operator.ts',
   'apps/orchestrator/src/{orchestrator,status/security-status}.ts',
   'apps/security-monitor/src/security-monitor.ts',
-  'apps/memory-logger/src/{memory-logger,log/alarm}.ts',
+  'apps/memory-logger/src/{memory-logger,log/alarm,api/log-api}.ts',
   'apps/dashboard/src/feed/store.ts',
   'apps/cli/src/{guards/keep-guards,guards/until-option,commands/threats/override,protect/operator-signer}.ts',
   'apps/cli/src/commands/{changes/offline,state/client}.ts',

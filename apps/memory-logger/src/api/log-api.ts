@@ -7,6 +7,7 @@ import { type GuardIdentity, type HandlersOf, healthHandler, type GuardStanding 
 import { type AuditLogFiles, RECENT_RECEIPTS } from '@concordat/storage';
 import { type WitnessedHead } from '../log/head-witness';
 import { type RetentionBounds } from '../log/retention-bounds';
+import { upgradeTime } from '../log/upgrade-time';
 import { credentialsOf } from './credentials';
 import { searchTickets } from './ticket-search';
 
@@ -130,13 +131,18 @@ export class LogApi {
       throw error instanceof RangeError ? unknown('size', error.message) : error;
     });
     const indexes = entries.map(({ entry }) => entry.index);
+    const upgradedAt = await upgradeTime(this.files, Date.now());
+    const caveats = {
+      ...(isBehind === true && { behind: true }),
+      ...(upgradedAt > (query.since ?? 0) && { upgraded_at: upgradedAt }),
+    };
     const page = {
       root: head?.value.root ?? '',
       query,
       from,
       next,
       indexes,
-      ...(isBehind === true && { behind: true }),
+      ...caveats,
     };
     return {
       head,

@@ -78,6 +78,20 @@ it('the archive of an earlier release opens whole, and keeps its retention time 
   expect(await archived()).toEqual([1]);
 });
 
+it('a list of a period that an earlier release logged has the time of the upgrade', async () => {
+  expect(verified(await log.list()).upgraded_at).toBeUndefined();
+  await log.restart(async () => {
+    const level = new ClassicLevel(join(log.folder, 'archive'));
+    await level.put('begun', 'begun');
+    await level.close();
+  });
+  await log.pruneOnDay(1);
+  await log.restart();
+  await log.pruneOnDay(2);
+  expect(verified(await log.list()).upgraded_at).toBe(FIRST_DAY + DAY_MS);
+  expect(verified(await log.list({ since: FIRST_DAY + DAY_MS })).upgraded_at).toBeUndefined();
+});
+
 it.each([
   [{}, false, 3072],
   [{}, true, 256],

@@ -5,6 +5,7 @@ import { type AuditLogFiles } from '@concordat/storage';
 import { type LoggerMetrics } from '../metrics';
 import { type RetentionBounds, retentionBounds, type RetentionSettings } from './retention-bounds';
 import { RetentionClock } from './retention-clock';
+import { upgradeTime } from './upgrade-time';
 
 /** The dependencies of a Pruner. */
 export interface PrunerOptions {
@@ -60,6 +61,8 @@ export class Pruner {
   async prune({ log, witnessed, now, logTime }: LogState): Promise<boolean> {
     const { identity, files, logger } = this.options;
     const { ageMaxMs, criticalAgeMaxMs, auditAgeMaxMs, ...sizes } = this.bounds;
+    // Earlier releases logged no deletion, so lists must know when this record begins.
+    await upgradeTime(files, now);
     // Use the earlier of the local clock and the members' log time, so that one wrong clock cannot cause entries to be
     // pruned early.
     const agreed = Math.min(now, logTime);

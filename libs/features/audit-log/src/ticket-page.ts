@@ -15,6 +15,8 @@ const pageShape = recordWith(
   {
     /** The logger had not caught up with the members. */
     behind: flag,
+    /** The period starts before this time, until which a release before 0.5.0 wrote the log. */
+    upgraded_at: integer(1),
   },
 );
 /**

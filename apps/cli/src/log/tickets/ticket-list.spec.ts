@@ -43,6 +43,9 @@ it('a list is invalid if the logger answers another query', async () => {
   await expect(check(headAt(4), { kind: 'pay' })).rejects.toThrow('another query');
 });
 
-it.each([[{ behind: true }, 'may lack the newest tickets']])('a list with %j has a warning', async (fields, text) => {
+it.each([
+  [{ behind: true }, 'may lack the newest tickets'],
+  [{ upgraded_at: 1000 }, 'tickets from before 1970-01-01T00:00:01'],
+])('a list with %j has a warning', async (fields, text) => {
   expect(listWarnings({ ...(await check(headAt(4))), ...fields })).toEqual([expect.stringContaining(text)]);
 });

@@ -25,7 +25,7 @@ export interface ListedTicket extends FinishedTicket {
 }
 
 /** The logger's own reasons why a list may be incomplete. */
-export type Caveats = Pick<TicketPage, 'behind'>;
+export type Caveats = Pick<TicketPage, 'behind' | 'upgraded_at'>;
 
 /** The summary of a valid list. */
 export interface TicketListProof extends LogHead, Caveats {
