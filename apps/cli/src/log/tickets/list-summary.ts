@@ -13,7 +13,7 @@ function deletedBefore({ event }: LogEntry): number {
 }
 
 /** Returns the reasons why a valid list may be incomplete, or is only partly signed by members. */
-export function listWarnings({ gaps, unsigned, behind, upgraded_at: upgradedAt }: CheckedList): string[] {
+export function listWarnings({ gaps, unsigned, oldest, behind, upgraded_at: upgradedAt }: CheckedList): string[] {
   const before = gaps.reduce((latest, gap) => Math.max(latest, deletedBefore(gap)), 0);
   const missed = gaps.filter((gap) => deletedBefore(gap) === 0);
   const warnings = missed
@@ -27,6 +27,10 @@ export function listWarnings({ gaps, unsigned, behind, upgraded_at: upgradedAt }
   if (upgradedAt !== undefined)
     warnings.push(
       `the list may lack tickets from before ${timeText(upgradedAt)}: an earlier release logged them without names or keys, and deleted them after RETENTION_DAYS.`,
+    );
+  if (oldest !== undefined)
+    warnings.push(
+      `nothing proves that the file has all tickets before entry ${oldest}: only a list from \`concordat log tickets --export\` shows a removal.`,
     );
   if (behind === true)
     warnings.push('the list may lack the newest tickets, because the logger had not caught up with the members.');

@@ -19,6 +19,8 @@ export type ListValues = Iterable<unknown> | AsyncIterable<unknown>;
 /** A valid list. `witnessed` is the number of the log's entries that the members confirm, if they were asked. */
 export interface CheckedList extends TicketListProof {
   readonly witnessed?: number;
+  /** In a list from a whole log: the index before which no signature shows that the file is complete. */
+  readonly oldest?: number;
 }
 
 /** Yields a logger's list. The consumer must verify each value before it takes the next. Rejects with a CliError. */

@@ -24,5 +24,6 @@ export function ticketsInLog(
     const ticket = tickets.add(JSON.parse(typeof item === 'string' ? item : item.entry) as LogEntry, query);
     if (ticket !== undefined) take(ticket);
   }
-  return tickets.proofFor(header.head.value, query);
+  const oldest = header.receipts.at(-1)?.value.size;
+  return { ...tickets.proofFor(header.head.value, query), ...(oldest !== undefined && { oldest }) };
 }
