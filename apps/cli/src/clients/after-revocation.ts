@@ -73,7 +73,7 @@ export async function remainsOf(swarm: Reader, invitee: Invitee, limits: CallOpt
     ...own.flatMap(({ id, state }) => (state === 'admitted' ? [] : readmissionWarnings(pending.changes, id))),
     ...uncertain.map(
       (client) =>
-        `${fullName(client)} is not revoked. It was invited before protocol 5, so the swarm does not know its owner. If that is ${invitee.person}, run \`concordat party revoke ${fullName(client)}\`.`,
+        `${fullName(client)} is not revoked. It was invited ${client.person === undefined ? 'before protocol 5' : "under a revoked device's name"}, so the swarm does not know its owner. If that is ${invitee.person}, run \`concordat party revoke ${fullName(client)}\`.`,
     ),
     ...unmetRuleWarnings(policies, directory.clients, swarm.clients),
   ];

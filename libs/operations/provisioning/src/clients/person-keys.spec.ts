@@ -44,6 +44,22 @@ describe("a person's keys", () => {
     ]);
   });
 
+  it("may include those that were invited under a lost device's name", () => {
+    const passkey = (id: string, name: string, state: string) =>
+      ({ id, party: 'acme', name, person: name, state, passkey: {} }) as AdmittedClient;
+    const clients = [
+      passkey('phone', 'alice', 'admitted'),
+      passkey('lost', 'alice-pad', 'revoked'),
+      passkey('new', 'alice-pad', 'admitted'),
+    ];
+    const policies = [{ approvers: [{ id: 'phone', keys: ['phone', 'lost'] }] } as unknown as Policy];
+    expect(keysOfPerson({ party: 'acme', person: 'alice' }, { clients, policies })).toMatchObject({
+      own: [{ id: 'phone' }],
+      uncertain: [{ id: 'new' }],
+      invitedAs: ['alice', 'alice-pad'],
+    });
+  });
+
   it("do not include another party's", () => {
     expect(keysAmong(['alice-2:alice'], ['alice-2'], 'globex')).toEqual([[], ['alice-2'], []]);
   });

@@ -21,8 +21,10 @@ export interface PersonKeys {
   readonly own: readonly AdmittedClient[];
   /** The ids of the other keys that a policy lets cast her vote. They may be another party's, or a deputy's. */
   readonly sharingVote: readonly string[];
-  /** The admitted passkeys from before protocol 5 of which only the name suggests that they are hers. */
+  /** The admitted passkeys of which only the name suggests that they are hers. */
   readonly uncertain: readonly AdmittedClient[];
+  /** The names under which she may have an open invitation. They include those of her revoked devices. */
+  readonly invitedAs: readonly string[];
 }
 
 export const personOf = ({ name, person = name }: AdmittedClient): string => person;
@@ -51,8 +53,9 @@ export function keysOfPerson({ party, person }: Invitee, { clients, policies }: 
   const names = [person, ...aliases.filter(({ state }) => state === 'admitted').map(personOf)];
   const own = ofParty.filter((client) => names.includes(personOf(client)));
   const sharingVote = [...new Set(votingWith(own))].filter((key) => !own.some(({ id }) => id === key));
+  const invitedAs = [...new Set([...names, ...aliases.flatMap((client) => client.person ?? [])])];
   const uncertain = ofParty
-    .filter((client) => client.state === 'admitted' && client.passkey !== undefined && client.person === undefined)
-    .filter((client) => withoutDeviceNumber(client.name) === person && !own.includes(client));
-  return { own, sharingVote, uncertain };
+    .filter((client) => client.state === 'admitted' && client.passkey !== undefined && !own.includes(client))
+    .filter((client) => invitedAs.includes(client.person ?? withoutDeviceNumber(client.name)));
+  return { own, sharingVote, uncertain, invitedAs };
 }

@@ -6,7 +6,7 @@ import { hasCredentials } from '../party/credentials';
 import { checkName } from './admission';
 import { currentClient, revokeClient, revokeLocally } from './change-client';
 import { canWait } from './order-change';
-import { type KeyDirectory, keysOfPerson, personOf, refuseDeviceName } from './person-keys';
+import { type KeyDirectory, keysOfPerson, type PersonKeys, personOf, refuseDeviceName } from './person-keys';
 import { type Sponsor } from './sponsor';
 import { needsUpgrade } from './swarm-access';
 
@@ -39,17 +39,17 @@ export async function readKeyDirectory(
   return { policies, clients: [...listed, ...found.filter((client) => client !== null)] };
 }
 
-async function ownKeys({ party, swarm }: Sponsor, person: string): Promise<readonly AdmittedClient[]> {
+async function readKeys({ party, swarm }: Sponsor, person: string): Promise<PersonKeys> {
   const directory = await swarm.withClient((client, limits) => readKeyDirectory(client, party, limits));
-  return keysOfPerson({ party, person }, directory).own;
+  return keysOfPerson({ party, person }, directory);
 }
 
 /** Returns false if the swarm has recorded no invitation of the person. */
 async function withdrawAll(sponsor: Sponsor, person: string): Promise<boolean> {
   const { party, swarm } = sponsor;
-  const names = new Set([person, ...(await ownKeys(sponsor, person)).map(personOf)]);
+  const { invitedAs } = await readKeys(sponsor, person);
   const results = await swarm.withClient(({ clients }, limits) =>
-    Promise.all([...names].map((name) => clients.withdrawInvitations(party, name, limits))),
+    Promise.all(invitedAs.map((name) => clients.withdrawInvitations(party, name, limits))),
   );
   return results.includes(true);
 }
@@ -58,7 +58,7 @@ async function withdrawAll(sponsor: Sponsor, person: string): Promise<boolean> {
 export async function withdrawInvitations(sponsor: Sponsor, person: string): Promise<string[]> {
   refuseDeviceName(await currentClient(sponsor, checkName(person)), "to withdraw that person's invitations");
   const wasInvited = await withdrawAll(sponsor, person);
-  const keys = await ownKeys(sponsor, person);
+  const { own: keys } = await readKeys(sponsor, person);
   if (!wasInvited && keys.length === 0) throw unknownPerson(sponsor, person);
   return admittedNames(keys);
 }
@@ -75,7 +75,7 @@ async function removeInSwarm(sponsor: Sponsor, person: string): Promise<Removal>
     throw thrown;
   });
   // The keys are read after the withdrawal, so that no device can enrol unnoticed.
-  const keys = await ownKeys(sponsor, person);
+  const { own: keys } = await readKeys(sponsor, person);
   const revoked = namesToRevoke(sponsor, person, keys);
   const isKnown = wasInvited === true || (named !== null && personOf(named) === person);
   if (!isKnown && keys.length + revoked.length === 0) throw unknownPerson(sponsor, person);
