@@ -51,7 +51,7 @@ spec:
 {{- fail "approverPage.ingress.host equals api.ingress.host: give the page its own host name, or disable api.ingress" }}
 {{- end }}
 {{- $scheme := include "concordat.scheme" . }}
-{{- $nginx := dict "nginx.ingress.kubernetes.io/backend-protocol" $scheme "nginx.ingress.kubernetes.io/limit-rps" "20" "nginx.ingress.kubernetes.io/limit-burst-multiplier" "10" "nginx.ingress.kubernetes.io/proxy-body-size" "64k" }}
+{{- $nginx := dict "nginx.ingress.kubernetes.io/backend-protocol" $scheme "nginx.ingress.kubernetes.io/enable-access-log" "false" "nginx.ingress.kubernetes.io/limit-rps" "20" "nginx.ingress.kubernetes.io/limit-burst-multiplier" "10" "nginx.ingress.kubernetes.io/proxy-body-size" "64k" }}
 {{- $_ := set $ingress "annotations" (merge ($ingress.annotations | default dict) $nginx) }}
 ---
 {{ include "concordat.ingress" (list $ $page $ingress (list (list "/approve" $page (lower $scheme)) (list "/api/v1/approver" $page (lower $scheme)))) }}
