@@ -1,7 +1,9 @@
 import { nativeHash } from '@concordat/crypto';
+import { clientId, type Epochs } from '@concordat/protocol';
 import { argumentsDigest, TICKET_BOUNDS } from '@concordat/shared-state';
 import { idOf } from '@concordat/shared-state/testing';
-import { PAID, receiptOf, TicketLog, verified } from '../testing/ticket-log';
+import { IDENTITY, PAID, receiptOf, TicketLog, verified } from '../testing/ticket-log';
+import { NoteDetails } from './note-details';
 
 let log: TicketLog;
 beforeEach(async () => {
@@ -47,4 +49,21 @@ it('a Byzantine member cannot make a receipt too long for the log', async () => 
   };
   await log.finish({});
   expect(await listed()).toMatchObject([{ isSigned: true }]);
+});
+
+it('an entry has the name of an operator who was removed before it was logged', async () => {
+  const { table } = IDENTITY.genesis;
+  const newest = { table: { ...table, operators: [] } };
+  const follower = { epochs: { all: [{ table }, newest], newest } as unknown as Epochs, catchUp: jest.fn() };
+  const details = new NoteDetails({
+    swarmId: IDENTITY.swarmId,
+    follower,
+    client: log.client,
+    logger: { warn: jest.fn() },
+  });
+  const by = clientId(nativeHash, table.operators[0]!);
+  const note = { about: 'access', revision: 1, time: 0, by, party: null, request: {}, client: null } as const;
+  expect(await details.complete([{ note, change: { kind: 'terms', key: '', revision: 1, value: '' } }])).toEqual([
+    { ...note, names: { [by]: 'operator:operator-1' } },
+  ]);
 });

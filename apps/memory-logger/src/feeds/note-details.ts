@@ -59,6 +59,8 @@ function tableOf(known: ReadonlyMap<string, string>, ids: readonly string[] = []
 /** Adds what an auditor needs to notes: clients' names, and a finished ticket's receipt and arguments (Spec §12.6). */
 export class NoteDetails {
   private failures = 0;
+  private readonly operators = new Map<string, string>();
+  private epochsRead = 0;
 
   constructor(private readonly options: NoteDetailsOptions) {}
 
@@ -104,8 +106,7 @@ export class NoteDetails {
     const names = new Map<string, string>();
     const persons = new Map<string, string>();
     if (ids.length === 0) return { names, persons };
-    for (const { key, name } of namedOperators(table))
-      names.set(clientId(nativeHash, fromBase64Url(key)), `operator:${name}`);
+    for (const [id, name] of this.operatorNames()) names.set(id, name);
     const clients = hasAdmittedClients(table) ? await this.optional('names', client.clients.getMany(ids, CALL)) : [];
     for (const [at, each] of (clients ?? []).entries()) {
       if (each === null) continue;
@@ -114,6 +115,15 @@ export class NoteDetails {
       if (person !== name) persons.set(each.id, fullName({ party, name: person }));
     }
     return { names, persons };
+  }
+
+  /** Includes former operators, because the logger may read a request after its operator was removed. */
+  private operatorNames(): ReadonlyMap<string, string> {
+    const { all } = this.options.follower.epochs;
+    for (const { key, name } of all.slice(this.epochsRead).flatMap(({ table }) => namedOperators(table)))
+      this.operators.set(clientId(nativeHash, fromBase64Url(key)), `operator:${name}`);
+    this.epochsRead = all.length;
+    return this.operators;
   }
 
   private async receiptOf(ticket: Ticket): Promise<Record<string, unknown>> {

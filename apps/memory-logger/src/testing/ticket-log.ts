@@ -11,12 +11,20 @@ import {
 } from '@concordat/client/internal';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { appoint, type KeySigner } from '@concordat/guards';
-import { DAY_MS, Epochs, nodeId, swarmId, toBase64Url } from '@concordat/protocol';
+import {
+  createEpochTable,
+  DAY_MS,
+  Epochs,
+  type Genesis,
+  nodeId,
+  swarmId,
+  toBase64Url,
+  ZERO_DIGEST,
+} from '@concordat/protocol';
 import { type GuardIdentity } from '@concordat/service';
 import { type AdmittedClient, attestedBytes, type Ticket } from '@concordat/shared-state';
 import { ClientBench, idOf } from '@concordat/shared-state/testing';
 import { AuditLogFiles } from '@concordat/storage';
-import { createGenesis } from '@concordat/tooling';
 import { LogApi, type LoggerPort } from '../api/log-api';
 import { NoteDetails } from '../feeds/note-details';
 import { ticketNoteOf } from '../feeds/ticket-note';
@@ -35,7 +43,8 @@ const keys = [0, 1, 2, 3].map(newSigner);
 const operator = newSigner();
 const signer = newSigner();
 const members = keys.map(({ publicKey }, at) => ({ nodeId: nodeId(`n${at}`), publicKey }));
-const genesis = createGenesis({ swarm: 'test', scheme: 'ed25519', members, operators: [operator.publicKey] });
+const table = createEpochTable({ members, protocol: 5, operators: [operator.publicKey] });
+const genesis: Genesis = { swarm: 'test', random: ZERO_DIGEST, table };
 const id = swarmId(nativeHash, genesis);
 const epochs = new Epochs(nativeHash, genesis.table);
 const guard = { nodeId: 'logger', role: 'memory-logger', publicKey: signer.publicKey, until: 1 } as const;

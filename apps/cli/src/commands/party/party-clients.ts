@@ -206,7 +206,7 @@ async function revoke(
       ? []
       : [
           `Its data stays until you run \`concordat party free ${fullName}${selector}\`.`,
-          `To let it continue with a new key, run \`concordat party replace-key ${fullName}${selector}\`.`,
+          `To let it continue with a new key, run \`concordat party replace-key ${fullName}${selector}\`. A passkey needs a new invitation instead.`,
         ]),
   ];
   return { ...result, lines };
