@@ -143,5 +143,8 @@ it('a changed digit in the export is detected while the swarm is stopped', async
   const verify = (file: string) => terminal.start(`concordat log verify ${file} --genesis alpha/genesis.json`).ended;
   await terminal.run(String.raw`sed 's/cents\\":129900/cents\\":129901/' alpha/first.jsonl > changed.jsonl`);
   expect(await verify('alpha/first.jsonl')).toMatchObject({ exitCode: 0 });
-  expect(await verify('changed.jsonl')).toMatchObject({ exitCode: 1, out: expect.stringContaining('was changed') });
+  expect(await verify('changed.jsonl')).toMatchObject({
+    exitCode: 1,
+    out: expect.stringContaining('was changed') as unknown,
+  });
 });

@@ -42,7 +42,7 @@ async function argumentsBefore(files: AuditLogFiles, { index: end, event }: LogE
   const parts: Stored[] = [];
   for (let index = end - (ticketNoteIn(event)?.parts ?? 0); index < end; index++) {
     const [entry] = await files.read(index, 1);
-    const [stored] = entry === undefined ? await files.archive.kept(index, 1) : [{ index, entry }];
+    const stored = entry === undefined ? (await files.archive.kept(index, 1))[0] : { index, entry };
     if (stored?.index === index) parts.push(stored);
   }
   return parts;
