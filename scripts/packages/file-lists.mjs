@@ -37,7 +37,7 @@ const EXPECTED = {
       'index.html',
       'page.css',
       'page.mjs',
-      'verify-decision.mjs',
+      'proofs.mjs',
       'verify.mjs',
       'voter.mjs',
     ]),
