@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { type LogEntry, ticketNoteIn } from '@concordat/audit-log';
 import { createKeyFile } from '@concordat/crypto';
 import type { SwarmClient } from '@concordat/client';
 import { toBase64Url } from '@concordat/protocol';
@@ -33,8 +34,14 @@ it('the audit log records the largest deployments by their hash, and removals, a
   await operator.changes.approve({ kind: 'state', request: { ...deploy, callers } });
   await operator.changes.approve({ kind: 'state', request: { op: 'remove_app', app: 'd' } });
   await until('the log has all six requests', async () => {
-    const requests: string[] = (await read(logger, '/api/v1/log/entries')).match(/\{"app":[^}]*\}/g) ?? [];
-    expect(requests.sort().map((text) => JSON.parse(text) as unknown)).toEqual([
+    const { entries } = JSON.parse(await read(logger, '/api/v1/log/entries')) as { entries: LogEntry[] };
+    const requestsIn = (...abouts: string[]): unknown[] => {
+      const notes = entries.filter(({ event }) => abouts.includes(ticketNoteIn(event)?.about ?? ''));
+      const texts: string[] = JSON.stringify(notes).match(/\{"app":[^}]*\}/g) ?? [];
+      return texts.sort().map((text) => JSON.parse(text) as unknown);
+    };
+    expect(requestsIn('request')).toEqual(requestsIn('access'));
+    expect(requestsIn('access', 'change')).toEqual([
       { op: 'deploy_app', app: 'a', sha256, callers: 'anybody' },
       { op: 'remove_app', app: 'a' },
       { op: 'deploy_app', app: 'b', sha256, callers: 'anybody' },

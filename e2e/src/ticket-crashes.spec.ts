@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type LogEntry, type TicketNote, ticketNoteIn } from '@concordat/audit-log';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
-import type { Ticket, TicketState } from '@concordat/shared-state';
+import { isFinal, type Ticket, type TicketState } from '@concordat/shared-state';
 import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { Executors, type Point } from './testing/executors';
@@ -164,11 +164,13 @@ describe('tickets in the audit log', () => {
   };
   const notesThrough = (revision: number): Promise<TicketNote[]> =>
     until(`the log has revision ${String(revision)}`, async () => {
-      const notes = (await entries()).flatMap(({ event }) => ticketNoteIn(event) ?? []);
+      const notes = (await entries())
+        .flatMap(({ event }) => ticketNoteIn(event) ?? [])
+        .filter(({ about }) => about !== 'access');
       return notes.some((note) => 'revision' in note && note.revision === revision) ? notes : undefined;
     });
 
-  it("every ticket change is recorded once and in order, without the ticket's arguments", async () => {
+  it("every ticket change is recorded once and in order, and only the last one has the ticket's arguments", async () => {
     const { revision: last } = await operator.tickets.halt({ kind: 'brief' });
     const changes: object[] = [];
     for await (const change of agent.tickets.watch({ after: 0 })) {
@@ -180,7 +182,10 @@ describe('tickets in the audit log', () => {
     }
     expect(changes.length).toBeGreaterThan(3 * invoices);
     expect(await notesThrough(last)).toMatchObject(changes);
-    expect(JSON.stringify(await entries())).not.toContain('DE00-private');
+    for (const note of await notesThrough(last))
+      expect(JSON.stringify(note).includes('DE00-private')).toBe(
+        note.about === 'ticket' && isFinal(note.state as TicketState),
+      );
   });
 
   it('ticket changes that the swarm discarded while the audit logger was down are logged as missing, and the log still verifies', async () => {
@@ -197,7 +202,7 @@ describe('tickets in the audit log', () => {
     });
     expect(notes.filter(({ about }) => about !== 'change-gap' && about !== 'request').slice(-3)).toMatchObject([
       { about: 'terms', name: 'halt/kind/brief' },
-      { about: 'gap', from: missed, through: missed },
+      { about: 'gap', from: missed, through: missed + 1 },
       { about: 'ticket', id: kept, state: 'asked' },
     ]);
     const verdict = await concordat(
