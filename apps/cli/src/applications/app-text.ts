@@ -13,7 +13,7 @@ export const deployIn = (change: OperatorChange): DeployApp | undefined =>
 
 /** Describes a deployment for its reviewer. The hash is computed here, from the code that the reviewer signs. */
 export function deploymentFields(
-  { code, callers, readers = [], quota_bytes: quotaBytes = APP_BOUNDS.defaultQuotaBytes }: Deployment,
+  { code, callers, readers = [], quota_bytes: quotaBytes = APP_BOUNDS.defaultQuotaBytes, sandbox }: Deployment,
   names: ClientNames,
   clientsMax = Infinity,
 ): (readonly [name: string, value: string])[] {
@@ -28,5 +28,6 @@ export function deploymentFields(
     ['callers', listed(callers)],
     ['restricted readers', listed(readers)],
     ['quota', sizeText(quotaBytes)],
+    ['sandbox', String(sandbox ?? 'unchanged, or the newest for a new application')],
   ];
 }

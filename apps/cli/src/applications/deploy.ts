@@ -1,5 +1,5 @@
 import { STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
-import { APP_BOUNDS, type AppClients } from '@concordat/shared-state';
+import { APP_BOUNDS, type AppClients, defaultSandbox, type SandboxVersion } from '@concordat/shared-state';
 import { CliError, EXIT, type ExitCode, readGenesisFile, renderFields, usageError } from '@concordat/tooling';
 import { withApprover } from '../changes/approve-change';
 import { CLIENT_FORMS, ClientArguments, isFile } from '../clients/client-arguments';
@@ -9,13 +9,14 @@ import { type OfflineOptions, withWrite } from '../state/connection';
 import { check } from '../state/user-input';
 import { type Deployment, deploymentFields } from './app-text';
 import { changedParts, existingApp, finishRemoval, sortedClients } from './deployed';
-import { readModule } from './module-file';
+import { checkModule, readModule } from './module-file';
 
 /** The options of `concordat app deploy`. */
 export interface DeployOptions extends OfflineOptions {
   readonly callers?: readonly string[];
   readonly readers?: readonly string[];
   readonly quota?: number;
+  readonly sandbox?: SandboxVersion;
 }
 
 /** The room for the name, the envelope and the signature of an approval, also with RSA keys. */
@@ -58,15 +59,23 @@ export async function deploy(name: string, file: string, options: DeployOptions,
   const clients = new ClientArguments(options, session, 'operator');
   const givenCallers = options.callers && (await clientsOf(options.callers, '--callers', clients));
   const givenReaders = options.readers && (await clientsOf(options.readers, '--readers', clients));
-  const { before, names } = await withApprover(options, session, async (swarm) => {
+  const { before, names, hasVersions } = await withApprover(options, session, async (swarm) => {
     const app = await existingApp(swarm, name, limits);
     if (app === undefined) await finishRemoval(swarm, name, limits);
-    return { before: app, names: await namesIn(swarm, [app, givenCallers, givenReaders], output) };
+    return {
+      before: app,
+      names: await namesIn(swarm, [app, givenCallers, givenReaders], output),
+      hasVersions: swarm.tickets.loopParts.protocol() >= 5,
+    };
   });
+  const sandbox = options.sandbox ?? defaultSandbox(before, hasVersions);
+  checkModule(file, code, sandbox);
   const callers = sortedClients(givenCallers ?? before?.callers ?? firstCallers(name, session));
   const readers = sortedClients(givenReaders ?? before?.readers ?? []);
   const quotaBytes = options.quota ?? before?.quota_bytes ?? APP_BOUNDS.defaultQuotaBytes;
-  const deployment = { code, callers, readers, quota_bytes: quotaBytes };
+  const deployment = { code, callers, readers, quota_bytes: quotaBytes, sandbox };
+  // Protocol 4 has only version 1, and no field for it.
+  const terms = { callers, readers, quotaBytes, ...((hasVersions || sandbox > 1) && { sandbox }) };
   const fields = renderFields(deploymentFields(deployment, names));
   const isUnchanged = before !== undefined && changedParts(before, deployment).length === 0;
   if (isUnchanged && options.out !== undefined)
@@ -74,17 +83,12 @@ export async function deploy(name: string, file: string, options: DeployOptions,
   if (!isUnchanged) checkRequestSize(deployment, options.genesis);
   const { version, sha256 } = isUnchanged
     ? before
-    : await withWrite(
-        options,
-        session,
-        ({ apps }) => apps.deploy(name, code, { callers, readers, quotaBytes, ...limits }),
-        'operator',
-      );
+    : await withWrite(options, session, ({ apps }) => apps.deploy(name, code, { ...terms, ...limits }), 'operator');
   const headline = isUnchanged
     ? `Nothing changed: version ${version} of ${name} has this code and these terms.`
     : `Deployed version ${version} of ${name}.`;
   output.result(
-    { name, version, changed: !isUnchanged, sha256, callers, readers, quota_bytes: quotaBytes },
+    { name, version, changed: !isUnchanged, sha256, callers, readers, quota_bytes: quotaBytes, sandbox },
     () => `${headline}\n${fields}`,
   );
   return EXIT.done;

@@ -57,5 +57,6 @@ export function changedParts(before: AppDetails, after: Deployment): string[] {
     callers: differ(before.callers, after.callers),
     readers: differ(before.readers, after.readers ?? []),
     quota: before.quota_bytes !== (after.quota_bytes ?? APP_BOUNDS.defaultQuotaBytes),
+    sandbox: after.sandbox !== undefined && after.sandbox !== (before.sandbox ?? 1),
   }).flatMap(([part, isChanged]) => (isChanged ? part : []));
 }

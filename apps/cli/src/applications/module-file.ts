@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { quickJsSandbox } from '@concordat/sandbox';
-import { APP_BOUNDS, failureMessage, isFailure } from '@concordat/shared-state';
+import { APP_BOUNDS, failureMessage, isFailure, type SandboxVersion } from '@concordat/shared-state';
 import { cellText, sha256, usageError } from '@concordat/tooling';
 import { readSource, sourceName } from '../state/user-input';
 
@@ -12,9 +12,23 @@ function adviceFor(file: string, code: string): string {
   return /\brequire\(/.test(code) ? ' Bundle the module and its imports into one file first.' : '';
 }
 
+const inspect = (code: string, sandbox: SandboxVersion): object =>
+  quickJsSandbox.inspect({ code, sha256: sha256(code), sandbox }).outcome;
+
+/** Evaluates a module as the members will. Throws a CliError if they would refuse it. */
+export function checkModule(file: string, code: string, sandbox: SandboxVersion): void {
+  const outcome = inspect(code, sandbox);
+  if (!isFailure(outcome)) return;
+  const advice =
+    sandbox === 1 && !isFailure(inspect(code, 2))
+      ? ' It loads in version 2 of the sandbox: pass --sandbox 2, which requires protocol 5.'
+      : adviceFor(file, code);
+  throw usageError(`${sourceName(file)}: ${cellText(failureMessage(outcome))}.${advice}`);
+}
+
 /**
- * Reads a module, and evaluates it as the members will. No byte is converted, so that the hash of the code is the hash of
- * the file. Rejects with a CliError if the members would refuse the module.
+ * Reads a module. No byte is converted, so that the hash of the code is the hash of
+ * the file. Rejects with a CliError if no version of the sandbox accepts the module.
  */
 export async function readModule(file: string): Promise<string> {
   const source = sourceName(file);
@@ -24,7 +38,6 @@ export async function readModule(file: string): Promise<string> {
     throw usageError(`${source} is not UTF-8 text: save it as UTF-8.`);
   const code = bytes.toString('utf8');
   if (code.trim() === '') throw usageError(`${source} is empty: an application exports \`calls\` or \`queries\`.`);
-  const { outcome } = quickJsSandbox.inspect({ code, sha256: sha256(code) });
-  if (isFailure(outcome)) throw usageError(`${source}: ${cellText(failureMessage(outcome))}.${adviceFor(file, code)}`);
+  if (isFailure(inspect(code, 2)) && isFailure(inspect(code, 1))) checkModule(file, code, 2);
   return code;
 }

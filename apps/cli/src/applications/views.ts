@@ -33,7 +33,8 @@ export function show(name: string, options: ShowOptions, session: Session): Prom
   check({ op: 'get_app', app: name });
   const { output } = session;
   return withRead(options, session, async (swarm) => {
-    const app = await swarm.apps.get(name, { timeoutMs: options.timeoutMs });
+    const found = await swarm.apps.get(name, { timeoutMs: options.timeoutMs });
+    const app = { ...found, sandbox: found.sandbox ?? 1 };
     if (options.code === true) return printCode(app.code, output);
     const names = await namesIn(swarm, [app.callers, app.readers], output);
     output.result({ ...app, code: undefined }, () =>

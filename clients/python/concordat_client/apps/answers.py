@@ -5,10 +5,14 @@ from __future__ import annotations
 from typing import Any, Literal, TypedDict
 
 
-class AppSummary(TypedDict):
+class _OptionalSummary(TypedDict, total=False):
+    sandbox: int
+
+
+class AppSummary(_OptionalSummary):
     """A deployed application. `version` counts its deployments, and `sha256` is the hash of its code.
 
-    A removed application is listed until all of its keys are deleted.
+    A removed application is listed until all of its keys are deleted. `sandbox` is absent for version 1.
     """
 
     name: str

@@ -29,14 +29,16 @@ class Apps:
         callers: Literal["anybody"] | Sequence[str],
         readers: Literal["anybody"] | Sequence[str] | None = None,
         quota_bytes: int | None = None,
+        sandbox: Literal[1, 2] | None = None,
         timeout: float = TIMEOUT_SECONDS,
     ) -> AppSummary:
         """Deploys the text of one ES module, or replaces an application's code and all its terms. Its data stays.
 
         `callers` are the ids of the clients that may run calls. `readers` are the restricted clients that may read
-        the data, by default none. `quota_bytes` limits the data, by default to 16 MiB.
+        the data, by default none. `quota_bytes` limits the data, by default to 16 MiB. `sandbox` is the version of
+        the sandbox, and needs protocol 5. By default it stays, and a new application gets version 2.
         """
-        terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes}
+        terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes, "sandbox": sandbox}
         result = run(self._session(), "deploy_app", timeout, app=checked_name("app", name), code=code, **terms)
         return cast(AppSummary, result["app"])
 

@@ -29,7 +29,7 @@ export {
   memberTexts,
   skipSpace,
 } from './json/json-scan';
-export { compactJson, isExactJson, isExactNumber, jsonMeaning } from './json/json-meaning';
+export { compactJson, findRoundedNumber, isExactJson, isExactNumber, jsonMeaning } from './json/json-meaning';
 export { findJsonSyntaxError, notJsonMessage } from './json/json-syntax';
 export { JsonText, writeJson } from './json/json-text';
 export {
@@ -118,6 +118,7 @@ export {
   hasFastPath,
   hasKeepAlive,
   hasKeyRecords,
+  hasSandboxVersions,
   hasEarlyRefusals,
   hasKeyReplacement,
   hasAccessHistory,

@@ -55,6 +55,9 @@ export const hasSignatureLimits = (table: Pick<EpochTable, 'members'>): boolean 
 /** Returns true if members remember ticket keys, and find equal actions (Spec §15.11, §15.12). */
 export const hasKeyRecords = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
 
+/** Returns true if applications can use version 2 of the sandbox, with its larger code (Spec §19.4). */
+export const hasSandboxVersions = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
+
 /** Returns true if the history records each request that changes who may do what (Spec §12.6). */
 export const hasAccessHistory = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
 

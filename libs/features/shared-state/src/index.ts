@@ -202,6 +202,8 @@ export { recordedChange, recordedRequest } from './applications/recorded-request
 export { type CodeRequest, type RunObserver, runsCode, SandboxFailure } from './applications/run-observer';
 export { CallStore, type CommittedData } from './applications/call-store';
 export {
+  defaultSandbox,
+  type LogListener,
   type Metered,
   type Program,
   type Sandbox,
@@ -219,4 +221,5 @@ export {
   type AppSummary,
   type DeployApp,
   FUNCTION_NAME,
+  type SandboxVersion,
 } from './applications/types';

@@ -165,6 +165,13 @@ export interface Failure {
   readonly holder?: string;
   /** For PARTS_MISSING: the positions in `parts` of the parts to upload. */
   readonly missing?: readonly number[];
+  /** For APP_ERROR in version 2 of the sandbox: the `code` of the thrown value, if it is a text or a safe integer. */
+  readonly app_code?: string | number;
+  /** For APP_ERROR and APP_LIMIT in version 2: the innermost position in the module, if known. Both start at 1. */
+  readonly line?: number;
+  readonly column?: number;
+  /** The active functions, innermost first, as lines of the form `at bid (app.mjs:3:11)`. */
+  readonly stack?: string;
 }
 
 /** The revision of the state after a request. */

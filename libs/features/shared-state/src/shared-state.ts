@@ -103,7 +103,11 @@ export class SharedState implements StateView {
     this.generations = new VoteGenerations(store);
     this.keys = new Keys(parts);
     this.locks = new Locks(parts);
-    this.applications = new AppHandler({ ...parts, keys: this.keys }, basis, () => this.runObserver);
+    this.applications = new AppHandler(
+      { ...parts, keys: this.keys },
+      () => this.basis,
+      () => this.runObserver,
+    );
     this.tickets = new TicketHandler(parts, basis);
     const { keys, locks, tickets, clients, applications } = this;
     this.leaseEnding = new LeaseEnding({ ...parts, keys, locks }, this.generations);

@@ -5,14 +5,14 @@ import type { DeployOptions } from '../../applications/deploy';
 import { invoke, type InvokeOptions } from '../../applications/invoke';
 import type { RemoveOptions } from '../../applications/remove';
 import type { ShowOptions } from '../../applications/views';
-import { repeated } from '../../arguments/options';
+import { integer, repeated } from '../../arguments/options';
 import { size, sizeText } from '../../arguments/size';
 import { CLIENT_FORMS } from '../../clients/client-arguments';
 import { type Session } from '../../session';
 import { keyOption, operatorOptions, stateOptions, type StateOptions } from '../../state/connection';
 
 const NAME = 'name of the application';
-const DEPLOY_HELP = `\n<clients> is "anybody", "none", or a list with commas. A client is ${CLIENT_FORMS}.\nAn upgrade keeps the data, and the callers, readers and quota that you omit. A list replaces the earlier list.`;
+const DEPLOY_HELP = `\n<clients> is "anybody", "none", or a list with commas. A client is ${CLIENT_FORMS}.\nAn upgrade keeps the data, and the callers, readers, quota and sandbox that you omit. A list replaces the earlier list.`;
 
 /** Registers `concordat app`. Scripts run `call` and `query` often, so the other subcommands load their code on use. */
 export function registerApp(program: Command, session: Session): void {
@@ -64,6 +64,7 @@ function registerChanges(app: Command, session: Session): void {
     )
     .option('--readers <clients>', 'restricted clients that may query, read and watch (default: none)', repeated)
     .option('--quota <size>', `maximum size of the data (default: ${sizeText(APP_BOUNDS.defaultQuotaBytes)})`, size)
+    .option('--sandbox <version>', 'version of the globals and limits (default from protocol 5 on: 2)', integer(1, 2))
     .addHelpText('after', DEPLOY_HELP);
   operatorOptions(keyOption(deploy)).action(
     session.action(async (name: string, file: string, options: DeployOptions) =>

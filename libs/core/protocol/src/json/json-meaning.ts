@@ -88,3 +88,25 @@ export function isExactJson(text: string): boolean {
   const read = JSON.stringify(JSON.parse(text));
   return read === text || jsonMeaning(read) === jsonMeaning(text);
 }
+
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+/** C's `%.17g` prints this many digits, which identify a double although fewer may do so. */
+const DOUBLE_DIGITS = 17;
+
+function isRounded(written: string): boolean {
+  const number = Number(written);
+  if (String(number) === written) return false;
+  if (!Number.isFinite(number)) return true;
+  if (number === 0) return /^[^eE]*[1-9]/.test(written);
+  if (isExactNumber(written)) return false;
+  return Number.isInteger(number) || exactNumber(number.toPrecision(DOUBLE_DIGITS)) !== exactNumber(written);
+}
+
+/**
+ * Returns the first number in valid JSON text that loses digits in `JSON.parse`, such as a 64-bit id or 1e400. It accepts
+ * the text that a program prints for a double. The rule is part of the protocol (Spec §19.4).
+ */
+export function findRoundedNumber(json: string): string | undefined {
+  for (const [token] of json.matchAll(STRING_OR_NUMBER)) if (!token.startsWith('"') && isRounded(token)) return token;
+  return undefined;
+}

@@ -1,4 +1,4 @@
-import { invariant, toHex, utf8Bytes } from '@concordat/protocol';
+import { hasSandboxVersions, invariant, toHex, utf8Bytes } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import type { Caller } from '../namespaces';
 import { fail, full, isFailure, type Failure } from '../results';
@@ -7,7 +7,7 @@ import { AppData, type AppParts } from './app-data';
 import { includesClient, type AppRecord } from './app-registry';
 import { CallStore } from './call-store';
 import { SandboxFailure, type CodeRequest, type RunObserver } from './run-observer';
-import type { Metered, Sandbox } from './sandbox';
+import { defaultSandbox, type Metered, type Sandbox } from './sandbox';
 import { APP_BOUNDS, appPrefix, type AppOperation, type DeployApp } from './types';
 
 /** Executes the operations on applications (Spec §19.2). */
@@ -17,7 +17,7 @@ export class AppHandler {
 
   constructor(
     private readonly parts: AppParts,
-    private readonly basis: Pick<Basis, 'hash' | 'sandbox'>,
+    private readonly basis: () => Pick<Basis, 'committee' | 'hash' | 'sandbox'>,
     private readonly observer: () => RunObserver | undefined,
   ) {}
 
@@ -61,7 +61,8 @@ export class AppHandler {
   }
 
   /** Returns the record that a deployment would store. It loads the module, and changes nothing. */
-  checkDeploy({ app: name, code, callers, readers = [], quota_bytes: quotaBytes }: DeployApp): AppRecord | Failure {
+  checkDeploy(request: DeployApp): AppRecord | Failure {
+    const { app: name, code, callers, readers = [], quota_bytes: quotaBytes } = request;
     const { store, apps } = this.parts;
     const before = apps.get(name);
     if (before?.status === 'removed') return fail('CONFLICT', 'app_being_removed', { app: name });
@@ -71,8 +72,10 @@ export class AppHandler {
       if (!new AppData(this.parts, name).isEmpty)
         return fail('CONFLICT', 'app_keys_exist', { prefix: appPrefix(name) });
     }
-    const program = { code, sha256: toHex(this.basis.hash(utf8Bytes(code))) };
-    const exported = this.metered(name, (sandbox) => sandbox.inspect(program));
+    const { committee, hash } = this.basis();
+    const version = request.sandbox ?? defaultSandbox(before, hasSandboxVersions(committee.table));
+    const program = { code, sha256: toHex(hash(utf8Bytes(code))), ...(version > 1 && { sandbox: version }) };
+    const exported = this.metered(name, (sandbox) => sandbox.inspect(program, this.observer()?.onLog));
     if (isFailure(exported)) return exported;
     return {
       name,
@@ -108,7 +111,7 @@ export class AppHandler {
     const call = { kind, name, input, caller: id === '' ? null : id, ...(time !== undefined && { time }) } as const;
     const stepsBefore = store.steps;
     const onEnd = this.observer()?.onRun(request, app.sha256);
-    const outcome = this.metered(app.name, (sandbox) => sandbox.run(app, call, callStore));
+    const outcome = this.metered(app.name, (sandbox) => sandbox.run(app, call, callStore, this.observer()?.onLog));
     store.steps += callStore.steps;
     onEnd?.(store.steps - stepsBefore);
     if (isFailure(outcome) || callStore.writes.size === 0) return outcome;
@@ -118,9 +121,10 @@ export class AppHandler {
   }
 
   private metered<Outcome>(app: string, run: (sandbox: Sandbox) => Metered<Outcome>): Outcome | Failure {
-    invariant(this.basis.sandbox !== undefined, 'a state with applications needs a sandbox');
+    const { sandbox } = this.basis();
+    invariant(sandbox !== undefined, 'a state with applications needs a sandbox');
     try {
-      const { outcome, instructions } = run(this.basis.sandbox);
+      const { outcome, instructions } = run(sandbox);
       this.parts.store.steps += Math.ceil(instructions / APP_BOUNDS.instructionsPerStep);
       return outcome;
     } catch (cause) {

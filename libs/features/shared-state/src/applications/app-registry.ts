@@ -41,8 +41,16 @@ export class AppRegistry {
     return this.usage.get(name) ?? 0;
   }
 
-  summaryOf({ name, status, version, sha256, quota_bytes }: AppRecord): AppSummary {
-    return { name, status, version, sha256, quota_bytes, used_bytes: this.usedBytes(name) };
+  summaryOf({ name, status, version, sha256, sandbox, quota_bytes }: AppRecord): AppSummary {
+    return {
+      name,
+      status,
+      version,
+      sha256,
+      ...(sandbox && { sandbox }),
+      quota_bytes,
+      used_bytes: this.usedBytes(name),
+    };
   }
 
   set(record: AppRecord): void {

@@ -1,6 +1,7 @@
 import { errorMessage } from '@concordat/protocol';
 import { operationEntry, type OperationWith } from '../operations/table';
 import type { StateOperation } from '../requests';
+import type { LogListener } from './sandbox';
 
 /** A request that runs a function of an application. */
 export type CodeRequest = OperationWith<{ runsCode: true }>;
@@ -13,6 +14,7 @@ export interface RunObserver {
   /** Called before a function of the code with this hash runs. The returned function then gets the steps of the run. */
   onRun(request: CodeRequest, sha256: string): (steps: number) => void;
   onFailure(failure: SandboxFailure): void;
+  readonly onLog?: LogListener;
 }
 
 /** A failure of the host while it ran an application. Other members may not fail, so it is never a result. */

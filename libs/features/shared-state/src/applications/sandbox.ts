@@ -1,10 +1,22 @@
 import type { Failure } from '../results';
+import type { SandboxVersion } from './types';
 
-/** The code of an application. A sandbox may cache the evaluated module under its hash. */
+/** The code of an application. A sandbox may cache the evaluated module under its hash and version. */
 export interface Program {
   readonly sha256: string;
   readonly code: string;
+  /** Default: 1. */
+  readonly sandbox?: SandboxVersion;
 }
+
+/** Returns the version of the sandbox for a deployment that names none. `before` is the application that it replaces. */
+export function defaultSandbox(before: Pick<Program, 'sandbox'> | undefined, hasVersions: boolean): SandboxVersion {
+  if (before !== undefined) return before.sandbox ?? 1;
+  return hasVersions ? 2 : 1;
+}
+
+/** Receives the output of `console` in version 2. `level` is the name of the method, such as `log`. */
+export type LogListener = (level: string, text: string) => void;
 
 /** One run of an exported function. */
 export interface SandboxCall {
@@ -47,7 +59,15 @@ export interface Metered<Outcome> {
  */
 export interface Sandbox {
   /** Evaluates a module, and returns the names of its functions. */
-  inspect(program: Program): Metered<{ readonly calls: readonly string[]; readonly queries: readonly string[] }>;
+  inspect(
+    program: Program,
+    onLog?: LogListener,
+  ): Metered<{ readonly calls: readonly string[]; readonly queries: readonly string[] }>;
   /** Runs a function that `inspect` has listed. `output` is JSON text. */
-  run(program: Program, call: SandboxCall, store: SandboxStore): Metered<{ readonly output: string }>;
+  run(
+    program: Program,
+    call: SandboxCall,
+    store: SandboxStore,
+    onLog?: LogListener,
+  ): Metered<{ readonly output: string }>;
 }

@@ -31,6 +31,9 @@ export const appPrefix = (app: string): string => `${APP_KEYS}${app}/`;
 /** A list of client ids, or every caller that the swarm accepts. */
 export type AppClients = 'anybody' | readonly string[];
 
+/** A version of the sandbox, which determines an application's globals and limits (Spec §19.4). */
+export type SandboxVersion = 1 | 2;
+
 /** Creates an application, or replaces its code and terms. Its data stays. */
 export interface DeployApp {
   readonly op: 'deploy_app';
@@ -42,6 +45,8 @@ export interface DeployApp {
   readonly readers?: AppClients;
   /** Default: 16 MiB. */
   readonly quota_bytes?: number;
+  /** Requires protocol 5. Default: the application's present version, or 2 for a new application. */
+  readonly sandbox?: SandboxVersion;
 }
 
 /** The function of an application that a request runs. */
@@ -71,6 +76,8 @@ export interface AppSummary {
   readonly version: number;
   /** The SHA-256 hash of the code, in hexadecimal. */
   readonly sha256: string;
+  /** The version of the sandbox. Absent for version 1. */
+  readonly sandbox?: SandboxVersion;
   /** The maximum stored size of the data. */
   readonly quota_bytes: number;
   /** The stored size of the data. */

@@ -1,5 +1,5 @@
 import { APP_BOUNDS, APP_NAME, FUNCTION_NAME } from '../applications/types';
-import { clientIdText, count, list, matching, must, text, type Check, type Shape } from '../checks';
+import { clientIdText, count, integer, list, matching, must, text, type Check, type Shape } from '../checks';
 import type { OperationTable } from './entry';
 
 const app = matching(APP_NAME, 'not_app_name');
@@ -27,6 +27,7 @@ export const APP_OPERATIONS = {
       { app, code: text(APP_BOUNDS.codeBytes), callers: clients },
       { readers: clients, quota_bytes: count },
     ],
+    added: { 5: { sandbox: integer(1, 2) } },
     permission: 'operator',
     affects: 'all',
     repeat: 'never',

@@ -27,6 +27,7 @@ const summary = {
   status: openEnum(['active', 'removed']).describe('A removed application is listed until its keys are deleted.'),
   version: whole.describe('The number of deployments under this name, starting at 1.'),
   sha256: digest.describe('The SHA-256 hash of the code.'),
+  sandbox: whole.optional().describe('The version of the sandbox. Absent for version 1.'),
   quota_bytes: whole,
   used_bytes: whole,
 };

@@ -1,4 +1,4 @@
-import { hasAdmittedClients } from '@concordat/protocol';
+import { hasAdmittedClients, hasSandboxVersions } from '@concordat/protocol';
 import type { AppDetails, AppSummary, StateOperationName } from '@concordat/shared-state';
 import { order, type Outcome } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
@@ -7,6 +7,7 @@ import type { TicketParts } from '../tickets/ticket-parts';
 import type { DeployOptions } from './types';
 
 export const APPLICATIONS = { isIn: hasAdmittedClients, requirement: 'applications require protocol 4' };
+const SANDBOX_VERSIONS = { isIn: hasSandboxVersions, requirement: 'the option `sandbox` requires protocol 5' };
 
 /** Executes an operation on applications, if the swarm's protocol has them. */
 export async function orderOnApps<Op extends StateOperationName>(
@@ -32,8 +33,9 @@ export class SwarmApps {
   /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
   async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
     // If a JavaScript program omits the options, the error names the missing `callers`.
-    const { callers, readers, quotaBytes, ...limits } = { ...options };
-    const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes } as const;
+    const { callers, readers, quotaBytes, sandbox, ...limits } = { ...options };
+    if (sandbox !== undefined) await checkProtocol(this.parts, SANDBOX_VERSIONS, limits);
+    const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes, sandbox } as const;
     return (await orderOnApps(this.parts, request, limits)).app;
   }
 
