@@ -1,7 +1,11 @@
 import { BytesIEC, Number as Count, PercentUnit, RequestsPerSecond } from '@grafana/grafana-foundation-sdk/units';
 import { type BuiltPanel, lines, lowIsGood } from './panels';
 
-/** Returns the panels about keys, leases and locks. `members` is the label selector for their queries. */
+/** Every member executes every call, so the rates are not summed. Without an application, the query returns 0. */
+const appRate = (metric: string, labels: string, members: string): string =>
+  `max by (${labels}) (rate(${metric}{${members}}[$__rate_interval])) or on () vector(0)`;
+
+/** Returns the panels about keys, leases, locks and applications. `members` is the label selector for their queries. */
 export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
   lines({
     title: 'Shared state usage',
@@ -82,5 +86,30 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
       { expr: `max(state_limit_leases{${members}})`, legend: 'limit' },
       { expr: `max(increase(state_leases_expired_total{${members}}[5m]))`, legend: 'expired in five minutes' },
     ],
+  }),
+  lines({
+    title: 'Calls of applications',
+    description: 'The calls and queries of each deployed application, including those that failed.',
+    unit: RequestsPerSecond,
+    width: 8,
+    queries: [{ expr: appRate('app_calls_total', 'application, kind', members), legend: '{{application}} {{kind}}' }],
+  }),
+  lines({
+    title: 'Failures of applications',
+    description:
+      'APP_ERROR: the code threw an error. APP_LIMIT: a call exceeded a limit. STATE_FULL: the quota or the state is full. If failures rise after a deployment, roll it back.',
+    unit: RequestsPerSecond,
+    width: 8,
+    queries: [
+      { expr: appRate('app_failures_total', 'application, error', members), legend: '{{application}} {{error}}' },
+    ],
+  }),
+  lines({
+    title: 'Steps of applications per second',
+    description:
+      'The work that each application causes on every member. Members delay the calls of expensive functions.',
+    unit: Count,
+    width: 8,
+    queries: [{ expr: appRate('app_steps_total', 'application', members), legend: '{{application}}' }],
   }),
 ];

@@ -1,7 +1,19 @@
 import { patch, test } from './build.mjs';
 
-/** Mutants of the client's rules for applications. */
+/** Mutants of the rules for the clients and metrics of applications. */
 export const APP_CLIENT = [
+  {
+    name: 'metrics-name-hidden-apps',
+    rule: 'Public metrics name no application while a restricted client is admitted.',
+    patches: [patch('telemetry/metrics', 'apps.withoutNames(', '(')],
+    killers: [test('telemetry/app-metrics', 'show private names only to a reader')],
+  },
+  {
+    name: 'metrics-confirm-hidden-apps',
+    rule: 'Metrics do not count a request for an application that is hidden from its caller.',
+    patches: [patch('shared-state/applications/app-handler', ' && scope.hasApp(app);', ';')],
+    killers: [test('shared-state/applications/app-handler', 'leaves no trace in the metrics of a hidden application')],
+  },
   {
     name: 'client-query-without-caller',
     rule: 'An unordered query has the same caller as an ordered query.',

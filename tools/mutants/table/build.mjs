@@ -23,6 +23,7 @@ const ALIASES = {
   crypto: 'libs/platform/crypto/src',
   nats: 'libs/platform/nats/src',
   service: 'libs/platform/service/src',
+  telemetry: 'libs/platform/telemetry/src',
   client: 'libs/sdk/client/src',
   tooling: 'libs/sdk/tooling/src',
   'agent-tools': 'libs/sdk/agent-tools/src',

@@ -193,6 +193,7 @@ export class ConsensusMember implements MemberPort {
           return this.load.code.onRun(request, sha256);
         },
         onFailure: (failure) => logger.error({ err: failure.cause }, failure.message),
+        onResult: (result) => metrics.apps.count(result),
       },
       ...parts,
       committee: () => this.committee,

@@ -67,6 +67,7 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     metrics.state.sample(member.shared.view);
     metrics.shares.sample(sharesOfMembers(member.shared.view.clients, member.committee.table, member.now()));
     metrics.tickets.sample(member.shared.view.tickets, member.now(), member.shared.view.clients.hasRestricted);
+    metrics.apps.sample(member.shared.view.deployedApps, member.shared.view.clients.hasRestricted);
     sampleSwarm(metrics, member);
     counts.traffic.publish(metrics);
   });

@@ -44,14 +44,16 @@ export class Dispatcher {
 
   /** `time` is the log time. */
   run(caller: Caller, request: Request, time: number): object {
-    const { store, scopes, tickets, accessHistory } = this.parts;
+    const { store, scopes, tickets, applications, accessHistory } = this.parts;
     const scope = scopes.of(caller);
     const refusal = permissionRefusal(caller, request.op) ?? scopeRefusal(scope, request);
     if (refusal !== undefined) return refusal;
     const before = store.revision;
     const execute = (): object => this.dispatch(caller, request, time, scope);
     // A second run of an application's code would double the work that the limits allow for one call.
-    const outcome = runsCode(request) ? execute() : tickets.withRoom(caller, time, execute);
+    const outcome = runsCode(request)
+      ? applications.observed(request, scope, execute)
+      : tickets.withRoom(caller, time, execute);
     if (RULE_CHANGES.has(request.op)) scopes.lastRuleChange = store.revision;
     if (store.revision > before) accessHistory.record(caller, request, outcome, time);
     return outcome;

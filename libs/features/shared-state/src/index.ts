@@ -199,7 +199,14 @@ export {
 } from './passkeys/types';
 export { approverWithKey, belongsTo, keysOf } from './tickets/approver-keys';
 export { recordedChange, recordedRequest } from './applications/recorded-request';
-export { type CodeRequest, type RunObserver, runsCode, SandboxFailure } from './applications/run-observer';
+export {
+  type AppIdentity,
+  type AppResult,
+  type CodeRequest,
+  type RunObserver,
+  runsCode,
+  SandboxFailure,
+} from './applications/run-observer';
 export { CallStore, type CommittedData } from './applications/call-store';
 export {
   defaultSandbox,

@@ -17,7 +17,7 @@ import { answerBytes, BatchLimits, RoundWork, WorkLimit, type Limiter } from './
 import { AccessHistory } from './access-history';
 import { AppHandler } from './applications/app-handler';
 import { AppRegistry } from './applications/app-registry';
-import type { RunObserver } from './applications/run-observer';
+import type { AppIdentity, RunObserver } from './applications/run-observer';
 import { Callers, type Basis } from './callers';
 import { ChangeHandler } from './changes/change-handler';
 import { dryRun } from './changes/dry-run';
@@ -72,6 +72,7 @@ export class SharedState implements StateView {
   private readonly keys: Keys;
   private readonly locks: Locks;
   private readonly applications: AppHandler;
+  private readonly apps: AppRegistry;
   private readonly scopes: Scopes;
   private readonly leaseEnding: LeaseEnding;
   private readonly dispatcher: Dispatcher;
@@ -98,6 +99,7 @@ export class SharedState implements StateView {
     const { quotas } = this.clients.parts;
     const leases = new Leases(store, quotas);
     const apps = new AppRegistry(store);
+    this.apps = apps;
     const parts = { store, quotas, leases, apps, history: new History(store), namespaces: new Namespaces(store) };
     [this.store, this.history, this.leaseTable, this.spaces] = [store, parts.history, parts.leases, parts.namespaces];
     this.generations = new VoteGenerations(store);
@@ -167,6 +169,10 @@ export class SharedState implements StateView {
 
   get namespaces(): readonly Namespace[] {
     return this.spaces.all;
+  }
+
+  get deployedApps(): readonly AppIdentity[] {
+    return this.apps.all.filter(({ status }) => status !== 'removed');
   }
 
   voteGeneration(node: string): VoteGeneration | undefined {

@@ -1,5 +1,5 @@
 import type { Envelope } from '@concordat/protocol';
-import type { RunObserver } from './applications/run-observer';
+import type { AppIdentity, RunObserver } from './applications/run-observer';
 import type { ChangeView } from './changes/change-handler';
 import type { ClientsView } from './clients/types';
 import type { Changes, Scan, WatchQuestion } from './history';
@@ -36,6 +36,7 @@ export interface StateView {
   /** All leases, in ascending order of id. */
   readonly leases: ReadonlyMap<number, Lease>;
   readonly namespaces: readonly Namespace[];
+  readonly deployedApps: readonly AppIdentity[];
   readonly tickets: TicketView;
   readonly operatorChanges: ChangeView;
   readonly clients: ClientsView;

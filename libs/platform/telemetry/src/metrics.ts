@@ -11,6 +11,7 @@ import {
   type RejectionCode,
 } from '@concordat/protocol';
 import { type Registry } from 'prom-client';
+import { createAppMetrics } from './app-metrics';
 import { createBusMetrics } from './bus-metrics';
 import { createCertificateMetrics } from './certificate-metrics';
 import { createDiskMetrics } from './disk-metrics';
@@ -114,6 +115,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
   const { counter, gauge, histogram, closed, closedGauge } = meters;
   const detectionKinds = options.detectionKinds ?? (DETECTION_KINDS as readonly string[] as readonly Detection[]);
 
+  const apps = createAppMetrics(meters);
   const tickets = createTicketMetrics(meters);
   return {
     registry: meters.registry,
@@ -292,13 +294,14 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
     state: createStateMetrics(meters),
     shares: createShareMetrics(meters),
     tickets,
+    apps,
     bus: createBusMetrics(meters),
     certificates: createCertificateMetrics(meters),
     disk: createDiskMetrics(meters),
     sampleBeforeScrape: meters.sampleBeforeScrape,
     scrape: async (isPublic = false): ReturnType<typeof meters.scrape> => {
       const { contentType, body } = await meters.scrape();
-      return { contentType, body: isPublic ? tickets.withoutNames(body) : body };
+      return { contentType, body: isPublic ? apps.withoutNames(tickets.withoutNames(body)) : body };
     },
   };
 }

@@ -213,6 +213,14 @@ describe('a restricted client', () => {
     expect(watched(bench)).toHaveLength(Number('readers' in terms));
   });
 
+  it('leaves no trace in the metrics of a hidden application', () => {
+    const bench = restricted({ callers: [] });
+    const onResult = jest.fn();
+    bench.state.runObserver = { onResult, onRun: jest.fn(), onFailure: jest.fn() };
+    for (const client of ['ann', 'ben']) bench.run(client, call());
+    expect(onResult.mock.calls).toMatchObject([[{ error: 'NOT_PERMITTED' }]]);
+  });
+
   it('has seen a key only since it became a reader', () => {
     const bench = restricted({ readers: ANN });
     expect(evaluated(bench, { op: 'get', key: '~app/a/x' })?.since).toBe(bench.state.revision);

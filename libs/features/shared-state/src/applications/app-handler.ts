@@ -52,6 +52,24 @@ export class AppHandler {
     }
   }
 
+  /** Executes a call or query, and reports its result to the observer. */
+  observed(request: CodeRequest, scope: Scope, execute: () => object): object {
+    const { store, apps } = this.parts;
+    const stepsBefore = store.steps;
+    const outcome = execute();
+    const app = apps.get(request.app);
+    // Public metrics must not tell a restricted client that it has guessed the name of a hidden application.
+    const isVisible = app !== undefined && scope.hasApp(app);
+    if (!isVisible) return outcome;
+    this.observer()?.onResult?.({
+      app,
+      kind: request.op === 'call_app' ? 'call' : 'query',
+      steps: store.steps - stepsBefore,
+      error: isFailure(outcome) ? outcome.error : undefined,
+    });
+    return outcome;
+  }
+
   /** Deletes one more page of a removed application's keys. Returns true if the state has changed. */
   continueRemoval(): boolean {
     const { apps } = this.parts;
