@@ -142,7 +142,9 @@ export const APPLICATION_RULES = [
     name: 'app-query-held-before-call',
     section: '19.3',
     rule: 'A result has held only since the last writing call.',
-    patches: [patch('shared-state/applications/app-handler', 'this.lastWrites.set(app.name, store.revision);', '')],
+    patches: [
+      patch('shared-state/applications/app-handler', 'this.lastWrites.set(app.name, this.parts.store.revision);', ''),
+    ],
     killers: [
       test('shared-state/applications/app-handler', 'has held its result only since the last call that wrote: 0'),
     ],

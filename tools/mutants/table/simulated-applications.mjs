@@ -17,7 +17,13 @@ export const SIMULATED_APPLICATIONS = [
     name: 'mixed-failed-call-writes',
     section: '19.2',
     rule: 'A call that fails changes nothing.',
-    patches: [patch(HANDLER, 'isFailure(outcome) || callStore.writes.size === 0', 'callStore.writes.size === 0')],
+    patches: [
+      patch(
+        HANDLER,
+        'if (isFailure(outcome)) return outcome;',
+        'if (isFailure(outcome)) return this.commit(app, data, callStore) ?? outcome;',
+      ),
+    ],
     killers: [seeds(40, ['app-data'], { ...MIX, clientFocus: 'general' })],
   },
   {

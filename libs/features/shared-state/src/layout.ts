@@ -3,6 +3,9 @@ import type { Entry } from './results';
 
 /** The key spaces of the tree. The first byte of a storage key identifies the type of its entry (Spec §14.2). */
 export const SPACES = {
+  idempotencyRecord: 0x30,
+  idempotencyExpiry: 0x31,
+  idempotencyUsage: 0x32,
   appliedChange: 0x41,
   account: 0x42,
   cancelledApproval: 0x43,

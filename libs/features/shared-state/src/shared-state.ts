@@ -239,7 +239,8 @@ export class SharedState implements StateView {
         this.keys.list({ prefix, after, limit: 1, keys_only: true }, scope).entries[0]?.revision ?? this.revision;
       const appWrite = (app: string | undefined): number => this.applications.lastWrite(app);
       const other = Math.max(this.lastOtherChange, this.tickets.lastDeletion);
-      const last = { nextKey, appWrite, keyDeleted: this.keys.lastDeletion, other };
+      const idempotencyRecord = this.applications.records.lastChange;
+      const last = { nextKey, appWrite, idempotencyRecord, keyDeleted: this.keys.lastDeletion, other };
       const workLimit = new WorkLimit('envelope');
       let since = this.scopes.unchangedSince(reader);
       const results = reads.map((read) => {
@@ -327,6 +328,7 @@ export class SharedState implements StateView {
     this.batchHasWrite = true;
     if (!hasAdmittedClients(this.basis.committee.table)) return;
     this.tickets.dropExpired(time);
+    this.applications.records.expire(time);
     if (this.applications.continueRemoval()) this.lastOtherChange = this.scopes.lastRuleChange = this.revision;
   }
 

@@ -52,6 +52,9 @@ const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
   SPACES.application,
   SPACES.applicationUsage,
   SPACES.retention,
+  SPACES.idempotencyRecord,
+  SPACES.idempotencyExpiry,
+  SPACES.idempotencyUsage,
 ]);
 
 function hasEntries(pages: Version | undefined, space: number): boolean {
@@ -66,7 +69,7 @@ export const hasClientData = (pages: Version | undefined): boolean =>
 /** Returns true if a state has applications, which need protocol 4. */
 export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pages, SPACES.application);
 
-/** Returns true if a state has key records, replaced keys or rules that need protocol 5. */
+/** Returns true if a state has key or idempotency records, replaced keys or rules that need protocol 5. */
 export function hasProtocol5Data(hash: Hash, pages: Version | undefined): boolean {
   if ([SPACES.retention, SPACES.clientKey].some((space) => hasEntries(pages, space))) return true;
   const { large_quotas: hasLargeQuotas, owners_by_party: isByParty } = new Rules(new Store(hash, pages)).terms;

@@ -6,12 +6,14 @@ import type { Scope } from '../scopes/scope';
 import { AppData, type AppParts } from './app-data';
 import { includesClient, type AppRecord } from './app-registry';
 import { CallStore } from './call-store';
+import { IdempotencyRecords, type KeyedCall } from './idempotency-records';
 import { SandboxFailure, type CodeRequest, type RunObserver } from './run-observer';
 import { defaultSandbox, type Metered, type Sandbox } from './sandbox';
-import { APP_BOUNDS, appPrefix, type AppOperation, type DeployApp } from './types';
+import { APP_BOUNDS, appPrefix, type AppOperation, type CallApp, type DeployApp } from './types';
 
 /** Executes the operations on applications (Spec §19.2). */
 export class AppHandler {
+  readonly records: IdempotencyRecords;
   /** The revision of each application's latest write since this member started. It is not part of the agreed state. */
   private readonly lastWrites = new Map<string, number>();
 
@@ -19,7 +21,9 @@ export class AppHandler {
     private readonly parts: AppParts,
     private readonly basis: () => Pick<Basis, 'committee' | 'hash' | 'sandbox'>,
     private readonly observer: () => RunObserver | undefined,
-  ) {}
+  ) {
+    this.records = new IdempotencyRecords(parts.store, basis().hash);
+  }
 
   /** Returns the revision of the latest call that changed this application's data, or that of any application. */
   lastWrite(app: string | undefined): number {
@@ -38,14 +42,14 @@ export class AppHandler {
         : fail('UNKNOWN_APP', 'app_outside_scope', { app: request.app, client: scope.client });
     switch (request.op) {
       case 'get_app':
-        return { app: { ...app, ...apps.summaryOf(app) } };
+        return { app: { ...app, ...apps.summaryOf(app), ...this.records.quota.usageOf(app) } };
       case 'remove_app':
         apps.set({ ...app, status: 'removed', code: '' });
         return { more: this.deleteData(app.name) };
       case 'query_app':
         return this.invoke(app, caller, request, undefined);
       case 'call_app':
-        if (includesClient(app.callers, caller.id)) return this.invoke(app, caller, request, time);
+        if (includesClient(app.callers, caller.id)) return this.call(app, caller, request, time);
         return caller.id === ''
           ? fail('NOT_PERMITTED', 'app_needs_key', { app: app.name })
           : fail('NOT_PERMITTED', 'not_app_caller', { app: app.name, client: caller.id });
@@ -118,8 +122,20 @@ export class AppHandler {
     return { app: apps.summaryOf(record) };
   }
 
+  /** A repeat returns its first result, whatever has happened to the code and the data since. */
+  private call(app: AppRecord, caller: Caller, request: CallApp, time: number): object {
+    const keyed = this.records.identify(app, caller, request, time);
+    return (keyed && this.records.resultOf(keyed)) ?? this.invoke(app, caller, request, time, keyed);
+  }
+
   /** Runs a call, or a query if `time` is undefined. */
-  private invoke(app: AppRecord, { id }: Caller, request: CodeRequest, time: number | undefined): object {
+  private invoke(
+    app: AppRecord,
+    { id }: Caller,
+    request: CodeRequest,
+    time: number | undefined,
+    keyed?: KeyedCall,
+  ): object {
     const { store } = this.parts;
     const { function: name, input = '{}' } = request;
     const kind = time === undefined ? 'queries' : 'calls';
@@ -132,10 +148,16 @@ export class AppHandler {
     const outcome = this.metered(app.name, (sandbox) => sandbox.run(app, call, callStore, this.observer()?.onLog));
     store.steps += callStore.steps;
     onEnd?.(store.steps - stepsBefore);
-    if (isFailure(outcome) || callStore.writes.size === 0) return outcome;
+    if (isFailure(outcome)) return outcome;
+    const commit = (): Failure | undefined => this.commit(app, data, callStore);
+    return (keyed === undefined ? commit() : this.records.add(keyed, outcome.output, commit)) ?? outcome;
+  }
+
+  private commit(app: AppRecord, data: AppData, callStore: CallStore): Failure | undefined {
+    if (callStore.writes.size === 0) return undefined;
     const refusal = data.commit(callStore.writes, app.quota_bytes);
-    this.lastWrites.set(app.name, store.revision);
-    return refusal ?? outcome;
+    this.lastWrites.set(app.name, this.parts.store.revision);
+    return refusal;
   }
 
   private metered<Outcome>(app: string, run: (sandbox: Sandbox) => Metered<Outcome>): Outcome | Failure {

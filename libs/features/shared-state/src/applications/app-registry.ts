@@ -3,7 +3,7 @@ import type { Store } from '../store';
 import { APP_KEYS, type AppClients, type AppDetails, type AppSummary } from './types';
 
 /** The stored record of an application. Its usage is stored apart, because calls change it. */
-export type AppRecord = Omit<AppDetails, 'used_bytes'>;
+export type AppRecord = Omit<AppDetails, 'used_bytes' | 'idempotency'>;
 
 export const includesClient = (clients: AppClients, id: string): boolean =>
   clients === 'anybody' || clients.includes(id);

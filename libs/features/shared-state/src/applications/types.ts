@@ -57,11 +57,18 @@ export interface AppInvocation {
   readonly input?: string;
 }
 
+/** Runs a function that may write. */
+export interface CallApp extends AppInvocation {
+  readonly op: 'call_app';
+  /** From protocol 5 on: a repeat with the same key returns the first result (Spec §19.6). */
+  readonly idempotency_key?: string;
+}
+
 /** The operations on applications (Spec §19.2). */
 export type AppOperation =
   | DeployApp
   | { readonly op: 'remove_app'; readonly app: string }
-  | ({ readonly op: 'call_app' } & AppInvocation)
+  | CallApp
   | ({ readonly op: 'query_app' } & AppInvocation)
   | { readonly op: 'get_app'; readonly app: string }
   | { readonly op: 'list_apps' };
@@ -88,6 +95,8 @@ export interface AppSummary {
 export interface AppDetails extends AppSummary {
   /** The revision of the first deployment. */
   readonly created: number;
+  /** The size of the results that are stored for idempotency keys, and its limit. Absent if there are none. */
+  readonly idempotency?: { readonly used_bytes: number; readonly quota_bytes: number };
   /** The text of the module. */
   readonly code: string;
   /** The names of the exported calls. */

@@ -176,6 +176,8 @@ export const FAILURE_MESSAGES = {
     not_client: '{field}: must be a client id, or party/name',
   },
   KEY_REUSED: {
+    idempotency_key_used:
+      'this idempotency key belongs to an earlier call with another function or input: for a new call, choose a new key',
     ticket_key_used:
       'this ticket key already belongs to ticket {ticket}, which has different arguments or a different cost: for a new action, choose a new ticket key (--once on the command line)',
   },
@@ -276,6 +278,10 @@ export const FAILURE_MESSAGES = {
     approval_cancelled: 'the approval was withdrawn, or its change failed: prepare and sign it again',
   },
   STATE_FULL: {
+    app_idempotency_quota_reached:
+      "this caller's results for idempotency keys may use at most {max} bytes in this application: wait until older keys expire, call without an idempotency key, or ask the operators to deploy it with a higher quota",
+    swarm_idempotency_quota_reached:
+      "this caller's results for idempotency keys may use at most {max} bytes in all applications: wait until older keys expire, call without an idempotency key, or ask the operators to raise the swarm's limit 'bytes'",
     app_quota_reached:
       "the application '{app}' may store at most {max} bytes: delete data, or ask the operators to deploy it with a higher quota",
     limit_reached:

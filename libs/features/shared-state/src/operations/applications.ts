@@ -1,5 +1,5 @@
 import { APP_BOUNDS, APP_NAME, FUNCTION_NAME } from '../applications/types';
-import { clientIdText, count, integer, list, matching, must, text, type Check, type Shape } from '../checks';
+import { clientIdText, count, key, integer, list, matching, must, text, type Check, type Shape } from '../checks';
 import type { OperationTable } from './entry';
 
 const app = matching(APP_NAME, 'not_app_name');
@@ -48,6 +48,7 @@ export const APP_OPERATIONS = {
   call_app: {
     since: 4,
     shape: invocation,
+    added: { 5: { idempotency_key: key } },
     permission: 'anybody',
     restricted: 'filtered',
     affects: 'all',

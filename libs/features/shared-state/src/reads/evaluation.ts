@@ -20,6 +20,7 @@ export interface LastChanges {
   readonly nextKey: (prefix: string, after: string) => number;
   /** Returns the latest call that changed the data of this application, or of any. */
   readonly appWrite: (app: string | undefined) => number;
+  readonly idempotencyRecord: number;
   /** The latest change to anything other than keys. */
   readonly other: number;
 }
@@ -49,8 +50,9 @@ export function unchangedSince(read: UnorderedRead, result: object, last: LastCh
     case 'get_ticket':
       return (result as Outcomes['get_ticket']).ticket.revision;
     case 'query_app':
-    case 'get_app':
       return Math.max(last.other, last.appWrite(read.app));
+    case 'get_app':
+      return Math.max(last.other, last.appWrite(read.app), last.idempotencyRecord);
     case 'list_apps':
       return Math.max(last.other, last.appWrite(undefined));
     default:

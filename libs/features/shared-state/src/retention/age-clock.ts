@@ -10,19 +10,23 @@ interface Reading {
   readonly gaps: Maxima;
 }
 
-const KEY = storageKeyOf('retention', 'clock');
 /** The least log time between two stored readings. A reading for each batch would slow down every write. */
 const READING_MS = 60_000;
 
 /**
- * Measures the age of key records (Spec §15.11). Members cannot tell an idle period from a jump of log time, so the
- * longest gap since a ticket's end never counts. The clock also continues in a successor whose log time is earlier.
+ * Measures the age of records (Spec §15.11, §19.6). Members cannot tell an idle period from a jump of log time, so the
+ * longest gap since a record's start never counts. The clock also continues in a successor whose log time is earlier.
  */
 export class AgeClock {
+  private readonly storageKey: Uint8Array;
   private last: Reading | undefined;
 
-  constructor(private readonly store: Store) {
-    const stored = store.tree.get(KEY);
+  constructor(
+    private readonly store: Store,
+    name = 'clock',
+  ) {
+    this.storageKey = storageKeyOf('retention', name);
+    const stored = store.tree.get(this.storageKey);
     this.last = stored && (decodeJson(stored) as Reading);
   }
 
@@ -43,6 +47,6 @@ export class AgeClock {
     if (last !== undefined && gap >= 0 && gap < READING_MS) return;
     const clock = this.at(time);
     this.last = { time, clock, gaps: gap > 0 ? withValue(last?.gaps ?? [], clock, gap) : (last?.gaps ?? []) };
-    this.store.tree.put(KEY, encodeJson(this.last));
+    this.store.tree.put(this.storageKey, encodeJson(this.last));
   }
 }
