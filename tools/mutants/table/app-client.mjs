@@ -3,6 +3,12 @@ import { patch, test } from './build.mjs';
 /** Mutants of the rules for the clients and metrics of applications. */
 export const APP_CLIENT = [
   {
+    name: 'gateway-rounds-app-input',
+    rule: 'A gateway refuses a number that an application would receive rounded.',
+    patches: [patch('shared-state/applications/rounded-numbers', 'number === undefined', 'true')],
+    killers: [test('node/api/apps-api', 'refuses a number that the application would receive rounded')],
+  },
+  {
     name: 'metrics-name-hidden-apps',
     rule: 'Public metrics name no application while a restricted client is admitted.',
     patches: [patch('telemetry/metrics', 'apps.withoutNames(', '(')],

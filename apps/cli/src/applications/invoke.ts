@@ -1,4 +1,5 @@
 import { CertificateError, parseExactly, StateError } from '@concordat/client';
+import { roundedNumberProblem } from '@concordat/shared-state';
 import { cellText, EXIT, type ExitCode, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
 import { type StateOptions, withSwarm } from '../state/connection';
@@ -23,13 +24,15 @@ async function inputOf(json: string | undefined, from: string | undefined): Prom
   if (json !== undefined && from !== undefined) throw usageError('pass the input or --from, not both.');
   const text = from === undefined ? (json ?? '{}') : await readSaved(from, FILE_BYTES_MAX);
   try {
-    // Reject a repeated key, and an integer that the application would receive rounded.
+    // Reject a repeated key, and name the place of a large integer.
     parseExactly(text);
   } catch (thrown) {
     if (!(thrown instanceof CertificateError)) throw thrown;
     const advice = from === undefined && !text.includes('"') ? ' If your shell removes quotes, use --from.' : '';
     throw usageError(`the input is invalid: ${cellText(thrown.message)}.${advice}`, { cause: thrown });
   }
+  const rounded = roundedNumberProblem(text);
+  if (rounded !== undefined) throw usageError(`the input ${rounded}.`);
   return JSON.parse(text.trim());
 }
 

@@ -53,10 +53,10 @@ export class Output implements Reporter {
   }
 
   /** Prints the error that made the command fail. */
-  failure({ code, message }: Pick<CliError, 'code' | 'message'>): void {
-    this.surroundings.err(
-      `${this.json ? inSignedOrder(JSON.stringify({ error: { code, message } })) : `concordat: ${message}`}\n`,
-    );
+  failure({ code, message, details }: Pick<CliError, 'code' | 'message'> & Partial<CliError>): void {
+    const error = { code, message, details: details?.fields };
+    const text = [`concordat: ${message}`, ...(details?.lines ?? [])].join('\n    ');
+    this.surroundings.err(`${this.json ? inSignedOrder(JSON.stringify({ error })) : text}\n`);
   }
 
   /** Starts a progress indicator: a spinner on a terminal, plain lines elsewhere, and nothing with `--json`. */

@@ -26,6 +26,7 @@ import { genesisOption } from '../discovery/parts';
 import { pinOf, pinOption, type PinOptions } from '../arguments/epoch-pin';
 import { integer } from '../arguments/options';
 import { memberUrlOf, serverOption, type ServerOptions, type Session, tokenOf } from '../session';
+import { appErrorDetails } from './app-error-details';
 import { clientKeyFile, hasOperatorKey, KEY_SETTING, type KeyOptions, operatorKeyFile, readKeyFor } from './client-key';
 import { withNames } from '../clients/shown-names';
 
@@ -122,8 +123,9 @@ export const pendingError = (progress: string, id: string): CliError =>
 
 /** Converts an error of the client library to a CliError with the matching exit code. */
 export function toCliError(thrown: unknown): unknown {
+  const details = thrown instanceof StateError ? appErrorDetails(thrown) : undefined;
   const cliError = (exitCode: ExitCode, code: string, message: string): CliError =>
-    new CliError(exitCode, code, cellText(message).replace(/\.?$/, '.'), { cause: thrown });
+    new CliError(exitCode, code, cellText(message).replace(/\.?$/, '.'), { cause: thrown, details });
   if (thrown instanceof StateError && thrown.progress !== undefined)
     return pendingError(thrown.message, thrown.progress.id);
   if (thrown instanceof StateError && thrown.reason === 'swarm_closed')

@@ -84,6 +84,17 @@ describe.each(['apps/call', 'apps/query'])('the route %s', (path) => {
     expect((await ask(path, ECHO)).body).toEqual({ revision: 1, output: {} });
   });
 
+  it('refuses a number that the application would receive rounded', async () => {
+    for (const number of ['1234567890123456789', '-9007199254740993', '1e400', '1e-400', '1.000000000000000001']) {
+      const message: unknown = expect.stringContaining(`number ${number}, which JavaScript would round`);
+      expect(await ask(path, withInput(`{"a":[${number}]}`))).toMatchObject(refused(400, 'INVALID_FIELD', { message }));
+    }
+    expect(await ask(`${path}?input=1234567890123456789`, ECHO)).toMatchObject(refused(400, 'INVALID_FIELD'));
+    expect(await ask(path, withInput('["1234567890123456789",1.10,0.10000000000000001]'))).toMatchObject({
+      status: 200,
+    });
+  });
+
   it('lets the member find a slow function', async () => {
     await ask(path, ECHO);
     expect(member.load.code.isEmpty).toBe(true);

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import functools
-import json
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from types import MappingProxyType
@@ -14,6 +13,7 @@ from ..state.client import State
 from ..state.requests import TIMEOUT_SECONDS, check_name
 from ..state.session import Session
 from .answers import AppChange
+from .numbers import parse_output
 from .requests import checked_name, input_text, require_apps, run
 
 T = TypeVar("T")
@@ -75,14 +75,14 @@ class App:
 
     def _invoke(self, op: str, function: str, value: object, timeout: float) -> Any:
         fields = {"app": self.name, "function": checked_name("function", function), "input": input_text(value)}
-        return json.loads(run(self._session(), op, timeout, **fields)["output"])
+        return parse_output(run(self._session(), op, timeout, **fields)["output"])
 
 
 def _converted(root: str, changes: Iterator[Change]) -> Iterator[AppChange]:
     for change in changes:
         is_put = change["kind"] == "put"
         try:
-            value = json.loads(change["value"]) if is_put else None
+            value = parse_output(change["value"]) if is_put else None
         except ValueError:
             # An operator can write any text to these keys while the name is not deployed.
             continue

@@ -12,6 +12,7 @@ from ..state.failures import state_error_of
 from ..state.requests import request_of
 from ..state.session import Session
 from ..values import JsonText, written
+from .numbers import reject_rounded
 
 APPS_PROTOCOL = 4
 INPUT_BYTES_MAX = 64 * 1024
@@ -33,6 +34,7 @@ def input_text(value: object) -> str:
         canonical(value, "input", depth_max=INPUT_DEPTH_MAX, floats=True)
         if isinstance(value, JsonText):
             text = written(value)
+            reject_rounded(text)
         else:
             text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), default=dict)
     except ValueError as error:

@@ -55,6 +55,10 @@ class StateError(SwarmError):
         ticket: After a call about a ticket, the ticket's current state.
         progress: After APPROVALS_PENDING, the change's id, its approvals, and the operators that are missing.
         result: After UNREPORTED, the value that the effect returned in this call.
+        app_code: After APP_ERROR, the `code` of the thrown value. This and the next three need sandbox version 2.
+        line: The line of the deployed code at which an application failed, starting at 1.
+        column: The column in that line, starting at 1.
+        stack: The application's active functions, innermost first. Tracebacks show them from Python 3.11 on.
     """
 
     def __init__(self, status: int, code: str, message: str, details: Any = None) -> None:
@@ -69,6 +73,12 @@ class StateError(SwarmError):
         self.holder: str | None = fields.get("holder")
         self.progress: ChangeProgress | None = fields.get("progress")
         self.result: Any = None
+        self.app_code: str | int | None = fields.get("app_code")
+        self.line: int | None = fields.get("line")
+        self.column: int | None = fields.get("column")
+        self.stack: str | None = fields.get("stack")
+        if self.stack:
+            self.__notes__ = [self.stack]
 
     @property
     def is_retryable(self) -> bool:

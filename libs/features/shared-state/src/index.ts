@@ -207,6 +207,7 @@ export {
   runsCode,
   SandboxFailure,
 } from './applications/run-observer';
+export { roundedNumberProblem } from './applications/rounded-numbers';
 export { CallStore, type CommittedData } from './applications/call-store';
 export {
   defaultSandbox,

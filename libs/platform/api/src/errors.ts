@@ -128,7 +128,10 @@ export const ERRORS = {
   PAYLOAD_TOO_LARGE: [413, 'The request exceeds the size limit.'],
   URI_TOO_LONG: [414, 'A segment of the URL path is longer than 256 characters.'],
   UNSUPPORTED_MEDIA_TYPE: [415, 'The content type of the body is not `application/json`.'],
-  APP_ERROR: [422, "The application's code threw an error or is invalid. Nothing was changed."],
+  APP_ERROR: [
+    422,
+    "The application's code threw an error or is invalid. Nothing was changed. `details` can have `app_code`, `line`, `column` and `stack`.",
+  ],
   APP_LIMIT: [422, "The application's code exceeded a fixed limit, such as its steps or memory. Nothing was changed."],
   DEMO_BUSY: [429, 'Too many demonstrations are running or queued.'],
   ENVELOPE_FULL: [

@@ -36,25 +36,35 @@ export const EXIT = {
 /** A value of EXIT, or the exit code of the user's command that `lock` or `ticket run` ran. */
 export type ExitCode = number;
 
+/** Further facts about an error: `fields` for `--json`, and otherwise `lines` below the message. */
+interface ErrorDetails {
+  readonly fields: object;
+  readonly lines: readonly string[];
+}
+
+type CliErrorOptions = ErrorOptions & { readonly details?: ErrorDetails | undefined };
+
 /**
  * An error that is shown to the user. The message is one sentence for people, and `code` identifies the error for
  * scripts. With the exit code `done`, it ends a command early, and the message is printed as the result.
  */
 export class CliError extends Error {
   override readonly name = 'CliError';
+  readonly details: ErrorDetails | undefined;
 
   constructor(
     readonly exitCode: ExitCode,
     readonly code: string,
     message: string,
-    options?: ErrorOptions,
+    options?: CliErrorOptions,
   ) {
     super(message, options);
+    this.details = options?.details;
   }
 }
 
 /** Creates the error for an invalid command line or invalid input (exit code 2). */
-export const usageError = (message: string, options?: ErrorOptions): CliError =>
+export const usageError = (message: string, options?: CliErrorOptions): CliError =>
   new CliError(EXIT.usage, 'USAGE', message, options);
 
 /** Returns the message of a thrown value. */

@@ -143,6 +143,8 @@ describe('a deployed application', () => {
   it.each([
     ['query a echo {by:2}', EXIT.usage, 'If your shell removes quotes'],
     ['query a echo {"id":9007199254740993}', EXIT.usage, 'cannot be represented exactly'],
+    ['query a echo {"decided_value":9007199254740993}', EXIT.usage, 'JavaScript would round'],
+    ['query a echo 0.1234567890123456789', EXIT.usage, 'JavaScript would round'],
     ['query a echo 1 --from -', EXIT.usage, 'not both'],
     ['call a echo', EXIT.absent, "no function 'echo' in its calls"],
     ['show A', EXIT.usage, 'lowercase letters'],

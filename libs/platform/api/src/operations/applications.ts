@@ -1,5 +1,5 @@
 import { JSON_DEPTH_MAX, utf8Text } from '@concordat/protocol';
-import { APP_BOUNDS } from '@concordat/shared-state';
+import { roundedNumberProblem, APP_BOUNDS } from '@concordat/shared-state';
 import { z } from 'zod';
 import { digest, named, openEnum, text, texts, whole } from '../answer-fields';
 import { topic } from '../operation';
@@ -14,8 +14,14 @@ const invocation = {
     .unknown()
     .transform(asOrdered(APP_BOUNDS.jsonBytes))
     .transform(({ bytes }) => utf8Text(bytes))
+    .superRefine((json, context) => {
+      const message = roundedNumberProblem(json);
+      if (message !== undefined) context.addIssue({ code: 'custom', message });
+    })
     .optional()
-    .describe(`Any JSON value of at most ${APP_BOUNDS.jsonBytes} bytes and ${JSON_DEPTH_MAX} levels. Default \`{}\`.`),
+    .describe(
+      `Any JSON value of at most ${APP_BOUNDS.jsonBytes} bytes and ${JSON_DEPTH_MAX} levels, without a number that JavaScript would round. Default \`{}\`.`,
+    ),
 };
 const result = named(
   'AppResult',

@@ -60,7 +60,9 @@ const ERROR: NamedSchema = {
       details: z
         .unknown()
         .optional()
-        .describe('Information that helps to correct the request, usually a list of {field, message}.'),
+        .describe(
+          'Information that helps to correct the request, usually a list of {field, message}. If an application failed in version 2 of the sandbox, an object that can have `app_code` (the `code` of the thrown value), `line` and `column` in the deployed code, and `stack`.',
+        ),
     }),
   }),
 };

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { JsonText } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import { UnreachableError } from '../swarm/errors';
 import { SwarmClient } from '../swarm/swarm-client';
@@ -61,6 +62,11 @@ describe('an application', () => {
 
   it.each([
     [{ a: NaN }, "input: is not JSON: NaN at 'a'"],
+    [{ id: 2n ** 60n }, "input: is not JSON: a value of type BigInt at 'id'"],
+    [
+      { id: new JsonText('9007199254740993') },
+      expect.stringContaining('9007199254740993, which JavaScript would round'),
+    ],
     [new Set(), 'input: is not JSON: a value of type Set'],
     ['x'.repeat(65_535), 'input: has 65537 bytes as JSON, but the limit is 65536'],
   ])('rejects invalid input before it sends a request (%#)', async (input, message) => {
