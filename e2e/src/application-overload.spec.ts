@@ -12,11 +12,19 @@ const TTL_MS = 4_000;
 const FLOOD_MS = 2 * TTL_MS;
 const LOOP =
   'const loop = () => { for (;;); }; export const calls = { loop }; export const queries = { loop, local: loop };';
+/** The array makes the module's memory large, and each call must restore that memory. */
+const GREEDY = `
+const table = new Uint8Array(3 << 20).fill(1);
+export const calls = {
+  loop() { for (;;); },
+  exhaust() { for (const kept = [table]; ; ) kept.push(new Uint8Array(1 << 20).fill(1)); },
+  largest: () => 'x'.repeat(65_534),
+};`;
 const COUNTER = `
 export const calls = { add: (_, { store }) => store.put('n', (store.get('n') ?? 0) + 1) };
 export const queries = { total: (_, { store }) => store.get('n') };`;
 
-describe.each(['pbft', 'hotstuff'] as const)('a %s swarm in which 64 callers run an endless loop', (engine) => {
+describe.each(['pbft', 'hotstuff'] as const)('a %s swarm with faulty applications', (engine) => {
   let swarm: Swarm;
   let client: SwarmClient;
   let total = 0;
@@ -52,8 +60,8 @@ describe.each(['pbft', 'hotstuff'] as const)('a %s swarm in which 64 callers run
   it.each([
     ['unordered queries', 'query', { function: 'loop' }],
     ['local queries', 'query', { function: 'local', read: 'any' }],
-    ['calls', 'call', { function: 'loop' }],
-  ])('keeps its leader and its locks, and serves other callers (%s)', async (name, route, fields) => {
+    ['calls', 'call', { function: 'loop', timeout_ms: 4_000 }],
+  ])('keeps its leader and its locks, and serves others while 64 callers loop (%s)', async (name, route, fields) => {
     const lock = await client.state.lock(name, { ttlMs: TTL_MS });
     const before = await viewChanges();
     const urls = swarm.members.map(({ url }) => `${url}/api/v1/apps/${route}`);
@@ -68,6 +76,33 @@ describe.each(['pbft', 'hotstuff'] as const)('a %s swarm in which 64 callers run
     expect(await viewChanges()).toEqual(before);
     expect(lock.signal.reason).toBeUndefined();
     expect(stdout.split('\n').sort()).toEqual(['422 null', '429 1']);
+  });
+
+  it('keeps its leader and its locks while 40 clients loop, exhaust memory or get the largest results', async () => {
+    await client.apps.deploy('greedy', GREEDY, { callers: 'anybody' });
+    const genesis = genesisToJson(swarm.genesis);
+    const lock = await client.state.lock('greedy', { ttlMs: TTL_MS });
+    const before = await viewChanges();
+    const outcomes = new Set<string>();
+    const end = new AbortController();
+    const flood = async (_: unknown, index: number): Promise<void> => {
+      const name = ['loop', 'exhaust', 'largest'][index % 3] ?? '';
+      const caller = await connect({ servers: [swarm.member(index % 4).url], genesis });
+      while (!end.signal.aborted)
+        await caller
+          .app('greedy')
+          .call(name, {}, { signal: end.signal })
+          .then(
+            () => outcomes.add(`${name}: ok`),
+            (thrown: unknown) => outcomes.add(`${name}: ${(thrown as { code: string }).code}`),
+          );
+      await caller.close();
+    };
+    const working = work(performance.now() + FLOOD_MS).finally(() => end.abort());
+    await Promise.all([working, ...Array.from({ length: 40 }, flood)]);
+    expect(await viewChanges()).toEqual(before);
+    expect(lock.signal.reason).toBeUndefined();
+    expect([...outcomes]).toEqual(expect.arrayContaining(['loop: APP_LIMIT', 'exhaust: APP_LIMIT', 'largest: ok']));
   });
 
   it('lets a killed member run the loops again and continue', async () => {

@@ -49,6 +49,12 @@ export const BENCHMARKS = {
     args: '[pbft | hotstuff | both] [ROUNDS]',
     processes: true,
   },
+  'app-burst': {
+    file: 'swarm/app-burst.ts',
+    about: 'how many requests members order for 500 parallel calls of an application',
+    args: '[pbft | hotstuff | both]',
+    processes: true,
+  },
   'held-locks': {
     file: 'swarm/held-locks.ts',
     about: 'how many renewals of 100 held locks are ordered',

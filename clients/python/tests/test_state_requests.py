@@ -4,6 +4,7 @@ import itertools
 import json
 import pickle
 import threading
+import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
@@ -114,6 +115,13 @@ class SignedRequests(TwoMembers):
         self.first.answer = executing(lambda _: full)
         with mock.patch("concordat_client.state.signed.ROUND_PAUSE_SECONDS", 60):
             self.assertRaisesRegex(StateError, "^ENVELOPE_FULL", self.swarm().state.put, "a", "1")
+
+    def test_a_skipped_request_is_not_sent_again_if_the_timeout_would_cut_the_attempt_short(self) -> None:
+        self.first.answer = executing(lambda _: {"revision": 1, "error": "ENVELOPE_FULL", "message": ""})
+        with mock.patch("concordat_client.state.signed.time", wraps=time) as clock:
+            clock.monotonic.side_effect = lambda: time.monotonic() + 20 * len(self.first.calls)
+            self.assertRaisesRegex(StateError, "^ENVELOPE_FULL", self.swarm().state.put, "a", "1", timeout=30)
+        self.assertEqual(len(self.first.calls), 1)
 
     def test_a_write_that_was_never_sent_fails_with_a_connection_error(self) -> None:
         self.first.stop()

@@ -3,6 +3,8 @@ import { patch, test } from './build.mjs';
 const LIMIT = 'shared-state/work-limit';
 const WORK = 'shared-state/applications/app-work';
 const SLOW = 'node/load/slow-functions';
+const WINDOWS = 'node/load/call-windows';
+const CLIENT_WINDOWS = 'client/state/app-windows';
 const READS = 'node/state/unordered-reads';
 const API = 'node/api/apps-api';
 const ON_EVERY_ROUTE = test(API, 'needs its turn on every route');
@@ -10,6 +12,34 @@ const NOT_ORDERED = test(API, 'is not ordered after it has thrown, or after the 
 
 /** Mutants of the rules that keep a faulty application from stopping the swarm. */
 export const APPLICATION_LOAD = [
+  {
+    name: 'app-burst-not-delayed',
+    section: '19.5',
+    rule: 'A client sends only the calls that fit in a batch.',
+    patches: [patch(CLIENT_WINDOWS, 'used > FULL', 'false')],
+    killers: [test(CLIENT_WINDOWS, 'is sent in parts of the advised size, with the refused calls first')],
+  },
+  {
+    name: 'app-last-attempt-cut-short',
+    section: '19.5',
+    rule: 'A client starts no further attempt that its timeout would cut short.',
+    patches: [patch('client/state/next-attempt', 'timeoutMs / 2', '0')],
+    killers: [test(CLIENT_WINDOWS, 'a write whose every attempt has a signed refusal has a known outcome')],
+  },
+  {
+    name: 'app-refusals-ignored',
+    section: '19.5',
+    rule: 'A member submits fewer calls after a refusal.',
+    patches: [patch(WINDOWS, '? -place', '? 0')],
+    killers: [test(WINDOWS, 'a member submits fewer calls while others fill the batches, and more afterwards')],
+  },
+  {
+    name: 'app-call-outlives-timeout',
+    section: '19.5',
+    rule: 'The wait of a call does not extend its deadline.',
+    patches: [patch('node/api/proposed', 'job !== undefined', 'false')],
+    killers: [test(API, 'a call without a key may wait for most of its timeout, and the wait shortens its deadline')],
+  },
   {
     name: 'app-takes-the-batch',
     section: '19.5',

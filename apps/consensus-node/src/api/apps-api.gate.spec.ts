@@ -187,6 +187,25 @@ describe('a query', () => {
   });
 });
 
+it('a member tells a client how many calls fit in a batch, but only for functions that have run', async () => {
+  const requests = [CALL, { op: 'tick' }, { ...CALL, app: 'other' }, { ...CALL, function: 'slow' }] as const;
+  const { body } = await ask('state/submit', stateEnvelope(member, requests).body);
+  expect(body).toHaveProperty('parallel_calls', [1_000, 0, 0, 1]);
+});
+
+it('a call without a key may wait for most of its timeout, and the wait shortens its deadline', async () => {
+  const propose = jest.spyOn(member.gateway, 'propose');
+  const clock = jest.spyOn(member, 'monotonicMs').mockReturnValue(0);
+  const startMs = performance.now();
+  const enter = jest.spyOn(member.load.code.windows, 'enter').mockImplementation(() => {
+    clock.mockReturnValue(15_000);
+    return Promise.resolve(() => undefined);
+  });
+  expect(await ask('apps/call', { ...ECHO, timeout_ms: 20_000 })).toMatchObject({ status: 200 });
+  expect(enter.mock.lastCall?.[0].refuseAtMs).toBeGreaterThanOrEqual(startMs + 18_000);
+  expect(propose.mock.lastCall?.[0].timeoutMs).toBe(5_000);
+});
+
 describe('a slow function', () => {
   it('needs its turn on every route', async () => {
     makeSlow(CALL);

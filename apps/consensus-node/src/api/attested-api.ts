@@ -25,6 +25,7 @@ import { FULL_RESULT_COST, resultCost, SIGNATURES_COST } from '../load/costs';
 import { QUEUE_WAIT_MS } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, type Attested, type EarlyResponses } from '../state/attesters';
+import { parallelCalls } from './code-requests';
 import { deletedTicket } from './deleted-ticket';
 import { LockTurns } from './lock-turns';
 import { type NodeApi } from './node-api';
@@ -72,7 +73,11 @@ export class AttestedApi {
         : 'decided';
     const results = shared.resultsOf(envelope.id);
     if (results !== undefined)
-      return { results: results.map(withUnsignedMessage), ...(await this.gather(question, results, early)) };
+      return {
+        results: results.map(withUnsignedMessage),
+        ...parallelCalls(this.member.load.code.windows, envelope.requests, results),
+        ...(await this.gather(question, results, early)),
+      };
     if (status === 'rejected' && this.member.state().clients >= this.member.committee.table.clientsMax)
       throw poolFull('the request was rejected because the client table filled up while it waited: retry later');
     throw status === 'decided'

@@ -190,8 +190,10 @@ export class NodeApi {
     decoded: DecodedEnvelope | undefined,
   ): Promise<AnswerOf<'submit_envelope'>> {
     const requests = decoded?.requests ?? requestsIn(this.member, bytes);
-    const { submission, firstId, lastId } = await submitted(this.member, requests, envelopeCost(requests), () =>
-      this.member.gateway.submit(bytes),
+    const { submission, firstId, lastId } = await submitted(
+      this.member,
+      { requests, cost: envelopeCost(requests) },
+      () => this.member.gateway.submit(bytes),
     );
     if (submission.executed === undefined) decoded?.onAdmitted();
     const executed = wait

@@ -16,6 +16,9 @@ import { type MemberPort } from '../member/member-port';
 import { checkCapacity, proposed, WAIT_SLACK_MS } from './proposed';
 import { checkedRequest, checkProtocol, failed, notExecuted } from './state-refusals';
 
+/** The time that must remain for an attempt. If the timeout cut it short, the outcome would be unknown. */
+const ATTEMPT_MS = 2_000;
+
 /** The fields of a shared-state request, and its timeout. */
 export type OrderedFields = Readonly<Record<string, unknown>> & { readonly timeout_ms?: number };
 
@@ -33,23 +36,24 @@ export async function orderState<Op extends StateOperationName>(
       'PAYLOAD_TOO_LARGE',
       `the request is ${value.length} bytes as JSON, but at most ${STATE_REQUEST_BYTES_MAX} are allowed`,
     );
-  const untilMs = member.monotonicMs() + timeoutMs + WAIT_SLACK_MS;
-  for (;;) {
+  const endMs = member.monotonicMs() + timeoutMs;
+  const attemptMs = Math.min(ATTEMPT_MS, timeoutMs / 2);
+  // A caller without a key cannot fail over, so its call waits here for as long as a burst takes.
+  const job =
+    op === 'call_app' ? { ...member.load.job, refuseAtMs: performance.now() + timeoutMs - attemptMs } : undefined;
+  for (let leftMs = timeoutMs; ;) {
     checkCapacity(member, true);
     const priority = op === 'renew' ? 'high' : 'normal';
-    const { proposalId, submission, requestIndex } = await proposed(member, {
-      value,
-      category: 'state',
-      priority,
-      timeoutMs,
-    });
-    await member.proposals.executionOf(submission, untilMs);
+    const proposal = { value, category: 'state', priority, timeoutMs: Math.max(TIMEOUT_MS.min, leftMs) } as const;
+    const { proposalId, submission, requestIndex } = await proposed(member, proposal, job);
+    await member.proposals.executionOf(submission, endMs + WAIT_SLACK_MS);
+    leftMs = Math.ceil(endMs - member.monotonicMs());
     const result = member.shared.resultsOf(submission.envelope.id)?.[requestIndex];
     if (result === undefined || result === null) throw notExecuted(proposalId);
     if (!isFailure(result)) return result as AtRevision & Outcomes[Op];
     // Retry on ENVELOPE_FULL. The requests of one envelope may read only a limited amount of data. The gateway packs
     // requests of unrelated callers into one envelope, so other callers may have used up that limit.
-    if (result.error !== 'ENVELOPE_FULL' || member.monotonicMs() >= untilMs) throw failed(result);
+    if (result.error !== 'ENVELOPE_FULL' || leftMs < attemptMs) throw failed(result);
   }
 }
 

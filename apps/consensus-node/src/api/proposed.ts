@@ -9,9 +9,12 @@ import {
   type Request,
 } from '@concordat/protocol';
 import { type AcceptedProposal, type ExecutedEnvelope, type Proposal, type Submission } from '@concordat/gateway';
-import { isFailure, readStateRequest, type StateOperation } from '@concordat/shared-state';
+import { type Job } from '../load/call-queue';
+import { type Calls, type EndCalls } from '../load/call-windows';
+import { type Release } from '../load/cost-window';
 import { orderingCost } from '../load/costs';
 import { type MemberPort } from '../member/member-port';
+import { codeRequestOf, type Content } from './code-requests';
 import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
 
 /**
@@ -41,55 +44,70 @@ export function requestsIn(member: MemberPort, envelope: Uint8Array): readonly R
   }
 }
 
-type Content = Pick<Request, 'category' | 'value'>;
-
-/** Parses the requests that may be about applications. Canonical JSON has only one spelling for a field. */
-const appRequestsIn = (requests: readonly Content[]): StateOperation[] =>
-  requests.flatMap(({ category, value }) => {
-    if (category !== 'state' || !Buffer.from(value.buffer, value.byteOffset, value.length).includes('"app":'))
-      return [];
-    const request = readStateRequest(value);
-    return isFailure(request) ? [] : [request];
-  });
+/** Waits until the functions in the requests have room in a batch, and then for their share of the member's time. */
+async function admitCode({ load }: MemberPort, job: Job, calls: Calls): Promise<EndCalls> {
+  const endCalls = await load.code.windows.enter(job, calls);
+  const end: EndCalls = (results) => {
+    endCalls(results);
+    load.code.leave(job);
+  };
+  try {
+    const requests = calls.filter((call) => call !== undefined);
+    if (!load.code.isEmpty) await load.beforeCode(requests, job);
+    return end;
+  } catch (error) {
+    end();
+    throw error;
+  }
+}
 
 /**
  * Calls `submit` when the member has room for requests of this cost. They count until they are executed, even if their
  * caller does not wait for that. Throws an ApiError if they are not accepted.
  */
-export async function submitted<Accepted extends { readonly submission: Submission }>(
+export async function submitted<Accepted extends { readonly submission: Submission; readonly requestIndex?: number }>(
   member: MemberPort,
-  requests: readonly Content[],
-  cost: number,
+  { requests, cost, job = member.load.job }: { requests: readonly Content[]; cost: number; job?: Job | undefined },
   submit: () => Promise<Accepted | Rejection>,
 ): Promise<Accepted> {
   const { load, proposals } = member;
-  const { job } = load;
-  const appRequests = load.code.isEmpty && load.code.costs.isEmpty ? [] : appRequestsIn(requests);
-  if (!load.code.isEmpty) await load.beforeCode(appRequests);
-  const releaseCost = await load.ordering.enter(job, cost + load.code.costs.of(appRequests));
-  const release = (isExecuted: boolean): void => {
-    releaseCost(isExecuted);
-    load.code.leave(job);
-  };
+  const calls = requests.map(codeRequestOf);
+  const runs = calls.filter((call) => call !== undefined);
+  const endCalls = runs.length === 0 ? undefined : await admitCode(member, job, calls);
+  let release: Release | undefined;
   try {
+    release = await load.ordering.enter(job, cost + load.code.costs.of(runs));
     if (member.isLeaving) throw leaving();
     const accepted = await submit();
     if (isRejection(accepted)) throw refusalOf(accepted);
-    proposals.onEnded(accepted.submission, release);
+    const { submission, requestIndex = 0 } = accepted;
+    proposals.onEnded(submission, (isExecuted) => {
+      release?.(isExecuted);
+      endCalls?.(member.shared.resultsOf(submission.envelope.id)?.slice(requestIndex, requestIndex + calls.length));
+    });
     return accepted;
   } catch (thrown) {
-    release(false);
+    release?.(false);
+    endCalls?.();
     throw translated(thrown);
   }
 }
 
-/** Submits a request that the member signs. Throws an ApiError if it is not accepted. */
+/**
+ * Submits a request that the member signs. Throws an ApiError if it is not accepted. With a `job` of its own, which may
+ * wait for long, the waiting time counts towards the request's timeout.
+ */
 export function proposed(
   member: MemberPort,
   fields: Pick<Proposal, 'value' | 'category' | 'priority' | 'timeoutMs'> & Partial<Proposal>,
+  job?: Job,
 ): Promise<AcceptedProposal> {
   const proposal = { proposer: '', metadata: new Uint8Array(0), ...fields };
-  return submitted(member, [proposal], orderingCost([proposal]), () => member.gateway.propose(proposal));
+  const endMs = member.monotonicMs() + fields.timeoutMs;
+  return submitted(member, { requests: [proposal], cost: orderingCost([proposal]), job }, () => {
+    if (job !== undefined) proposal.timeoutMs = Math.max(TIMEOUT_MS.min, Math.ceil(endMs - member.monotonicMs()));
+    return member.gateway.propose(proposal);
+  });
 }
 
 /**

@@ -60,7 +60,7 @@ export class CostWindow {
   private unloadedMs = Infinity;
 
   constructor(
-    private readonly limits: WindowLimits,
+    private limits: WindowLimits,
     onRefused: () => void,
   ) {
     this.limit = limits.first;
@@ -69,6 +69,16 @@ export class CostWindow {
 
   get waiting(): number {
     return this.queue.size;
+  }
+
+  get isIdle(): boolean {
+    return this.holds.size === 0 && this.queue.size === 0;
+  }
+
+  /** Sets a limit that does not follow the latency. */
+  resize(limit: number): void {
+    this.limits = { least: limit, first: limit, most: limit };
+    this.limit = limit;
   }
 
   /** Waits until the cost fits. Rejects with OVERLOADED. */

@@ -4,7 +4,7 @@ import { type CodeRequest, runsCode, type StateOperation } from '@concordat/shar
 /** The steps of an application that take about as long as one small write, which is the unit of cost. */
 const STEPS_PER_UNIT = 500;
 const SMOOTHING = 1 / 4;
-const FUNCTIONS_MAX = 8_192;
+export const FUNCTIONS_MAX = 8_192;
 /** Parsing an input of this length does not make a function slow. */
 const SHORT_INPUT_LENGTH = 1_024;
 

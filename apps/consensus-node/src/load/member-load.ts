@@ -77,17 +77,16 @@ export class MemberLoad {
   }
 
   /** Waits for a result, and then for the running call's next step. One event can end the waits of thousands of calls. */
-  async after<T>(waiting: Promise<T>): Promise<T> {
-    const { job } = this;
+  async after<T>(waiting: Promise<T>, job = this.job): Promise<T> {
     const result = await waiting;
     await this.thread.resume(job);
     return result;
   }
 
   /** Waits until the running call may run the slow functions in its requests, if any. Rejects with OVERLOADED. */
-  beforeCode(requests: readonly StateOperation[]): Promise<unknown> | undefined {
-    const waiting = this.code.enter(this.job, requests);
-    return waiting && this.after(waiting);
+  beforeCode(requests: readonly StateOperation[], job = this.job): Promise<unknown> | undefined {
+    const waiting = this.code.enter(job, requests);
+    return waiting && this.after(waiting, job);
   }
 
   /** Reads stored decisions for the running call. Rejects with OVERLOADED. */

@@ -1,5 +1,6 @@
 import { type CodeRequest, runsCode, type StateOperation } from '@concordat/shared-state';
 import { CallQueue, isOfMember, type Job, overloaded, type WaitingJob } from './call-queue';
+import { CallWindows } from './call-windows';
 import { FunctionCosts, nameOf } from './function-costs';
 
 /** A function is slow above this average. Steps decide, because a pause of the process can make any run long. */
@@ -105,6 +106,7 @@ class Pace {
 export class SlowFunctions {
   /** Many runs of a function that is not slow also take time, so the cost windows count them. */
   readonly costs = new FunctionCosts();
+  readonly windows = new CallWindows(() => this.onRefused());
   private readonly paces = new Map<string, Pace>();
 
   constructor(private readonly onRefused: () => void) {}
@@ -114,7 +116,7 @@ export class SlowFunctions {
   }
 
   get waiting(): number {
-    return [...this.paces.values()].reduce((sum, { queue }) => sum + queue.size, 0);
+    return [...this.paces.values()].reduce((sum, { queue }) => sum + queue.size, this.windows.waiting);
   }
 
   /** Waits for the turn of each slow function in the requests, if there is one. Rejects with OVERLOADED. */
@@ -141,6 +143,7 @@ export class SlowFunctions {
   onRun(request: CodeRequest, sha256: string): (steps: number) => void {
     const startMs = performance.now();
     return (steps) => {
+      this.windows.onRun(request, steps);
       this.costs.record(request, Math.min(steps, SLOW_STEPS));
       if (this.isEmpty && steps <= SLOW_STEPS) return;
       const name = nameOf(request);

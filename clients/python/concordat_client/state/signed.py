@@ -33,6 +33,8 @@ from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
 
 # The minimum lifetime of a request, even with a shorter timeout, to allow for clock differences.
 LIFETIME_SECONDS_MIN = 5.0
+# A repeated request needs at least this time, and this multiple of the duration of its previous attempt.
+ATTEMPT_SECONDS_MIN, SLOWDOWN = 1.0, 3
 # The size of a request's deadline, category, priority, and the lengths of proposer, value and metadata (specification
 # 9.2).
 REQUEST_HEAD_BYTES = 17
@@ -92,12 +94,18 @@ class SignedRequests:
 
     def run(self, request: Json, timeout: float, member_timeout: float = MEMBER_TIMEOUT_SECONDS) -> Any:
         """Returns the request's result. Raises StateError if the request fails, or if a write's outcome is unknown."""
-        deadline = time.monotonic() + timeout
+        sent = time.monotonic()
+        deadline = sent + timeout
         result = self._result_of(request, timeout, member_timeout)
         # ENVELOPE_FULL: other requests filled the batch. f + 1 members have signed that this request changed nothing,
         # so it is safe to retry with a new nonce.
-        while result.get("error") == "ENVELOPE_FULL" and time.monotonic() + 2 * ROUND_PAUSE_SECONDS < deadline:
+        while result.get("error") == "ENVELOPE_FULL":
+            # An attempt that the timeout cuts short would make the outcome unknown.
+            needed = min(timeout / 2, max(ATTEMPT_SECONDS_MIN, SLOWDOWN * (time.monotonic() - sent)))
+            if time.monotonic() + ROUND_PAUSE_SECONDS + needed >= deadline:
+                break
             time.sleep(ROUND_PAUSE_SECONDS)
+            sent = time.monotonic()
             result = self._result_of(request, deadline - time.monotonic(), member_timeout)
         # The client approves only after f + 1 members have signed the refusal, and only the caller's own request.
         if result.get("error") == "THRESHOLD_REQUIRED" and self._key:

@@ -1,5 +1,5 @@
 export { type Attestation, attestedBytes, attesterOf, isAttested, type Question } from './attestation';
-export { answerBytes } from './work-limit';
+export { answerBytes, CALLER_COST_MAX, FIRST_CALLS } from './work-limit';
 export { type Basis, Callers, delegationBytes } from './callers';
 export { type Renewal } from './expiry';
 export { FAILURE_MESSAGES } from './failures/catalogue';

@@ -22,7 +22,9 @@ const COST_MAX = {
 
 /** The part of a batch's limit for applications that one application may use, and one of its callers. */
 const APP_COST_MAX: Cost = { bytes: COST_MAX.batch.bytes / 2, steps: COST_MAX.batch.steps / 2 };
-const CALLER_COST_MAX: Cost = COST_MAX.account;
+export const CALLER_COST_MAX: Cost = COST_MAX.account;
+/** The calls of a burst that clients and members send before they know their cost. It is not part of the protocol. */
+export const FIRST_CALLS = 6;
 
 /** The size that is counted for a list item that is neither a string nor an object. */
 const NUMBER_BYTES = 8;

@@ -62,6 +62,12 @@ const signed = {
       results: z
         .array(specified<Result>('14.3', { revision: whole }).nullable())
         .describe('The result of each request. Null for a request that was not executed in this submission.'),
+      parallel_calls: z
+        .array(whole)
+        .optional()
+        .describe(
+          'For each request that ran a function of an application, how many such calls a client should have in flight. 0 for other requests. It is not signed.',
+        ),
       ...attested,
     }),
   ),

@@ -39,7 +39,7 @@ import { RefusedRequest } from '../ask-members';
 import { approveRequest } from '../changes/approvals';
 import { KeyCheck } from '../clients/key-check';
 import { isOfNewestEpoch, type KeyProof, verifyKeyProof } from './key-proof';
-import { Envelopes, type Nonces, noncesFrom, type SubmitOptions } from '../swarm/envelopes';
+import { Envelopes, type Nonces, noncesFrom, type Placed, type SubmitOptions } from '../swarm/envelopes';
 import { EpochConfirmer, type OwnEnvelope } from '../swarm/epoch-confirmer';
 import { now } from '../swarm/moment';
 import { EpochSurvey } from '../swarm/epoch-survey';
@@ -49,14 +49,16 @@ import type { Proofs } from '../swarm/proofs';
 import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
 import { afterTurn, unlessAborted } from '../swarm/waiting';
+import { AppWindows } from './app-windows';
 import { type Channel, callLimitsOf, type Outcome } from './channel';
 import { isDiskFull } from '../swarm/write-outcome';
 import { hedged } from './hedged';
 import { KeepAliveSender } from './keep-alive-sender';
 import { leftMs, Members, type CallLimits } from './members';
+import { attemptMinMs, noTimeLeft, remainingLimits } from './next-attempt';
 import { QuorumReader } from './quorum-reader';
 import { ReadQueue } from './read-queue';
-import { invalid, StateError, stateErrorOf, unknownOutcome } from './state-error';
+import { invalid, stateErrorOf, unknownOutcome } from './state-error';
 import type { KeyAnswer } from './types';
 
 /** The dependencies of a SignedChannel. `submitter` and `nonces` belong to the client's own key. */
@@ -70,7 +72,8 @@ export interface SignedParts {
 }
 
 /** The results of an envelope, or the failure that leaves its outcome unknown. */
-type EnvelopeOutcome = { readonly results: readonly (Result | null)[] } | { readonly doubt: unknown };
+type EnvelopeOutcome =
+  { readonly results: readonly (Result | null)[]; readonly advice: unknown } | { readonly doubt: unknown };
 
 /** The signature fields of a response, not verified yet. */
 interface Signed {
@@ -97,11 +100,6 @@ interface Lane {
  */
 const HARMLESS_MS = 10_000;
 /**
- * The remaining timeout of a retried request is rounded down to a multiple of this value. Retries then have equal
- * timeouts, which lets them share an envelope.
- */
-const LEFT_STEP_MS = 100;
-/**
  * A minimal read whose value is ignored. The client sends it to get a certificate, or to test whether members support
  * the shared state.
  */
@@ -127,6 +125,13 @@ function mayRepeatAlone({ op }: StateOperation): boolean {
   return onFullDisk !== 'refuse' && repeat !== 'never';
 }
 
+/** Returns a request's entry in `parallel_calls`. It is 0 for a request that has not run, and so has no known cost. */
+function adviceIn({ outcome, index }: Placed<EnvelopeOutcome>): unknown {
+  if ('doubt' in outcome) return 0;
+  if (Array.isArray(outcome.advice)) return outcome.advice[index];
+  return 'output' in (outcome.results[index] ?? {}) ? undefined : 0;
+}
+
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
 const reads = new WeakSet<Uint8Array>();
@@ -140,6 +145,7 @@ export class SignedChannel implements Channel {
   renewedDeadline = 0;
   private readonly swarmId: Digest;
   private readonly readQueue: ReadQueue;
+  private readonly appWindows = new AppWindows();
   private readonly keepAlives: KeepAliveSender;
   /** Absent for a key that was generated for this client alone. */
   private readonly keyCheck: KeyCheck | undefined;
@@ -242,8 +248,13 @@ export class SignedChannel implements Channel {
     // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
     else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.order(SMALLEST_READ, limits);
     let isAlone = operation.op !== 'put' && limits.startMs - this.diskFullAtMs < ALONE_AFTER_DISK_FULL_MS;
+    const place = this.appWindows.placeOf(operation, limits);
     for (let terms: SubmitOptions = merged(limits, { wait: true }); ;) {
-      const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms, isAlone);
+      const turn = place?.enter();
+      if (turn !== undefined) terms = { ...(await turn), wait: true };
+      const sending = envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms, isAlone);
+      if (place !== undefined) void sending.then(adviceIn, () => 0).then(place.leave);
+      const { outcome, index } = await sending;
       // A member with a full disk rejects a whole envelope if it contains one new write.
       const hadNoSpace = 'doubt' in outcome && isDiskFull(outcome.doubt);
       if (hadNoSpace) this.diskFullAtMs = performance.now();
@@ -263,12 +274,9 @@ export class SignedChannel implements Channel {
       if (result === null && !isReading) throw unknownOutcome(doubt);
       const isForgotten = doubt instanceof RefusedRequest && doubt.code === 'NONCE_USED';
       if ('doubt' in outcome && !isForgotten) throw doubt;
-      const timeoutMs = Math.floor(leftMs(limits) / LEFT_STEP_MS) * LEFT_STEP_MS;
-      if (timeoutMs <= 0)
-        throw result === null
-          ? doubt
-          : new StateError('ENVELOPE_FULL', 'the request timed out because its batches were filled by large responses');
-      terms = { ...terms, timeoutMs, startMs: performance.now() };
+      if (leftMs(limits) <= (isReading ? 0 : attemptMinMs(limits, performance.now() - terms.startMs)))
+        throw result === null ? doubt : noTimeLeft();
+      terms = { ...remainingLimits(limits), wait: true };
     }
   }
 
@@ -386,7 +394,7 @@ export class SignedChannel implements Channel {
         await unlessAborted(checked, options.signal);
         if (envelope !== first && results.some((result) => result !== null))
           this.renewedDeadline = envelope.summary.earliestDeadline;
-        return { results };
+        return { results, advice: response.parallel_calls };
       });
     try {
       return await submitter.deliver(first, terms, sendWithFailover);
