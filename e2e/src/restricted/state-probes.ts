@@ -97,6 +97,11 @@ export const STATE_PROBES: Readonly<Record<StateOperationName, Probe>> = {
 
   deploy_app: plain(() => [{ app: 'vault', code: '', callers: 'anybody', readers: 'anybody' }]),
   remove_app: plain(() => [{ app: 'vault' }]),
+  rollback_app: plain(() => [{ app: 'vault', version: 1, sha256: 'a'.repeat(64) }]),
+  pause_app: plain(() => [{ app: 'vault' }]),
+  resume_app: plain(() => [{ app: 'vault' }]),
+  restore_app: plain(() => [{ app: 'vault', digest: 'a'.repeat(64), keys: 0, bytes: 0 }]),
+  restore_app_page: plain(() => [{ app: 'vault', text: '' }]),
   call_app: revealing(() => ['read', 'fail'].map((name) => ({ app: 'vault', function: name }))),
   query_app: revealing(() => ['read', 'fail'].map((name) => ({ app: 'vault', function: name }))),
   get_app: revealing(() => [{ app: 'vault' }]),

@@ -1,4 +1,11 @@
-import { APP_BOUNDS, type AppClients, type DeployApp, type OperatorChange } from '@concordat/shared-state';
+import {
+  APP_BOUNDS,
+  type AppClients,
+  type AppSummary,
+  type DeployApp,
+  type OperatorChange,
+  type RollbackApp,
+} from '@concordat/shared-state';
 import { type ClientNames } from '@concordat/shared-state/display-names';
 import { cellText, sha256 } from '@concordat/tooling';
 import { sizeText } from '../arguments/size';
@@ -11,9 +18,28 @@ export type Deployment = Omit<DeployApp, 'op' | 'app'>;
 export const deployIn = (change: OperatorChange): DeployApp | undefined =>
   change.kind === 'state' && change.request.op === 'deploy_app' ? (change.request as unknown as DeployApp) : undefined;
 
+/** Returns the request of a change that rolls an application back. */
+export const rollbackIn = (change: OperatorChange): RollbackApp | undefined =>
+  change.kind === 'state' && change.request.op === 'rollback_app'
+    ? (change.request as unknown as RollbackApp)
+    : undefined;
+
+/** Returns a sentence to append to a command's result if the application does not run calls. */
+export function statusNote({ status }: AppSummary): string {
+  if (status === 'restoring') return ' It runs nothing until `concordat app restore` is complete.';
+  return status === 'paused' ? ' Its calls are paused until `concordat app resume`.' : '';
+}
+
 /** Describes a deployment for its reviewer. The hash is computed here, from the code that the reviewer signs. */
 export function deploymentFields(
-  { code, callers, readers = [], quota_bytes: quotaBytes = APP_BOUNDS.defaultQuotaBytes, sandbox }: Deployment,
+  {
+    code,
+    callers,
+    readers = [],
+    quota_bytes: quotaBytes = APP_BOUNDS.defaultQuotaBytes,
+    sandbox,
+    lone_pause: lonePause,
+  }: Deployment,
   names: ClientNames,
   clientsMax = Infinity,
 ): (readonly [name: string, value: string])[] {
@@ -28,6 +54,7 @@ export function deploymentFields(
     ['callers', listed(callers)],
     ['restricted readers', listed(readers)],
     ['quota', sizeText(quotaBytes)],
+    ['a pause needs', lonePause === true ? 'one operator' : "the operators' threshold"],
     ['sandbox', String(sandbox ?? 'unchanged, or the newest for a new application')],
   ];
 }

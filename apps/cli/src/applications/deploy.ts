@@ -7,8 +7,9 @@ import { namesIn } from '../clients/shown-names';
 import { type Session } from '../session';
 import { type OfflineOptions, withWrite } from '../state/connection';
 import { check } from '../state/user-input';
-import { type Deployment, deploymentFields } from './app-text';
+import { type Deployment, deploymentFields, statusNote } from './app-text';
 import { changedParts, existingApp, finishRemoval, sortedClients } from './deployed';
+import { functionChanges, functionFields } from './function-changes';
 import { checkModule, readModule } from './module-file';
 
 /** The options of `concordat app deploy`. */
@@ -16,6 +17,7 @@ export interface DeployOptions extends OfflineOptions {
   readonly callers?: readonly string[];
   readonly readers?: readonly string[];
   readonly quota?: number;
+  readonly lonePause?: boolean;
   readonly sandbox?: SandboxVersion;
 }
 
@@ -69,27 +71,50 @@ export async function deploy(name: string, file: string, options: DeployOptions,
     };
   });
   const sandbox = options.sandbox ?? defaultSandbox(before, hasVersions);
-  checkModule(file, code, sandbox);
+  const functions = functionChanges(before, checkModule(file, code, sandbox));
   const callers = sortedClients(givenCallers ?? before?.callers ?? firstCallers(name, session));
   const readers = sortedClients(givenReaders ?? before?.readers ?? []);
   const quotaBytes = options.quota ?? before?.quota_bytes ?? APP_BOUNDS.defaultQuotaBytes;
-  const deployment = { code, callers, readers, quota_bytes: quotaBytes, sandbox };
+  const lonePause = options.lonePause ?? before?.lone_pause ?? false;
+  const deployment = { code, callers, readers, quota_bytes: quotaBytes, lone_pause: lonePause, sandbox };
   // Protocol 4 has only version 1, and no field for it.
-  const terms = { callers, readers, quotaBytes, ...((hasVersions || sandbox > 1) && { sandbox }) };
-  const fields = renderFields(deploymentFields(deployment, names));
+  const terms = { callers, readers, quotaBytes, lonePause, ...((hasVersions || sandbox > 1) && { sandbox }) };
+  const fields = renderFields([...deploymentFields(deployment, names), ...functionFields(functions)]);
   const isUnchanged = before !== undefined && changedParts(before, deployment).length === 0;
   if (isUnchanged && options.out !== undefined)
     throw new CliError(EXIT.no, 'UNCHANGED', `${name} already has this code and these terms, so no file was written.`);
   if (!isUnchanged) checkRequestSize(deployment, options.genesis);
-  const { version, sha256 } = isUnchanged
+  const app = isUnchanged
     ? before
-    : await withWrite(options, session, ({ apps }) => apps.deploy(name, code, { ...terms, ...limits }), 'operator');
+    : await withWrite(
+        options,
+        session,
+        ({ apps }) => apps.deploy(name, code, { ...terms, ...limits }),
+        'operator',
+      ).catch((thrown: unknown) => {
+        // A change that is pending or in a file has no result that could list the functions.
+        if (thrown instanceof CliError && ['APPROVALS_PENDING', 'WRITTEN'].includes(thrown.code))
+          output.event({ event: 'functions', ...functions }, renderFields(functionFields(functions)));
+        throw thrown;
+      });
+  const { version, sha256 } = app;
   const headline = isUnchanged
     ? `Nothing changed: version ${version} of ${name} has this code and these terms.`
     : `Deployed version ${version} of ${name}.`;
   output.result(
-    { name, version, changed: !isUnchanged, sha256, callers, readers, quota_bytes: quotaBytes, sandbox },
-    () => `${headline}\n${fields}`,
+    {
+      name,
+      version,
+      changed: !isUnchanged,
+      sha256,
+      callers,
+      readers,
+      quota_bytes: quotaBytes,
+      sandbox,
+      lone_pause: lonePause,
+      functions,
+    },
+    () => `${headline}${statusNote(app)}\n${fields}`,
   );
   return EXIT.done;
 }

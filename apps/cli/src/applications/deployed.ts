@@ -57,6 +57,7 @@ export function changedParts(before: AppDetails, after: Deployment): string[] {
     callers: differ(before.callers, after.callers),
     readers: differ(before.readers, after.readers ?? []),
     quota: before.quota_bytes !== (after.quota_bytes ?? APP_BOUNDS.defaultQuotaBytes),
+    'who may pause': (before.lone_pause ?? false) !== (after.lone_pause ?? false),
     sandbox: after.sandbox !== undefined && after.sandbox !== (before.sandbox ?? 1),
   }).flatMap(([part, isChanged]) => (isChanged ? part : []));
 }

@@ -1,8 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { quickJsSandbox } from '@concordat/sandbox';
-import { APP_BOUNDS, failureMessage, isFailure, type SandboxVersion } from '@concordat/shared-state';
+import { APP_BOUNDS, type Failure, failureMessage, isFailure, type SandboxVersion } from '@concordat/shared-state';
 import { cellText, sha256, usageError } from '@concordat/tooling';
 import { readSource, sourceName } from '../state/user-input';
+import { type Functions } from './function-changes';
 
 /** Returns the next step for the usual reasons why a file is not an application. */
 function adviceFor(file: string, code: string): string {
@@ -12,13 +13,14 @@ function adviceFor(file: string, code: string): string {
   return /\brequire\(/.test(code) ? ' Bundle the module and its imports into one file first.' : '';
 }
 
-const inspect = (code: string, sandbox: SandboxVersion): object =>
+/** Evaluates a module as the members will. */
+export const inspect = (code: string, sandbox: SandboxVersion): Functions | Failure =>
   quickJsSandbox.inspect({ code, sha256: sha256(code), sandbox }).outcome;
 
-/** Evaluates a module as the members will. Throws a CliError if they would refuse it. */
-export function checkModule(file: string, code: string, sandbox: SandboxVersion): void {
+/** Returns the functions of a module. Throws a CliError if the members would refuse it. */
+export function checkModule(file: string, code: string, sandbox: SandboxVersion): Functions {
   const outcome = inspect(code, sandbox);
-  if (!isFailure(outcome)) return;
+  if (!isFailure(outcome)) return outcome;
   const advice =
     sandbox === 1 && !isFailure(inspect(code, 2))
       ? ' It loads in version 2 of the sandbox: pass --sandbox 2, which requires protocol 5.'

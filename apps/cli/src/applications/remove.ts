@@ -1,4 +1,3 @@
-import { appPrefix } from '@concordat/shared-state';
 import { EXIT, type ExitCode, usageError } from '@concordat/tooling';
 import { sizeText } from '../arguments/size';
 import { withApprover } from '../changes/approve-change';
@@ -22,7 +21,7 @@ export async function remove(name: string, options: RemoveOptions, session: Sess
   if (app !== undefined) {
     if (app.used_bytes > 0 && options.force !== true)
       throw usageError(
-        `removing ${name} permanently deletes its data (${sizeText(app.used_bytes)}): add --force to confirm. \`${session.target.commandLine('state', 'export', appPrefix(name))}\` prints a copy.`,
+        `removing ${name} permanently deletes its data (${sizeText(app.used_bytes)}): add --force to confirm. \`${session.target.commandLine('app', 'export', name)}\` prints a copy.`,
       );
     await withWrite(options, session, ({ apps }) => apps.remove(name, limits), 'operator');
   }

@@ -1,7 +1,7 @@
 import { appPrefix } from '@concordat/shared-state';
 import { EXIT, type ExitCode, renderFields, renderTable } from '@concordat/tooling';
 import { sizeText } from '../arguments/size';
-import { namesIn } from '../clients/shown-names';
+import { clientText, namesIn } from '../clients/shown-names';
 import { type Session } from '../session';
 import { type StateOptions, withRead } from '../state/connection';
 import { check } from '../state/user-input';
@@ -36,11 +36,14 @@ export function show(name: string, options: ShowOptions, session: Session): Prom
     const found = await swarm.apps.get(name, { timeoutMs: options.timeoutMs });
     const app = { ...found, sandbox: found.sandbox ?? 1 };
     if (options.code === true) return printCode(app.code, output);
-    const names = await namesIn(swarm, [app.callers, app.readers], output);
+    const names = await namesIn(swarm, [app.callers, app.readers, app.pause], output);
     output.result({ ...app, code: undefined }, () =>
       renderFields([
         ['application', name],
         ['version', app.version],
+        ['status', app.status],
+        ['paused', app.pause && `since revision ${app.pause.revision}, by ${clientText(app.pause.by, names)}`],
+        ['previous version', app.previous && `${app.previous.version}, with the code ${app.previous.sha256}`],
         ['calls', app.calls],
         ['queries', app.queries],
         ...deploymentFields(app, names),

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ApprovalOutcome, OperatorChange } from '@concordat/client';
 import { pendingMessage, type StateClient } from '@concordat/client/internal';
 import { DAY_MS } from '@concordat/protocol';
-import { EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { CliError, EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import type { ClientOutcomes } from '@concordat/shared-state';
 import { type Command } from 'commander';
 import { finishRemoval } from '../applications/deployed';
@@ -82,10 +82,17 @@ export function leftToFree(
   return next === null ? undefined : { id: String(change.request['id']), after: next };
 }
 
-/** Deletes the remaining data of the application that an applied change has removed. */
-export async function deleteRemovedData(swarm: StateClient, change: OperatorChange, timeoutMs: number): Promise<void> {
-  if (change.kind === 'state' && change.request.op === 'remove_app')
-    await finishRemoval(swarm, String(change.request['app']), { timeoutMs });
+/** Deletes the remaining data after an applied removal. Rejects with a CliError after a restore, which needs its file. */
+export async function finishAppChange(swarm: StateClient, change: OperatorChange, timeoutMs: number): Promise<void> {
+  if (change.kind !== 'state') return;
+  const app = String(change.request['app']);
+  if (change.request.op === 'remove_app') await finishRemoval(swarm, app, { timeoutMs });
+  if (change.request.op === 'restore_app')
+    throw new CliError(
+      EXIT.pending,
+      'NOT_FINISHED',
+      `the restore is approved, and ${app} runs nothing until its data is sent: run \`concordat app restore ${app} FILE\`.`,
+    );
 }
 
 /** Waits until an applied change is in effect. Throws a CliError with the exit code `pending` if it lacks approvals. */
@@ -110,7 +117,7 @@ export function approveChange(source: ChangeSource, options: ApprovalOptions, se
     const outcome = await swarm.changes.approve(change, { timeoutMs, lifeMs });
     const rest = leftToFree(change, outcome);
     if (rest !== undefined) await swarm.clients.free(rest.id, { after: rest.after, timeoutMs });
-    if (outcome.status === 'applied') await deleteRemovedData(swarm, change, timeoutMs);
+    if (outcome.status === 'applied') await finishAppChange(swarm, change, timeoutMs);
     return settle(swarm, outcome, options);
   });
 }

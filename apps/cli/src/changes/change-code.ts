@@ -1,7 +1,7 @@
 import { type OperatorChange } from '@concordat/shared-state';
 import { type ClientNames } from '@concordat/shared-state/display-names';
 import { type ExitCode, usageError } from '@concordat/tooling';
-import { deployIn, deploymentFields } from '../applications/app-text';
+import { deployIn, deploymentFields, rollbackIn } from '../applications/app-text';
 import { codeWarnings, printCode } from '../applications/code-text';
 import { type Output } from '../output/output';
 
@@ -14,6 +14,7 @@ export function codeFields(
   names: ClientNames,
   codeCommand: string,
 ): (readonly [name: string, value: string])[] {
+  if (change && rollbackIn(change)) return [['read the code', codeCommand]];
   const request = change && deployIn(change);
   if (request === undefined) return [];
   return [

@@ -19,10 +19,16 @@ const shareText = ({ op: _, party, ...limits }: SetShare): string =>
 
 function requestSummary(request: StateChange['request'], names: ClientNames): string {
   const { op, id, closed, default_shares: defaults, name, key, prefix, ticket, lease, scope, app, sha256 } = request;
-  // Only the audit log's record of a deployment has a hash.
+  // A deployment has a hash only in the audit log.
   const hash = sha256 === undefined ? '' : ` with the code ${cellText(sha256)}`;
   if (op === 'deploy_app') return `deploy the application ${cellText(app)}${hash}`;
   if (op === 'remove_app') return `remove the application ${cellText(app)}, and permanently delete its data`;
+  if (op === 'rollback_app')
+    return `roll the application ${cellText(app)} back to version ${cellText(request['version'])}${hash}`;
+  if (op === 'pause_app') return `pause the calls of the application ${cellText(app)}`;
+  if (op === 'resume_app') return `resume the calls of the application ${cellText(app)}`;
+  if (op === 'restore_app')
+    return `replace all data of the application ${cellText(app)} with ${cellText(request['keys'])} keys that have the digest ${cellText(request['digest'])}`;
   if (op === 'revoke_client') return `revoke the client ${clientText(String(id), names)} permanently`;
   if (op === 'replace_client_key')
     return `replace the key of ${clientText(String(id), names)} by the key ${cellText(key)}`;
@@ -80,19 +86,22 @@ export interface ChangeDetails {
   /** One phrase for each effect that the summary omits. */
   readonly effects: readonly string[];
   readonly warnings?: readonly string[];
+  /** The lines that compare the functions of an application's versions. */
+  readonly fields?: readonly (readonly [name: string, value: string])[];
 }
 
 /** Describes a pending change and its approvals. */
 export const pendingText = (
   { id, change, threshold, approvals, missing }: PendingChange,
   operators: readonly NamedKey[],
-  { names, effects, warnings = [] }: ChangeDetails,
+  { names, effects, warnings = [], fields = [] }: ChangeDetails,
   codeCommand: string,
 ): string =>
   renderFields([
     ['change', id],
     ['summary', summaryOf(change, operators, names)],
     ...codeFields(change, names, codeCommand),
+    ...fields,
     ...effects.map((effect) => ['effect', effect] as const),
     ...warnings.map((warning) => ['warning', warning] as const),
     ['operators needed', threshold],

@@ -2,7 +2,7 @@ import { CertificateError, parseExactly } from '@concordat/client';
 import { findJsonSyntaxError } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { cellText, usageError } from '@concordat/tooling';
-import { validationErrorOf } from './user-input';
+import { readSaved, sourceName, STANDARD_INPUT, validationErrorOf } from './user-input';
 
 /** A key and value to import. */
 export interface Pair {
@@ -10,8 +10,12 @@ export interface Pair {
   readonly value: string;
 }
 
+/** The first line that `concordat app export` writes. It reveals a truncated or altered file. */
+export type ExportHeader = Readonly<Record<'app' | 'revision' | 'keys' | 'sha256', unknown>>;
+
 /** The content of an import file. */
 export interface Imported {
+  readonly header?: ExportHeader;
   readonly pairs: readonly Pair[];
   /**
    * The number of skipped keys that were attached to a lease. They are skipped because they were meant to expire with
@@ -20,6 +24,8 @@ export interface Imported {
   readonly leased: number;
 }
 
+/** The maximum size of an import file. A larger file would not fit into one JavaScript string. */
+const FILE_BYTES_MAX = 500 * 1024 * 1024;
 /** The accepted fields: those that `export`, `list --json` and `get --json` print. */
 const FIELDS = new Set(['key', 'value', 'revision', 'created', 'version', 'lease']);
 /** The maximum JSON size of one transaction, unless a single pair is larger. */
@@ -59,6 +65,9 @@ function itemsIn(text: string, source: string): Located[] {
   });
 }
 
+const isHeader = (item: unknown): item is ExportHeader =>
+  typeof item === 'object' && item !== null && 'app' in item && 'sha256' in item;
+
 function entryIn([location, item]: Located): Pair & { readonly lease?: unknown } {
   if (typeof item !== 'object' || item === null || Array.isArray(item))
     throw usageError(`${location}: must be an object with "key" and "value".`);
@@ -77,7 +86,10 @@ function entryIn([location, item]: Located): Pair & { readonly lease?: unknown }
 export function readImport(text: string, source: string, prefix = ''): Imported {
   const values = new Map<string, string>();
   let leased = 0;
-  for (const located of itemsIn(text, source)) {
+  const items = itemsIn(text, source);
+  const first = items[0]?.[1];
+  const header = isHeader(first) ? first : undefined;
+  for (const located of items.slice(header === undefined ? 0 : 1)) {
     const { key, value, lease } = entryIn(located);
     if ((values.get(key) ?? value) !== value)
       throw usageError(`${located[0]}: the key ${key} appeared earlier with a different value.`);
@@ -85,7 +97,13 @@ export function readImport(text: string, source: string, prefix = ''): Imported 
     if ((lease ?? 0) === 0) values.set(key, value);
     else leased++;
   }
-  return { pairs: [...values].map(([key, value]) => ({ key, value })), leased };
+  return { pairs: [...values].map(([key, value]) => ({ key, value })), leased, ...(header && { header }) };
+}
+
+/** Applies `readImport` to a file, or to standard input. */
+export async function readImportFile(file: string, prefix: string): Promise<Imported> {
+  if (file === STANDARD_INPUT && process.stdin.isTTY) throw usageError('standard input is a terminal: specify a file.');
+  return readImport(await readSaved(file, FILE_BYTES_MAX), sourceName(file), prefix);
 }
 
 /** Splits pairs into groups that each fit into one transaction. */

@@ -48,6 +48,11 @@ export async function atOneRevision({ page, changes }: Listing): Promise<Omit<Pa
     }
     known = changed.revision;
   }
-  const sorted = [...entries.values()].map((entry) => [Buffer.from(entry.key), entry] as const);
-  return { revision, entries: sorted.sort(([a], [b]) => a.compare(b)).map(([, entry]) => entry) };
+  return { revision, entries: sortedByKey([...entries.values()]) };
+}
+
+/** Sorts items as members do, by their keys' UTF-8 bytes. */
+export function sortedByKey<Item extends Pick<Entry, 'key'>>(items: readonly Item[]): Item[] {
+  const withBytes = items.map((item) => [Buffer.from(item.key), item] as const);
+  return withBytes.sort(([a], [b]) => a.compare(b)).map(([, item]) => item);
 }

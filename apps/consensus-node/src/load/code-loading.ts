@@ -4,11 +4,11 @@ const EXPECTED_MS = 1_000;
 /** A member sees an honest deployment when it is relayed and when it is proposed, and both may be repeated once. */
 const RENEWALS_MAX = 4;
 const DEPLOYMENTS_MAX = 1_024;
-/** Both a deployment and its approvals contain this text. A search for it avoids parsing every request. */
-const DEPLOY_OPERATION = Buffer.from('"deploy_app"');
+/** Both a deployment and its approvals contain one of these texts. A search avoids parsing every request. */
+const DEPLOY_OPERATIONS = [Buffer.from('"deploy_app"'), Buffer.from('"rollback_app"')];
 
 const mentionsDeployment = ({ bytes }: Envelope): boolean =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(DEPLOY_OPERATION);
+  DEPLOY_OPERATIONS.some((text) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(text));
 
 /**
  * Predicts when members load QuickJS or a new module, and send no heartbeats meanwhile (Spec §4.6). The prediction only

@@ -25,6 +25,10 @@ const REQUEST_TITLES = new Map([
   ['set_access', 'Change the rules for clients'],
   ['deploy_app', 'Deploy or upgrade an application'],
   ['remove_app', 'Remove an application and its data'],
+  ['rollback_app', "Deploy an application's previous version"],
+  ['pause_app', 'Pause an application'],
+  ['resume_app', 'Resume an application'],
+  ['restore_app', "Replace an application's data with an export"],
 ]);
 
 /** Returns the heading of a change. It contains no text that the change's author chose. */

@@ -25,8 +25,8 @@ describe("the dashboard's display of approval tickets", () => {
     [ruleText(2), 'approvals with a total weight of 2'],
     [leftText(301_000, 1_000), '5 min left'],
     [leftText(1_000, 1_000), 'expired'],
-    [haltText(halt), 'Everything is halted by aaaaaaaaaa, since revision 9'],
-    [haltText({ ...halt, by: '' }), 'Everything is halted by the succession, since revision 9'],
+    [haltText(halt), 'Every ticket is halted by aaaaaaaaaa, since revision 9'],
+    [haltText({ ...halt, by: '' }), 'Every ticket is halted by the succession, since revision 9'],
     [
       haltText({ ...halt, scope: 'kind', name: 'pay', by: '' }),
       'The kind pay is halted by its policy, since revision 9',

@@ -56,7 +56,7 @@ export function budgetShare(
 }
 
 export function haltText({ scope, name, by, revision }: Halt, names?: ClientNames): string {
-  const what = scope === 'all' ? 'Everything' : `The ${scope} ${scope === 'agent' ? (names?.[name] ?? name) : name}`;
+  const what = scope === 'all' ? 'Every ticket' : `The ${scope} ${scope === 'agent' ? (names?.[name] ?? name) : name}`;
   const automatic = scope === 'all' ? 'the succession' : 'its policy';
   return visible(`${what} is halted by ${by === '' ? automatic : ownerText(by, names)}, since revision ${revision}`);
 }

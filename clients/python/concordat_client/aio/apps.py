@@ -32,6 +32,9 @@ class AsyncApps:
         self._blocking = blocking
 
     deploy = awaitable(Apps.deploy)
+    rollback = awaitable(Apps.rollback)
+    pause = awaitable(Apps.pause)
+    resume = awaitable(Apps.resume)
     remove = awaitable(Apps.remove)
     list = awaitable(Apps.list)
     get = awaitable(Apps.get)

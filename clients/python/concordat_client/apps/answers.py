@@ -16,14 +16,21 @@ class AppSummary(_OptionalSummary):
     """
 
     name: str
-    status: Literal["active", "removed"]
+    status: Literal["active", "paused", "restoring", "removed"]
     version: int
     sha256: str
     quota_bytes: int
     used_bytes: int
 
 
-class AppDetails(AppSummary):
+class _RepairDetails(TypedDict, total=False):
+    lone_pause: bool
+    previous: dict[str, Any]
+    pause: dict[str, Any]
+    restore: dict[str, Any]
+
+
+class AppDetails(AppSummary, _RepairDetails):
     """An application with its code, functions and permissions. `created` is the revision of its first deployment."""
 
     created: int

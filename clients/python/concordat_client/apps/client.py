@@ -11,6 +11,8 @@ from ..state.session import Session
 from .answers import AppDetails, AppSummary
 from .requests import checked_name, run
 
+REPAIRS_PROTOCOL = 5
+
 
 class Apps:
     """The deployed applications. They need protocol 4, and the writes need `genesis` and an operator's `key`.
@@ -30,6 +32,7 @@ class Apps:
         readers: Literal["anybody"] | Sequence[str] | None = None,
         quota_bytes: int | None = None,
         sandbox: Literal[1, 2] | None = None,
+        lone_pause: bool = False,
         timeout: float = TIMEOUT_SECONDS,
     ) -> AppSummary:
         """Deploys the text of one ES module, or replaces an application's code and all its terms. Its data stays.
@@ -37,10 +40,29 @@ class Apps:
         `callers` are the ids of the clients that may run calls. `readers` are the restricted clients that may read
         the data, by default none. `quota_bytes` limits the data, by default to 16 MiB. `sandbox` is the version of
         the sandbox, and needs protocol 5. By default it stays, and a new application gets version 2.
+        `lone_pause` lets one operator pause the application alone, and needs protocol 5.
         """
         terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes, "sandbox": sandbox}
+        if lone_pause is not False:
+            return self._repair("deploy_app", name, timeout, code=code, lone_pause=lone_pause, **terms)
         result = run(self._session(), "deploy_app", timeout, app=checked_name("app", name), code=code, **terms)
         return cast(AppSummary, result["app"])
+
+    def rollback(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppSummary:
+        """Deploys the previous code again, in its version of the sandbox. The terms and the data stay.
+
+        Raises StateError CONFLICT if there is no previous code, as after a rollback. Needs protocol 5.
+        """
+        previous = self._repair("get_app", name, timeout, previous=True)
+        return self._repair("rollback_app", name, timeout, version=previous["version"], sha256=previous["sha256"])
+
+    def pause(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppSummary:
+        """Makes calls fail with HALTED. One operator suffices if the terms have `lone_pause`. Needs protocol 5."""
+        return self._repair("pause_app", name, timeout)
+
+    def resume(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppSummary:
+        """Ends a pause. Needs protocol 5."""
+        return self._repair("resume_app", name, timeout)
 
     def remove(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> None:
         """Removes an application, and deletes its data in steps of 1000 keys. `timeout` applies to each step.
@@ -60,3 +82,8 @@ class Apps:
     def get(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppDetails:
         """Returns an application with its code and permissions. Raises StateError UNKNOWN_APP."""
         return cast(AppDetails, run(self._session(), "get_app", timeout, app=checked_name("app", name))["app"])
+
+    def _repair(self, op: str, name: str, timeout: float, /, **fields: object) -> AppSummary:
+        app = checked_name("app", name)
+        self._session().require_protocol(REPAIRS_PROTOCOL, "rollbacks and pauses of applications", timeout)
+        return cast(AppSummary, run(self._session(), op, timeout, app=app, **fields)["app"])

@@ -64,7 +64,8 @@ def approve_request(
     if outcome["status"] == "applied":
         return {"revision": outcome["revision"], **outcome["result"]}
     # An operator expects a halt to take effect at once, so explain why this one did not.
-    reason = f"nothing is halted yet, because {failure_message(refused)}; " if request["op"] == "halt" else ""
+    effect = {"halt": "halted", "pause_app": "paused"}.get(request["op"])
+    reason = f"nothing is {effect} yet, because {failure_message(refused)}; " if effect else ""
     raise StateError(202, "APPROVALS_PENDING", reason + _pending_message(outcome), {"progress": outcome})
 
 

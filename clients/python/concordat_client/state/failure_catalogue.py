@@ -93,10 +93,27 @@ FAILURE_MESSAGES = {
         ),
         "not_guard": "{node_id} is not a guard in the member table",
         "no_member_table": "this state machine runs without a member table that it can change",
+        "app_not_paused": "the application '{app}' is not paused",
+        "pause_is_newer": (
+            "the application '{app}' was paused after the approval was prepared: find out why, and approve again"
+        ),
         "no_such_halt": "there is no such halt to resume",
         "halt_is_newer": "the halt began after the approval was prepared: read its reason, and approve again",
     },
     "CONFLICT": {
+        "no_previous_version": (
+            "the application '{app}' has no previous version, because it was already rolled back or its "
+            "code has not changed in protocol 5: deploy the file of the version that you need"
+        ),
+        "previous_version_differs": (
+            "the previous version of the application '{app}' is now version {version}, with the code "
+            "{sha256}: check whether you still need a rollback"
+        ),
+        "unexpected_restore_page": "the application '{app}' is not waiting for this page of a restore",
+        "invalid_restore_page": (
+            "the approved data of the application '{app}' is malformed, or does not have the approved "
+            "size: restore a valid export"
+        ),
         "app_being_removed": "the keys of the removed application '{app}' are still being deleted: try again",
         "app_keys_exist": "keys with the prefix '{prefix}' already exist: delete them, or choose another name",
         "key_absent": "the key '{key}' does not exist, but the request expects it to exist with a specific revision",
@@ -138,7 +155,17 @@ FAILURE_MESSAGES = {
         ),
     },
     "HALTED": {
-        "all_halted": "everything is halted until an operator resumes it (the halt began at revision {revision}){note}",
+        "app_paused": (
+            "the application '{app}' is paused, and runs no calls until the operators resume it (the "
+            "pause began at revision {revision})"
+        ),
+        "app_restoring": (
+            "the data of the application '{app}' is being restored: try again when an operator has "
+            "completed `concordat app restore`"
+        ),
+        "all_halted": (
+            "all tickets are halted until an operator resumes them (the halt began at revision {revision}){note}"
+        ),
         "scope_halted": (
             "tickets are halted for the {scope} '{name}' until an operator resumes them (the halt began "
             "at revision {revision}){note}"
@@ -272,6 +299,10 @@ FAILURE_MESSAGES = {
         "not_client": "{field}: must be a client id, or party/name",
     },
     "KEY_REUSED": {
+        "idempotency_key_used": (
+            "this idempotency key belongs to an earlier call with another function or input: for a new "
+            "call, choose a new key"
+        ),
         "ticket_key_used": (
             "this ticket key already belongs to ticket {ticket}, which has different arguments or a "
             "different cost: for a new action, choose a new ticket key (--once on the command line)"
@@ -419,6 +450,20 @@ FAILURE_MESSAGES = {
         "approval_cancelled": "the approval was withdrawn, or its change failed: prepare and sign it again",
     },
     "STATE_FULL": {
+        "restore_exceeds_quota": (
+            "the data needs {bytes} bytes, but the quota of the application '{app}' is {max}: deploy it "
+            "with a larger quota first"
+        ),
+        "app_idempotency_quota_reached": (
+            "this caller's results for idempotency keys may use at most {max} bytes in this "
+            "application: wait until older keys expire, call without an idempotency key, or ask the "
+            "operators to deploy it with a higher quota"
+        ),
+        "swarm_idempotency_quota_reached": (
+            "this caller's results for idempotency keys may use at most {max} bytes in all "
+            "applications: wait until older keys expire, call without an idempotency key, or ask the "
+            "operators to raise the swarm's limit 'bytes'"
+        ),
         "app_quota_reached": (
             "the application '{app}' may store at most {max} bytes: delete data, or ask the operators "
             "to deploy it with a higher quota"
@@ -458,6 +503,14 @@ FAILURE_MESSAGES = {
         ),
     },
     "THRESHOLD_REQUIRED": {
+        "no_lone_pause": (
+            "the terms of the application '{app}' do not let one operator pause it: {threshold} "
+            "operators must approve it as a change"
+        ),
+        "pause_cooldown": (
+            "a pause by this operator was resumed, so the operator may not pause alone for another "
+            "{minutes} min: {threshold} operators must approve it as a change"
+        ),
         "lone_operator": "this request needs operator rights: {threshold} operators must approve it as a change",
         "halt_cooldown": (
             "a halt by this operator was resumed, so the operator may not halt alone for another "

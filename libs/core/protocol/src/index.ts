@@ -119,6 +119,7 @@ export {
   hasKeepAlive,
   hasKeyRecords,
   hasSandboxVersions,
+  hasAppRepairs,
   hasEarlyRefusals,
   hasKeyReplacement,
   hasAccessHistory,

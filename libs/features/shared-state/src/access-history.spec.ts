@@ -1,4 +1,4 @@
-import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
+import { toBase64Url, toHex, utf8Bytes, ZERO_DIGEST } from '@concordat/protocol';
 import { replacementBytes } from './clients/client-record';
 import type { WatchQuestion } from './history';
 import { operationNames } from './operations/table';
@@ -20,6 +20,7 @@ function recordsOf(bench: ClientBench, act: () => unknown, question: Partial<Wat
 
 it('the history records every audited operation once, with its caller', () => {
   const bench = new ClientBench();
+  bench.run('operator', { op: 'deploy_app', app: 'a', code: 'first', callers: 'anybody' });
   const requests: [string, StateRequest][] = [
     ['n0', admissionOf('n0', 'alice')],
     ['operator', { op: 'replace_client_key', id, key: toBase64Url(keyOf('next')), proof }],
@@ -37,6 +38,10 @@ it('the history records every audited operation once, with its caller', () => {
     ['operator', { op: 'halt', scope: 'all' }],
     ['operator', { op: 'resume', scope: 'all' }],
     ['operator', { op: 'deploy_app', app: 'a', code: '{}', callers: 'anybody' }],
+    ['operator', { op: 'rollback_app', app: 'a', version: 1, sha256: toHex(basisIn(5).hash(utf8Bytes('first'))) }],
+    ['operator', { op: 'pause_app', app: 'a' }],
+    ['operator', { op: 'resume_app', app: 'a' }],
+    ['operator', { op: 'restore_app', app: 'a', digest: ZERO_DIGEST, keys: 0, bytes: 0 }],
     ['operator', { op: 'remove_app', app: 'a' }],
   ];
   for (const [name, request] of requests) {

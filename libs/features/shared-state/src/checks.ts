@@ -40,6 +40,16 @@ export function invalidField(problem: Problem | undefined): Failure | undefined 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
+export function isJson(json: string): boolean {
+  try {
+    JSON.parse(json);
+    return true;
+  } catch (error) {
+    if (error instanceof SyntaxError) return false;
+    throw error;
+  }
+}
+
 export const integer =
   (min: number, max = Number.MAX_SAFE_INTEGER): Check =>
   (value) =>

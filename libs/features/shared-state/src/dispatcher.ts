@@ -121,6 +121,11 @@ export class Dispatcher {
         return clients.run(caller, request, time);
       case 'deploy_app':
       case 'remove_app':
+      case 'rollback_app':
+      case 'pause_app':
+      case 'resume_app':
+      case 'restore_app':
+      case 'restore_app_page':
       case 'call_app':
       case 'query_app':
       case 'get_app':

@@ -199,6 +199,7 @@ export {
 } from './passkeys/types';
 export { approverWithKey, belongsTo, keysOf } from './tickets/approver-keys';
 export { recordedChange, recordedRequest } from './applications/recorded-request';
+export { type AppEntry, isAppEntry, planRestore, type RestorePlan } from './applications/restore-pages';
 export {
   type AppIdentity,
   type AppResult,
@@ -229,5 +230,7 @@ export {
   type AppSummary,
   type DeployApp,
   FUNCTION_NAME,
+  type RestorePage,
+  type RollbackApp,
   type SandboxVersion,
 } from './applications/types';

@@ -58,8 +58,8 @@ export const PLAIN_MESSAGES: Readonly<
     ],
     ['the agent (\\S+) is halted', "the agent '$1' is halted, so it may not vote until an operator resumes it"],
     [
-      '(everything|the \\S+ \\S+) is halted since revision (\\d+)(: .*|)',
-      '$1 is halted until an operator resumes it (the halt began at revision $2)$3',
+      'everything is halted since revision (\\d+)(: .*|)',
+      'all tickets are halted until an operator resumes them (the halt began at revision $1)$2',
     ],
   ],
   HAS_VOTED: [

@@ -1,6 +1,7 @@
 import type { Version } from '@concordat/page-tree';
 import {
   hasAdmittedClients,
+  hasAppRepairs,
   hasEarlyRefusals,
   hasFailureReasons,
   hasKeyRecords,
@@ -119,6 +120,8 @@ export class SharedState implements StateView {
     this.scopes = new Scopes({ ...parts, policies, clients });
     const effects = new ChangeEffects({
       halts,
+      apps,
+      canRepairApps: () => hasAppRepairs(this.basis.committee.table),
       table: () => this.basis.tableAccess,
       canReplaceKeys: () => hasKeyRecords(this.basis.committee.table),
       withClientIds: (request) => this.clients.withClientIds(request),
@@ -127,7 +130,7 @@ export class SharedState implements StateView {
       execute: (request, time) => this.runApproved(request, time),
     });
     this.operatorChanges = new ChangeHandler({ ...parts, basis, signers, effects });
-    this.loneOperators = new LoneOperators(store, halts, signers);
+    this.loneOperators = new LoneOperators(store, halts, apps, signers);
     const { leaseEnding, scopes, operatorChanges } = this;
     const handlers = { keys, locks, leaseEnding, tickets, clients, applications, operatorChanges };
     const accessHistory = new AccessHistory(parts.history, () => this.basis);
@@ -392,6 +395,7 @@ export class SharedState implements StateView {
 
   private runApproved(request: OperatorRequest, time: number): object {
     const halt = request.op === 'resume' ? this.tickets.halts.get(request) : undefined;
+    if (request.op === 'resume_app') this.loneOperators.beforeAppResumes(request.app, time);
     const outcome = this.dispatcher.run(THE_OPERATORS, request, time);
     if (halt !== undefined && !isFailure(outcome)) this.loneOperators.onResumed(halt.by, time);
     return outcome;

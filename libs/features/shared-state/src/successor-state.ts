@@ -45,10 +45,12 @@ const INHERITED: readonly Space[] = [
   'keyRecord',
   'recordExpiry',
 ];
+const APP_REPAIRS = [SPACES.previousCode, SPACES.applicationPause, SPACES.applicationRestore];
 /** The inherited key spaces that count towards no limit. */
 const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
   SPACES.account,
   SPACES.accessRules,
+  ...APP_REPAIRS,
   SPACES.application,
   SPACES.applicationUsage,
   SPACES.retention,
@@ -71,7 +73,7 @@ export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pa
 
 /** Returns true if a state has key or idempotency records, replaced keys or rules that need protocol 5. */
 export function hasProtocol5Data(hash: Hash, pages: Version | undefined): boolean {
-  if ([SPACES.retention, SPACES.clientKey].some((space) => hasEntries(pages, space))) return true;
+  if ([...APP_REPAIRS, SPACES.retention, SPACES.clientKey].some((space) => hasEntries(pages, space))) return true;
   const { large_quotas: hasLargeQuotas, owners_by_party: isByParty } = new Rules(new Store(hash, pages)).terms;
   return (hasLargeQuotas ?? isByParty) !== undefined;
 }

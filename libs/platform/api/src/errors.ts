@@ -84,7 +84,10 @@ export const ERRORS = {
     409,
     'The key does not have the expected revision (see `details.entry`), or the lock exists with a different number of permits.',
   ],
-  HALTED: [409, 'An operator or a policy has halted tickets of this kind, tickets of this agent, or all tickets.'],
+  HALTED: [
+    409,
+    'The tickets of this kind, of this agent, or all tickets are halted, or the application is paused or being restored.',
+  ],
   HAS_VOTED: [409, 'This voter has already voted.'],
   HEAD_REFUSED: [409, 'The members would currently reject the submitted head (size and Merkle root) of the audit log.'],
   KEY_REUSED: [

@@ -2,7 +2,8 @@ import type { ChangeList, OperatorChange, PendingChange } from '@concordat/clien
 import type { StateClient } from '@concordat/client/internal';
 import { CliError, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, type Command } from 'commander';
-import { deployIn, deploymentFields } from '../../applications/app-text';
+import { deployIn, deploymentFields, rollbackIn } from '../../applications/app-text';
+import { printCode } from '../../applications/code-text';
 import {
   approvalOptions,
   approveChange,
@@ -14,6 +15,7 @@ import { CLIENTS_SHOWN_MAX, printCodeOf } from '../../changes/change-code';
 import { detailsOf } from '../../changes/change-details';
 import { createChangeFile } from '../../changes/change-file';
 import { appliedText, fullText, pendingText, summaryOf } from '../../changes/change-text';
+import { codeOfRollback, reviewCode } from '../../changes/code-review';
 import { namesIn } from '../../clients/shown-names';
 import { type Session } from '../../session';
 import { operatorOptions, stateOptions, type StateOptions, withRead } from '../../state/connection';
@@ -76,7 +78,10 @@ function describe(
       pendingText(
         each,
         operators,
-        await detailsOf(swarm, each, { genesis, timeoutMs }),
+        {
+          ...(await detailsOf(swarm, each, { genesis, timeoutMs })),
+          ...(await reviewCode(swarm, each.change, { timeoutMs })),
+        },
         target.commandLine('change', 'show', each.id, '--code'),
       ),
     ),
@@ -101,14 +106,18 @@ function show(id: string, options: ShowOptions, session: Session): Promise<ExitC
       swarm.changes.list(limits),
     ]);
     if (pending === null && applied === null) throw unknownChange(id);
+    const rollback = pending && rollbackIn(pending.change);
+    if (options.code === true && rollback)
+      return printCode(await codeOfRollback(swarm, rollback, limits), session.output);
     if (options.code === true) return printCodeOf(pending?.change, session.output);
+    const review = pending && session.output.json ? await reviewCode(swarm, pending.change, limits) : undefined;
     const texts = [
       ...(pending === null
         ? []
         : [...(await describe(swarm, { changes: [pending], operators }, options, session)), fullText(pending.change)]),
       ...(applied === null ? [] : [appliedText(applied)]),
     ];
-    session.output.result({ pending, applied }, () => texts.join('\n'));
+    session.output.result({ pending, applied, functions: review?.functions }, () => texts.join('\n'));
     return EXIT.done;
   });
 }
@@ -119,19 +128,28 @@ async function pendingChange({ changes }: StateClient, id: string, timeoutMs: nu
   throw applied === null ? unknownChange(id) : new CliError(EXIT.done, 'ALREADY_APPLIED', `${appliedText(applied)}.`);
 }
 
-/** Prints the code's hash and the terms that an operator is approving. */
-async function announceDeployment(swarm: StateClient, change: OperatorChange, { output }: Session): Promise<void> {
+/** Prints the code's hash, the terms and the functions that an operator is approving. */
+async function announceDeployment(
+  swarm: StateClient,
+  change: OperatorChange,
+  timeoutMs: number,
+  { output }: Session,
+): Promise<void> {
+  const { functions, fields } = await reviewCode(swarm, change, { timeoutMs });
+  if (fields.length === 0) return;
   const request = deployIn(change);
-  if (request === undefined || output.json) return;
-  const fields = deploymentFields(request, await namesIn(swarm, request, output), CLIENTS_SHOWN_MAX);
-  output.surroundings.err(`${renderFields([['approving', summaryOf(change, [])], ...fields])}\n`);
+  const terms = request ? deploymentFields(request, await namesIn(swarm, request, output), CLIENTS_SHOWN_MAX) : [];
+  output.event(
+    { event: 'functions', ...functions },
+    renderFields([['approving', summaryOf(change, [])], ...terms, ...fields]),
+  );
 }
 
 async function approve(id: string, options: ApprovalOptions, session: Session): Promise<ExitCode> {
   const applied = await approveChange(
     async (swarm) => {
       const { change } = await pendingChange(swarm, id, options.timeoutMs);
-      await announceDeployment(swarm, change, session);
+      await announceDeployment(swarm, change, options.timeoutMs, session);
       return change;
     },
     options,

@@ -22,14 +22,10 @@ import {
   type ExitCode,
 } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
+import { rollbackIn } from '../../applications/app-text';
+import { printCode } from '../../applications/code-text';
 import { time } from '../../arguments/time';
-import {
-  deleteRemovedData,
-  leftToFree,
-  printApplied,
-  settle,
-  type ApprovalOptions,
-} from '../../changes/approve-change';
+import { finishAppChange, leftToFree, printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
 import { codeFields, printCodeOf } from '../../changes/change-code';
 import {
   readChangeFile,
@@ -39,10 +35,11 @@ import {
   type UnsignedRequest,
 } from '../../changes/change-file';
 import { appliedText, fullText, summaryOf, timeText } from '../../changes/change-text';
+import { codeOfRollback, reviewCodeOffline } from '../../changes/code-review';
 import { genesisOption } from '../../discovery/parts';
 import { type Session } from '../../session';
 import { operatorKeyFile, readKeyFor } from '../../state/client-key';
-import { operatorKeyOption, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import { operatorKeyOption, stateOptions, type StateOptions, withRead, withSwarm } from '../../state/connection';
 
 interface SignOptions extends Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 'memberKey'> {
   readonly logTime?: number;
@@ -83,30 +80,44 @@ export function registerOffline(change: Command, session: Session): void {
 const idOf = (swarm: SwarmIdentity, request: UnsignedRequest): string =>
   request.op === 'approve_change' ? changeId(swarm, request.change) : request.id;
 
-function printFile(file: string, { request, signatures }: ChangeFile, genesisFile: string, session: Session): ExitCode {
+async function printFile(
+  file: string,
+  { request, signatures }: ChangeFile,
+  genesisFile: string,
+  session: Session,
+): Promise<ExitCode> {
   const genesis = readGenesisFile(genesisFile);
   const id = idOf(swarmOf(genesisFile), request);
   const approval = request.op === 'approve_change' ? request : undefined;
+  const review = await reviewCodeOffline(approval?.change);
   const fields = renderFields([
     ['swarm', genesis.swarm],
     [approval === undefined ? 'withdrawal of' : 'approval of', id],
     ['summary', approval && summaryOf(approval.change, namedOperators(genesis.table))],
     ...codeFields(approval?.change, {}, commandLine('change', 'show', file, '--code', '--genesis', genesisFile)),
+    ...review.fields,
     ['expires', approval && timeText(approval.expires_at)],
     ['revision', request.revision],
     ['signatures', signatures.length],
   ]);
-  session.output.result({ id, request, signatures }, () =>
+  session.output.result({ id, request, signatures, functions: review.functions }, () =>
     approval === undefined ? fields : `${fields}\n${fullText(approval.change)}`,
   );
   return EXIT.done;
 }
 
-/** Prints a change file in full, or the code that it deploys. */
-export function showFile(file: string, { genesis, code }: ShowOptions, session: Session): ExitCode {
+/** Prints a change file in full, or the code that it deploys. Only the swarm has the code of a rollback. */
+export async function showFile(file: string, options: ShowOptions, session: Session): Promise<ExitCode> {
+  const { genesis, code, timeoutMs } = options;
   const content = readChangeFile(file, swarmOf(genesis));
   if (code !== true) return printFile(file, content, genesis, session);
-  return printCodeOf(content.request.op === 'approve_change' ? content.request.change : undefined, session.output);
+  const change = content.request.op === 'approve_change' ? content.request.change : undefined;
+  const rollback = change && rollbackIn(change);
+  if (rollback === undefined) return printCodeOf(change, session.output);
+  return printCode(
+    await withRead(options, session, (swarm) => codeOfRollback(swarm, rollback, { timeoutMs })),
+    session.output,
+  );
 }
 
 /** Members reject an approval whose expiry is too distant, but its holder could wait until they accept it. */
@@ -118,7 +129,7 @@ function checkExpiry(file: string, expiresAt: number, logTime = 0): void {
   );
 }
 
-function sign(file: string, options: SignOptions, session: Session): ExitCode {
+function sign(file: string, options: SignOptions, session: Session): Promise<ExitCode> {
   const swarm = swarmOf(options.genesis);
   const { request, signatures } = readChangeFile(file, swarm);
   if (request.op === 'approve_change') checkExpiry(file, request.expires_at, options.logTime);
@@ -185,7 +196,7 @@ function submit(file: string, options: StateOptions, session: Session): Promise<
         'NOT_FINISHED',
         `the change is applied, but the client is not completely freed: one operator must continue with \`concordat client free --after=${rest.after} -- ${rest.id}\`.`,
       );
-    if (outcome.status === 'applied') await deleteRemovedData(swarm, request.change, timeoutMs);
+    if (outcome.status === 'applied') await finishAppChange(swarm, request.change, timeoutMs);
     return printApplied(await settle(swarm, outcome, options), {}, session);
   });
 }

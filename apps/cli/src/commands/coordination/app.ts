@@ -10,6 +10,7 @@ import { size, sizeText } from '../../arguments/size';
 import { CLIENT_FORMS } from '../../clients/client-arguments';
 import { type Session } from '../../session';
 import { keyOption, operatorOptions, stateOptions, type StateOptions } from '../../state/connection';
+import { registerRepairs } from './app-repairs';
 
 const NAME = 'name of the application';
 const DEPLOY_HELP = `\n<clients> is "anybody", "none", or a list with commas. A client is ${CLIENT_FORMS}.\nAn upgrade keeps the data, and the callers, readers, quota and sandbox that you omit. A list replaces the earlier list.`;
@@ -20,6 +21,7 @@ export function registerApp(program: Command, session: Session): void {
     .command('app')
     .description('Deploy and call applications: JavaScript modules that every member runs. Requires protocol 4.');
   registerChanges(app, session);
+  registerRepairs(app, session);
   for (const [kind, description] of [
     ['call', 'Run a function that may change the data, and print its result as JSON. Exits with 1 if it throws.'],
     ['query', 'Run a function that only reads the data, and print its result as JSON. Exits with 1 if it throws.'],
@@ -65,6 +67,8 @@ function registerChanges(app: Command, session: Session): void {
     .option('--readers <clients>', 'restricted clients that may query, read and watch (default: none)', repeated)
     .option('--quota <size>', `maximum size of the data (default: ${sizeText(APP_BOUNDS.defaultQuotaBytes)})`, size)
     .option('--sandbox <version>', 'version of the globals and limits (default from protocol 5 on: 2)', integer(1, 2))
+    .option('--lone-pause', 'let one operator pause the application alone; requires protocol 5')
+    .option('--no-lone-pause', "require the operators' threshold for a pause (default for a new application)")
     .addHelpText('after', DEPLOY_HELP);
   operatorOptions(keyOption(deploy)).action(
     session.action(async (name: string, file: string, options: DeployOptions) =>

@@ -1,14 +1,12 @@
-import { createWriteStream } from 'node:fs';
-import { pipeline } from 'node:stream/promises';
 import { type StateClient } from '@concordat/client/internal';
-import { CliError, EXIT, messageOf, systemCode, usageError, type ExitCode } from '@concordat/tooling';
+import { CliError, EXIT, messageOf, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { type Session } from '../../session';
 import type { ExportedKeys } from '../../snapshot/snapshot-keys';
 import { toCliError, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
-import { check, readSaved, sourceName, STANDARD_INPUT } from '../../state/user-input';
-import { groupsOf, type Pair, readImport } from '../../state/import-file';
-import { atOneRevision } from '../../state/listing';
+import { check, STANDARD_INPUT } from '../../state/user-input';
+import { groupsOf, type Pair, readImportFile } from '../../state/import-file';
+import { currentKeys, writeExport } from '../../state/export-file';
 import { TtlLeases } from '../../state/ttl-leases';
 
 interface ExportOptions extends StateOptions {
@@ -22,8 +20,6 @@ interface ImportOptions extends StateOptions {
   readonly dryRun?: boolean;
 }
 
-/** The maximum size of an import file. A larger file would not fit into one JavaScript string. */
-const FILE_BYTES_MAX = 500 * 1024 * 1024;
 /**
  * The number of import transactions that run concurrently. The client sends concurrent transactions in one envelope, so
  * the swarm orders them together.
@@ -60,12 +56,7 @@ async function readKeys(prefix: string, options: ExportOptions, session: Session
     (await import('../../snapshot/snapshot-keys')).keysInSnapshot(prefix, options, session);
   if (snapshot !== undefined) return fromSnapshot();
   try {
-    return await withSwarm(options, session, (swarm) =>
-      atOneRevision({
-        page: (from) => swarm.state.list(prefix, { timeoutMs, ...from }),
-        changes: (after) => swarm.state.changes(prefix, after, { timeoutMs }),
-      }),
-    );
+    return await withSwarm(options, session, (swarm) => currentKeys(swarm, prefix, timeoutMs));
   } catch (thrown) {
     if (requireQuorum || !(thrown instanceof CliError) || thrown.exitCode === EXIT.usage) throw thrown;
     return fromSnapshot().catch((cause: unknown) => {
@@ -77,26 +68,7 @@ async function readKeys(prefix: string, options: ExportOptions, session: Session
 
 async function exportKeys(prefix: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   check({ op: 'list', prefix });
-  const { out } = options;
-  const { revision, entries, warning } = await readKeys(prefix, options, session);
-  let exported = 0;
-  function* lines(): Generator<string> {
-    for (const { key, value, ...rest } of entries) {
-      exported++;
-      yield `${JSON.stringify({ key, value, ...rest })}\n`;
-    }
-  }
-  if (out === undefined) for (const line of lines()) session.surroundings.out(session.output.displayed(line));
-  else
-    await pipeline(lines(), createWriteStream(out)).catch((thrown: unknown) => {
-      throw usageError(`${out} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-    });
-  if (warning !== undefined) session.output.event({ event: 'may_be_stale', message: warning }, `warning: ${warning}`);
-  const summary = { exported, revision, ...(warning !== undefined && { may_be_stale: true }) };
-  const human = `${exported} exported, revision ${revision}`;
-  if (out === undefined) session.output.event(summary, human);
-  else session.output.result(summary, () => human);
-  return EXIT.done;
+  return writeExport(await readKeys(prefix, options, session), options.out, session);
 }
 
 /**
@@ -131,8 +103,7 @@ async function writeAll(
 async function importKeys(file: string, options: ImportOptions, session: Session): Promise<ExitCode> {
   const { prefix, dryRun = false, timeoutMs } = options;
   check({ op: 'list', prefix });
-  if (file === STANDARD_INPUT && process.stdin.isTTY) throw usageError('standard input is a terminal: specify a file.');
-  const { pairs, leased } = readImport(await readSaved(file, FILE_BYTES_MAX), sourceName(file), prefix);
+  const { pairs, leased } = await readImportFile(file, prefix);
   const left = leased === 0 ? '' : `; ${leased} skipped because they were attached to leases`;
   if (dryRun) {
     session.output.result({ checked: pairs.length, leased }, () => `${pairs.length} would be imported${left}`);
@@ -145,7 +116,9 @@ async function importKeys(file: string, options: ImportOptions, session: Session
     return { imported: writable.length, revision: last };
   });
   if (imported < pairs.length)
-    session.output.warning(`${pairs.length - imported} skipped, because only an application can write its own keys.`);
+    session.output.warning(
+      `${pairs.length - imported} skipped, because only an application can write its own keys: use \`concordat app restore\`.`,
+    );
   session.output.result({ imported, leased, revision }, () => `${imported} imported${left}`);
   return EXIT.done;
 }

@@ -137,7 +137,7 @@ async function targetOf(options: HaltOptions, session: Session): Promise<HaltTar
 }
 
 function targetText(target: HaltTarget, names: ClientNames): string {
-  if (target === 'all') return 'everything';
+  if (target === 'all') return 'every ticket';
   return 'kind' in target ? `the ticket kind "${target.kind}"` : `the agent ${clientText(target.agent, names)}`;
 }
 
@@ -150,7 +150,11 @@ async function halt(options: HaltOptions, session: Session): Promise<ExitCode> {
     async (swarm) => {
       const set = await swarm.tickets.halt(target, { reason, timeoutMs });
       const names = await namesIn(swarm, target, session.output);
-      session.output.result(set, () => `${targetText(target, names)} is halted since revision ${set.revision}`);
+      const others = target === 'all' ? '; keys, locks and applications keep working' : '';
+      session.output.result(
+        set,
+        () => `${targetText(target, names)} is halted since revision ${set.revision}${others}`,
+      );
       return EXIT.done;
     },
     'operator',

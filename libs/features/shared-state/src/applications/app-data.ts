@@ -61,6 +61,20 @@ export class AppData implements CommittedData {
     return undefined;
   }
 
+  /** Yields the keys that follow the key `after`, without decoding their values. */
+  *keysAfter(after: string): Generator<string> {
+    for (const [storageKey] of this.parts.store.below(this.storageKey(''), this.storageKey(`${after}\0`)))
+      yield utf8Text(storageKey).slice(1 + this.prefix.length);
+  }
+
+  /** Writes or deletes distinct keys at a new revision, without checking any limit. */
+  overwrite(entries: readonly (readonly [key: string, json: string | undefined])[]): void {
+    const { keys } = this.parts;
+    this.apply(
+      entries.map(([key, value]) => keys.plan({ key: this.prefix + key, ...(value !== undefined && { value }) })),
+    );
+  }
+
   /** Deletes one page of keys at a new revision. Returns true if keys remain. */
   deletePage(): boolean {
     const { keys } = this.parts;

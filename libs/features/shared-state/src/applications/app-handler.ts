@@ -1,15 +1,26 @@
-import { hasSandboxVersions, invariant, toHex, utf8Bytes } from '@concordat/protocol';
+import { hasAppRepairs, hasSandboxVersions, invariant, toHex, utf8Bytes } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import type { Caller } from '../namespaces';
 import { fail, full, isFailure, type Failure } from '../results';
 import type { Scope } from '../scopes/scope';
 import { AppData, type AppParts } from './app-data';
+import { pause, resume, runRefusal } from './app-pauses';
 import { includesClient, type AppRecord } from './app-registry';
+import { AppRestore } from './app-restore';
+import { checkRollback, keepPrevious, previousOf } from './app-rollback';
 import { CallStore } from './call-store';
 import { IdempotencyRecords, type KeyedCall } from './idempotency-records';
 import { SandboxFailure, type CodeRequest, type RunObserver } from './run-observer';
 import { defaultSandbox, type Metered, type Sandbox } from './sandbox';
-import { APP_BOUNDS, appPrefix, type AppOperation, type CallApp, type DeployApp } from './types';
+import {
+  APP_BOUNDS,
+  appPrefix,
+  type AppOperation,
+  type CallApp,
+  type AppRepair,
+  type DeployApp,
+  type RollbackApp,
+} from './types';
 
 /** Executes the operations on applications (Spec §19.2). */
 export class AppHandler {
@@ -41,8 +52,23 @@ export class AppHandler {
         ? fail('UNKNOWN_APP', 'no_such_app', { app: request.app })
         : fail('UNKNOWN_APP', 'app_outside_scope', { app: request.app, client: scope.client });
     switch (request.op) {
-      case 'get_app':
-        return { app: { ...app, ...apps.summaryOf(app), ...this.records.quota.usageOf(app) } };
+      case 'get_app': {
+        const version = request.previous === true ? previousOf(apps, app) : app;
+        if (isFailure(version)) return version;
+        return { app: { ...apps.detailsOf(version, scope.client !== undefined), ...this.records.quota.usageOf(app) } };
+      }
+      case 'rollback_app':
+        return this.rollback(app, request);
+      case 'pause_app':
+        pause(this.parts, app.name, caller.id);
+        return { app: apps.summaryOf(app) };
+      case 'resume_app':
+        resume(this.parts, app.name);
+        return { app: apps.summaryOf(app) };
+      case 'restore_app':
+        return new AppRestore(this.parts, app).begin(request) ?? { app: apps.summaryOf(app) };
+      case 'restore_app_page':
+        return new AppRestore(this.parts, app).write(this.basis().hash, request);
       case 'remove_app':
         apps.set({ ...app, status: 'removed', code: '' });
         return { more: this.deleteData(app.name) };
@@ -110,13 +136,36 @@ export class AppHandler {
       callers,
       readers,
       quota_bytes: quotaBytes ?? APP_BOUNDS.defaultQuotaBytes,
+      ...(request.lone_pause === true && { lone_pause: true }),
     };
+  }
+
+  /** Returns a failure if the request would fail now. It changes nothing. */
+  checkRepair(request: AppRepair): object | undefined {
+    const app = this.parts.apps.get(request.app);
+    if (app?.status !== 'active') return fail('UNKNOWN_APP', 'no_such_app', { app: request.app });
+    if (request.op === 'rollback_app') return checkRollback(this.parts.apps, app, request);
+    return request.op === 'restore_app' ? new AppRestore(this.parts, app).lackOfRoom(request) : undefined;
+  }
+
+  private rollback(app: AppRecord, request: RollbackApp): object {
+    const { store, apps } = this.parts;
+    const record = checkRollback(apps, app, request);
+    if (isFailure(record)) return record;
+    // The module loads now, while the other members expect a delay, and not in the next call.
+    this.metered(app.name, (sandbox) => sandbox.inspect(record));
+    // The replaced code is not kept, so a second rollback cannot bring it back.
+    apps.previous.delete(app.name);
+    apps.set(record);
+    store.revision++;
+    return { app: apps.summaryOf(record) };
   }
 
   private deploy(request: DeployApp): object {
     const { store, apps } = this.parts;
     const record = this.checkDeploy(request);
     if (isFailure(record)) return record;
+    if (hasAppRepairs(this.basis().committee.table)) keepPrevious(apps, record);
     apps.set(record);
     store.revision++;
     return { app: apps.summaryOf(record) };
@@ -139,6 +188,8 @@ export class AppHandler {
     const { store } = this.parts;
     const { function: name, input = '{}' } = request;
     const kind = time === undefined ? 'queries' : 'calls';
+    const stopped = runRefusal(this.parts, app.name, kind);
+    if (stopped !== undefined) return stopped;
     if (!app[kind].includes(name)) return fail('UNKNOWN_APP', 'no_such_function', { app: app.name, name, kind });
     const data = new AppData(this.parts, app.name);
     const callStore = new CallStore(data, kind === 'calls');

@@ -21,6 +21,9 @@ export const APP_BOUNDS = {
   defaultQuotaBytes: 16 * 1024 * 1024,
 } as const;
 
+/** The limits of one page of a restore (Spec §19.8). Such a page fits into a batch of 32 KiB. */
+export const RESTORE_PAGE = { bytes: 24 * 1024, lines: 1000 } as const;
+
 export const APP_NAME = /^[a-z][a-z0-9_-]{0,63}$/;
 export const FUNCTION_NAME = /^[A-Za-z_]\w{0,63}$/;
 export const APP_KEYS = '~app/';
@@ -45,9 +48,44 @@ export interface DeployApp {
   readonly readers?: AppClients;
   /** Default: 16 MiB. */
   readonly quota_bytes?: number;
+  /** Lets one operator pause the application alone. Requires protocol 5. Default: false. */
+  readonly lone_pause?: boolean;
   /** Requires protocol 5. Default: the application's present version, or 2 for a new application. */
   readonly sandbox?: SandboxVersion;
 }
+
+/** Deploys the previous version again, if it has this number and hash. The terms and the data stay. */
+export interface RollbackApp {
+  readonly op: 'rollback_app';
+  readonly app: string;
+  readonly version: number;
+  readonly sha256: string;
+}
+
+/** Stops an application until pages have replaced its data. */
+export interface RestoreApp {
+  readonly op: 'restore_app';
+  readonly app: string;
+  /** The digest of the first page. */
+  readonly digest: string;
+  readonly keys: number;
+  /** The stored size of the keys. */
+  readonly bytes: number;
+}
+
+/** A part of the data of a restore (Spec §19.8). */
+export interface RestorePage {
+  readonly text: string;
+  /** The digest of the next page. Absent in the last page. */
+  readonly next?: string;
+}
+
+/** The operations with which operators undo a bad deployment. */
+export type AppRepair =
+  | RollbackApp
+  | RestoreApp
+  | { readonly op: 'pause_app'; readonly app: string }
+  | { readonly op: 'resume_app'; readonly app: string };
 
 /** The function of an application that a request runs. */
 export interface AppInvocation {
@@ -67,18 +105,23 @@ export interface CallApp extends AppInvocation {
 /** The operations on applications (Spec §19.2). */
 export type AppOperation =
   | DeployApp
+  | AppRepair
+  | ({ readonly op: 'restore_app_page'; readonly app: string } & RestorePage)
   | { readonly op: 'remove_app'; readonly app: string }
   | CallApp
   | ({ readonly op: 'query_app' } & AppInvocation)
-  | { readonly op: 'get_app'; readonly app: string }
+  | { readonly op: 'get_app'; readonly app: string; readonly previous?: boolean }
   | { readonly op: 'list_apps' };
 
 /** A deployed application, as a list shows it. */
 export interface AppSummary {
   /** The application's name. */
   readonly name: string;
-  /** A `removed` application runs nothing, and is listed until later writes have deleted all of its keys. */
-  readonly status: 'active' | 'removed';
+  /**
+   * A `paused` application runs only queries. A `restoring` or `removed` one runs nothing, and the latter is listed until
+   * later writes have deleted all of its keys.
+   */
+  readonly status: 'active' | 'paused' | 'restoring' | 'removed';
   /** The number of deployments under this name, starting at 1. */
   readonly version: number;
   /** The SHA-256 hash of the code, in hexadecimal. */
@@ -107,11 +150,34 @@ export interface AppDetails extends AppSummary {
   readonly callers: AppClients;
   /** The restricted clients that may run queries, and read and watch the data. Other clients always may. */
   readonly readers: AppClients;
+  /** Present if one operator may pause the application alone. */
+  readonly lone_pause?: true;
+  /** The version to which a rollback returns. */
+  readonly previous?: { readonly version: number; readonly sha256: string };
+  /** Present during a pause. `by` is an operator's client id, or `operators` for a change. */
+  readonly pause?: { readonly by: string; readonly revision: number };
+  /** The latest restore. Restricted clients do not see it. */
+  readonly restore?: {
+    /** The digest that the operators approved. */
+    readonly digest: string;
+    /** The digest of the first missing page, or null if the restore is complete. */
+    readonly next: string | null;
+    /** True while the keys are a mixture of old and restored data. */
+    readonly partial: boolean;
+    /** The revision of the latest step. */
+    readonly revision: number;
+  };
 }
 
 /** The result fields of each operation on applications. `output` is JSON text. */
 export interface AppOutcomes {
   deploy_app: { readonly app: AppSummary };
+  rollback_app: { readonly app: AppSummary };
+  pause_app: { readonly app: AppSummary };
+  resume_app: { readonly app: AppSummary };
+  restore_app: { readonly app: AppSummary };
+  /** `next` is the digest of the page to send next, which can be the same page. It is null at the end. */
+  restore_app_page: { readonly next: string | null };
   /** `more` is true if later writes must delete the remaining keys. */
   remove_app: { readonly more: boolean };
   call_app: { readonly output: string };

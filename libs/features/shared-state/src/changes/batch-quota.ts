@@ -2,7 +2,7 @@ import { fail, type Failure } from '../results';
 import { CHANGE_BOUNDS, type OperationInChange, type OperatorChange } from './types';
 
 /** The requests whose check loads a module, or reads a page of keys or all open tickets. */
-const COSTLY: readonly OperationInChange[] = ['deploy_app', 'delete_prefix', 'replace_client_key'];
+const COSTLY: readonly OperationInChange[] = ['deploy_app', 'restore_app', 'delete_prefix', 'replace_client_key'];
 
 /**
  * Limits the work that one signer causes in one batch (Spec §16.7). Approvals are exempt from the shared work limit, so

@@ -42,6 +42,11 @@ function check(parts: Parts, request: OperatorRequest, time: number): object | u
       return clients.check(THE_OPERATORS, request);
     case 'deploy_app':
       return applications.checkDeploy(request);
+    case 'rollback_app':
+    case 'pause_app':
+    case 'resume_app':
+    case 'restore_app':
+      return applications.checkRepair(request);
     case 'remove_app':
       return applications.run(THE_OPERATORS, { op: 'get_app', app: request.app }, time, UNRESTRICTED);
     // `ChangeEffects` checks a resume in every protocol, and `set_access` cannot fail.

@@ -1,13 +1,17 @@
 import { isRefusal, type TableAccess, type Violation } from '@concordat/protocol';
+import type { AppRegistry } from '../applications/app-registry';
 import { fail, type Failure } from '../results';
 import type { Halts } from '../tickets/halts';
-import { clientSubject, requestOf, subjectsOf, type OperatorRequest } from './subject';
+import { clientSubject, dataSubject, pauseSubject, requestOf, subjectsOf, type OperatorRequest } from './subject';
 import type { OperatorChange, StateChange } from './types';
 
 /** The components on which approved changes act. */
 export interface ChangeTargets {
   readonly table: () => TableAccess | undefined;
   readonly halts: Pick<Halts, 'get'>;
+  readonly apps: Pick<AppRegistry, 'pauses'>;
+  /** Returns true from protocol 5 on. */
+  readonly canRepairApps: () => boolean;
   /** Returns true from protocol 5 on. */
   readonly canReplaceKeys: () => boolean;
   /** Replaces the ids of clients' later keys with the ids of their clients. */
@@ -63,6 +67,9 @@ export class ChangeEffects {
     subjects.push(...subjectsOf(id, change).filter((named) => !subjects.includes(named)));
     // A replacement admits a revoked client again, so a forgotten approval of it could undo the revocation.
     if (request.op === 'revoke_client' && this.targets.canReplaceKeys()) subjects.push(clientSubject(request.id));
+    // Approvals for a removed application must not count for a later one with its name.
+    if (request.op === 'remove_app' && this.targets.canRepairApps())
+      subjects.push(pauseSubject(request.app), dataSubject(request.app));
     return subjects;
   }
 
@@ -71,6 +78,12 @@ export class ChangeEffects {
   }
 
   private resumeRefusal(request: OperatorRequest, revision: number): Failure | undefined {
+    if (request.op === 'resume_app') {
+      const { app } = request;
+      const pause = this.targets.apps.pauses.get(app);
+      if (pause === undefined) return fail('CHANGE_REFUSED', 'app_not_paused', { app });
+      return pause.revision > revision ? fail('CHANGE_REFUSED', 'pause_is_newer', { app }) : undefined;
+    }
     if (request.op !== 'resume') return undefined;
     const halt = this.targets.halts.get(request);
     if (halt === undefined) return fail('CHANGE_REFUSED', 'no_such_halt');

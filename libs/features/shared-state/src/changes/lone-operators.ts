@@ -1,3 +1,4 @@
+import type { AppRegistry } from '../applications/app-registry';
 import type { Caller } from '../namespaces';
 import { operationEntry } from '../operations/table';
 import type { StateOperation } from '../requests';
@@ -12,6 +13,9 @@ import { CHANGE_BOUNDS } from './types';
 /** The caller that executes approved changes. No client has this id, so the caller owns no lease and no ticket. */
 export const THE_OPERATORS: Caller = { id: 'operators', isOperator: true };
 
+/** Pauses have their own cooldown, so that a resumed application does not cost an operator its emergency stop. */
+const pauseCooldown = (id: string): string => `pause/${id}`;
+
 /** Restricts a single operator while the threshold is above 1. It then acts as an ordinary client that may halt (Spec §16.6). */
 export class LoneOperators {
   /** The log time from which each operator may halt alone again, by client id. */
@@ -20,6 +24,7 @@ export class LoneOperators {
   constructor(
     store: Store,
     private readonly halts: Pick<Halts, 'get' | 'all'>,
+    private readonly apps: Pick<AppRegistry, 'get' | 'pauses'>,
     private readonly signers: () => Signers,
   ) {
     this.cooldowns = new Records(store, 'haltCooldown');
@@ -30,6 +35,8 @@ export class LoneOperators {
     if (request.op === 'halt') return this.haltRefusal(operator.id, request, time) ?? run(operator);
     // Resuming a halt that does not exist changes nothing.
     if (request.op === 'resume' && this.halts.get(request) === undefined) return run(operator);
+    if (request.op === 'pause_app') return this.pauseRefusal(operator.id, request.app, time) ?? run(operator);
+    if (request.op === 'resume_app' && this.apps.pauses.get(request.app) === undefined) return run(operator);
     const outcome = run({ ...operator, isOperator: false });
     // No number of operators may write an application's keys.
     const lacksRights = isFailure(outcome) && outcome.error === 'NOT_PERMITTED' && outcome.reason !== 'app_key';
@@ -44,6 +51,23 @@ export class LoneOperators {
    */
   onResumed(haltedBy: string, time: number): void {
     if (this.signers().operatorIds.has(haltedBy)) this.cooldowns.set(haltedBy, time + CHANGE_BOUNDS.haltCooldownMs);
+  }
+
+  /** Like `onResumed`, for the pause of an application. */
+  beforeAppResumes(app: string, time: number): void {
+    const pausedBy = this.apps.pauses.get(app)?.by ?? '';
+    if (this.signers().operatorIds.has(pausedBy))
+      this.cooldowns.set(pauseCooldown(pausedBy), time + CHANGE_BOUNDS.haltCooldownMs);
+  }
+
+  private pauseRefusal(id: string, app: string, time: number): Failure | undefined {
+    const record = this.apps.get(app);
+    // In both cases, the request changes nothing.
+    if (record === undefined || this.apps.pauses.get(app) !== undefined) return undefined;
+    const { threshold } = this.signers();
+    if (record.lone_pause !== true) return fail('THRESHOLD_REQUIRED', 'no_lone_pause', { app, threshold });
+    const minutes = Math.ceil(((this.cooldowns.get(pauseCooldown(id)) ?? 0) - time) / 60_000);
+    return minutes > 0 ? fail('THRESHOLD_REQUIRED', 'pause_cooldown', { minutes, threshold }) : undefined;
   }
 
   private haltRefusal(id: string, name: HaltName, time: number): Failure | undefined {

@@ -25,6 +25,8 @@ export function mayResolve(pending: OperatorChange, { error, reason, params = {}
       return request.op === 'revoke_client';
     case 'app_keys_exist':
       return request.op === 'delete' || request.op === 'delete_prefix';
+    case 'restore_exceeds_quota':
+      return request.op === 'deploy_app' && request.app === params['app'];
     case 'shares_exceed_limit':
       return request.op === 'set_limits' || request.op === 'set_share';
     default:

@@ -11,6 +11,8 @@ export const requestOf = ({ request }: StateChange): OperatorRequest => request 
 export const EVERYTHING = '*';
 
 export const clientSubject = (id: string): string => `client/${id}`;
+export const pauseSubject = (app: string): string => `app-pause/${app}`;
+export const dataSubject = (app: string): string => `app-data/${app}`;
 
 function subjectOfRequest(id: string, request: OperatorRequest): string | string[] {
   switch (request.op) {
@@ -30,8 +32,14 @@ function subjectOfRequest(id: string, request: OperatorRequest): string | string
     case 'replace_client_key':
       return clientSubject(request.id);
     case 'deploy_app':
+    case 'rollback_app':
     case 'remove_app':
       return `app/${request.app}`;
+    case 'pause_app':
+    case 'resume_app':
+      return pauseSubject(request.app);
+    case 'restore_app':
+      return dataSubject(request.app);
     case 'set_namespace':
       return `namespace/${request.prefix}`;
     case 'set_policy':

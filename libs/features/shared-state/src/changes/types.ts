@@ -44,6 +44,10 @@ export type OperationInChange =
   | 'set_share'
   | 'set_access'
   | 'deploy_app'
+  | 'rollback_app'
+  | 'pause_app'
+  | 'resume_app'
+  | 'restore_app'
   | 'remove_app';
 
 /** A request to the shared state that is executed with operator rights. */

@@ -54,10 +54,20 @@ export const FAILURE_MESSAGES = {
   CHANGE_REFUSED: {
     ...TABLE_MESSAGES,
     no_member_table: 'this state machine runs without a member table that it can change',
+    app_not_paused: "the application '{app}' is not paused",
+    pause_is_newer:
+      "the application '{app}' was paused after the approval was prepared: find out why, and approve again",
     no_such_halt: 'there is no such halt to resume',
     halt_is_newer: 'the halt began after the approval was prepared: read its reason, and approve again',
   },
   CONFLICT: {
+    no_previous_version:
+      "the application '{app}' has no previous version, because it was already rolled back or its code has not changed in protocol 5: deploy the file of the version that you need",
+    previous_version_differs:
+      "the previous version of the application '{app}' is now version {version}, with the code {sha256}: check whether you still need a rollback",
+    unexpected_restore_page: "the application '{app}' is not waiting for this page of a restore",
+    invalid_restore_page:
+      "the approved data of the application '{app}' is malformed, or does not have the approved size: restore a valid export",
     app_being_removed: "the keys of the removed application '{app}' are still being deleted: try again",
     app_keys_exist: "keys with the prefix '{prefix}' already exist: delete them, or choose another name",
     key_absent: "the key '{key}' does not exist, but the request expects it to exist with a specific revision",
@@ -86,7 +96,11 @@ export const FAILURE_MESSAGES = {
       'the request was not executed, because earlier requests in the same {scope} used up the work limit: retry the request',
   },
   HALTED: {
-    all_halted: 'everything is halted until an operator resumes it (the halt began at revision {revision}){note}',
+    app_paused:
+      "the application '{app}' is paused, and runs no calls until the operators resume it (the pause began at revision {revision})",
+    app_restoring:
+      "the data of the application '{app}' is being restored: try again when an operator has completed `concordat app restore`",
+    all_halted: 'all tickets are halted until an operator resumes them (the halt began at revision {revision}){note}',
     scope_halted:
       "tickets are halted for the {scope} '{name}' until an operator resumes them (the halt began at revision {revision}){note}",
     voter_halted: "the agent '{voter}' is halted, so it may not vote until an operator resumes it",
@@ -278,6 +292,8 @@ export const FAILURE_MESSAGES = {
     approval_cancelled: 'the approval was withdrawn, or its change failed: prepare and sign it again',
   },
   STATE_FULL: {
+    restore_exceeds_quota:
+      "the data needs {bytes} bytes, but the quota of the application '{app}' is {max}: deploy it with a larger quota first",
     app_idempotency_quota_reached:
       "this caller's results for idempotency keys may use at most {max} bytes in this application: wait until older keys expire, call without an idempotency key, or ask the operators to deploy it with a higher quota",
     swarm_idempotency_quota_reached:
@@ -301,6 +317,10 @@ export const FAILURE_MESSAGES = {
       "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's quota with `concordat party update`. If ended tickets fill the bytes, the policy option --shrink-early makes room",
   },
   THRESHOLD_REQUIRED: {
+    no_lone_pause:
+      "the terms of the application '{app}' do not let one operator pause it: {threshold} operators must approve it as a change",
+    pause_cooldown:
+      'a pause by this operator was resumed, so the operator may not pause alone for another {minutes} min: {threshold} operators must approve it as a change',
     lone_operator: 'this request needs operator rights: {threshold} operators must approve it as a change',
     halt_cooldown:
       'a halt by this operator was resumed, so the operator may not halt alone for another {minutes} min: {threshold} operators must approve it as a change',

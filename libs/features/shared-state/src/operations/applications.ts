@@ -1,23 +1,37 @@
-import { APP_BOUNDS, APP_NAME, FUNCTION_NAME } from '../applications/types';
-import { clientIdText, count, key, integer, list, matching, must, text, type Check, type Shape } from '../checks';
+import { APP_BOUNDS, APP_NAME, FUNCTION_NAME, RESTORE_PAGE } from '../applications/types';
+import {
+  clientIdText,
+  count,
+  flag,
+  hexDigest,
+  integer,
+  isJson,
+  key,
+  list,
+  matching,
+  must,
+  text,
+  type Check,
+  type Shape,
+} from '../checks';
 import type { OperationTable } from './entry';
 
 const app = matching(APP_NAME, 'not_app_name');
 const ids = list(APP_BOUNDS.clients, clientIdText);
 const clients: Check = (value) => (value === 'anybody' ? undefined : ids(value));
 
-function isJson(json: string): boolean {
-  try {
-    JSON.parse(json);
-    return true;
-  } catch (error) {
-    if (error instanceof SyntaxError) return false;
-    throw error;
-  }
-}
-
 const input: Check = (value) => text(APP_BOUNDS.jsonBytes)(value) ?? must(isJson(value as string), 'not_json_text');
 const invocation: Shape = [{ app, function: matching(FUNCTION_NAME, 'not_function_name') }, { input }];
+
+const REPAIR = {
+  since: 5,
+  permission: 'operator',
+  affects: 'all',
+  repeat: 'never',
+  onFullDisk: 'refuse',
+  audited: 'request',
+  inChangeSince: 5,
+} as const;
 
 /** The operations on applications (Spec §19.2). */
 export const APP_OPERATIONS = {
@@ -27,7 +41,7 @@ export const APP_OPERATIONS = {
       { app, code: text(APP_BOUNDS.codeBytes), callers: clients },
       { readers: clients, quota_bytes: count },
     ],
-    added: { 5: { sandbox: integer(1, 2) } },
+    added: { 5: { sandbox: integer(1, 2), lone_pause: flag } },
     permission: 'operator',
     affects: 'all',
     repeat: 'never',
@@ -44,6 +58,21 @@ export const APP_OPERATIONS = {
     onFullDisk: 'accept',
     audited: 'request',
     inChangeSince: 4,
+  },
+  rollback_app: { ...REPAIR, shape: [{ app, version: count, sha256: hexDigest }] },
+  pause_app: { ...REPAIR, shape: [{ app }], onFullDisk: 'accept', unmetered: true, reserved: true },
+  resume_app: { ...REPAIR, shape: [{ app }] },
+  restore_app: { ...REPAIR, shape: [{ app, digest: hexDigest, keys: count, bytes: count }] },
+  restore_app_page: {
+    since: 5,
+    shape: [{ app, text: text(RESTORE_PAGE.bytes) }, { next: hexDigest }],
+    // The approved digest permits the page, so the operators' keys can stay offline.
+    permission: 'anybody',
+    affects: 'all',
+    repeat: 'never',
+    onFullDisk: 'refuse',
+    audited: 'no',
+    bulk: true,
   },
   call_app: {
     since: 4,
@@ -70,6 +99,7 @@ export const APP_OPERATIONS = {
   get_app: {
     since: 4,
     shape: [{ app }],
+    added: { 5: { previous: flag } },
     permission: 'anybody',
     restricted: 'filtered',
     read: 'unordered',

@@ -30,7 +30,9 @@ const result = named(
 
 const summary = {
   name: text,
-  status: openEnum(['active', 'removed']).describe('A removed application is listed until its keys are deleted.'),
+  status: openEnum(['active', 'paused', 'restoring', 'removed']).describe(
+    'A removed application is listed until its keys are deleted.',
+  ),
   version: whole.describe('The number of deployments under this name, starting at 1.'),
   sha256: digest.describe('The SHA-256 hash of the code.'),
   sandbox: whole.optional().describe('The version of the sandbox. Absent for version 1.'),
@@ -46,11 +48,21 @@ const details = z.object({
   queries: texts,
   callers: clients.describe('The clients that may run calls and queries.'),
   readers: clients.describe('The restricted clients that may run queries, and read and watch the data.'),
+  lone_pause: z.boolean().optional().describe('True if one operator may pause the application alone.'),
+  previous: z
+    .object({ version: whole, sha256: digest })
+    .optional()
+    .describe('The version to which a rollback returns.'),
+  pause: z.object({ by: text, revision: whole }).optional().describe('Present during a pause.'),
+  restore: z
+    .object({ digest, next: digest.nullable(), partial: z.boolean(), revision: whole })
+    .optional()
+    .describe('The latest restore, which is complete if `next` is null.'),
 });
 
 const read = { ...ordered, since: '0.4.0', role: 'reader', restricted: 'filtered' } as const;
 const READ_ERRORS = ['BEHIND', 'FUTURE_REVISION', ...ORDERED] as const;
-const CODE_ERRORS = ['UNKNOWN_APP', 'APP_ERROR', 'APP_LIMIT'] as const;
+const CODE_ERRORS = ['UNKNOWN_APP', 'APP_ERROR', 'APP_LIMIT', 'HALTED'] as const;
 
 /** The use of applications. Operators sign deployments and removals, which therefore use `submit_state`. */
 export const APPLICATIONS = topic('Applications', ['member'], {

@@ -1,5 +1,5 @@
-import { hasAdmittedClients, hasSandboxVersions } from '@concordat/protocol';
-import type { AppDetails, AppSummary, StateOperationName } from '@concordat/shared-state';
+import { hasAdmittedClients, hasAppRepairs, hasSandboxVersions } from '@concordat/protocol';
+import type { AppDetails, AppSummary, RestorePage, StateOperationName } from '@concordat/shared-state';
 import { order, type Outcome } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
@@ -7,6 +7,10 @@ import type { TicketParts } from '../tickets/ticket-parts';
 import type { DeployOptions } from './types';
 
 export const APPLICATIONS = { isIn: hasAdmittedClients, requirement: 'applications require protocol 4' };
+const APP_REPAIRS = {
+  isIn: hasAppRepairs,
+  requirement: 'rolling back, pausing and restoring an application require protocol 5',
+};
 const SANDBOX_VERSIONS = { isIn: hasSandboxVersions, requirement: 'the option `sandbox` requires protocol 5' };
 
 /** Executes an operation on applications, if the swarm's protocol has them. */
@@ -14,8 +18,9 @@ export async function orderOnApps<Op extends StateOperationName>(
   parts: TicketParts,
   request: { readonly op: Op } & Readonly<Record<string, unknown>>,
   options: CallOptions,
+  feature = APPLICATIONS,
 ): Promise<Outcome<Op>> {
-  await checkProtocol(parts, APPLICATIONS, options);
+  await checkProtocol(parts, feature, options);
   return order(parts.channel, request, options);
 }
 
@@ -33,10 +38,35 @@ export class SwarmApps {
   /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
   async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
     // If a JavaScript program omits the options, the error names the missing `callers`.
-    const { callers, readers, quotaBytes, sandbox, ...limits } = { ...options };
+    const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
     if (sandbox !== undefined) await checkProtocol(this.parts, SANDBOX_VERSIONS, limits);
     const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes, sandbox } as const;
-    return (await orderOnApps(this.parts, request, limits)).app;
+    if ((lonePause ?? false) === false) return (await orderOnApps(this.parts, request, limits)).app;
+    return (await orderOnApps(this.parts, { ...request, lone_pause: lonePause }, limits, APP_REPAIRS)).app;
+  }
+
+  /**
+   * Deploys the previous code again, in its version of the sandbox. The terms and the data stay. Rejects with `CONFLICT`
+   * if there is no previous code, as after a rollback. Requires protocol 5.
+   */
+  async rollback(name: string, options: CallOptions = {}): Promise<AppSummary> {
+    const { version, sha256 } = await this.get(name, { ...options, previous: true });
+    return (await orderOnApps(this.parts, { op: 'rollback_app', app: name, version, sha256 }, options)).app;
+  }
+
+  /** Makes calls fail with `HALTED`. One operator suffices if the terms have `lonePause`. Requires protocol 5. */
+  async pause(name: string, options: CallOptions = {}): Promise<AppSummary> {
+    return (await orderOnApps(this.parts, { op: 'pause_app', app: name }, options, APP_REPAIRS)).app;
+  }
+
+  /** Ends a pause. Requires protocol 5. */
+  async resume(name: string, options: CallOptions = {}): Promise<AppSummary> {
+    return (await orderOnApps(this.parts, { op: 'resume_app', app: name }, options, APP_REPAIRS)).app;
+  }
+
+  /** For `concordat app restore` only. This is not public API. Resolves with the digest of the next page, or null. */
+  async sendPage(name: string, page: RestorePage, options: CallOptions): Promise<string | null> {
+    return (await orderOnApps(this.parts, { op: 'restore_app_page', app: name, ...page }, options)).next;
   }
 
   /**
@@ -57,8 +87,13 @@ export class SwarmApps {
     return (await orderOnApps(this.parts, { op: 'list_apps' }, options)).apps;
   }
 
-  /** Reads an application with its code and permissions. Rejects with `UNKNOWN_APP` if it is not deployed. */
-  async get(name: string, options: CallOptions = {}): Promise<AppDetails> {
-    return (await orderOnApps(this.parts, { op: 'get_app', app: name }, options)).app;
+  /**
+   * Reads an application with its code and permissions. Rejects with `UNKNOWN_APP` if it is not deployed. With `previous`,
+   * the version, code and functions are those to which a rollback returns.
+   */
+  async get(name: string, options: CallOptions & { readonly previous?: true } = {}): Promise<AppDetails> {
+    const { previous, ...limits } = options;
+    const feature = previous === undefined ? APPLICATIONS : APP_REPAIRS;
+    return (await orderOnApps(this.parts, { op: 'get_app', app: name, previous }, limits, feature)).app;
   }
 }

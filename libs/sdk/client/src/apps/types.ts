@@ -124,6 +124,8 @@ export interface DeployOptions extends CallOptions {
   readonly readers?: AppClients | undefined;
   /** The maximum stored size of the data. Default: 16 MiB. */
   readonly quotaBytes?: number | undefined;
+  /** Lets one operator pause the application alone. Requires protocol 5. Default: false. */
+  readonly lonePause?: boolean | undefined;
   /** The version of the sandbox. Requires protocol 5. Default: unchanged, or 2 for a new application. */
   readonly sandbox?: 1 | 2 | undefined;
 }

@@ -20,6 +20,8 @@ import type { Trust } from '../swarm/trust';
 /** How long an approval counts by default. */
 export const APPROVAL_LIFE_MS = 7 * DAY_MS;
 
+const URGENT_EFFECTS: Partial<Record<StateOperation['op'], string>> = { halt: 'halted', pause_app: 'paused' };
+
 /**
  * Returns when a new approval expires. Members compare that with log time, which a wrong date can leave far ahead of
  * the clock. Call this after an ordered request, from which the channel learns of that.
@@ -92,7 +94,8 @@ export async function approveRequest(
   const draft = { change, revision: refusal.revision, expires_at: approvalExpiry(channel, APPROVAL_LIFE_MS) };
   const outcome = await submitApproval(channel, signApproval(identityOf(trust), draft, trust.signer), limits);
   if (outcome.status === 'applied') return { revision: outcome.revision, ...outcome.result };
-  // An operator expects a halt to take effect at once, so explain why this one did not.
-  const reason = operation.op === 'halt' ? `nothing is halted yet, because ${failureMessage(refusal)}; ` : '';
+  // An operator expects a halt or a pause to take effect at once, so explain why this one did not.
+  const effect = URGENT_EFFECTS[operation.op];
+  const reason = effect === undefined ? '' : `nothing is ${effect} yet, because ${failureMessage(refusal)}; `;
   throw new StateError('APPROVALS_PENDING', reason + pendingMessage(outcome), { progress: outcome });
 }
