@@ -75,3 +75,21 @@ class Applications(UpgradedParties):
                 return [await swarm.app("a").calls.echo(None), await swarm.app("a").queries.echo("1")]
 
         self.assertEqual(asyncio.run(use()), [["/api/v1/apps/call", None], ["/api/v1/apps/query", "1"]])
+
+    def test_an_idempotency_key_must_be_valid_and_requires_protocol_5(self) -> None:
+        add = self.connect().app("a").calls.add
+        for key in "", 17, "a\n":
+            self.assertRaisesRegex(StateError, "idempotency_key: must", add, idempotency_key=key)
+        self.own.answer = executing(lambda _: {"entry": None})
+        self.assertRaisesRegex(StateError, "idempotency keys require protocol 5", add, idempotency_key="k")
+
+    def test_a_keyed_call_stays_unknown_if_its_repeat_fails(self) -> None:
+        member = Member(self)
+        failures = [SwarmError(503, "NOT_EXECUTED", "lost"), SwarmError(422, "APP_ERROR", "sold out")]
+
+        def fail(_: Call) -> Any:
+            raise failures.pop(0)
+
+        member.answer = fail
+        with Swarm(member.url) as swarm, self.assertRaisesRegex(StateError, "safe to repeat.*sold out"):
+            swarm.app("a").calls.buy(idempotency_key="k")

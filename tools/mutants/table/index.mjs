@@ -58,6 +58,7 @@ import { PROCESSES } from './processes.mjs';
 import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { IDEMPOTENCY } from './idempotency.mjs';
 import { SIMULATED_APPLICATIONS } from './simulated-applications.mjs';
 import { SIMULATED_CLIENTS } from './simulated-clients.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
@@ -199,6 +200,7 @@ export const MUTANTS = [
   ...SIMULATED_OPERATORS,
   ...SIMULATED_READS,
   ...SIMULATED_APPLICATIONS,
+  ...IDEMPOTENCY,
   ...SIMULATED_CLIENTS,
   ...SIMULATED_TICKET_KEYS,
   ...SIMULATED_PROOFS,

@@ -1,13 +1,17 @@
+import { existsSync } from 'node:fs';
 import { CertificateError, parseExactly, StateError } from '@concordat/client';
 import { roundedNumberProblem } from '@concordat/shared-state';
-import { cellText, EXIT, type ExitCode, usageError } from '@concordat/tooling';
+import { userKeyFile } from '@concordat/crypto';
+import { cellText, EXIT, type ExitCode, readGenesisFile, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
+import { KEY_SETTING } from '../state/client-key';
 import { type StateOptions, withSwarm } from '../state/connection';
 import { check, readSaved } from '../state/user-input';
 
 /** The options of `concordat app call` and `query`. */
 export interface InvokeOptions extends StateOptions {
   readonly from?: string;
+  readonly idempotencyKey?: string;
 }
 
 interface Invocation {
@@ -36,6 +40,16 @@ async function inputOf(json: string | undefined, from: string | undefined): Prom
   return JSON.parse(text.trim());
 }
 
+/** In a container or a CI job, each run may create its own default key, and is then another caller. */
+function warnOfNewKey(options: InvokeOptions, session: Session): void {
+  if ((options.key ?? session.setting(KEY_SETTING)) !== undefined) return;
+  const file = userKeyFile(session.env, readGenesisFile(options.genesis).table.signatureScheme);
+  if (file === undefined || existsSync(file)) return;
+  session.output.warning(
+    `this run creates the signing key ${file}. A run without that file would execute a call with the same idempotency key again: keep the file, or pass --key.`,
+  );
+}
+
 /** Runs `concordat app call` or `query`. The function's result is printed as JSON, with or without `--json`. */
 export async function invoke(
   { kind, app, name, json }: Invocation,
@@ -43,11 +57,14 @@ export async function invoke(
   session: Session,
 ): Promise<ExitCode> {
   const input = await inputOf(json, options.from);
+  const { timeoutMs, idempotencyKey } = options;
   check({ op: 'call_app', app, function: name, input: JSON.stringify(input) });
-  const { timeoutMs } = options;
+  if (idempotencyKey !== undefined) warnOfNewKey(options, session);
   const result = await withSwarm(options, session, async (swarm) => {
     try {
-      return await swarm.app(app)[kind](name, input, { timeoutMs });
+      return await swarm
+        .app(app)
+        [kind](name, input, { timeoutMs, ...(idempotencyKey !== undefined && { idempotencyKey }) });
     } catch (thrown) {
       // The application chooses this message, so it must not look like advice from this command.
       if (thrown instanceof StateError && thrown.reason === 'app_threw' && !session.output.json)

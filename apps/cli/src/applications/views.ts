@@ -48,6 +48,12 @@ export function show(name: string, options: ShowOptions, session: Session): Prom
         ['queries', app.queries],
         ...deploymentFields(app, names),
         ['data', `${sizeText(app.used_bytes)} under ${appPrefix(name)}`],
+        [
+          'idempotency keys',
+          app.idempotency === undefined
+            ? 'none'
+            : `${sizeText(app.idempotency.used_bytes)} of ${sizeText(app.idempotency.quota_bytes)}`,
+        ],
       ]),
     );
     return EXIT.done;

@@ -132,6 +132,15 @@ it('the routes of applications name the required protocol in an older swarm', as
     expect(await asking).toMatchObject(refused(400, 'NOT_SUPPORTED', { message }));
 });
 
+it('a member rejects the header Idempotency-Key in protocol 4', async () => {
+  const { table } = member.committee;
+  const members = table.members.map((each) => ({ ...each, protocol: 4 }));
+  Object.defineProperty(member, 'committee', { value: new Committee({ ...table, members }, nativeHash) });
+  const headers = { authorization: 'proposer', 'idempotency-key': 'k' };
+  const { body } = await app.inject({ method: 'POST', url: '/api/v1/apps/call', headers, payload: ECHO });
+  expect(body).toContain('idempotency keys require protocol 5, but this swarm uses protocol 4');
+});
+
 it.each([false, true])(
   'a watch delivers the largest call in a message that a broker accepts (attest: %s)',
   async (attest) => {

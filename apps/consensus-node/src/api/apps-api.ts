@@ -3,9 +3,10 @@ import { JsonText } from '@concordat/protocol';
 import { type Handlers } from '@concordat/service';
 import { type AtRevision, type Outcomes } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
+import { idempotencyKeyOf } from './idempotency-key';
 import { readerOf } from './scoped-reads';
 import { type StateApi } from './state-api';
-import { checkProtocol4 } from './state-refusals';
+import { requireProtocol } from './state-refusals';
 
 /** The output is embedded without parsing, because it may be nested too deeply to be serialized again. */
 const withJsonOutput = ({ revision, output }: AtRevision & Outcomes['call_app']): AnswerOf<'call_app'> => ({
@@ -19,11 +20,15 @@ export function appHandlers(
   state: StateApi,
 ): Handlers<'call_app' | 'query_app' | 'get_app' | 'list_apps'> {
   const supported = (): StateApi => {
-    checkProtocol4(member, 'applications');
+    requireProtocol(member, 4, 'applications');
     return state;
   };
   return {
-    call_app: async (request) => withJsonOutput(await supported().order('call_app', request)),
+    async call_app(request, call) {
+      const key = idempotencyKeyOf(request.idempotency_key, call);
+      if (key !== undefined) requireProtocol(member, 5, 'idempotency keys');
+      return withJsonOutput(await supported().order('call_app', { ...request, idempotency_key: key }));
+    },
     query_app: async (request, call) => withJsonOutput(await supported().read('query_app', request, readerOf(call))),
     get_app: (request, call) => supported().read('get_app', request, readerOf(call)),
     list_apps: (request, call) => supported().read('list_apps', request, readerOf(call)),

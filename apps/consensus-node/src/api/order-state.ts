@@ -49,7 +49,7 @@ export async function orderState<Op extends StateOperationName>(
     await member.proposals.executionOf(submission, endMs + WAIT_SLACK_MS);
     leftMs = Math.ceil(endMs - member.monotonicMs());
     const result = member.shared.resultsOf(submission.envelope.id)?.[requestIndex];
-    if (result === undefined || result === null) throw notExecuted(proposalId);
+    if (result === undefined || result === null) throw notExecuted(proposalId, fields['idempotency_key'] !== undefined);
     if (!isFailure(result)) return result as AtRevision & Outcomes[Op];
     // Retry on ENVELOPE_FULL. The requests of one envelope may read only a limited amount of data. The gateway packs
     // requests of unrelated callers into one envelope, so other callers may have used up that limit.

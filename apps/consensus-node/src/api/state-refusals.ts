@@ -21,14 +21,14 @@ export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): voi
   );
 }
 
-/** Throws an ApiError if the swarm's protocol is older than 4. `features` names what requires it, in the plural. */
-export function checkProtocol4({ committee }: Pick<MemberPort, 'committee'>, features: string): void {
+/** Throws an ApiError if the swarm's protocol is older than `needed`. `features` names what requires it, in the plural. */
+export function requireProtocol({ committee }: Pick<MemberPort, 'committee'>, needed: number, features: string): void {
   const protocol = protocolOf(committee.table);
-  if (protocol >= 4) return;
+  if (protocol >= needed) return;
   throw new ApiError(
     400,
     'NOT_SUPPORTED',
-    `${features} require protocol 4, but this swarm uses protocol ${protocol}: see \`concordat upgrade\``,
+    `${features} require protocol ${needed}, but this swarm uses protocol ${protocol}: see \`concordat upgrade\``,
   );
 }
 
@@ -80,11 +80,11 @@ export const futureRevision = (wanted: number, current: number): ApiError =>
  * Returns a 503 error for a request with an unknown outcome. The request may have been executed, or may be executed
  * later.
  */
-export const notExecuted = (proposalId: string): ApiError =>
+export const notExecuted = (proposalId: string, hasIdempotencyKey = false): ApiError =>
   new ApiError(
     503,
     'NOT_EXECUTED',
-    `the request was submitted as ${proposalId}, but this member has no result for it: check its outcome before you retry`,
+    `the request was submitted as ${proposalId}, but this member has no result for it: ${hasIdempotencyKey ? 'it is safe to repeat it with the same idempotency key' : 'check its outcome before you retry'}`,
     {
       proposal_id: proposalId,
     },

@@ -23,14 +23,15 @@ class AppSummary(_OptionalSummary):
     used_bytes: int
 
 
-class _RepairDetails(TypedDict, total=False):
+class _OptionalDetails(TypedDict, total=False):
+    idempotency: dict[str, int]
     lone_pause: bool
     previous: dict[str, Any]
     pause: dict[str, Any]
     restore: dict[str, Any]
 
 
-class AppDetails(AppSummary, _RepairDetails):
+class AppDetails(AppSummary, _OptionalDetails):
     """An application with its code, functions and permissions. `created` is the revision of its first deployment."""
 
     created: int

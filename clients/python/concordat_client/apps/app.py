@@ -10,10 +10,11 @@ from typing import Any, Generic, TypeVar
 
 from ..state.answers import Change
 from ..state.client import State
-from ..state.requests import TIMEOUT_SECONDS, check_name
+from ..state.requests import TIMEOUT_SECONDS, check_name, request_of
 from ..state.session import Session
 from .answers import AppChange
 from .numbers import parse_output
+from .keyed_call import call_with_key
 from .requests import checked_name, input_text, require_apps, run
 
 T = TypeVar("T")
@@ -38,7 +39,7 @@ class App:
     """One application. The input of a function is a JSON value, and `{}` by default.
 
     A function that throws or exceeds a limit changes nothing, and raises StateError APP_ERROR or APP_LIMIT. After
-    UNKNOWN_OUTCOME, a call may have been executed once: check before you repeat it.
+    UNKNOWN_OUTCOME, a call may have been executed once: repeat it only if it has an `idempotency_key`.
 
     Example:
         counter = swarm.app("counter")
@@ -51,9 +52,20 @@ class App:
         self.calls = Functions(self.call)
         self.queries = Functions(self.query)
 
-    def call(self, function: str, input: object = NO_INPUT, *, timeout: float = TIMEOUT_SECONDS) -> Any:
-        """Runs a call, and returns its result."""
-        return self._invoke("call_app", function, input, timeout)
+    def call(
+        self,
+        function: str,
+        input: object = NO_INPUT,
+        *,
+        idempotency_key: str | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+    ) -> Any:
+        """Runs a call, and returns its result.
+
+        For 24 hours, the same client's repeat with the same `idempotency_key` returns the first result, so the client
+        retries by itself until the timeout. Another function or input gives KEY_REUSED. The key requires protocol 5.
+        """
+        return self._invoke("call_app", function, input, timeout, idempotency_key)
 
     def query(self, function: str, input: object = NO_INPUT, *, timeout: float = TIMEOUT_SECONDS) -> Any:
         """Runs a query, and returns its result. The read is linearizable."""
@@ -73,9 +85,13 @@ class App:
         root = f"~app/{self.name}/"
         return _converted(root, State(self._session).watch(root + prefix, after=after, stop=stop, timeout=timeout))
 
-    def _invoke(self, op: str, function: str, value: object, timeout: float) -> Any:
+    def _invoke(self, op: str, function: str, value: object, timeout: float, key: str | None = None) -> Any:
         fields = {"app": self.name, "function": checked_name("function", function), "input": input_text(value)}
-        return parse_output(run(self._session(), op, timeout, **fields)["output"])
+        if key is None:
+            return parse_output(run(self._session(), op, timeout, **fields)["output"])
+        check_name("idempotency_key", key)
+        request = request_of(op, **fields, idempotency_key=key)
+        return parse_output(call_with_key(self._session(), request, timeout)["output"])
 
 
 def _converted(root: str, changes: Iterator[Change]) -> Iterator[AppChange]:

@@ -70,6 +70,7 @@ class Session:
         )
         request_lifetime = genesis["request_lifetime_max_ms"] / 1000 if genesis else math.inf
         self.id = self._requests.id
+        self.has_temporary_key = bool(genesis) and not (key and is_key_given)
         keep_alive = self._requests.keep_alive if isinstance(self._requests, SignedRequests) else None
         self._run: Callable[..., Any] = self._requests.run
         if genesis and key and is_key_given:
@@ -111,6 +112,10 @@ class Session:
     def protocol(self) -> int | None:
         """The protocol of the latest verified epoch, or None without a genesis."""
         return self._proofs.epochs.known.protocol if self._has_genesis else None
+
+    @property
+    def has_one_server(self) -> bool:
+        return len(self._members.servers) == 1
 
     def has_party(self, party: str) -> bool:
         """Returns False if the latest verified epoch has no member of this name."""

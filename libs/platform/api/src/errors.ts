@@ -92,7 +92,7 @@ export const ERRORS = {
   HEAD_REFUSED: [409, 'The members would currently reject the submitted head (size and Merkle root) of the audit log.'],
   KEY_REUSED: [
     409,
-    'The ticket key is already used by a ticket with different arguments or cost. See `details.ticket`.',
+    'The ticket key is already used by a ticket with different arguments or cost (see `details.ticket`), or the idempotency key by a call with another function or input.',
   ],
   NONCE_USED: [
     409,

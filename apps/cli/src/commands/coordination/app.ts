@@ -25,8 +25,14 @@ export function registerApp(program: Command, session: Session): void {
   for (const [kind, description] of [
     ['call', 'Run a function that may change the data, and print its result as JSON. Exits with 1 if it throws.'],
     ['query', 'Run a function that only reads the data, and print its result as JSON. Exits with 1 if it throws.'],
-  ] as const)
-    stateOptions(app.command(kind).option('--from <file>', 'read the input from this file, or - for standard input'))
+  ] as const) {
+    const command = app.command(kind).option('--from <file>', 'read the input from this file, or - for standard input');
+    if (kind === 'call')
+      command.option(
+        '--idempotency-key <text>',
+        'for 24 hours, your repeat with this text prints the first result (protocol 5)',
+      );
+    stateOptions(command)
       .description(description)
       .argument('<name>', NAME)
       .argument('<function>', `name of the ${kind}`)
@@ -36,6 +42,7 @@ export function registerApp(program: Command, session: Session): void {
           invoke({ kind, app: appName, name, json }, options, session),
         ),
       );
+  }
   stateOptions(app.command('list'))
     .description('List the applications. A removed application is listed until all of its data is deleted.')
     .action(

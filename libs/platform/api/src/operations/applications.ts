@@ -23,6 +23,9 @@ const invocation = {
       `Any JSON value of at most ${APP_BOUNDS.jsonBytes} bytes and ${JSON_DEPTH_MAX} levels, without a number that JavaScript would round. Default \`{}\`.`,
     ),
 };
+const idempotencyKey = anyText
+  .optional()
+  .describe('For 24 hours, a repeat with this key returns the first result. 1 to 512 bytes. Requires protocol 5.');
 const result = named(
   'AppResult',
   atRevision({ output: z.unknown().describe('The JSON value that the function returned.') }),
@@ -43,6 +46,10 @@ const clients = z.union([z.literal('anybody'), texts]);
 const details = z.object({
   ...summary,
   created: whole.describe('The revision of the first deployment.'),
+  idempotency: z
+    .object({ used_bytes: whole, quota_bytes: whole })
+    .optional()
+    .describe('The size of the results that are stored for idempotency keys, if there are any. Since 0.5.0.'),
   code: text,
   calls: texts,
   queries: texts,
@@ -73,11 +80,12 @@ export const APPLICATIONS = topic('Applications', ['member'], {
     gatewaySigns: true,
     http: 'POST /api/v1/apps/call',
     verb: 'state.app-call',
-    request: fields({ ...invocation, timeout_ms: timeout }),
+    request: fields({ ...invocation, idempotency_key: idempotencyKey, timeout_ms: timeout }),
+    headers: { 'Idempotency-Key': 'The same as `idempotency_key`, in printable ASCII, with or without double quotes.' },
     verbatim: ['input'],
     example: { app: 'counter', function: 'add', input: { by: 2 } },
     answer: result,
-    errors: [...CODE_ERRORS, 'NOT_PERMITTED', 'STATE_FULL', ...ORDERED],
+    errors: [...CODE_ERRORS, 'KEY_REUSED', 'NOT_PERMITTED', 'STATE_FULL', ...ORDERED],
   },
   query_app: {
     ...read,

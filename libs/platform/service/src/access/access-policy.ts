@@ -100,7 +100,7 @@ export function enableCors(app: { enableCors(options: object): void }, { originC
   app.enableCors({
     origin: [...originCheck.origins],
     methods: ['GET', 'POST'],
-    allowedHeaders: ['authorization', 'content-type', 'concordat-signature', 'x-request-id'],
+    allowedHeaders: ['authorization', 'content-type', 'concordat-signature', 'idempotency-key', 'x-request-id'],
     exposedHeaders: ['x-request-id', 'x-consensus-view', 'x-node-state', 'retry-after', 'www-authenticate'],
     maxAge: 600,
   });

@@ -5,10 +5,11 @@ import type { SwarmState } from '../state/swarm-state';
 import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
 import { inputText } from './app-json';
+import { callWithKey } from './keyed-call';
 import { APPLICATIONS, orderOnApps } from './swarm-apps';
-import type { AppChange, AppModule, SwarmApp } from './types';
+import type { AppCallOptions, AppChange, AppModule, SwarmApp } from './types';
 
-type Invoke = (name: string, input?: unknown, options?: CallOptions) => Promise<unknown>;
+type Invoke = (name: string, input?: unknown, options?: AppCallOptions) => Promise<unknown>;
 
 /** `await`, `JSON.stringify` and Jest call a method with one of these names, which must not send a request. */
 const PROBED_NAMES: readonly string[] = ['then', 'toJSON', 'asymmetricMatch'];
@@ -43,7 +44,11 @@ export function createApp<Module extends AppModule>(
   const invoker =
     (op: 'call_app' | 'query_app'): Invoke =>
     async (name, input, options = {}) => {
-      const { output } = await orderOnApps(parts, { op, app, function: name, input: inputText(input) }, options);
+      const { idempotencyKey, ...limits } = options;
+      const request = { op, app, function: name, input: inputText(input) };
+      const { output } = await (idempotencyKey === undefined
+        ? orderOnApps(parts, request, limits)
+        : callWithKey(parts, { ...request, idempotency_key: idempotencyKey }, limits));
       return JSON.parse(output) as unknown;
     };
 

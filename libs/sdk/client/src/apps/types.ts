@@ -60,11 +60,20 @@ export type AppOutput<T> = unknown extends T ? T : T extends ReturnType<() => vo
 
 type OutputOf<F> = F extends (...args: never) => infer Result ? AppOutput<Result> : never;
 
+/** The options of an application's call. */
+export interface AppCallOptions extends CallOptions {
+  /**
+   * Names the call, in 1 to 512 bytes. For 24 hours, a repeat by the same client returns the first result, so the client
+   * retries by itself until the timeout. Another function or input gives `KEY_REUSED`. Requires protocol 5.
+   */
+  readonly idempotencyKey?: string | undefined;
+}
+
 /** The input is optional if the function ignores it, or accepts the default `{}`. */
-type ArgumentsOf<F> = F extends (input: infer Input, context: never) => unknown
+type ArgumentsOf<F, Options> = F extends (input: infer Input, context: never) => unknown
   ? true extends (undefined extends Input ? true : never) | (Record<string, never> extends Input ? true : never)
-    ? [input?: Input, options?: CallOptions]
-    : [input: Input, options?: CallOptions]
+    ? [input?: Input, options?: Options]
+    : [input: Input, options?: Options]
   : never;
 
 type Exported<Module, Kind extends keyof AppModule> = Kind extends keyof Module ? Module[Kind] : object;
@@ -72,15 +81,15 @@ type Exported<Module, Kind extends keyof AppModule> = Kind extends keyof Module 
 /** The names that the language, loggers and test frameworks look up on any object. */
 type ProbedName = 'then' | 'toJSON' | 'asymmetricMatch' | keyof typeof Object.prototype;
 
-type Methods<Functions> = {
+type Methods<Functions, Options = CallOptions> = {
   readonly [Name in keyof Functions as Exclude<Name, ProbedName>]: (
-    ...args: ArgumentsOf<Functions[Name]>
+    ...args: ArgumentsOf<Functions[Name], Options>
   ) => Promise<OutputOf<Functions[Name]>>;
 };
 
-type ByName<Functions> = <Name extends keyof Functions & string>(
+type ByName<Functions, Options = CallOptions> = <Name extends keyof Functions & string>(
   name: Name,
-  ...args: ArgumentsOf<Functions[Name]>
+  ...args: ArgumentsOf<Functions[Name], Options>
 ) => Promise<OutputOf<Functions[Name]>>;
 
 /** A change of an application's data. */
@@ -99,17 +108,18 @@ export interface AppChange {
  * One application, as `swarm.app` returns it. The input of a function is a JSON value, and `{}` by default.
  *
  * A function that throws or exceeds a limit changes nothing, and rejects with a `StateError` with the code `APP_ERROR`
- * or `APP_LIMIT`. After `UNKNOWN_OUTCOME`, a call may have been executed once: check before you repeat it.
+ * or `APP_LIMIT`. After `UNKNOWN_OUTCOME`, a call may have been executed once: repeat it only if it has an
+ * `idempotencyKey`.
  */
 export interface SwarmApp<Module extends AppModule = UntypedModule> {
   /** The application's name. */
   readonly name: string;
   /** The calls as methods. Use `call` for a name with a meaning on every object, such as `then` or `toString`. */
-  readonly calls: Methods<Exported<Module, 'calls'>>;
+  readonly calls: Methods<Exported<Module, 'calls'>, AppCallOptions>;
   /** The queries as methods, with the same exceptions as `calls`. */
   readonly queries: Methods<Exported<Module, 'queries'>>;
   /** Runs a call by name, and resolves with its result. */
-  readonly call: ByName<Exported<Module, 'calls'>>;
+  readonly call: ByName<Exported<Module, 'calls'>, AppCallOptions>;
   /** Runs a query by name, and resolves with its result. The read is linearizable. */
   readonly query: ByName<Exported<Module, 'queries'>>;
   /** Yields every change of the application's keys that start with `prefix`. It works like `state.watch`. */

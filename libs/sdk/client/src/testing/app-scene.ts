@@ -4,11 +4,9 @@ import { stateErrorOf } from '../state/state-error';
 import { EpochHistory } from './epoch-history';
 import { StateLink } from './state-link';
 
-const HISTORY = new EpochHistory('a', 4);
-
 /** Returns a link to members that run `code` in the real sandbox, as the application `test`. */
-export function linkWithApp(code: string): StateLink {
-  const link = new StateLink(4, HISTORY, quickJsSandbox);
+export function linkWithApp(code: string, protocol = 4): StateLink {
+  const link = new StateLink(protocol, new EpochHistory('a', protocol), quickJsSandbox);
   const result = link.operate({ op: 'deploy_app', app: 'test', code, callers: 'anybody' });
   if (isFailure(result)) throw stateErrorOf(result);
   return link;

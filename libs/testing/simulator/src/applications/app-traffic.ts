@@ -14,6 +14,7 @@ import type { BoardInput, Task } from './board-model';
 import type { AppEvent } from './reach';
 
 type Query = Extract<StateOperation, { op: 'query_app' }>;
+type Call = Extract<StateOperation, { op: 'call_app' }>;
 
 const ROUND_MS = 70;
 /** The number of rounds with each version of the code. Every member runs each call, so a schedule has few. */
@@ -39,6 +40,7 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
   private readonly sender: Sender;
   private readonly agents: readonly Identity[];
   private readonly script: Acting = this.lifecycle();
+  private readonly keyedCalls: Call[] = [];
   private hasEnded = false;
   private operators: Authority | undefined;
   private reader: Acting | undefined;
@@ -90,7 +92,11 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
 
   /** A schedule with admitted clients may begin in protocol 3. */
   private get hasApplications(): boolean {
-    return protocolOf(this.parts.cluster.history.epochs.newest.table) >= 4;
+    return this.protocol >= 4;
+  }
+
+  private get protocol(): number {
+    return protocolOf(this.parts.cluster.history.epochs.newest.table);
   }
 
   private *lifecycle(): Acting {
@@ -136,8 +142,18 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
     const { random } = this.parts;
     const names = task === undefined ? ['post'] : [...random.pick(MOVES[task.state])];
     if (random.chance(0.25)) names.unshift(random.pick(['discard', 'discard', 'discard', 'overflow']));
-    const calls = names.map((name): StateOperation => ({ op: 'call_app', ...this.invocation(name, task) }));
+    const calls = names.flatMap((name) => this.withRepeat({ op: 'call_app', ...this.invocation(name, task) }));
     return random.chance(0.15) ? [...calls, this.drawQuery()] : calls;
+  }
+
+  /** Gives most calls an idempotency key. Then repeats a call of any agent, sometimes with this call's input. */
+  private withRepeat(call: Call): Call[] {
+    const { random } = this.parts;
+    if (this.protocol < 5 || random.chance(0.3)) return [call];
+    const keyed = { ...call, idempotency_key: `key ${this.keyedCalls.length}` };
+    this.keyedCalls.push(keyed);
+    const earlier = random.pick(this.keyedCalls);
+    return [keyed, random.chance(0.25) ? { ...earlier, ...call } : earlier];
   }
 
   private drawQuery(): Query {

@@ -3,6 +3,10 @@ export const BOARD = 'board';
 
 /** The text of `docs/examples/task-board.mjs`. The simulator reads no files, so a test compares this copy. */
 export const FIRST_CODE = `// A task board. An agent claims a task and submits its work, and another agent accepts or rejects that work.
+//
+// Give each call an idempotency key. Without one, a repeated post adds a second task, and a repeated claim fails:
+//   concordat app call board post '{"title":"Review PR 17"}' --idempotency-key post-pr-17
+//   await board.calls.claim({ id: 1 }, { idempotencyKey: crypto.randomUUID() });
 
 function demand(condition, message) {
   if (!condition) throw new Error(message);

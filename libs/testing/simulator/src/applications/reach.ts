@@ -10,7 +10,9 @@ export const APP_EVENTS = [
   'work_rejected',
   'discarded',
   'queried',
+  'repeated',
   // A call failed.
+  'key_reused',
   'claim_lost',
   'submitted_late',
   'own_review',

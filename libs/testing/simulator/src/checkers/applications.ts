@@ -28,7 +28,7 @@ const errorOf = (result: Result): string => (isFailure(result) ? result.error : 
 /**
  * Follows the log with a model of the task board (Spec §19):
  *
- * - `app-result`: each deployment, removal, call and ordered query has the model's result.
+ * - `app-result`: each deployment, removal, call and ordered query has the model's result. A repeat has its first result.
  * - `app-data`: each correct member has the model's keys and values.
  */
 export class ApplicationsChecker {
@@ -37,6 +37,8 @@ export class ApplicationsChecker {
   deployed: DeployApp | undefined;
   /** The data as text after each revision that changed it, newest first. */
   private readonly history = [{ revision: 0, text: '' }];
+  /** The successful calls, by caller and idempotency key. */
+  private readonly keyedCalls = new Map<string, { readonly content: string; readonly result: Result }>();
   private checkedBlocks = 0;
 
   constructor(
@@ -74,12 +76,32 @@ export class ApplicationsChecker {
     if (request.op === 'call_app' || request.op === 'query_app') {
       const input = JSON.parse(request.input ?? '{}') as BoardInput;
       const call = { name: request.function, input, caller: envelope.signerKey.slice(2), time };
-      this.compare(JSON.stringify(call), result, this.refusalOf(request.op, call) ?? predict(this.data, call));
+      const refusal = this.refusalOf(request.op, call);
+      const key = request.op === 'call_app' ? request.idempotency_key : undefined;
+      const isPermitted = refusal === undefined || refusal.event === 'unknown_function';
+      if (key !== undefined && isPermitted && this.checkRepeat(key, call, result)) return;
+      this.compare(JSON.stringify(call), result, refusal ?? predict(this.data, call));
     } else if (request.op === 'deploy_app' || request.op === 'remove_app') {
       if (cluster.options.operators && request === sent && OF_OPERATORS.includes(errorOf(result))) return;
       this.compare(request.op, result, request.op === 'deploy_app' ? this.deploy(request) : this.remove());
       if (request !== sent && !isFailure(result)) interactions.add(`approved_${request.op}`);
     }
+  }
+
+  /** Returns false if the key is new, so that the call must run. */
+  private checkRepeat(key: string, { caller, name, input }: BoardCall, result: Result): boolean {
+    const id = `${caller} ${key}`;
+    const content = JSON.stringify([name, input]);
+    const first = this.keyedCalls.get(id);
+    if (first === undefined) {
+      if (!isFailure(result)) this.keyedCalls.set(id, { content, result });
+      return false;
+    }
+    const found = JSON.stringify(result);
+    if (first.content !== content) this.compare(id, result, { error: 'KEY_REUSED', event: 'key_reused' });
+    else if (found === JSON.stringify(first.result)) this.reached.add('repeated');
+    else this.parts.cluster.blame('app-result', SWARM, `${id} returned ${found}, not ${JSON.stringify(first.result)}`);
+    return true;
   }
 
   private refusalOf(op: 'call_app' | 'query_app', { name, caller }: BoardCall): Prediction | undefined {
@@ -102,6 +124,7 @@ export class ApplicationsChecker {
   private remove(): Prediction {
     if (this.deployed === undefined) return { error: 'UNKNOWN_APP' };
     this.deployed = undefined;
+    this.keyedCalls.clear();
     const writes = Object.fromEntries(sortedEntries(this.data).map(([key]) => [key, undefined]));
     return this.data.size > 0 ? { writes, event: 'removed_with_data' } : {};
   }
