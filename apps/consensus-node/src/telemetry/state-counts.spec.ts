@@ -60,6 +60,22 @@ describe('key-value store metrics', () => {
     expect(await counted()).toContain('state_leases_expired_total 2');
   });
 
+  it.each([false, true])(
+    'do not mistake the revisions since a repeated call for expired leases (transfer: %s)',
+    async (isTransferred) => {
+      const { counts, execute, counted } = counting();
+      const repeat = asks({ op: 'call_app', app: 'a', function: 'f', idempotency_key: 'k' });
+      execute(asks(GRANT, GRANT, GRANT));
+      if (isTransferred) counts.onInstalled();
+      counts.onExecuted({
+        batch: { envelopes: [repeat] as readonly Envelope[] } as Batch,
+        results: new Map([[sharedStateModule, [{ envelope: repeat.id, results: [{ revision: 1, output: 'null' }] }]]]),
+      });
+      execute(expires('n0', 1));
+      expect(await counted()).toEqual(['state_requests_total{result="ok"} 5']);
+    },
+  );
+
   it('do not mistake the revision jump after a state transfer for expired leases', async () => {
     const { counts, sharing, execute, counted } = counting();
     execute(asks(GRANT));

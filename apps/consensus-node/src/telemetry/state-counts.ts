@@ -45,6 +45,8 @@ export class StateCounts {
 
   private count(request: Request, result: Result): void {
     this.metrics.requests.inc(isFailure(result) ? result.error : 'ok');
+    // A repeated call of an application has the revision of its first result.
+    if ('output' in result && result.revision < (this.revision ?? Infinity)) return;
     // Each expired lease increments the revision by one.
     const revisions = result.revision - (this.revision ?? result.revision);
     if (revisions > 0 && isExpiry(request)) this.metrics.leasesExpired.inc(revisions);

@@ -174,7 +174,7 @@ export interface Failure {
   readonly stack?: string;
 }
 
-/** The revision of the state after a request. */
+/** The revision of the state after a request. A repeated call has that of its first result (Spec §19.6). */
 export interface AtRevision {
   readonly revision: number;
 }

@@ -84,7 +84,7 @@ export class TicketsChecker {
       this.blame('ticket-cost', SWARM, `${JSON.stringify(operation)} is refused for its cost`);
     for (const ticket of step.tickets) this.changed(ticket, step);
     this.terms.check(step);
-    this.last = { revision: result.revision, time };
+    this.last = { revision: Math.max(this.last.revision, result.revision), time };
   }
 
   /**

@@ -57,7 +57,7 @@ export class OperatorLog extends StateLog {
       const sender = envelope.signer.kind === 'client' ? toBase64Url(envelope.signer.publicKey) : '';
       const status = isInvalid ? 'invalid' : statusOf(result);
       const before = this.revision;
-      this.revision = result?.revision ?? before;
+      this.revision = Math.max(before, result?.revision ?? 0);
       const replaced = result && replacedIn(resultOfChange(result) ?? result);
       requests.push({ id, before, revision: this.revision, isSystem, text: utf8Text(value), sender, status, replaced });
     }

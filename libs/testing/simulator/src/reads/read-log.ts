@@ -19,6 +19,6 @@ export class ReadLog implements Checker {
     if (block.batch === undefined || block.sequence <= this.sequence) return;
     this.blocks.push(block);
     for (const { results } of resultsOf(sharedStateModule, block))
-      for (const result of results) this.revision = result?.revision ?? this.revision;
+      for (const result of results) this.revision = Math.max(this.revision, result?.revision ?? 0);
   }
 }

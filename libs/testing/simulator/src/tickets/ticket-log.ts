@@ -86,7 +86,8 @@ export class TicketLog extends StateLog {
       if (next.sequence > sequence) return;
       const after = this.revision;
       this.waiting.shift();
-      this.revision = next.result.revision;
+      // A repeated call has the revision of its first result.
+      this.revision = Math.max(after, next.result.revision);
       yield { ...next, ...ticketChanges(view, after, this.revision) };
     }
   }
