@@ -13,8 +13,8 @@ from ..state.client import State
 from ..state.requests import TIMEOUT_SECONDS, check_name, request_of
 from ..state.session import Session
 from .answers import AppChange
-from .numbers import parse_output
 from .keyed_call import call_with_key
+from .numbers import parse_output
 from .requests import checked_name, input_text, require_apps, run
 
 T = TypeVar("T")
