@@ -98,11 +98,14 @@ describe.each(['signed', 'unsigned'])('an application with %s requests', (manner
 });
 
 describe('two of three operators', () => {
-  it('deploy and remove an application with either client', async () => {
+  it('deploy, repair and remove an application with either client', async () => {
     const terms = { callers: [first.state.id!], quotaBytes: 1_000_000 };
     await expect(first.apps.deploy('shared', CODE, terms)).rejects.toMatchObject(PENDING);
     expect(await inPython('operators', 'signed')).toEqual({
       version: 1,
+      paused: 'paused',
+      rollbacks: [PENDING.code, null, 'CONFLICT'],
+      resumed: [PENDING.code, 'active'],
       stranger: 'NOT_PERMITTED',
       removals: [PENDING.code, null],
       left: ['counter'],

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { type LogEntry, ticketNoteIn } from '@concordat/audit-log';
-import { createKeyFile } from '@concordat/crypto';
+import { createKeyFile, nativeHash } from '@concordat/crypto';
 import type { SwarmClient } from '@concordat/client';
 import { toBase64Url } from '@concordat/protocol';
-import { APP_BOUNDS } from '@concordat/shared-state';
+import { APP_BOUNDS, planRestore } from '@concordat/shared-state';
 import { until } from '@concordat/until';
 import { PartySwarm } from './restricted/party-swarm';
 import type { MemberProcess } from './testing/swarm';
@@ -15,6 +15,7 @@ const deploy = { op: 'deploy_app', app: 'd', code, callers: 'anybody' } as const
 
 let parties: PartySwarm;
 let operator: SwarmClient;
+let logger: MemberProcess;
 
 async function read({ url }: MemberProcess, path: string): Promise<string> {
   return (await fetch(`${url}${path}`, { headers: { authorization: `Bearer ${parties.token}` } })).text();
@@ -23,11 +24,11 @@ async function read({ url }: MemberProcess, path: string): Promise<string> {
 beforeAll(async () => {
   parties = await PartySwarm.start();
   operator = await parties.connect();
+  logger = await parties.swarm.startGuard('memory-logger', parties.settings);
 });
 afterAll(() => parties.stop());
 
 it('the audit log records the largest deployments by their hash, and removals, also if they are changes', async () => {
-  const logger = await parties.swarm.startGuard('memory-logger', parties.settings);
   await Promise.all(['a', 'b', 'c'].map((app) => operator.apps.deploy(app, code, { callers: 'anybody' })));
   await operator.apps.remove('a');
   const callers = Array.from({ length: APP_BOUNDS.clients }, (_, index) => `${index}_`.padEnd(43, 'A'));
@@ -51,6 +52,21 @@ it('the audit log records the largest deployments by their hash, and removals, a
     ]);
     return true;
   });
+});
+
+it('the audit log records a pause, a rollback, a restore without its data, and a resume', async () => {
+  for (const version of [code, 'export const calls = { other() {} };'])
+    await operator.apps.deploy('r', version, { callers: 'anybody' });
+  await operator.apps.pause('r');
+  await operator.apps.rollback('r');
+  const { request, pages } = planRestore(nativeHash, 'r', [['bid', '"sealed"']]);
+  await operator.changes.approve({ kind: 'state', request: { ...request } });
+  for (const page of pages.values()) await operator.apps.sendPage('r', page, {});
+  await operator.apps.resume('r');
+  const parts = ['pause_app', `"rollback_app","sha256":"${sha256}"`, request.digest, 'resume_app'];
+  const logged = (): Promise<string> => read(logger, '/api/v1/log/entries');
+  await until('the four requests', () => logged().then((text) => parts.every((part) => text.includes(part))));
+  expect(await logged()).not.toContain('sealed');
 });
 
 it('the metrics count a call that throws', async () => {

@@ -55,8 +55,13 @@ def operators():
     deployed = second.apps.deploy("shared", code, callers=[first.state.id], quota_bytes=1_000_000)
     for prefix in "abcde":
         first.app("shared").calls.fill(prefix)
+    for each in (first, second):
+        failure(lambda swarm: swarm.apps.deploy("shared", f"{code} ", callers=[], lone_pause=True), each)
     return {
         "version": deployed["version"],
+        "paused": first.apps.pause("shared")["status"],
+        "rollbacks": [failure(each.apps.rollback, "shared") for each in (first, second, first)],
+        "resumed": [failure(first.apps.resume, "shared"), second.apps.resume("shared")["status"]],
         "stranger": failure(second.app("shared").calls.who),
         "removals": [failure(each.apps.remove, "shared") for each in (first, second)],
         "left": [app["name"] for app in first.apps.list()],

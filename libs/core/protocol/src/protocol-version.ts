@@ -64,7 +64,7 @@ export const hasAccessHistory = (table: Pick<EpochTable, 'members'>): boolean =>
 /** Returns true if the operators can replace a client's key (Spec §17.10). */
 export const hasKeyReplacement = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
 
-/** Returns true if operators can roll back, pause and restore applications (Spec §19.6 to §19.8). */
+/** Returns true if operators can roll back, pause and restore applications (Spec §19.7 to §19.9). */
 export const hasAppRepairs = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
 
 /** Returns true if each approval of a change checks the state request in it (Spec §16.4). */

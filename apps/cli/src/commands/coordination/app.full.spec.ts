@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { UnreachableError } from '@concordat/client';
 import { createStateClient } from '@concordat/client/internal';
 import { quickJsSandbox } from '@concordat/sandbox';
 import { APP_BOUNDS } from '@concordat/shared-state';
@@ -177,5 +178,105 @@ describe('a deployed application', () => {
     const { out, err } = await run('state import', file);
     expect(out).toBe('1 imported\n');
     expect(err).toContain('1 skipped');
+  });
+});
+
+describe('in protocol 4', () => {
+  beforeEach(() => deploy('--callers', 'anybody'));
+
+  it('a deployment lists the functions that appear and disappear', async () => {
+    const { out } = await run('app deploy a --json', saved(CODE.replace('fail(', 'echo(')));
+    expect(JSON.parse(out)).toMatchObject({ functions: { added: ['calls.echo'], removed: ['calls.fail'] } });
+  });
+
+  it('the data can be exported, and the other repairs name the upgrade step', async () => {
+    const file = saved((await run('app export a')).out, 'data.jsonl');
+    for (const line of [
+      'rollback a',
+      'pause a',
+      'resume a',
+      `restore a ${file}`,
+      `deploy a ${saved(CODE)} --lone-pause`,
+    ])
+      expect(await run(`app ${line}`)).toEqual(failure(EXIT.no, 'see `concordat upgrade`'));
+  });
+});
+
+it('an upgrade keeps a pause, and the term that allows it', async () => {
+  useProtocol(5);
+  await deploy('--callers', 'anybody', '--lone-pause');
+  await run('app pause a');
+  expect((await run('app deploy a', saved(`${CODE}\n`))).out).toContain('Its calls are paused');
+  expect((await run('app show a')).out).toMatch(/status +paused.*previous version +1,.*needs +one operator/s);
+  await deploy('--no-lone-pause');
+  expect(await member.operator.apps.get('a')).not.toHaveProperty('lone_pause');
+});
+
+describe('`concordat app restore`', () => {
+  let exported: string;
+  const restore = (text: string, ...flags: string[]) => run('app restore a', saved(text, 'data.jsonl'), ...flags);
+  const withoutHeader = () => exported.replace(/.*\n/, '');
+
+  /** Runs `act` in place of sending the next page. */
+  function atNextPage(act: (send: () => Promise<string | null>) => Promise<string | null>): void {
+    const { apps } = member.operator;
+    const send = apps.sendPage.bind(apps);
+    jest.spyOn(apps, 'sendPage').mockImplementationOnce((...args) => act(() => send(...args)));
+  }
+
+  beforeEach(async () => {
+    useProtocol(5);
+    await deploy('--callers', 'anybody');
+    for (const from of [0, 600]) await member.operator.app('a').call('fill', { from, keys: 600 });
+    exported = (await run('app export a')).out;
+    await run('app call a fill {"from":1199,"keys":2}');
+  });
+
+  it('refuses a damaged or wrong file, even with --force', async () => {
+    const { revision } = member.state;
+    for (const [text, message] of [
+      [exported.replace(/.*\n$/, ''), 'it has 1199 keys, but 1200 were exported'],
+      [exported.slice(0, -9), 'line 1201 is invalid'],
+      [exported.replace('"value":"0"', '"value":"1"'), 'does not match its checksum'],
+      [exported.replace('"a"', '"b"'), 'of the application b'],
+      [withoutHeader().replaceAll('/a/', '/ab/'), 'has no keys under ~app/a/'],
+      [withoutHeader().replace('"value":"0"', '"value":"x"'), 'cannot store ~app/a/k0'],
+      [withoutHeader().replace('null', '7'), 'keys with a lease'],
+      ['', 'has no keys'],
+    ] as const)
+      expect(await restore(text, '--force')).toEqual(failure(EXIT.usage, message));
+    expect(member.state.revision).toBe(revision);
+  });
+
+  it('takes its keys from an export of the whole state, in any order, only with --force', async () => {
+    const text = `${withoutHeader()}{"key":"other","value":"x"}`.split('\n').reverse().join('\r\n');
+    expect(await restore(text)).toEqual(failure(EXIT.usage, 'If its 1200 keys'));
+    await restore(text, '--force');
+    expect(member.state.usage.keys).toBe(1200);
+  });
+
+  it('continues after an interruption, during which the data cannot be exported', async () => {
+    atNextPage((send) => send().then(() => Promise.reject(new UnreachableError('the member is down'))));
+    expect(await restore(exported)).toEqual(failure(EXIT.unreachable, 'repeat this command'));
+    expect(await run('app export a')).toEqual(failure(EXIT.no, 'nothing was exported'));
+    const approve = jest.spyOn(member.operator.changes, 'approve');
+    expect((await restore(exported)).out).toBe('Restored 1200 keys of a.\n');
+    expect(approve).not.toHaveBeenCalled();
+  });
+
+  it('fails an export that it has overtaken', async () => {
+    const { apps } = member.operator;
+    jest.spyOn(apps, 'get').mockImplementationOnce(() => restore(exported).then(() => apps.get('a')));
+    expect(await run('app export a')).toEqual(failure(EXIT.no, 'nothing was exported'));
+  });
+
+  it('finishes if another operator sends the same page', async () => {
+    atNextPage((send) => send().then(send));
+    expect(await restore(exported)).toMatchObject({ exitCode: EXIT.done });
+  });
+
+  it('fails if another restore replaces it', async () => {
+    atNextPage((send) => restore('{"key":"~app/a/k","value":"1"}', '--force').then(send));
+    expect(await restore(exported)).toEqual(failure(EXIT.no, 'replaced this restore'));
   });
 });

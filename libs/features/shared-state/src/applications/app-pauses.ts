@@ -1,7 +1,7 @@
 import { fail, type Failure } from '../results';
 import type { AppParts } from './app-data';
 
-/** Pauses an application's calls (Spec §19.7). An existing pause keeps its operator and its revision. */
+/** Pauses an application's calls (Spec §19.8). An existing pause keeps its operator and its revision. */
 export function pause({ store, apps }: AppParts, app: string, by: string): void {
   if (apps.pauses.get(app) === undefined) apps.pauses.set(app, { by, revision: ++store.revision });
 }

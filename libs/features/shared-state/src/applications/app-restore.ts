@@ -11,7 +11,7 @@ const LINE_BYTES_MAX = APP_BOUNDS.keyBytes + 1 + APP_BOUNDS.jsonBytes;
 
 const follows = (key: string, earlier: string): boolean => compareKey(utf8Bytes(key), utf8Bytes(earlier)) > 0;
 
-/** Replaces the data of one application, page by page, with data whose digest the operators approved (Spec §19.8). */
+/** Replaces the data of one application, page by page, with data whose digest the operators approved (Spec §19.9). */
 export class AppRestore {
   private readonly data: AppData;
 

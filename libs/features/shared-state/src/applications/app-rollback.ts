@@ -2,7 +2,7 @@ import { fail, isFailure, type Failure } from '../results';
 import type { AppRecord, AppRegistry } from './app-registry';
 import type { RollbackApp } from './types';
 
-/** Keeps the version that a deployment replaces, unless the deployment changes only terms (Spec §19.6). */
+/** Keeps the version that a deployment replaces, unless the deployment changes only terms (Spec §19.7). */
 export function keepPrevious(apps: AppRegistry, next: AppRecord): void {
   const current = apps.get(next.name);
   if (current === undefined || (current.sha256 === next.sha256 && current.sandbox === next.sandbox)) return;

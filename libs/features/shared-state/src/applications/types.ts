@@ -21,7 +21,7 @@ export const APP_BOUNDS = {
   defaultQuotaBytes: 16 * 1024 * 1024,
 } as const;
 
-/** The limits of one page of a restore (Spec §19.8). Such a page fits into a batch of 32 KiB. */
+/** The limits of one page of a restore (Spec §19.9). Such a page fits into a batch of 32 KiB. */
 export const RESTORE_PAGE = { bytes: 24 * 1024, lines: 1000 } as const;
 
 export const APP_NAME = /^[a-z][a-z0-9_-]{0,63}$/;
@@ -73,7 +73,7 @@ export interface RestoreApp {
   readonly bytes: number;
 }
 
-/** A part of the data of a restore (Spec §19.8). */
+/** A part of the data of a restore (Spec §19.9). */
 export interface RestorePage {
   readonly text: string;
   /** The digest of the next page. Absent in the last page. */
