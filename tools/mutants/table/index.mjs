@@ -4,6 +4,7 @@ import { AGENT_HOSTS } from './agent-hosts.mjs';
 import { FRAMEWORKS } from './frameworks.mjs';
 import { AGGREGATES } from './aggregates.mjs';
 import { AGREEMENT } from './agreement.mjs';
+import { APPLICATION_REPAIRS } from './application-repairs.mjs';
 import { APPLICATION_RULES } from './application-rules.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
 import { AUDIT_TICKETS } from './audit-tickets.mjs';
@@ -106,6 +107,7 @@ import { WRITE_OUTCOMES } from './write-outcomes.mjs';
 export const MUTANTS = [
   ...AGREEMENT,
   ...APPLICATION_RULES,
+  ...APPLICATION_REPAIRS,
   ...VIEWS,
   ...FAST_PATH,
   ...LINEAR,
