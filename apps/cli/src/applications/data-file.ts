@@ -18,7 +18,7 @@ function checkHeader(header: ExportHeader, app: string, pairs: readonly Pair[], 
   if (header.app !== app)
     throw usageError(`${source} is an export of the application ${cellText(header.app)}, not of ${app}.`);
   const advice = 'Use the original file. If you edited it on purpose, delete its first line, and add --force.';
-  if (header.keys !== pairs.length)
+  if (Number(header.keys) !== pairs.length)
     throw usageError(
       `${source} is truncated or edited: it has ${pairs.length} keys, but ${cellText(header.keys)} were exported. ${advice}`,
     );
