@@ -41,8 +41,9 @@ export class SwarmApps {
     const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
     if (sandbox !== undefined) await checkProtocol(this.parts, SANDBOX_VERSIONS, limits);
     const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes, sandbox } as const;
-    if ((lonePause ?? false) === false) return (await orderOnApps(this.parts, request, limits)).app;
-    return (await orderOnApps(this.parts, { ...request, lone_pause: lonePause }, limits, APP_REPAIRS)).app;
+    const pauseTerm = lonePause === false ? undefined : lonePause;
+    if (pauseTerm !== undefined) await checkProtocol(this.parts, APP_REPAIRS, limits);
+    return (await orderOnApps(this.parts, { ...request, lone_pause: pauseTerm }, limits)).app;
   }
 
   /**
