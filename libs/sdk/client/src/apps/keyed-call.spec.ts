@@ -60,6 +60,11 @@ describe('a signed call with an idempotency key', () => {
     expect(warned.mock.calls).toEqual([[expect.stringContaining('temporary signing key'), 'ConcordatWarning']]);
   });
 
+  it('is rejected if the option is misspelled', async () => {
+    const options = { timeoutMs: 5000, idempotency_key: 'k' };
+    await expect(settled(app.call('add', {}, options))).rejects.toThrow('the option is `idempotencyKey`');
+  });
+
   it('names the required protocol in an older swarm', async () => {
     app = linkOfProtocol(4).client().app('test');
     await expect(add()).rejects.toThrow('idempotency keys require protocol 5, but this swarm uses protocol 4');

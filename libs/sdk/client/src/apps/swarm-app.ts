@@ -1,6 +1,6 @@
 import { appPrefix, type Change, FUNCTION_NAME } from '@concordat/shared-state';
 import { checkProtocol } from '../state/protocol-check';
-import { checkedRequest } from '../state/state-error';
+import { checkedRequest, invalid } from '../state/state-error';
 import type { SwarmState } from '../state/swarm-state';
 import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
@@ -45,6 +45,8 @@ export function createApp<Module extends AppModule>(
     (op: 'call_app' | 'query_app'): Invoke =>
     async (name, input, options = {}) => {
       const { idempotencyKey, ...limits } = options;
+      const misspelled = Object.keys(limits).find((option) => /^idem/i.test(option));
+      if (misspelled !== undefined) throw invalid(misspelled, 'is not known: the option is `idempotencyKey`');
       const request = { op, app, function: name, input: inputText(input) };
       const { output } = await (idempotencyKey === undefined
         ? orderOnApps(parts, request, limits)
