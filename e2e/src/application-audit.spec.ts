@@ -9,7 +9,7 @@ import { until } from '@concordat/until';
 import { PartySwarm } from './restricted/party-swarm';
 import type { MemberProcess } from './testing/swarm';
 
-const code = "export const calls = { fail() { throw new Error('no'); } }; //".padEnd(APP_BOUNDS.codeBytes, 'x');
+const code = "export const calls = { fail() { throw new Error('no'); } }; //".padEnd(APP_BOUNDS.largeCodeBytes, 'x');
 const sha256 = createHash('sha256').update(code).digest('hex');
 const deploy = { op: 'deploy_app', app: 'd', code, callers: 'anybody' } as const;
 

@@ -170,13 +170,13 @@ export const SANDBOX = [
     section: '19.4',
     rule: 'The cache of images is bounded.',
     patches: [patch('sandbox/quickjs-sandbox', 'this.modules.delete(oldest)', '')],
-    killers: [test('sandbox/quickjs-sandbox', 'caches 32 modules, and charges the same with and without the cache')],
+    killers: [test('sandbox/quickjs-sandbox', 'caches 36 modules, and charges the same with and without the cache')],
   },
   {
     name: 'sandbox-unbounded-image',
     section: '19.4',
     rule: 'The size of an image is limited.',
-    patches: [patch('sandbox/interpreter', "throw limitReached('module_bytes')", '')],
+    patches: [patch('sandbox/interpreter', "throw limitReached('module_bytes', limits)", '')],
     killers: [test('sandbox/limits', 'reject a module over module_bytes')],
   },
   {

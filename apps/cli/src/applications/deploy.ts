@@ -1,4 +1,4 @@
-import { STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
+import { DEPLOY_REQUEST_BYTES_MAX, STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
 import { APP_BOUNDS, type AppClients, defaultSandbox, type SandboxVersion } from '@concordat/shared-state';
 import { CliError, EXIT, type ExitCode, readGenesisFile, renderFields, usageError } from '@concordat/tooling';
 import { withApprover } from '../changes/approve-change';
@@ -43,8 +43,9 @@ function firstCallers(name: string, { target, output }: Session): AppClients {
 }
 
 /** Without this check, operators could sign a file that the swarm can never accept. */
-function checkRequestSize(deployment: Deployment, genesisFile: string): void {
-  const bytesMax = Math.min(STATE_REQUEST_BYTES_MAX, readGenesisFile(genesisFile).table.batchBytesMax);
+function checkRequestSize(deployment: Deployment, genesisFile: string, hasVersions: boolean): void {
+  const requestBytesMax = hasVersions ? DEPLOY_REQUEST_BYTES_MAX : STATE_REQUEST_BYTES_MAX;
+  const bytesMax = Math.min(requestBytesMax, readGenesisFile(genesisFile).table.batchBytesMax);
   const bytes = Buffer.byteLength(JSON.stringify(deployment)) + APPROVAL_BYTES;
   if (bytes > bytesMax)
     throw usageError(
@@ -71,6 +72,8 @@ export async function deploy(name: string, file: string, options: DeployOptions,
     };
   });
   const sandbox = options.sandbox ?? defaultSandbox(before, hasVersions);
+  if (sandbox > 1 && !hasVersions)
+    throw new CliError(EXIT.no, 'CHANGE_REFUSED', '--sandbox 2 requires protocol 5: see `concordat upgrade`.');
   const functions = functionChanges(before, checkModule(file, code, sandbox));
   const callers = sortedClients(givenCallers ?? before?.callers ?? firstCallers(name, session));
   const readers = sortedClients(givenReaders ?? before?.readers ?? []);
@@ -78,12 +81,12 @@ export async function deploy(name: string, file: string, options: DeployOptions,
   const lonePause = options.lonePause ?? before?.lone_pause ?? false;
   const deployment = { code, callers, readers, quota_bytes: quotaBytes, lone_pause: lonePause, sandbox };
   // Protocol 4 has only version 1, and no field for it.
-  const terms = { callers, readers, quotaBytes, lonePause, ...((hasVersions || sandbox > 1) && { sandbox }) };
+  const terms = { callers, readers, quotaBytes, lonePause, ...(hasVersions && { sandbox }) };
   const fields = renderFields([...deploymentFields(deployment, names), ...functionFields(functions)]);
   const isUnchanged = before !== undefined && changedParts(before, deployment).length === 0;
   if (isUnchanged && options.out !== undefined)
     throw new CliError(EXIT.no, 'UNCHANGED', `${name} already has this code and these terms, so no file was written.`);
-  if (!isUnchanged) checkRequestSize(deployment, options.genesis);
+  if (!isUnchanged) checkRequestSize(deployment, options.genesis, hasVersions);
   const app = isUnchanged
     ? before
     : await withWrite(

@@ -34,7 +34,7 @@ export function checkModule(file: string, code: string, sandbox: SandboxVersion)
  */
 export async function readModule(file: string): Promise<string> {
   const source = sourceName(file);
-  const bytes = await readSource(file, APP_BOUNDS.codeBytes, ': shorten or minify the module');
+  const bytes = await readSource(file, APP_BOUNDS.largeCodeBytes, ': shorten or minify the module');
   // ASCII text in UTF-16 without a byte order mark is also valid UTF-8.
   if (!isUtf8(bytes) || bytes.subarray(0, 2).includes(0))
     throw usageError(`${source} is not UTF-8 text: save it as UTF-8.`);

@@ -302,6 +302,7 @@ export class ConsensusMember implements MemberPort {
 
   /** Subscribes to the other members' messages and starts participating. */
   start(): void {
+    this.shared.view.preloadApps();
     // Queue each message under the sender that its NATS subject names, not the sender that the message claims.
     // Otherwise an outsider could impersonate a member and fill that member's share of the inbox.
     this.network.listen((bytes, via) => this.host.receive(bytes, this.committee.indexOf(via) ?? OBSERVER));

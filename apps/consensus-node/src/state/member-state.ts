@@ -74,7 +74,10 @@ export class MemberState {
   get view(): StateView {
     const view = this.ports.replica().moduleView(sharedStateModule);
     // A state transfer or a new epoch replaces the state. Every query and every executed batch comes through here.
+    if (view.runObserver === this.ports.runObserver) return view;
     view.runObserver = this.ports.runObserver;
+    // Loading all modules can take seconds, so it happens before the swarm relies on this member's votes again.
+    view.preloadApps();
     return view;
   }
 

@@ -6,12 +6,15 @@ import builtins
 from collections.abc import Callable, Sequence
 from typing import Literal, cast
 
+from ..envelope import SANDBOX_PROTOCOL
 from ..state.requests import TIMEOUT_SECONDS
 from ..state.session import Session
 from .answers import AppDetails, AppSummary
 from .requests import checked_name, run
 
 REPAIRS_PROTOCOL = 5
+
+SANDBOX_1_CODE_BYTES = 128 * 1024
 
 
 class Apps:
@@ -42,6 +45,8 @@ class Apps:
         the sandbox, and needs protocol 5. By default it stays, and a new application gets version 2.
         `lone_pause` lets one operator pause the application alone, and needs protocol 5.
         """
+        if sandbox is not None or len(str(code).encode(errors="replace")) > SANDBOX_1_CODE_BYTES:
+            self._session().require_protocol(SANDBOX_PROTOCOL, "`sandbox` and more than 128 KiB of code", timeout)
         terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes, "sandbox": sandbox}
         if lone_pause is not False:
             return self._repair("deploy_app", name, timeout, code=code, lone_pause=lone_pause, **terms)

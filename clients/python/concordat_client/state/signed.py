@@ -14,7 +14,15 @@ from ..changes.approvals import approve_request
 from ..deadlines import renewed_deadline
 from ..ed25519 import Key
 from ..encoding import H, base64url
-from ..envelope import STATE_REQUEST_BYTES_MAX, client_id_of, client_name, create_state_request, sign_envelope
+from ..envelope import (
+    DEPLOY_REQUEST_BYTES_MAX,
+    SANDBOX_PROTOCOL,
+    STATE_REQUEST_BYTES_MAX,
+    client_id_of,
+    client_name,
+    create_state_request,
+    sign_envelope,
+)
 from ..epochs import swarm_id_of
 from ..errors import NotSent, SwarmError, VerificationError
 from ..members import Members
@@ -160,7 +168,10 @@ class SignedRequests:
 
     def _encoded(self, request: Json) -> bytes:
         data = canonical({**request, **self._as})
-        limit = min(STATE_REQUEST_BYTES_MAX, self._genesis["batch_bytes_max"] - OVERHEAD_BYTES - REQUEST_HEAD_BYTES)
+        is_deployment = request.get("change", {}).get("request", request)["op"] == "deploy_app"
+        is_large = is_deployment and self._proofs.epochs.known.protocol >= SANDBOX_PROTOCOL
+        request_max = DEPLOY_REQUEST_BYTES_MAX if is_large else STATE_REQUEST_BYTES_MAX
+        limit = min(request_max, self._genesis["batch_bytes_max"] - OVERHEAD_BYTES - REQUEST_HEAD_BYTES)
         if len(data) > limit:
             raise StateError(
                 413, "PAYLOAD_TOO_LARGE", f"the request has {len(data)} bytes as JSON, but the limit is {limit}"

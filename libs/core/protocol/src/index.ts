@@ -152,7 +152,7 @@ export { checkEpochChange, type EpochChange } from './epochs/epoch-change';
 export { SIGNATURE_BOUNDS, SignatureMeter } from './log/signature-meter';
 export { countOutcomes, noOutcomes, OUTCOME_NAMES, OUTCOMES, type Outcome, type OutcomeName } from './log/outcomes';
 export { BROKER_PAYLOAD_BYTES } from './transport/broker';
-export { wireLimits } from './limits';
+export { stateBytesMaxOf, wireLimits } from './limits';
 export {
   clientId,
   decodeEnvelope,
@@ -177,6 +177,7 @@ export {
   ORDINARY_CATEGORIES,
   METADATA_BYTES_MAX,
   PRIORITIES,
+  DEPLOY_REQUEST_BYTES_MAX,
   STATE_REQUEST_BYTES_MAX,
   VALUE_BYTES_MAX,
   type Category,

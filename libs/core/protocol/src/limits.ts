@@ -7,6 +7,12 @@ import { memberSetBytes } from './epochs/member-set';
 import { FETCH_ITEMS_MAX, SLOTS_IN_STATUS_MAX, WAITING_IN_STATUS_MAX } from './messages/messages';
 import { STATE_CHUNK_BYTES } from './messages/state-chunks';
 import { CHUNK_PATH_MAX, HEADER_BYTES, type WireLimits } from './messages/wire-limits';
+import { DEPLOY_REQUEST_BYTES_MAX, STATE_REQUEST_BYTES_MAX } from './log/request';
+import { hasSandboxVersions } from './protocol-version';
+
+/** Returns the size of the largest request in the category `state` that members decode (Spec §9.2). */
+export const stateBytesMaxOf = (table: EpochTable): number =>
+  hasSandboxVersions(table) ? DEPLOY_REQUEST_BYTES_MAX : STATE_REQUEST_BYTES_MAX;
 
 /**
  * Returns the size limits of all messages under a member table (Spec §11). The broker's maximum payload must be at
@@ -46,6 +52,7 @@ export function wireLimits(table: EpochTable): WireLimits {
   return {
     requestsMax: table.batchRequestsMax,
     envelopeBytesMax: table.batchBytesMax - BATCH_OVERHEAD_BYTES.batch - BATCH_OVERHEAD_BYTES.envelope,
+    stateBytesMax: stateBytesMaxOf(table),
     batchBytesMax: table.batchBytesMax,
     membersMax: n,
     signatureBytesMax: signature,
@@ -62,10 +69,12 @@ export function wireLimits(table: EpochTable): WireLimits {
  */
 export function widestLimits(tables: readonly EpochTable[]): WireLimits {
   const all = tables.map(wireLimits);
-  const most = (bound: Exclude<keyof WireLimits, 'chained'>): number => Math.max(...all.map((limits) => limits[bound]));
+  const most = (bound: Exclude<keyof WireLimits, 'chained' | 'stateBytesMax'>): number =>
+    Math.max(...all.map((limits) => limits[bound]));
   return {
     requestsMax: most('requestsMax'),
     envelopeBytesMax: most('envelopeBytesMax'),
+    stateBytesMax: Math.max(...tables.map(stateBytesMaxOf)),
     batchBytesMax: most('batchBytesMax'),
     membersMax: most('membersMax'),
     signatureBytesMax: most('signatureBytesMax'),

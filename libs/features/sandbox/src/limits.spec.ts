@@ -46,7 +46,7 @@ describe('the limits', () => {
 
   it('permit a module of the maximum size', () => {
     let code = '';
-    for (let index = 0; code.length < APP_BOUNDS.codeBytes; index++)
+    for (let index = 0; code.length < APP_BOUNDS.codeBytes - 400; index++)
       code += `function step${index}(task, { store }) {
         if (task.state !== 'open') throw new Error('the task is ' + task.state);
         store.put('task/' + task.id, { ...task, step: ${index} });

@@ -1,6 +1,6 @@
 import { APP_BOUNDS, fail, StoreRefusal } from '@concordat/shared-state';
 
-/** The limits of the sandbox, by the name that APP_LIMIT reports. They are part of the protocol (Spec §19.5). */
+/** The limits of version 1, by the name that APP_LIMIT reports. They are part of the protocol (Spec §19.5). */
 export const SANDBOX_LIMITS = {
   instructions: 50_000_000,
   /** The instructions for parsing and evaluating a module. */
@@ -17,6 +17,14 @@ export const SANDBOX_LIMITS = {
 } as const;
 
 export type LimitName = keyof typeof SANDBOX_LIMITS;
+export type Limits = Readonly<Record<LimitName, number>>;
+
+/** Version 2 has room for a bundled schema library. */
+export const SANDBOX_2_LIMITS: Limits = {
+  ...SANDBOX_LIMITS,
+  module_instructions: 600_000_000,
+  module_bytes: 5 * 1024 * 1024,
+};
 
 /** The number of instructions that are charged for the work of the host (Spec §19.4). */
 export const CHARGES = {
@@ -28,12 +36,17 @@ export const CHARGES = {
   /** Passing one text to or from the engine, and each byte of that text. */
   text: 1000,
   textByte: 2,
+  /** In version 2: each value or name that the host converts to JSON, and each character that it converts or checks. */
+  value: 600,
+  character: 50,
+  /** In addition, for a number that is not a 32-bit integer. */
+  double: 1500,
 } as const;
 
 /** Returns the exception that ends a run at a limit. The engine has no instruction that can catch it. */
-export function limitReached(limit: LimitName): StoreRefusal {
+export function limitReached(limit: LimitName, limits: Limits = SANDBOX_LIMITS): StoreRefusal {
   const reason = limit.startsWith('module_') ? 'app_module_too_large' : 'app_limit_reached';
-  return new StoreRefusal(fail('APP_LIMIT', reason, { limit, max: SANDBOX_LIMITS[limit] }));
+  return new StoreRefusal(fail('APP_LIMIT', reason, { limit, max: limits[limit] }));
 }
 
 /** Ends a run in which the engine did something that a correct engine never does. */

@@ -19,7 +19,7 @@ export type Functions = Readonly<Record<'calls' | 'queries', readonly string[]>>
 /** The file name of an application in the engine's stack traces. */
 export const MODULE_NAME = 'app.mjs';
 const MODULE_LINE = /[ (]app\.mjs:(\d{1,6})/;
-const LINES_MAX = 4;
+const LINES_MAX = 6;
 /** The maximum length of an application's text in a failure, in UTF-16 code units. */
 const ERROR_UNITS = 1000;
 
@@ -34,7 +34,7 @@ export function decodeMessage(bytes: Uint8Array): Message {
 }
 
 /** V8 parses JSON without recursion, so the depth of the value does not matter. */
-function parse(line = ''): unknown {
+export function parse(line = ''): unknown {
   try {
     return JSON.parse(line);
   } catch (error) {
@@ -44,7 +44,7 @@ function parse(line = ''): unknown {
 }
 
 const asText = (value: unknown): string => (typeof value === 'string' ? value : crash());
-const textOf = (line: string | undefined): string => asText(parse(line));
+export const textOf = (line: string | undefined): string => asText(parse(line));
 
 /** Returns a line that is valid JSON. A line that is too long is not parsed, because a limit rejects it. */
 function jsonOf(line = ''): string {
@@ -53,8 +53,8 @@ function jsonOf(line = ''): string {
 }
 
 /** Returns a short line of valid Unicode, which members can sign and a terminal can show. */
-function printable(text: string): string {
-  const short = text.length > ERROR_UNITS ? `${text.slice(0, ERROR_UNITS)}...` : text;
+export function printable(text: string, unitsMax = ERROR_UNITS): string {
+  const short = text.length > unitsMax ? `${text.slice(0, unitsMax)}...` : text;
   return short.replace(/\p{Cc}/gu, ' ').replace(/\p{Cs}/gu, '\ufffd');
 }
 

@@ -1,15 +1,5 @@
-/**
- * The script that runs in the engine before any application. Every character is part of the protocol, because it changes
- * the base image and so the instruction counts.
- *
- * The script evaluates to a function that takes the host function, and returns `load`, `run` and `describe`. These
- * return messages, and `host` takes one: see messages.ts. An application can change every global and prototype, so the
- * script saves the built-in functions that it needs, and uses no method calls or iterators later. The host verifies
- * each message nevertheless.
- */
-export const PRELUDE = `'use strict';
-(host) => {
-  const { parse, stringify } = JSON;
+// The parts that both versions of the prelude contain.
+export const SAVED_BUILT_INS = `  const { parse, stringify } = JSON;
   const { apply, construct, getPrototypeOf } = Reflect;
   const { keys } = Object;
   const { isArray } = Array;
@@ -23,7 +13,47 @@ export const PRELUDE = `'use strict';
   for (const type of [TypeError, RangeError, ReferenceError, SyntaxError, URIError, InternalError])
     engineErrors[type.name] = type.prototype;
 
-  const refuse = (message) => { throw new TypeError(message); };
+  const refuse = (message) => { throw new TypeError(message); };`;
+
+export const MESSAGE_FIELDS = `  const field = (text) => '\\n' + stringify(slice(text, 0, 2000));
+  const notJson = (what, key) => host('not_json' + field(key === '' ? what : what + ' at ' + stringify(key)));`;
+
+export const ENTRY_POINTS = `  const functions = { __proto__: null };
+  function register(kind, group = {}) {
+    if (tagOf(group) !== '[object Object]') throw 'the export ' + kind + ' must be an object of functions';
+    const names = keys(group);
+    let list = '';
+    for (let index = 0; index < names.length; index++) {
+      const path = kind + '.' + names[index];
+      const method = group[names[index]];
+      if (typeof method !== 'function') throw path + ' must be a function';
+      if (getPrototypeOf(method) !== functionPrototype) throw path + ' must not be async or a generator';
+      functions[path] = { method, group };
+      list += (index === 0 ? '' : ',') + stringify(names[index]);
+    }
+    return '\\n[' + list + ']';
+  }
+  const load = ({ calls, queries }) => 'ok' + register('calls', calls) + register('queries', queries);
+
+  function run(request) {
+    const { 0: path, 1: caller, 2: time, 3: input } = parse(request);
+    const { method, group } = functions[path];
+    const result = apply(method, group, [input, time === null ? { store, caller } : { store, caller, time }]);
+    return 'ok\\n' + (result === undefined ? 'null' : toJson(result));
+  }`;
+
+/**
+ * The script that runs in the engine before an application of version 1. Every character is part of the protocol,
+ * because it changes the base image and so the instruction counts.
+ *
+ * The script evaluates to a function that takes the host function, and returns `load`, `run` and `describe`. These
+ * return messages, and `host` takes one: see messages.ts. An application can change every global and prototype, so the
+ * script saves the built-in functions that it needs, and uses no method calls or iterators later. The host verifies
+ * each message nevertheless.
+ */
+export const PRELUDE = `'use strict';
+(host) => {
+${SAVED_BUILT_INS}
   const noClock = () => refuse('an application has no clock: use the time that a call receives, as in new Date(time)');
   Date.now = noClock;
   globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
@@ -36,8 +66,7 @@ export const PRELUDE = `'use strict';
   for (const name of ['assert', 'debug', 'dir', 'error', 'info', 'log', 'table', 'trace', 'warn'])
     console[name] = () => {};
 
-  const field = (text) => '\\n' + stringify(slice(text, 0, 2000));
-  const notJson = (what, key) => host('not_json' + field(key === '' ? what : what + ' at ' + stringify(key)));
+${MESSAGE_FIELDS}
   function check(key, value) {
     switch (typeof value) {
       case 'string':
@@ -94,29 +123,7 @@ export const PRELUDE = `'use strict';
     }
   }
 
-  const functions = { __proto__: null };
-  function register(kind, group = {}) {
-    if (tagOf(group) !== '[object Object]') throw 'the export ' + kind + ' must be an object of functions';
-    const names = keys(group);
-    let list = '';
-    for (let index = 0; index < names.length; index++) {
-      const path = kind + '.' + names[index];
-      const method = group[names[index]];
-      if (typeof method !== 'function') throw path + ' must be a function';
-      if (getPrototypeOf(method) !== functionPrototype) throw path + ' must not be async or a generator';
-      functions[path] = { method, group };
-      list += (index === 0 ? '' : ',') + stringify(names[index]);
-    }
-    return '\\n[' + list + ']';
-  }
-  const load = ({ calls, queries }) => 'ok' + register('calls', calls) + register('queries', queries);
-
-  function run(request) {
-    const { 0: path, 1: caller, 2: time, 3: input } = parse(request);
-    const { method, group } = functions[path];
-    const result = apply(method, group, [input, time === null ? { store, caller } : { store, caller, time }]);
-    return 'ok\\n' + (result === undefined ? 'null' : toJson(result));
-  }
+${ENTRY_POINTS}
 
   return [load, run, describe];
 }`;

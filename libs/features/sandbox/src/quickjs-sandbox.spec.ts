@@ -6,7 +6,7 @@ import { APP_BOUNDS, type Program } from '@concordat/shared-state';
 import { readEngineFile } from './engine-file';
 import { Interpreter } from './interpreter';
 import { instrumentQuickJs } from './quickjs-build';
-import { QuickJsSandbox } from './quickjs-sandbox';
+import { QuickJsSandbox, SPARE_MODULES } from './quickjs-sandbox';
 import { CALL, COUNTER, emptyStore, withCall } from './testing/programs';
 import { BASE_IMAGE } from './wasm/guest-memory';
 
@@ -75,8 +75,10 @@ describe('the sandbox', () => {
     expect(hashOf(memory.bytes)).toBe(baseHash);
   });
 
-  it('caches 32 modules, and charges the same with and without the cache', () => {
-    const programs = Array.from({ length: APP_BOUNDS.applications }, (_, index) => withCall(`return ${index}`));
+  it('caches 36 modules, and charges the same with and without the cache', () => {
+    const programs = Array.from({ length: APP_BOUNDS.applications + SPARE_MODULES }, (_, index) =>
+      withCall(`return ${index}`),
+    );
     const uncached = programs.map(run);
     const load = jest.spyOn(interpreter, 'load');
     expect(programs.map(run)).toEqual(uncached);
@@ -84,6 +86,18 @@ describe('the sandbox', () => {
     run(COUNTER);
     expect([programs[0]!, programs[0]!].map(run)).toEqual([uncached[0], uncached[0]]);
     expect(load).toHaveBeenCalledTimes(2);
+  });
+
+  it('keeps the deployed modules while others are inspected', () => {
+    const deployed = Array.from({ length: APP_BOUNDS.applications }, (_, index) => withCall(`return ${index}`));
+    deployed.forEach(run);
+    for (let index = 0; index <= SPARE_MODULES; index++) {
+      sandbox.retain(deployed);
+      sandbox.inspect(withCall(`return 'pending ${index}'`));
+    }
+    const load = jest.spyOn(interpreter, 'load');
+    deployed.forEach(run);
+    expect(load).not.toHaveBeenCalled();
   });
 
   it('charges each call for the size of its module', () => {

@@ -21,7 +21,7 @@ export {
 } from './operations/table';
 export { PLAIN_MESSAGES, plainMessage } from './plain-messages';
 export { provenEntry, proveKey } from './proven';
-export { validateRequest, readStateRequest } from './read-request';
+export { requestBytesMax, validateRequest, readStateRequest } from './read-request';
 export {
   type Comparison,
   type Delegation,

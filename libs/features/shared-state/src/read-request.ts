@@ -1,4 +1,10 @@
-import { canonicalJson, PROTOCOL_VERSION, utf8Text } from '@concordat/protocol';
+import {
+  canonicalJson,
+  DEPLOY_REQUEST_BYTES_MAX,
+  PROTOCOL_VERSION,
+  STATE_REQUEST_BYTES_MAX,
+  utf8Text,
+} from '@concordat/protocol';
 import { invalidField, type Check } from './checks';
 import { createRequestCheck } from './operations/request-check';
 import type { StateRequest } from './requests';
@@ -19,6 +25,12 @@ export function validateRequest(json: unknown, protocol = PROTOCOL_VERSION): Fai
   return invalidField(checkOf(protocol)(json));
 }
 
+/** Returns the maximum size of a request as JSON. Only a deployment and its approvals may use the larger limit. */
+export function requestBytesMax(request: StateRequest): number {
+  const { op } = request.op === 'approve_change' && request.change.kind === 'state' ? request.change.request : request;
+  return op === 'deploy_app' ? DEPLOY_REQUEST_BYTES_MAX : STATE_REQUEST_BYTES_MAX;
+}
+
 /**
  * Parses and validates an encoded request. Only canonical JSON is accepted, so that two parsers cannot interpret the
  * same bytes differently.
@@ -29,7 +41,10 @@ export function readStateRequest(bytes: Uint8Array, protocol = PROTOCOL_VERSION)
     const json: unknown = JSON.parse(written);
     // Validate the shape first, so that `canonicalJson` never recurses into a deeply nested value.
     const failure = validateRequest(json, protocol);
-    if (failure !== undefined || canonicalJson(json) === written) return failure ?? (json as StateRequest);
+    if (failure !== undefined) return failure;
+    const max = requestBytesMax(json as StateRequest);
+    if (bytes.length > max) return fail('INVALID_FIELD', 'request_too_large', { field: 'request', max });
+    if (canonicalJson(json) === written) return json as StateRequest;
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
   }

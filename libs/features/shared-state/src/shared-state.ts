@@ -314,6 +314,10 @@ export class SharedState implements StateView {
     return this.revision === 0 ? undefined : this.store.tree.commit();
   }
 
+  preloadApps(): void {
+    this.applications.preload();
+  }
+
   /** Continues in the next epoch, whose members vote on expiry and whose operators may administer the state. */
   beginEpoch(basis: Basis): void {
     this.basis = basis;

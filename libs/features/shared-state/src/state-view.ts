@@ -42,6 +42,8 @@ export interface StateView {
   readonly clients: ClientsView;
   /** It is not part of the agreed state. */
   runObserver: RunObserver | undefined;
+  /** Loads the code of all applications. A failure of the sandbox goes to `runObserver`. */
+  preloadApps(): void;
   /** Returns a member's current vote generation (Spec §14.12), if it has begun one. */
   voteGeneration(node: string): VoteGeneration | undefined;
   /** Returns what the client with this id may read. Without an id, that is everything. */

@@ -1,5 +1,6 @@
 import type { Version } from '@concordat/page-tree';
 import { Writer, type Hash } from '@concordat/protocol';
+import { AppRegistry } from './applications/app-registry';
 import { Rules } from './clients/rules';
 import { History } from './history';
 import { keyBytes } from './keys';
@@ -74,7 +75,9 @@ export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pa
 /** Returns true if a state has key or idempotency records, replaced keys or rules that need protocol 5. */
 export function hasProtocol5Data(hash: Hash, pages: Version | undefined): boolean {
   if ([...APP_REPAIRS, SPACES.retention, SPACES.clientKey].some((space) => hasEntries(pages, space))) return true;
-  const { large_quotas: hasLargeQuotas, owners_by_party: isByParty } = new Rules(new Store(hash, pages)).terms;
+  const store = new Store(hash, pages);
+  if (new AppRegistry(store).all.some(({ sandbox }) => sandbox !== undefined)) return true;
+  const { large_quotas: hasLargeQuotas, owners_by_party: isByParty } = new Rules(store).terms;
   return (hasLargeQuotas ?? isByParty) !== undefined;
 }
 

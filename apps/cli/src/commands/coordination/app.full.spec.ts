@@ -79,7 +79,7 @@ describe('`concordat app deploy`', () => {
     ['unmarked-utf16.mjs', Buffer.from(CODE, 'utf16le'), 'save it as UTF-8'],
     ['latin1.mjs', Buffer.from(`${CODE}// ä`, 'latin1'), 'save it as UTF-8'],
     ['empty.mjs', '\n', 'is empty'],
-    ['large.mjs', CODE.padEnd(APP_BOUNDS.codeBytes + 1), 'more than 131072 bytes: shorten'],
+    ['large.mjs', CODE.padEnd(APP_BOUNDS.largeCodeBytes + 1), 'more than 294912 bytes: shorten'],
     ['common.js', 'module.exports = { calls: {} };', 'CommonJS is not supported'],
     ['typed.ts', 'export const calls = { f: (a: number) => a };', 'Compile TypeScript'],
     ['imports.mjs', `require('zod');\n${CODE}`, 'Bundle the module'],
@@ -118,6 +118,17 @@ describe('`concordat app deploy`', () => {
     expect(await deploy('--out', join(folder.path, 'none'))).toEqual(failure(EXIT.no, 'no file was written'));
     for (const flag of ['--callers=none', '--readers=anybody', '--quota=0']) await deploy(flag);
     expect((await run('app show a')).out).toMatch(/version +4\n.*callers +none\n.*readers +anybody\nquota +0 B/s);
+  });
+
+  it('keeps the version of the sandbox until --sandbox names another', async () => {
+    expect(await deploy('--sandbox=2')).toEqual(failure(EXIT.no, 'requires protocol 5'));
+    useProtocol(5);
+    await deploy('--callers=anybody', '--sandbox=1');
+    expect((await run('app show a')).out).toMatch(/sandbox +1/);
+    const large = saved(CODE.padEnd(APP_BOUNDS.largeCodeBytes));
+    expect(await run('app deploy a', large)).toEqual(failure(EXIT.usage, 'pass --sandbox 2'));
+    await run('app deploy a --sandbox=2', large);
+    expect((await run('app show a')).out).toMatch(/sandbox +2/);
   });
 
   it('names the upgrade step in protocol 3', async () => {

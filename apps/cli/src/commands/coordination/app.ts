@@ -65,7 +65,10 @@ function registerChanges(app: Command, session: Session): void {
     .command('deploy')
     .description("Check a module, and create or upgrade an application with it. Requires an operator's key.")
     .argument('<name>', NAME)
-    .argument('<file>', `one ES module in UTF-8 of at most ${sizeText(APP_BOUNDS.codeBytes)}, or - for standard input`)
+    .argument(
+      '<file>',
+      `one ES module in UTF-8 of at most ${sizeText(APP_BOUNDS.largeCodeBytes)}, or - for standard input`,
+    )
     .option(
       '--callers <clients>',
       'clients that may call; required for a new application (default on a local swarm: anybody)',

@@ -94,6 +94,8 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const DOUBLE_DIGITS = 17;
 
 function isRounded(written: string): boolean {
+  // A double keeps any 15 digits, unless it is near the ends of its range.
+  if (/^-?[\d.]{1,15}(?:e[+-]?\d\d?)?$/i.test(written)) return false;
   const number = Number(written);
   if (String(number) === written) return false;
   if (!Number.isFinite(number)) return true;

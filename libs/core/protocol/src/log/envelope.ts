@@ -65,6 +65,8 @@ export class Envelope {
 export interface EnvelopeLimits {
   readonly requestsMax: number;
   readonly envelopeBytesMax: number;
+  /** The maximum size of a value in the category `state`. Default: that of the newest protocol. */
+  readonly stateBytesMax?: number;
 }
 
 const LAYOUT = 1;
@@ -187,7 +189,7 @@ export function decodeEnvelope(
   const reader = new Reader(bytes);
   const { signer, firstNonce, count } = readHeader(reader, limits.requestsMax);
   const summary = new RequestSummary();
-  for (let i = 0; i < count; i++) summary.add(skipRequest(reader));
+  for (let i = 0; i < count; i++) summary.add(skipRequest(reader, limits.stateBytesMax));
   const bodyEnd = reader.offset;
   const signature = reader.short(512);
   reader.end();

@@ -75,6 +75,11 @@ export const VALUE_BYTES_MAX = 64 * 1024;
  * that a stored key may have, after JSON encoding.
  */
 export const STATE_REQUEST_BYTES_MAX = 192 * 1024;
+/**
+ * From protocol 5 on, the limit for a request with an application's code. In base64, such a request fits into an HTTP
+ * body, and twice into a broker's message.
+ */
+export const DEPLOY_REQUEST_BYTES_MAX = 320 * 1024;
 /** The maximum size of a request's metadata, in bytes of JSON text. */
 export const METADATA_BYTES_MAX = 8 * 1024;
 /** The size in bytes of the fixed fields of an encoded request. */
@@ -102,8 +107,8 @@ function readHeader(reader: Reader): RequestHeader {
   return { expiresAt, category, priority, proposer };
 }
 
-function readValueLength(reader: Reader, category: Category): number {
-  const length = reader.bounded(reader.u32(), category === 'state' ? STATE_REQUEST_BYTES_MAX : VALUE_BYTES_MAX);
+function readValueLength(reader: Reader, category: Category, stateBytesMax = DEPLOY_REQUEST_BYTES_MAX): number {
+  const length = reader.bounded(reader.u32(), category === 'state' ? stateBytesMax : VALUE_BYTES_MAX);
   if (length === 0) throw new LayoutError('the request has an empty value');
   return length;
 }
@@ -116,9 +121,9 @@ export function readRequest(reader: Reader): Request {
 }
 
 /** Validates a request as `readRequest` does, but returns only its header. */
-export function skipRequest(reader: Reader): RequestHeader {
+export function skipRequest(reader: Reader, stateBytesMax?: number): RequestHeader {
   const header = readHeader(reader);
-  reader.skip(readValueLength(reader, header.category));
+  reader.skip(readValueLength(reader, header.category, stateBytesMax));
   reader.skip(reader.bounded(reader.u16(), METADATA_BYTES_MAX));
   return header;
 }

@@ -22,3 +22,9 @@ export const overLimit = (limit: LimitName): object => ({
   error: 'APP_LIMIT',
   params: { limit, max: SANDBOX_LIMITS[limit] },
 });
+
+export const inVersion2 = (program: Program): Program => ({ ...program, sandbox: 2 });
+
+/** Runs a call with this body in version 2. */
+export const run2 = (body: string, topLevel = '', input = '{}'): ReturnType<Sandbox['run']> =>
+  quickJsSandbox.run(inVersion2(withCall(body, topLevel)), { ...CALL, input }, emptyStore());

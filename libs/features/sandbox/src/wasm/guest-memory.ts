@@ -14,6 +14,7 @@ export const BASE_IMAGE: Image = new Map();
 /** The memory of an instrumented binary. It restores an image by copying only the pages that can differ. */
 export class GuestMemory {
   readonly bytes: Uint8Array;
+  private readonly words: DataView;
   private readonly marks: Uint8Array;
   private readonly markWords: Int32Array;
   /** The pages of the base image that are not zero. */
@@ -23,6 +24,7 @@ export class GuestMemory {
 
   constructor(buffer: ArrayBuffer) {
     this.bytes = new Uint8Array(buffer, GUEST_OFFSET);
+    this.words = new DataView(buffer, GUEST_OFFSET);
     this.marks = new Uint8Array(buffer, 0, PAGES);
     this.markWords = new Int32Array(buffer, 0, PAGES / 4);
   }
@@ -51,6 +53,11 @@ export class GuestMemory {
   read(address: number): Uint8Array {
     const end = address > 0 ? this.bytes.indexOf(0, address) : -1;
     return end < 0 ? crash() : this.bytes.subarray(address, end);
+  }
+
+  /** Returns the signed 32-bit integer at an address that the engine chose. */
+  word(address: number): number {
+    return address > 0 && address + 4 <= this.bytes.length ? this.words.getInt32(address, true) : crash();
   }
 
   /** Makes the present content the base image. The data segments, which no store has marked, end at `dataEnd`. */

@@ -1,5 +1,5 @@
 import { fail, StoreRefusal, type Failure, type Metered } from '@concordat/shared-state';
-import { CHARGES, limitReached, SANDBOX_LIMITS } from '../limits';
+import { CHARGES, limitReached, SANDBOX_LIMITS, type Limits } from '../limits';
 import { GuestMemory, type Image } from './guest-memory';
 import { GUEST_OFFSET, WASM_PAGE_BYTES, type GLOBALS } from './snippets';
 
@@ -20,7 +20,11 @@ export class Machine {
   readonly exports: Globals;
   private readonly stackTop: number;
 
-  constructor(instrumented: Uint8Array, importsWith: (memory: object) => object) {
+  constructor(
+    instrumented: Uint8Array,
+    importsWith: (memory: object) => object,
+    private readonly limits: Limits = SANDBOX_LIMITS,
+  ) {
     const pages = (GUEST_OFFSET + SANDBOX_LIMITS.memory_bytes) / WASM_PAGE_BYTES;
     const memory = new WebAssembly.Memory({ initial: pages, maximum: pages });
     const instance = new WebAssembly.Instance(new WebAssembly.Module(instrumented), importsWith(memory));
@@ -38,7 +42,7 @@ export class Machine {
   run<Outcome>(image: Image, limit: InstructionLimit, action: () => Outcome | Failure): Metered<Outcome> {
     const { instructionsLeft, stackLeft, stackPointer } = this.exports;
     this.memory.restore(image);
-    instructionsLeft.value = SANDBOX_LIMITS[limit];
+    instructionsLeft.value = this.limits[limit];
     stackLeft.value = SANDBOX_LIMITS.stack_bytes;
     stackPointer.value = this.stackTop;
     let outcome: Outcome | Failure;
@@ -50,9 +54,9 @@ export class Machine {
       outcome = this.failureOf(error);
       overhead += CHARGES.abort;
     }
-    if (instructionsLeft.value < 0) outcome = limitReached(limit).failure;
+    if (instructionsLeft.value < 0) outcome = limitReached(limit, this.limits).failure;
     overhead += this.memory.dirtyPages().length * CHARGES.page;
-    return { outcome, instructions: SANDBOX_LIMITS[limit] - instructionsLeft.value + overhead };
+    return { outcome, instructions: this.limits[limit] - instructionsLeft.value + overhead };
   }
 
   /** V8 reports a trap as a RuntimeError, and the end of its own stack or memory as a RangeError. */

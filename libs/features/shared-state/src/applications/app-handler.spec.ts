@@ -65,7 +65,7 @@ describe('a call of an application', () => {
     [{ ...call(), input: '{' }, 'not_json_text'],
     [{ ...call(), input: '1'.repeat(APP_BOUNDS.jsonBytes + 1) }, 'not_text'],
     [{ ...DEPLOY, app: 'a/b' }, 'not_app_name'],
-    [{ ...DEPLOY, code: ' '.repeat(APP_BOUNDS.codeBytes + 1) }, 'not_text'],
+    [{ ...DEPLOY, code: ' '.repeat(APP_BOUNDS.largeCodeBytes + 1) }, 'not_text'],
     [{ ...DEPLOY, code: '' }, 'invalid_app_module'],
   ])('rejects the invalid request %#', (request, reason) => {
     expect(deployed().run('operator', request)).toMatchObject({ reason });

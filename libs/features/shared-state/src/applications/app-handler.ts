@@ -11,7 +11,7 @@ import { checkRollback, keepPrevious, previousOf } from './app-rollback';
 import { CallStore } from './call-store';
 import { IdempotencyRecords, type KeyedCall } from './idempotency-records';
 import { SandboxFailure, type CodeRequest, type RunObserver } from './run-observer';
-import { defaultSandbox, type Metered, type Sandbox } from './sandbox';
+import { defaultSandbox, type Metered, type Program, type Sandbox } from './sandbox';
 import {
   APP_BOUNDS,
   appPrefix,
@@ -123,7 +123,7 @@ export class AppHandler {
     const { committee, hash } = this.basis();
     const version = request.sandbox ?? defaultSandbox(before, hasSandboxVersions(committee.table));
     const program = { code, sha256: toHex(hash(utf8Bytes(code))), ...(version > 1 && { sandbox: version }) };
-    const exported = this.metered(name, (sandbox) => sandbox.inspect(program, this.observer()?.onLog));
+    const exported = this.load(name, program);
     if (isFailure(exported)) return exported;
     return {
       name,
@@ -153,7 +153,7 @@ export class AppHandler {
     const record = checkRollback(apps, app, request);
     if (isFailure(record)) return record;
     // The module loads now, while the other members expect a delay, and not in the next call.
-    this.metered(app.name, (sandbox) => sandbox.inspect(record));
+    this.load(app.name, record);
     // The replaced code is not kept, so a second rollback cannot bring it back.
     apps.previous.delete(app.name);
     apps.set(record);
@@ -209,6 +209,28 @@ export class AppHandler {
     const refusal = data.commit(callStore.writes, app.quota_bytes);
     this.lastWrites.set(app.name, this.parts.store.revision);
     return refusal;
+  }
+
+  /** Loads the deployed modules, so that no batch has to wait for that. It changes nothing. */
+  preload(): void {
+    const { sandbox } = this.basis();
+    const deployed = this.parts.apps.all.filter(({ status }) => status === 'active');
+    sandbox?.retain?.(deployed);
+    for (const app of deployed) {
+      try {
+        sandbox?.inspect(app);
+      } catch (cause) {
+        // The member keeps running until a batch needs the sandbox.
+        return this.observer()?.onFailure(new SandboxFailure(app.name, cause));
+      }
+    }
+  }
+
+  private load(name: string, program: Program): ReturnType<Sandbox['inspect']>['outcome'] {
+    return this.metered(name, (sandbox) => {
+      sandbox.retain?.(this.parts.apps.all);
+      return sandbox.inspect(program, this.observer()?.onLog);
+    });
   }
 
   private metered<Outcome>(app: string, run: (sandbox: Sandbox) => Metered<Outcome>): Outcome | Failure {

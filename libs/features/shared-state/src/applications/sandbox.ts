@@ -54,7 +54,7 @@ export interface Metered<Outcome> {
 }
 
 /**
- * Runs the code of applications (Spec §19.4). A result depends only on the arguments, and never on earlier runs. Both
+ * Runs the code of applications (Spec §19.4). A result depends only on the arguments, and never on earlier runs. The
  * methods throw if the host fails, because other members may not fail in the same way.
  */
 export interface Sandbox {
@@ -63,6 +63,8 @@ export interface Sandbox {
     program: Program,
     onLog?: LogListener,
   ): Metered<{ readonly calls: readonly string[]; readonly queries: readonly string[] }>;
+  /** Frees cached modules other than these, so that the next `inspect` evicts none of these. */
+  retain?(deployed: readonly Program[]): void;
   /** Runs a function that `inspect` has listed. `output` is JSON text. */
   run(
     program: Program,

@@ -1,7 +1,9 @@
 /** Fixed limits of applications, which are part of the protocol (Spec §19.5). */
 export const APP_BOUNDS = {
   applications: 32,
+  /** The maximum size of the code in version 1 of the sandbox, and in version 2. */
   codeBytes: 128 * 1024,
+  largeCodeBytes: 288 * 1024,
   /** The maximum number of calls that a module exports, and of queries. */
   functions: 64,
   /** The maximum number of listed callers, and of listed readers. */

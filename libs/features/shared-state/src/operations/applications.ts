@@ -41,7 +41,7 @@ export const APP_OPERATIONS = {
       { app, code: text(APP_BOUNDS.codeBytes), callers: clients },
       { readers: clients, quota_bytes: count },
     ],
-    added: { 5: { sandbox: integer(1, 2), lone_pause: flag } },
+    added: { 5: { code: text(APP_BOUNDS.largeCodeBytes), sandbox: integer(1, 2), lone_pause: flag } },
     permission: 'operator',
     affects: 'all',
     repeat: 'never',

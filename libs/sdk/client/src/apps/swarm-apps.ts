@@ -1,5 +1,11 @@
-import { hasAdmittedClients, hasAppRepairs, hasSandboxVersions } from '@concordat/protocol';
-import type { AppDetails, AppSummary, RestorePage, StateOperationName } from '@concordat/shared-state';
+import { hasAdmittedClients, hasAppRepairs, hasSandboxVersions, utf8Length } from '@concordat/protocol';
+import {
+  APP_BOUNDS,
+  type AppDetails,
+  type AppSummary,
+  type RestorePage,
+  type StateOperationName,
+} from '@concordat/shared-state';
 import { order, type Outcome } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
@@ -12,6 +18,7 @@ const APP_REPAIRS = {
   requirement: 'rolling back, pausing and restoring an application require protocol 5',
 };
 const SANDBOX_VERSIONS = { isIn: hasSandboxVersions, requirement: 'the option `sandbox` requires protocol 5' };
+const LARGE_CODE = { isIn: hasSandboxVersions, requirement: 'more than 128 KiB of code requires protocol 5' };
 
 /** Executes an operation on applications, if the swarm's protocol has them. */
 export async function orderOnApps<Op extends StateOperationName>(
@@ -39,6 +46,8 @@ export class SwarmApps {
   async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
     // If a JavaScript program omits the options, the error names the missing `callers`.
     const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
+    if (typeof code === 'string' && utf8Length(code) > APP_BOUNDS.codeBytes)
+      await checkProtocol(this.parts, LARGE_CODE, limits);
     if (sandbox !== undefined) await checkProtocol(this.parts, SANDBOX_VERSIONS, limits);
     const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes, sandbox } as const;
     const pauseTerm = lonePause === false ? undefined : lonePause;

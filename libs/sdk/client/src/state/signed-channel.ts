@@ -11,7 +11,7 @@ import {
   type Millis,
   type Request,
   reservedClientKeys,
-  STATE_REQUEST_BYTES_MAX,
+  stateBytesMaxOf,
   swarmId,
   toBase64Url,
 } from '@concordat/protocol';
@@ -22,6 +22,7 @@ import {
   type Delegation,
   delegationBytes,
   encodeStateRequest,
+  requestBytesMax,
   isAttested,
   isFailure,
   isRead,
@@ -234,9 +235,9 @@ export class SignedChannel implements Channel {
     const { envelopes, as } = lane;
     const request = as === undefined ? operation : { ...operation, as };
     let value = encodeStateRequest(request);
-    if (value.length > STATE_REQUEST_BYTES_MAX)
-      throw invalid('request', `has ${value.length} bytes as JSON, but the limit is ${STATE_REQUEST_BYTES_MAX}`);
+    checkSize(value, requestBytesMax(operation));
     if (!this.confirmer.isPrepared) await this.confirmer.prepare(limits);
+    checkSize(value, stateBytesMaxOf(this.parts.proofs.epochs.newest.table));
     // A new client learns of a protocol upgrade only in `prepare`, so callers set `unordered` in every protocol.
     if ('unordered' in request && !hasKeepAlive(this.parts.proofs.epochs.newest.table)) {
       const { unordered: _, ...ordered } = request;
@@ -446,4 +447,8 @@ export class SignedChannel implements Channel {
         `the response does not have enough valid signatures from the members of epoch ${committee.epoch}`,
       );
   }
+}
+
+function checkSize({ length }: Uint8Array, bytesMax: number): void {
+  if (length > bytesMax) throw invalid('request', `has ${length} bytes as JSON, but the limit is ${bytesMax}`);
 }
