@@ -54,6 +54,7 @@ import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { ROOM } from './room.mjs';
 import { SANDBOX } from './sandbox.mjs';
+import { SANDBOX_VERSIONS } from './sandbox-versions.mjs';
 import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
 import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
@@ -198,6 +199,7 @@ export const MUTANTS = [
   ...PAGE_TREE,
   ...ROOM,
   ...SANDBOX,
+  ...SANDBOX_VERSIONS,
   ...HOSTILE_OPERATORS,
   ...SIMULATED_OPERATORS,
   ...SIMULATED_READS,

@@ -14,6 +14,12 @@ FAILURE_MESSAGES = {
         "app_threw": "{message}",
         "invalid_app_module": "the code is not a valid application: {message}",
         "app_not_json": "the application returned or stored a value that is not JSON: {message}",
+        "app_unsupported": "{message}",
+        "app_input_rounded": "the input has the number {number}, which JavaScript would round: send it as a string",
+        "app_unsafe_integer": (
+            "the application returned or stored the integer {number}, which is too large to be exact: "
+            "compute with BigInt, and store a string"
+        ),
         "app_crashed": "the application crashed the JavaScript engine, and nothing was changed",
         "app_imports": "an application cannot import modules: bundle its code into one file",
         "app_not_synchronous": "an application must be synchronous: remove await, promises and import()",
@@ -28,8 +34,11 @@ FAILURE_MESSAGES = {
     },
     "APP_LIMIT": {
         "app_module_too_large": (
-            "loading the module exceeded the limit '{limit}', which is {max} and cannot be raised: "
-            "shorten the code, or do less at its top level"
+            "loading the module exceeded the limit '{limit}', which is {max}: shorten the code, do less "
+            "at its top level, or deploy with sandbox 2 if the application has sandbox 1"
+        ),
+        "app_code_too_large": (
+            "sandbox 1 accepts at most {max} bytes of code: shorten the code, or deploy with sandbox 2"
         ),
         "too_many_app_functions": "a module may export at most {max} calls and {max} queries",
         "app_limit_reached": (
@@ -227,6 +236,7 @@ FAILURE_MESSAGES = {
         ),
         "unknown_field": "{field}: is not known",
         "required_field": "{field}: is required",
+        "request_too_large": "{field}: must have at most {max} bytes as JSON",
         "request_not_canonical": "{field}: must be canonical JSON (RFC 8785) in UTF-8",
         "above_maximum": "{field}: must be at most {max}",
         "unordered_not_allowed": "{field}: requires a signing key and a ttl of at most {max} ms",

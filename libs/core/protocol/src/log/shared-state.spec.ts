@@ -5,7 +5,7 @@ import { millis, sequence } from '../ids';
 import { FETCH_PAGES_MAX, type Signed } from '../messages/messages';
 import { isRejection, type Rejection } from '../messages/rejection';
 import { decodeEnvelope } from './envelope';
-import { STATE_REQUEST_BYTES_MAX, VALUE_BYTES_MAX, type Category } from './request';
+import { DEPLOY_REQUEST_BYTES_MAX, STATE_REQUEST_BYTES_MAX, VALUE_BYTES_MAX, type Category } from './request';
 import type { Draft } from '../messages/sign-message';
 import { PAGES_CHUNK, PAGES_CHUNK_BYTES, STATE_CHUNK_BYTES, stateDigest } from '../messages/state-chunks';
 import { sampleMessage } from '../testing/samples';
@@ -96,16 +96,22 @@ describe('requests that operate on keys, locks or tickets', () => {
     expect(drafts.map((draft) => checkContent(by.context, by.signMessage(0, draft))?.code)).toEqual([code, code]);
   });
 
-  it.each<[Category, number]>([
-    ['state', STATE_REQUEST_BYTES_MAX],
-    ['general', VALUE_BYTES_MAX],
-  ])('have a different size limit than general-purpose requests (category "%s": %i bytes)', (category, bytes) => {
-    const by = createSwarm();
-    const decode = (length: number) => {
-      const envelope = by.clientEnvelope('client', 1n, [someRequest('', { category, value: new Uint8Array(length) })]);
-      return decodeEnvelope(portableHash, envelope.bytes, by.limits).requests[0]?.value.length;
-    };
-    expect(decode(bytes)).toBe(bytes);
-    expect(() => decode(bytes + 1)).toThrow(String(bytes));
-  });
+  it.each<[Category, number, number]>([
+    ['state', STATE_REQUEST_BYTES_MAX, 4],
+    ['state', DEPLOY_REQUEST_BYTES_MAX, 5],
+    ['general', VALUE_BYTES_MAX, 5],
+  ])(
+    'have a different size limit than general-purpose requests (category "%s": %i bytes)',
+    (category, bytes, protocol) => {
+      const by = createSwarm({ table: { protocol } });
+      const decode = (length: number) => {
+        const envelope = by.clientEnvelope('client', 1n, [
+          someRequest('', { category, value: new Uint8Array(length) }),
+        ]);
+        return decodeEnvelope(portableHash, envelope.bytes, by.limits).requests[0]?.value.length;
+      };
+      expect(decode(bytes)).toBe(bytes);
+      expect(() => decode(bytes + 1)).toThrow(String(bytes));
+    },
+  );
 });

@@ -120,7 +120,15 @@ describe('the globals of version 2', () => {
     ];
     const expression = 'String([Date.parse(input), +new Date(input), +new Date([input])])';
     expect(compare(expression, texts)).toBeGreaterThan(0);
-    const usual = sample(joined(['2024', '1969'], ['-02-29', '-12-31', '-13-01'], ['T'], times, ['', 'Z', '-05:30']));
+    const usual = sample(
+      joined(
+        ['2024', '1969'],
+        ['-02-29', '-12-31', '-13-01'],
+        ['T', ' '],
+        ['00:00', '12:60', '01:02:03.4'],
+        ['', 'Z', '-05:30'],
+      ),
+    );
     expect(compare(expression, usual)).toBe(0);
   });
 });

@@ -1,0 +1,77 @@
+import { patch, test } from './build.mjs';
+
+/** Mutants of version 2 of the sandbox, and of the choice of a version. */
+export const SANDBOX_VERSIONS = [
+  {
+    name: 'sandbox-cache-ignores-version',
+    section: '19.4',
+    rule: 'Each version has its own image of a module.',
+    patches: [patch('sandbox/quickjs-sandbox', '${sandbox} ${sha256}', '${sha256}')],
+    killers: [test('sandbox/version-2/interpreter', 'does not share a cached module with version 1')],
+  },
+  {
+    name: 'sandbox-evicts-deployed-module',
+    section: '19.4',
+    rule: 'A pending deployment evicts no deployed module.',
+    patches: [patch('sandbox/quickjs-sandbox', '!keys.has(key)', 'false')],
+    killers: [test('sandbox/quickjs-sandbox', 'keeps the deployed modules while others are inspected')],
+  },
+  {
+    name: 'sandbox-version-not-kept',
+    section: '19.4',
+    rule: 'An application keeps its version of the sandbox.',
+    patches: [patch('shared-state/applications/sandbox', 'before !== undefined', 'false')],
+    killers: [
+      test('shared-state/applications/sandbox-version', 'stays through upgrades until a deployment names another'),
+    ],
+  },
+  {
+    name: 'sandbox-refusal-can-be-caught',
+    section: '19.4',
+    rule: 'A call cannot catch the refusal of a feature.',
+    patches: [patch('sandbox/version-2/prelude', 'isLoaded = true;', '')],
+    killers: [test('sandbox/version-2/interpreter', 'does not let a call catch the refusal of Math.random()')],
+  },
+  {
+    name: 'sandbox-rounds-input',
+    section: '19.4',
+    rule: 'Version 2 refuses a number that it would round.',
+    patches: [patch('sandbox/version-2/interpreter', 'rounded === undefined', 'true')],
+    killers: [test('sandbox/version-2/interpreter', 'refuses the input 1234567890123456789')],
+  },
+  {
+    name: 'sandbox-conversion-unbounded',
+    section: '19.4',
+    rule: "The host's conversion of a value is bounded.",
+    patches: [patch('sandbox/version-2/plain-json', 'this.budget < 0', 'false')],
+    killers: [test('sandbox/version-2/plain-json', 'stops at the limit if a value repeats its parts')],
+  },
+  {
+    name: 'sandbox-call-collects-module-heap',
+    section: '19.4',
+    rule: 'A call starts far from the next garbage collection.',
+    patches: [patch('sandbox/interpreter', 'this.afterEvaluation?.();', '')],
+    killers: [
+      test('sandbox/version-2/interpreter', "does not make a small call collect the garbage of the module's heap"),
+    ],
+  },
+  {
+    name: 'sandbox-large-request-in-protocol-4',
+    section: '19.4',
+    rule: 'Members of protocol 4 decode no request above 192 KiB.',
+    patches: [patch('protocol/limits', 'hasSandboxVersions(table)', 'true')],
+    killers: [
+      test(
+        'protocol/log/shared-state',
+        'have a different size limit than general-purpose requests (category "state": 196608 bytes)',
+      ),
+    ],
+  },
+  {
+    name: 'sandbox-any-request-is-large',
+    section: '19.4',
+    rule: 'Only a deployment may exceed 192 KiB.',
+    patches: [patch('shared-state/read-request', 'bytes.length > max', 'false')],
+    killers: [test('shared-state/applications/sandbox-version', 'only a deployment may use the larger request size')],
+  },
+];
