@@ -48,7 +48,7 @@ export const APPLICATION_RULES = [
     name: 'app-removed-code-runs',
     section: '19.2',
     rule: 'A removed application runs nothing.',
-    patches: [patch('shared-state/applications/app-handler', "app?.status !== 'active'", 'app === undefined')],
+    patches: [patch('shared-state/applications/app-handler', "app?.status !== 'active' ||", 'app === undefined ||')],
     killers: [
       test(
         'shared-state/applications/app-handler',

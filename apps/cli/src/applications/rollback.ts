@@ -12,8 +12,11 @@ export async function rollback(name: string, options: OfflineOptions, session: S
   check({ op: 'get_app', app: name });
   const { output } = session;
   const { timeoutMs } = options;
-  const [current, previous] = await withApprover(options, session, ({ apps }) =>
-    Promise.all([apps.get(name, { timeoutMs }), apps.get(name, { timeoutMs, previous: true })]),
+  const [current, previous] = await withApprover(
+    options,
+    session,
+    async ({ apps }) =>
+      [await apps.get(name, { timeoutMs }), await apps.get(name, { timeoutMs, previous: true })] as const,
   );
   const { version, sha256, sandbox = 1 } = previous;
   const functions = functionChanges(current, previous);

@@ -26,6 +26,26 @@ export const APP_HELP: CommandHelp = {
         summary: "Show an application's terms or code",
         examples: { 'Print the deployed code.': 'concordat app show counter --code' },
       },
+      rollback: {
+        summary: 'Deploy the previous code again',
+        examples: { 'Undo the latest upgrade.': 'concordat app rollback counter' },
+      },
+      pause: {
+        summary: "Refuse an application's calls",
+        examples: { 'Stop the calls before a repair.': 'concordat app pause counter' },
+      },
+      resume: {
+        summary: 'End a pause',
+        examples: { 'Accept calls again.': 'concordat app resume counter' },
+      },
+      export: {
+        summary: "Write an application's data to a file",
+        examples: { 'Save the data before an upgrade.': 'concordat app export counter --out counter.jsonl' },
+      },
+      restore: {
+        summary: "Replace an application's data with an export",
+        examples: { 'Return to the saved data.': 'concordat app restore counter counter.jsonl' },
+      },
       remove: {
         summary: 'Remove an application and its data',
         examples: { 'Remove an application that has data.': 'concordat app remove counter --force' },
