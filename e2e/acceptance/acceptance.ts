@@ -20,6 +20,7 @@ const BROWSER_FLAGS = [
   '--no-proxy-server',
   '--ignore-certificate-errors',
 ];
+const KEYED_CALL = `call counter add '{"by":2}' order-1`;
 const LOCK_TTL_MS = 20_000;
 
 const startAgent = ({ terminal, inAgent }: Deployment, task: string): Job =>
@@ -78,6 +79,13 @@ function dailyUse(deployment: Deployment): void {
     await phone.page.goto('about:blank');
   });
 
+  it('deploys an application, and applies the agent's repeated call once', async () => {
+    terminal.write(`${files}/counter.mjs`, guideAt('docs/applications.md')('Deploy and call', 'js'));
+    await deployment.change('app deploy counter counter.mjs --callers anybody');
+    expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
+    expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
+  });
+
   it("replaces the agent's key, and does not pay the invoice again", async () => {
     await terminal.run(`cp -p ${files}/payer/key.json ${files}/old-key.json`);
     await deployment.replaceAgentKey();
@@ -86,6 +94,7 @@ function dailyUse(deployment: Deployment): void {
     expect(await runAgent(deployment, 'payElsewhere 17 129900')).toEqual({ result: null, runs: 0 });
     expect(await runAgent(deployment, 'pay 16 1999')).toEqual({ result: 'paid invoice 16', runs: 1 });
     expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
+    expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
     await until('the replacement in the audit log', async () =>
       (await deployment.operator('log tail --limit 100')).includes(`replace the key of ${payer} by the key`),
     );
@@ -116,15 +125,32 @@ function dailyUse(deployment: Deployment): void {
     expect(await deployment.operator(`client show ${member}/visitor`)).toContain('revoked');
   });
 
-  it('deploys an application, which the agent calls', async () => {
-    terminal.write(`${files}/counter.mjs`, guideAt('docs/applications.md')('Deploy and call', 'js'));
-    await deployment.change('app deploy counter counter.mjs --callers anybody');
-    expect(await runAgent(deployment, `call counter add '{"by":2}'`)).toEqual({ result: 2 });
+  it('repeats a call over NATS, whose caller has other idempotency keys than the agent', async () => {
+    const call = JSON.stringify({ app: 'counter', function: 'add', input: { by: 3 }, idempotency_key: 'order-1' });
+    for (let count = 0; count < 2; count++) expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ output: 5 });
   });
 
-  it('calls the application over NATS', async () => {
-    const call = JSON.stringify({ app: 'counter', function: 'add', input: { by: 3 } });
-    expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ output: 5 });
+  it('rolls a bad deployment back, and restores the data that it has damaged', async () => {
+    const total = `call counter add '{"by":0}'`;
+    await deployment.operator('app export counter --out counter.jsonl');
+    terminal.write(`${files}/counter.mjs`, "export const calls = { reset: (_, { store }) => store.put('n', -1) };");
+    await deployment.change('app deploy counter counter.mjs');
+    await runAgent(deployment, 'call counter reset {}');
+    expect(await runAgent(deployment, total)).toMatchObject({ error: 'UNKNOWN_APP' });
+    await deployment.change('app rollback counter');
+    expect(await runAgent(deployment, total)).toEqual({ result: -1 });
+    await deployment.change('app pause counter');
+    await deployment.change('app restore counter counter.jsonl');
+    // An operator who approves by the change's id has no file to send.
+    if ((await deployment.operator('app list')).includes('restoring'))
+      await deployment.operator('app restore counter counter.jsonl');
+    expect(await runAgent(deployment, total)).toMatchObject({ error: 'HALTED' });
+    await deployment.change('app resume counter');
+    expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
+    expect(await runAgent(deployment, total)).toEqual({ result: 5 });
+    await until('the rollback in the audit log', async () =>
+      /roll.*back.*counter/.test(await deployment.operator('log tail --limit 100')),
+    );
   });
 
   it('removes the approver, whose passkey then cannot sign in', async () => {
@@ -175,6 +201,7 @@ export function acceptNewSwarm(deployment: Deployment, ownTests?: () => void): v
       expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
       expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
       expect(await runAgent(deployment, 'pay 18 1999')).toEqual({ result: 'paid invoice 18', runs: 1 });
+    expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
       expect(await runAgent(deployment, `call counter add '{"by":1}'`)).toEqual({ result: 6 });
     });
   });

@@ -34,8 +34,8 @@ const TASKS = {
   process: async () => ({ isRoot: process.getuid() === 0, writeError: writeError('/var/tmp') }),
   put: (key, value) => connected(({ state }) => state.put(key, value)),
   get: (key) => connected(async ({ state }) => ({ value: (await state.get(key)).entry?.value })),
-  call: (app, name, input) =>
-    connected(async (swarm) => ({ result: await swarm.app(app).call(name, JSON.parse(input)) })),
+  call: (app, name, input, idempotencyKey) =>
+    connected(async (swarm) => ({ result: await swarm.app(app).call(name, JSON.parse(input), { idempotencyKey }) })),
 
   async pay(invoice, cents) {
     let runs = 0;
