@@ -79,7 +79,7 @@ function dailyUse(deployment: Deployment): void {
     await phone.page.goto('about:blank');
   });
 
-  it('deploys an application, and applies the agent's repeated call once', async () => {
+  it('deploys an application, and applies a repeated call once', async () => {
     terminal.write(`${files}/counter.mjs`, guideAt('docs/applications.md')('Deploy and call', 'js'));
     await deployment.change('app deploy counter counter.mjs --callers anybody');
     expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
@@ -127,7 +127,8 @@ function dailyUse(deployment: Deployment): void {
 
   it('repeats a call over NATS, whose caller has other idempotency keys than the agent', async () => {
     const call = JSON.stringify({ app: 'counter', function: 'add', input: { by: 3 }, idempotency_key: 'order-1' });
-    for (let count = 0; count < 2; count++) expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ output: 5 });
+    for (let count = 0; count < 2; count++)
+      expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ output: 5 });
   });
 
   it('rolls a bad deployment back, and restores the data that it has damaged', async () => {
@@ -201,7 +202,7 @@ export function acceptNewSwarm(deployment: Deployment, ownTests?: () => void): v
       expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
       expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
       expect(await runAgent(deployment, 'pay 18 1999')).toEqual({ result: 'paid invoice 18', runs: 1 });
-    expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
+      expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
       expect(await runAgent(deployment, `call counter add '{"by":1}'`)).toEqual({ result: 6 });
     });
   });
