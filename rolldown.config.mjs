@@ -252,9 +252,21 @@ const ADAPTER_BUNDLES = Object.keys(ADAPTERS).flatMap((name) => [
   forAdapter(name, 'cjs', 'cjs'),
 ]);
 
+/** The test kit has its own bundle, so that other programs load neither the sandbox nor the members' state machine. */
+const TEST_KIT = defineConfig({
+  ...NODE_CLIENT,
+  input: { testing: 'libs/sdk/client/src/test-kit/index.ts' },
+  plugins: [
+    {
+      name: 'shared-errors',
+      resolveId: (source) => (source === './state-error-class' ? { id: './index.cjs', external: true } : null),
+    },
+  ],
+});
+
 /** The bundles of each project, by the project's name. */
 export const PROJECTS = {
   ...Object.fromEntries(Object.keys(BUNDLES).map((app) => [basename(app), forApp(app)])),
   dashboard: [PAGE, APPROVER_PAGE],
-  client: [VERIFIER, CLIENT, NODE_CLIENT, ...ADAPTER_BUNDLES],
+  client: [VERIFIER, CLIENT, NODE_CLIENT, TEST_KIT, ...ADAPTER_BUNDLES],
 };

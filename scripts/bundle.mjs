@@ -16,12 +16,14 @@ const ADDITIONS = {
     copy('icon.svg', 'approve/icon.svg');
   },
   client(chunks) {
-    // Write the ES module entry as an explicit list of re-exports from the CommonJS bundle. With `export *`, Node.js
+    // Write each ES module entry as an explicit list of re-exports from the CommonJS bundle. With `export *`, Node.js
     // would infer the names from the bundle's text, and would also export names from bundled packages. A separate ES
     // module bundle would contain a second copy of each class, which breaks `instanceof`.
-    const { exports } = chunks.find(({ fileName }) => fileName === 'index.cjs');
-    const entry = `export {\n  ${exports.join(',\n  ')},\n} from './index.cjs';\n`;
-    writeFileSync(join(ROOT, 'dist/client/index.mjs'), entry);
+    for (const name of ['index', 'testing']) {
+      const { exports } = chunks.find(({ fileName }) => fileName === `${name}.cjs`);
+      const entry = `export {\n  ${exports.join(',\n  ')},\n} from './${name}.cjs';\n`;
+      writeFileSync(join(ROOT, `dist/client/${name}.mjs`), entry);
+    }
     writeNotices('dist/client', { name: '@concordat/client', projects: ['client'], installed: CLIENT_NATIVE });
   },
 };

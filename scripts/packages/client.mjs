@@ -7,7 +7,12 @@ import { MANIFEST, readText, VERSION } from './manifest.mjs';
 import { LICENSES, SBOM } from './third-party.mjs';
 
 const BROWSER = { types: './browser.d.mts', default: './browser.mjs' };
-const SUBPATHS = Object.keys(ADAPTERS);
+/** The entry file of each subpath, in the client's sources. */
+const ENTRIES = {
+  ...Object.fromEntries(Object.keys(ADAPTERS).map((name) => [name, `frameworks/${name}.ts`])),
+  testing: 'test-kit/index.ts',
+};
+const SUBPATHS = Object.keys(ENTRIES);
 const PEERS = Object.values(ADAPTERS).flat();
 
 const nodeExports = (name) => ({
@@ -53,9 +58,9 @@ const nodeFiles = (name, declarations) => ({
 
 /** Writes the package `@concordat/client` from the last build into an empty directory. */
 export async function stageClient(folder) {
-  const [node, browser, ...adapters] = await declarationsOf(
+  const [node, browser, ...subpaths] = await declarationsOf(
     ['libs/sdk/client/src/index.ts', 'libs/sdk/client/src/browser-client.ts'],
-    SUBPATHS.map((name) => `libs/sdk/client/src/frameworks/${name}.ts`),
+    SUBPATHS.map((name) => `libs/sdk/client/src/${ENTRIES[name]}`),
   );
   const files = {
     'package.json': `${JSON.stringify(CLIENT_MANIFEST, null, 2)}\n`,
@@ -64,8 +69,9 @@ export async function stageClient(folder) {
     'browser.mjs': built('concordat-client.mjs'),
     'browser.d.mts': browser,
   };
-  for (const [at, name] of SUBPATHS.entries()) Object.assign(files, nodeFiles(name, adapters[at]));
+  for (const [at, name] of SUBPATHS.entries()) Object.assign(files, nodeFiles(name, subpaths[at]));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  copyFileSync(join(ROOT, 'dist/client/quickjs.wasm'), join(folder, 'quickjs.wasm'));
   copyFileSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(ROOT, 'libs/sdk/client/README.md'), join(folder, 'README.md'));
 }

@@ -47,7 +47,8 @@ const EXPECTED = {
     ...NOTICES,
     'browser.d.mts',
     'browser.mjs',
-    ...['index', 'ai-sdk', 'langchain', 'openai-agents'].flatMap((name) =>
+    'quickjs.wasm',
+    ...['index', 'ai-sdk', 'langchain', 'openai-agents', 'testing'].flatMap((name) =>
       ['cjs', 'd.cts', 'd.mts', 'mjs'].map((extension) => `${name}.${extension}`),
     ),
   ]),

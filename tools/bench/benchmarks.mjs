@@ -43,6 +43,11 @@ export const BENCHMARKS = {
     processes: true,
     browser: true,
   },
+  'app-code': {
+    file: 'libraries/app-libraries.ts',
+    about: 'the size, loading cost and steps of valibot, zod and a hash in an application',
+    args: '[DIRECTORY with these packages]',
+  },
   apps: {
     file: 'swarm/apps.ts',
     about: "an application's call compared with a put, and with compare-and-swap on one counter",

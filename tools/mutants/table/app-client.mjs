@@ -3,6 +3,12 @@ import { patch, test } from './build.mjs';
 /** Mutants of the rules for the clients and metrics of applications. */
 export const APP_CLIENT = [
   {
+    name: 'client-ignores-app-option',
+    rule: 'A client refuses an unknown option of a call.',
+    patches: [patch('client/apps/app-functions', 'checkAppOptions(options, ...ownOptions);', '')],
+    killers: [test('client/apps/swarm-app', 'are refused before a request is sent if idempotentKey would be ignored')],
+  },
+  {
     name: 'gateway-rounds-app-input',
     rule: 'A gateway refuses a number that an application would receive rounded.',
     patches: [patch('shared-state/applications/rounded-numbers', 'number === undefined', 'true')],
@@ -41,7 +47,7 @@ export const APP_CLIENT = [
   {
     name: 'client-calls-app-when-logged',
     rule: 'Serializing the methods of an application runs none of them.',
-    patches: [patch('client/apps/swarm-app', "'then', 'toJSON',", "'then',")],
+    patches: [patch('client/apps/app-functions', "'then', 'toJSON',", "'then',")],
     killers: [
       test('client/apps/swarm-app', 'sends no request and shows no key when it is awaited, logged or compared'),
     ],

@@ -1,7 +1,9 @@
 import { isUtf8 } from 'node:buffer';
+import { stateErrorOf } from '@concordat/client/internal';
 import { quickJsSandbox } from '@concordat/sandbox';
-import { APP_BOUNDS, type Failure, failureMessage, isFailure, type SandboxVersion } from '@concordat/shared-state';
+import { APP_BOUNDS, type Failure, isFailure, type SandboxVersion } from '@concordat/shared-state';
 import { cellText, sha256, usageError } from '@concordat/tooling';
+import { appErrorDetails } from '../state/app-error-details';
 import { readSource, sourceName } from '../state/user-input';
 import { type Functions } from './function-changes';
 
@@ -25,7 +27,8 @@ export function checkModule(file: string, code: string, sandbox: SandboxVersion)
     sandbox === 1 && !isFailure(inspect(code, 2))
       ? ' It loads in version 2 of the sandbox: pass --sandbox 2, which requires protocol 5.'
       : adviceFor(file, code);
-  throw usageError(`${sourceName(file)}: ${cellText(failureMessage(outcome))}.${advice}`);
+  const error = stateErrorOf(outcome);
+  throw usageError(`${sourceName(file)}: ${cellText(error.message)}.${advice}`, { details: appErrorDetails(error) });
 }
 
 /**

@@ -1,2 +1,2 @@
-export { SANDBOX_LIMITS } from './limits';
+export { SANDBOX_2_LIMITS, SANDBOX_LIMITS } from './limits';
 export { quickJsSandbox } from './quickjs-sandbox';

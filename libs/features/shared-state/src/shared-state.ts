@@ -16,6 +16,7 @@ import {
 } from '@concordat/protocol';
 import { answerBytes, BatchLimits, RoundWork, WorkLimit, type Limiter } from './work-limit';
 import { AccessHistory } from './access-history';
+import { AppData } from './applications/app-data';
 import { AppHandler } from './applications/app-handler';
 import { AppRegistry } from './applications/app-registry';
 import type { AppIdentity, RunObserver } from './applications/run-observer';
@@ -176,6 +177,11 @@ export class SharedState implements StateView {
 
   get deployedApps(): readonly AppIdentity[] {
     return this.apps.all.filter(({ status }) => status !== 'removed');
+  }
+
+  /** Lets the test kit read and write an application's data. Members must not write outside the log. */
+  appData(name: string): AppData {
+    return new AppData({ store: this.store, keys: this.keys, apps: this.apps }, name);
   }
 
   voteGeneration(node: string): VoteGeneration | undefined {

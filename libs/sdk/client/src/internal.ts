@@ -9,6 +9,7 @@ export { errorIn, exchange as httpExchange, isSuccess } from './swarm/links/http
 export { isInDoubt, isWrite, wasNotTaken } from './swarm/write-outcome';
 export { ageMs, type Moment, now, RESUME_CHECK_MS } from './swarm/moment';
 export { quickFetch } from './swarm/links/local-fetch';
+export { stateErrorOf } from './state/state-error';
 export { Turns } from './tickets/turns';
 export { createStateClient, type StateClient } from './swarm/state-client';
 export { pendingMessage } from './changes/approvals';

@@ -85,6 +85,11 @@ describe('MemoryAppStore', () => {
     expect(() => store.put('', 1)).toThrow('invalid key');
   });
 
+  it('rejects an unknown option of a list, as version 2 of the sandbox does', () => {
+    const options = { limit: 1, unset: undefined, reverse: true };
+    expect(() => new MemoryAppStore().list('', options)).toThrow('store.list has no option "reverse"');
+  });
+
   it('passes a copy of the input, the caller and the time', () => {
     const input = [1];
     const output = new MemoryAppStore().call((list, { caller, time }) => [list.pop(), caller, time], input, {

@@ -65,7 +65,7 @@ describe('an application', () => {
     [{ id: 2n ** 60n }, "input: is not JSON: a value of type BigInt at 'id'"],
     [
       { id: new JsonText('9007199254740993') },
-      expect.stringContaining('9007199254740993, which JavaScript would round'),
+      expect.stringContaining('9007199254740993, which JavaScript would round') as string,
     ],
     [new Set(), 'input: is not JSON: a value of type Set'],
     ['x'.repeat(65_535), 'input: has 65537 bytes as JSON, but the limit is 65536'],
@@ -102,6 +102,26 @@ describe('an application', () => {
   });
 
   it('rejects an invalid name', () => expect(() => client.app('test/n')).toThrow('app: must be 1 to 64'));
+});
+
+describe('the options of applications', () => {
+  it.each<[string, (options: object) => Promise<unknown>]>([
+    ['idempotentKey', (options) => app.call('add', {}, options)],
+    ['idempotencyKey', (options) => app.query('total', {}, options)],
+    ['reverse', async (options) => await app.watch('', options).next()],
+    ['quota_bytes', (options) => client.apps.deploy('test', CODE, { callers: [], ...options })],
+    ['quotaBytes', (options) => client.apps.rollback('test', options)],
+    ['keepData', (options) => client.apps.remove('test', options)],
+  ])('are refused before a request is sent if %s would be ignored', async (name, use) => {
+    await expect(settled(use({ [name]: 'x' }))).rejects.toThrow(`${name}: unknown option`);
+    expect(link.asked).toEqual([]);
+  });
+
+  it('may be those of the deployment, or the index that `map` passes, but not a bare key', async () => {
+    const shared = { callers: [], quotaBytes: 9, timeoutMs: 1000, unset: undefined };
+    expect(await settled(Promise.all([app.call('add', {}, shared), app.call('add', {}, 1 as never)]))).toEqual([1, 2]);
+    await expect(app.call('add', {}, 'key' as never)).rejects.toThrow('options: must be an object');
+  });
 });
 
 describe('swarm.apps', () => {

@@ -7,9 +7,9 @@ import {
   type StateOperationName,
 } from '@concordat/shared-state';
 import { order, type Outcome } from '../state/channel';
-import { checkProtocol } from '../state/protocol-check';
+import { checkProtocol, type RequestParts } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
-import type { TicketParts } from '../tickets/ticket-parts';
+import { checkAppOptions } from './known-options';
 import type { DeployOptions } from './types';
 
 export const APPLICATIONS = { isIn: hasAdmittedClients, requirement: 'applications require protocol 4' };
@@ -22,7 +22,7 @@ const LARGE_CODE = { isIn: hasSandboxVersions, requirement: 'more than 128 KiB o
 
 /** Executes an operation on applications, if the swarm's protocol has them. */
 export async function orderOnApps<Op extends StateOperationName>(
-  parts: TicketParts,
+  parts: RequestParts,
   request: { readonly op: Op } & Readonly<Record<string, unknown>>,
   options: CallOptions,
   feature = APPLICATIONS,
@@ -40,10 +40,11 @@ export async function orderOnApps<Op extends StateOperationName>(
  * await swarm.apps.deploy('echo', 'export const queries = { echo: (input) => input };', { callers: 'anybody' });
  */
 export class SwarmApps {
-  constructor(private readonly parts: TicketParts) {}
+  constructor(private readonly parts: RequestParts) {}
 
   /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
   async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
+    checkAppOptions(options, 'callers', 'readers', 'quotaBytes', 'sandbox', 'lonePause');
     // If a JavaScript program omits the options, the error names the missing `callers`.
     const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
     if (typeof code === 'string' && utf8Length(code) > APP_BOUNDS.codeBytes)
@@ -60,17 +61,20 @@ export class SwarmApps {
    * if there is no previous code, as after a rollback. Requires protocol 5.
    */
   async rollback(name: string, options: CallOptions = {}): Promise<AppSummary> {
+    checkAppOptions(options);
     const { version, sha256 } = await this.get(name, { ...options, previous: true });
     return (await orderOnApps(this.parts, { op: 'rollback_app', app: name, version, sha256 }, options)).app;
   }
 
   /** Makes calls fail with `HALTED`. One operator suffices if the terms have `lonePause`. Requires protocol 5. */
   async pause(name: string, options: CallOptions = {}): Promise<AppSummary> {
+    checkAppOptions(options);
     return (await orderOnApps(this.parts, { op: 'pause_app', app: name }, options, APP_REPAIRS)).app;
   }
 
   /** Ends a pause. Requires protocol 5. */
   async resume(name: string, options: CallOptions = {}): Promise<AppSummary> {
+    checkAppOptions(options);
     return (await orderOnApps(this.parts, { op: 'resume_app', app: name }, options, APP_REPAIRS)).app;
   }
 
@@ -84,6 +88,7 @@ export class SwarmApps {
    * step fails, the application stays removed, and the swarm's next writes delete the rest.
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
+    checkAppOptions(options);
     let { more } = await orderOnApps(this.parts, { op: 'remove_app', app: name }, options);
     while (more) {
       // Every write continues the deletion, and this write has no other effect.

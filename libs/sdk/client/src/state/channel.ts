@@ -64,7 +64,7 @@ export const callLimitsOf = ({ timeoutMs = TIMEOUT_MS, signal }: CallOptions): C
 
 /** Validates a request and executes it. */
 export async function order<Op extends StateOperationName>(
-  channel: Channel,
+  channel: Pick<Channel, 'execute'>,
   request: { readonly op: Op } & Readonly<Record<string, unknown>>,
   options: CallOptions,
 ): Promise<Outcome<Op>> {

@@ -11,9 +11,15 @@ interface Feature {
   readonly requirement: string;
 }
 
+/** The parts of a client that execute a request. `checks` is absent if the client has no genesis. */
+export interface RequestParts {
+  readonly channel: Pick<Channel, 'execute' | 'confirmEpoch'>;
+  readonly checks?: { readonly proofs: Proofs } | undefined;
+}
+
 /** Rejects with CHANGE_REFUSED if the swarm's protocol lacks a feature. Without a genesis, the member checks instead. */
 export async function checkProtocol(
-  { channel, checks }: { readonly channel: Channel; readonly checks?: { readonly proofs: Proofs } | undefined },
+  { channel, checks }: RequestParts,
   { isIn, requirement }: Feature,
   options: CallOptions,
 ): Promise<void> {

@@ -59,7 +59,7 @@ import { leftMs, Members, type CallLimits } from './members';
 import { attemptMinMs, noTimeLeft, remainingLimits } from './next-attempt';
 import { QuorumReader } from './quorum-reader';
 import { ReadQueue } from './read-queue';
-import { invalid, stateErrorOf, unknownOutcome } from './state-error';
+import { checkSize, invalid, stateErrorOf, unknownOutcome } from './state-error';
 import type { KeyAnswer } from './types';
 
 /** The dependencies of a SignedChannel. `submitter` and `nonces` belong to the client's own key. */
@@ -447,8 +447,4 @@ export class SignedChannel implements Channel {
         `the response does not have enough valid signatures from the members of epoch ${committee.epoch}`,
       );
   }
-}
-
-function checkSize({ length }: Uint8Array, bytesMax: number): void {
-  if (length > bytesMax) throw invalid('request', `has ${length} bytes as JSON, but the limit is ${bytesMax}`);
 }

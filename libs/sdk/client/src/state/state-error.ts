@@ -47,3 +47,8 @@ export function checkRevision(field: string, revision: number | undefined): void
 /** Converts a verified failure to the error that the caller receives. */
 export const stateErrorOf = (failure: Failure): StateError =>
   new StateError(failure.error, failureMessage(failure), failure);
+
+/** Throws a StateError if an encoded request is too large. */
+export function checkSize({ length }: Uint8Array, bytesMax: number): void {
+  if (length > bytesMax) throw invalid('request', `has ${length} bytes as JSON, but the limit is ${bytesMax}`);
+}

@@ -1,0 +1,2 @@
+export { testApp } from './test-app';
+export type { TestApp, TestAppOptions, TestRun } from './types';

@@ -1,0 +1,73 @@
+import { APP_BOUNDS, type AtRevision, type StateOperation } from '@concordat/shared-state';
+import { rejectUnknownOptions } from '../apps/known-options';
+import { appFunctions } from '../apps/app-functions';
+import { SwarmApps } from '../apps/swarm-apps';
+import type { AppModule, UntypedModule } from '../apps/types';
+import { order } from '../state/channel';
+import type { RequestParts } from '../state/protocol-check';
+import { directStore } from './direct-store';
+import { LocalMember } from './local-member';
+import type { TestApp, TestAppOptions, TestTerms } from './types';
+
+const TERMS = ['quotaBytes', 'sandbox'];
+
+/** Connects the client's own code to the member, so that a request is checked and fails as on a swarm. */
+function partsOf(member: LocalMember, caller: string | null): RequestParts {
+  const execute = (request: StateOperation): Promise<AtRevision> => Promise.resolve(member.execute(request, caller));
+  return { channel: { execute } };
+}
+
+/** Other values would fail with a message about the module's syntax, or about a field of the request. */
+function checkCode(code: unknown): void {
+  if (typeof code !== 'string' || /^[^\n{]*\.[cm]?[jt]s$/.test(code))
+    throw new TypeError("code: must be the text of the bundled module, such as readFileSync('app.mjs', 'utf8')");
+}
+
+/**
+ * Deploys the text of one ES module in this process, with the members' sandbox, limits and errors. It prints the output
+ * of `console` and the cost of each run. Rejects with a `StateError` if a swarm would refuse the module.
+ *
+ * @example
+ * const app = await testApp('export const calls = { who: (_, { caller }) => caller };');
+ * console.log(await app.as('alice').call('who'), app.lastRun.steps);
+ */
+export async function testApp<Module extends AppModule = UntypedModule>(
+  code: string,
+  options: TestAppOptions = {},
+): Promise<TestApp<Module>> {
+  rejectUnknownOptions(options, [...TERMS, 'name', 'quiet']);
+  const { name = 'test', quiet = false, ...firstTerms } = options;
+  const member = new LocalMember((text) => (quiet ? undefined : console.log(text)));
+  let quotaBytes: number = APP_BOUNDS.defaultQuotaBytes;
+  const store = directStore(member.state, name, () => quotaBytes);
+
+  function appFor<Rules extends AppModule>(caller: string | null): TestApp<Rules> {
+    if (caller !== null && (typeof caller !== 'string' || !/^[!-~]{1,64}$/.test(caller)))
+      throw new TypeError("caller: must be null, or 1 to 64 ASCII characters without spaces, such as 'alice'");
+    const parts = partsOf(member, caller);
+    // Sealing turns an assignment such as `app.caller = 'alice'` into an error.
+    return Object.seal({
+      ...appFunctions<Rules>(name, (request, limits) => order(parts.channel, request, limits)),
+      store,
+      get time() {
+        return member.time;
+      },
+      set time(time) {
+        member.time = time;
+      },
+      get lastRun() {
+        return member.meter.run;
+      },
+      as: appFor<Rules>,
+      async deploy<Next extends AppModule>(next: string, terms: TestTerms = {}): Promise<TestApp<Next>> {
+        checkCode(next);
+        rejectUnknownOptions(terms, TERMS);
+        const all = { ...terms, quotaBytes: terms.quotaBytes ?? quotaBytes, callers: 'anybody' } as const;
+        quotaBytes = (await new SwarmApps(parts).deploy(name, next, all)).quota_bytes;
+        return appFor(caller);
+      },
+    });
+  }
+
+  return appFor<Module>(null).deploy(code, firstTerms);
+}
