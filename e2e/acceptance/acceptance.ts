@@ -128,7 +128,9 @@ function dailyUse(deployment: Deployment): void {
   it('repeats a call over NATS, whose caller has other idempotency keys than the agent', async () => {
     const call = JSON.stringify({ app: 'counter', function: 'add', input: { by: 3 }, idempotency_key: 'order-1' });
     for (let count = 0; count < 2; count++)
-      expect(await json(`req bft.${deployment.swarm}.api.state.app-call '${call}'`)).toMatchObject({ output: 5 });
+      expect(await json(`req bft.${deployment.swarm}.api.state.app-call.${member} '${call}'`)).toMatchObject({
+        output: 5,
+      });
   });
 
   it('rolls a bad deployment back, and restores the data that it has damaged', async () => {

@@ -114,8 +114,9 @@ export class Parties extends Deployment {
 
   override async change(line: string, first = this.alpha): Promise<void> {
     const begun = await first.attempt(`concordat ${line}`);
-    const approve = /concordat change approve \w+/.exec(begun.out + begun.err)?.[0];
-    if (begun.exitCode !== PENDING || approve === undefined) throw new Error(`${line}: ${JSON.stringify(begun)}`);
+    const id = /change (?:approve )?([0-9a-f]{8,})/.exec(begun.out + begun.err)?.[1];
+    const approve = `concordat change approve ${id}`;
+    if (begun.exitCode !== PENDING || id === undefined) throw new Error(`${line}: ${JSON.stringify(begun)}`);
     const [second, third] = this.parties.filter((party) => party !== first);
     assert(second && third, 'a change needs three parties');
     expect(await second.attempt(approve)).toMatchObject({ exitCode: PENDING });

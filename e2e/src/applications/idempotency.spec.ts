@@ -142,4 +142,16 @@ print(len({board.calls.post({"title": "t"}, idempotency_key="k")["id"] for _ in 
     fault = 'reset';
     expect(await inPython('party', [proxyUrl])).toBe(`${before + 1} ${before + 1}`);
   });
+
+  it('must name its member over NATS while each party has its own keys', async () => {
+    const { swarm } = genesisFromJson(JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8')));
+    const subject = `bft.${swarm}.api.state.app-call`;
+    const call = JSON.stringify({ app: 'board', function: 'post', input: INPUT, idempotency_key: 'named' });
+    const before = await lastId();
+    expect(JSON.stringify(await run('req', subject, call))).toContain(`${subject}.MEMBER`);
+    expect(await lastId()).toBe(before);
+    for (let count = 0; count < 2; count++)
+      expect(await run('req', `${subject}.node-1`, call)).toMatchObject({ exitCode: 0 });
+    expect(await lastId()).toBe(before + 1);
+  });
 });

@@ -3,7 +3,7 @@ import { JsonText } from '@concordat/protocol';
 import { type Handlers } from '@concordat/service';
 import { type AtRevision, type Outcomes } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
-import { idempotencyKeyOf } from './idempotency-key';
+import { checkNamesMember, idempotencyKeyOf } from './idempotency-key';
 import { readerOf } from './scoped-reads';
 import { type StateApi } from './state-api';
 import { requireProtocol } from './state-refusals';
@@ -16,7 +16,7 @@ const withJsonOutput = ({ revision, output }: AtRevision & Outcomes['call_app'])
 
 /** Returns the handlers of the operations on applications, for callers that have no signing key (Spec §19.2). */
 export function appHandlers(
-  member: Pick<MemberPort, 'committee'>,
+  member: Pick<MemberPort, 'committee' | 'shared'>,
   state: StateApi,
 ): Handlers<'call_app' | 'query_app' | 'get_app' | 'list_apps'> {
   const supported = (): StateApi => {
@@ -26,7 +26,10 @@ export function appHandlers(
   return {
     async call_app(request, call) {
       const key = idempotencyKeyOf(request.idempotency_key, call);
-      if (key !== undefined) requireProtocol(member, 5, 'idempotency keys');
+      if (key !== undefined) {
+        requireProtocol(member, 5, 'idempotency keys');
+        if (member.shared.view.clients.rules.owners_by_party === true) checkNamesMember(call);
+      }
       return withJsonOutput(await supported().order('call_app', { ...request, idempotency_key: key }));
     },
     query_app: async (request, call) => withJsonOutput(await supported().read('query_app', request, readerOf(call))),

@@ -25,3 +25,10 @@ export function idempotencyKeyOf(field: string | undefined, { header }: Call): s
     throw invalidFields([{ field: 'idempotency_key', message: `differs from the ${HEADER} header` }]);
   return key;
 }
+
+/** Throws an ApiError if the broker could send a repeat to another party, which would execute it again (Spec §19.6). */
+export function checkNamesMember({ sharedSubject }: Call): void {
+  if (sharedSubject === undefined) return;
+  const message = `belongs to the party that receives the call, so send the call to your own member at ${sharedSubject}.MEMBER, or sign it with a client's key`;
+  throw invalidFields([{ field: 'idempotency_key', message }]);
+}

@@ -83,7 +83,8 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
       const { request, document } = read(payload, header, context.payload);
       const operation = sharing.length === 1 ? first : selectOperation(sharing, request);
       const source = natsSource(context.inbox, context.member);
-      return operation && this.handlers[operation.name]?.(request, { document, header, source });
+      const sharedSubject = context.subject.endsWith(`.api.${endpoint}`) ? context.subject : undefined;
+      return operation && this.handlers[operation.name]?.(request, { document, header, source, sharedSubject });
     },
   };
 }

@@ -28,6 +28,8 @@ export interface Call {
   readonly source?: CallSource;
   /** The authenticated caller. Absent over NATS, and for an unknown caller of a public operation. */
   readonly caller?: Caller | undefined;
+  /** The subject of a call over NATS that names no process, so that the broker has chosen this one. */
+  readonly sharedSubject?: string | undefined;
   /** The HTTP request and reply. Absent for a call over NATS. */
   readonly http?: { readonly request: HttpRequest; readonly reply: HttpReply };
 }
