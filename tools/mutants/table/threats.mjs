@@ -190,11 +190,11 @@ export const THREATS = [
     name: 'deployment-ends-the-view',
     section: '4.6',
     rule: 'A member extends a view while the members load an application.',
-    patches: [patch('member/timeouts', 'this.expectsPause() ? phaseTimeoutMs : 0', '0')],
+    patches: [patch('member/timeouts', 'this.expectsPause()', 'false')],
     killers: [
       test(
         'hotstuff/views',
-        'a HotStuff member abandons a view after 500 ms if it expects a pause, even if the leader becomes unreachable',
+        'a HotStuff member abandons a view after 2,000 ms if it expects a pause, even if the leader becomes unreachable',
       ),
     ],
   },

@@ -14,13 +14,13 @@ it.each([
   ["another client's deployment", false, 'agent', 'state', DEPLOY],
   ["an operator's put", false, 'operator', 'state', { op: 'put', value: JSON.stringify(DEPLOY) }],
   ["an operator's proposal", false, 'operator', 'general', DEPLOY],
-])('after %s, a member expects loading for one second: %s', (_, isExpected, owner, category, request) => {
+])('after %s, a member expects loading for two seconds: %s', (_, isExpected, owner, category, request) => {
   const envelope = { bytes: Buffer.from(JSON.stringify(request)), summary: { categories: [category] } };
   const loading = new CodeLoading();
   loading.onEnvelopes([envelope as unknown as Envelope], 0, () => owner === 'operator');
-  setTime(999);
+  setTime(1_999);
   expect(loading.isExpected).toBe(isExpected);
-  setTime(1_000);
+  setTime(2_000);
   expect(loading.isExpected).toBe(false);
 });
 
@@ -35,7 +35,7 @@ it.each([
   };
   const loading = new CodeLoading();
   const seen = expected.map((_isExpected, second) => {
-    setTime(second * 1_000);
+    setTime(second * 2_000);
     loading.onEnvelopes([envelope as unknown as Envelope], second * 1_000, () => true);
     return loading.isExpected;
   });

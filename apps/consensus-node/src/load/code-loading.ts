@@ -1,6 +1,8 @@
 import { type Digest, dropOldest, type Envelope, isAboutState } from '@concordat/protocol';
 
-const EXPECTED_MS = 1_000;
+/** The largest module loads in about 200 ms on an idle machine, first at the leader and then at the others. */
+const DEPLOYMENT_MS = 2_000;
+const FIRST_RUN_MS = 1_000;
 /** A member sees an honest deployment when it is relayed and when it is proposed, and both may be repeated once. */
 const RENEWALS_MAX = 4;
 const DEPLOYMENTS_MAX = 1_024;
@@ -32,17 +34,17 @@ export class CodeLoading {
       if (renewals >= RENEWALS_MAX || envelope.summary.latestDeadline < clockMs || !isFromOperator(envelope)) continue;
       this.renewals.set(envelope.id, renewals + 1);
       dropOldest(this.renewals, DEPLOYMENTS_MAX);
-      this.renew();
+      this.renew(DEPLOYMENT_MS);
     }
   }
 
-  /** After a restart, the first run loads QuickJS. */
+  /** After a restart, the first run compiles parts of QuickJS. */
   onRun(): void {
-    if (!this.hasRun) this.renew();
+    if (!this.hasRun) this.renew(FIRST_RUN_MS);
     this.hasRun = true;
   }
 
-  private renew(): void {
-    this.expectedUntilMs = performance.now() + EXPECTED_MS;
+  private renew(durationMs: number): void {
+    this.expectedUntilMs = Math.max(this.expectedUntilMs, performance.now() + durationMs);
   }
 }
