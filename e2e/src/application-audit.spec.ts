@@ -9,7 +9,9 @@ import { until } from '@concordat/until';
 import { PartySwarm } from './restricted/party-swarm';
 import type { MemberProcess } from './testing/swarm';
 
-const code = "export const calls = { fail() { throw new Error('no'); } }; //".padEnd(APP_BOUNDS.largeCodeBytes, 'x');
+/** With the longest list of callers, this code almost fills a request. */
+const CODE_BYTES = APP_BOUNDS.largeCodeBytes - 14 * 1024;
+const code = "export const calls = { fail() { throw new Error('no'); } }; //".padEnd(CODE_BYTES, 'x');
 const sha256 = createHash('sha256').update(code).digest('hex');
 const deploy = { op: 'deploy_app', app: 'd', code, callers: 'anybody' } as const;
 

@@ -96,7 +96,7 @@ describe.each(['pbft', 'hotstuff'] as const)('%s members on different Node.js, t
     for (const subject of [allConsensus, allDirects]) bus.subscribe(subject, recordCheckpoint);
     client = await connectTo(swarm.folder, swarm.member(0).url, swarm.operator.privateKey);
     for (const [app, functions] of Object.entries(FAULTY_APPS))
-      await client.apps.deploy(app, moduleOf(functions), { callers: 'anybody' });
+      await client.apps.deploy(app, moduleOf(functions), { callers: 'anybody', sandbox: app === 'version1' ? 1 : 2 });
     await client.apps.deploy('sized', SIZED_CODE, { callers: 'anybody' });
     await swarm.decideEverywhere('deployed');
   });

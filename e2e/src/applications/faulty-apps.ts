@@ -42,15 +42,18 @@ export const FAULTY_APPS: Readonly<Record<string, Readonly<Record<string, Faulty
     map: notJson('new Map([[1, 2]])'),
     cycle: notJson('((cycle) => (cycle.self = cycle))({})'),
   },
-  host: {
-    dates: returns(
-      `return [new Date(2024, 6, 1), Date.parse('1970-01-02T00:00'), new Date(0).getTimezoneOffset(), String(new Date(0))];`,
-      ['2024-07-01T00:00:00.000Z', 86_400_000, 0, 'Thu Jan 01 1970 00:00:00 GMT+0000'],
-    ),
+  version1: {
     locales: returns(
       `return [(1234.5).toLocaleString(), 'i'.toLocaleUpperCase(), 'ä'.localeCompare('z') > 0, new Date(0).toLocaleString()];`,
       ['1234.5', 'I', true, '01/01/1970, 12:00:00 AM'],
     ),
+  },
+  host: {
+    dates: returns(
+      `return [new Date(2024, 6, 1), Date.parse('1970-01-02T00:00'), new Date(0).getTimezoneOffset(), String(new Date(0))];`,
+      ['2024-07-01T00:00:00.000Z', 86_400_000, 0, 'Thu Jan 01 1970 00:00:00 GMT+0000 (Coordinated Universal Time)'],
+    ),
+    locales: { body: 'return (1234.5).toLocaleString();', outcome: { code: 'APP_ERROR' } },
     floats: returns(
       'return [0.1 + 0.2, Math.sin(1e22), Math.pow(10, 308), Math.log(3), 1e-323 / 2];',
       [0.30000000000000004, -0.8522008497671888, 1e308, 1.0986122886681096, 5e-324],
