@@ -6,7 +6,7 @@ export const APPLICATION_RULES = [
     name: 'app-failed-call-writes',
     section: '19.3',
     rule: 'A call that fails changes nothing.',
-    patches: [patch('shared-state/applications/app-handler', 'isFailure(outcome) || callStore', 'callStore')],
+    patches: [patch('shared-state/applications/app-handler', 'if (isFailure(outcome)) return outcome;', '')],
     killers: [test('shared-state/applications/app-handler', 'changes nothing if it throws')],
   },
   {

@@ -43,8 +43,8 @@ export const SANDBOX_VERSIONS = [
     name: 'sandbox-conversion-unbounded',
     section: '19.4',
     rule: "The host's conversion of a value is bounded.",
-    patches: [patch('sandbox/version-2/plain-json', 'this.budget < 0', 'false')],
-    killers: [test('sandbox/version-2/plain-json', 'stops at the limit if a value repeats its parts')],
+    patches: [patch('sandbox/version-2/plain-json', 'this.machine.exports.instructionsLeft.value >= 0', 'true')],
+    killers: [test('sandbox/version-2/plain-json', 'stops when the instructions of the call are used up')],
   },
   {
     name: 'sandbox-call-collects-module-heap',

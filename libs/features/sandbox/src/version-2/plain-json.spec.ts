@@ -61,6 +61,11 @@ describe("the host's conversion to JSON", () => {
     expect(run2(body).instructions).toBeLessThan(60e6);
   });
 
+  it('stops when the instructions of the call are used up', () => {
+    const { instructions } = run2("store.put('k', all)", 'const all = Array.from({ length: 60_000 }, () => 0.5)');
+    expect(instructions).toBeLessThan(51e6);
+  });
+
   it('lets a call write 1,000 objects', () => {
     const job = "{ id: 'job-' + i, state: 'open', owner: caller, tries: 0, due: time * 1e4, tags: ['a', 'b'] }";
     expect(run2(`for (let i = 0; i < 1000; i++) store.put('job/' + i, ${job})`).outcome).toEqual({ output: 'null' });

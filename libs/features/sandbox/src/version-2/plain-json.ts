@@ -118,7 +118,7 @@ export class PlainJson {
     this.budget -= count;
     if (this.budget < 0) return false;
     this.machine.charge(count * instructionsEach);
-    return true;
+    return this.machine.exports.instructionsLeft.value >= 0;
   }
 
   private word(address: number): number {
