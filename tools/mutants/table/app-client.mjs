@@ -4,8 +4,8 @@ import { patch, test } from './build.mjs';
 export const APP_CLIENT = [
   {
     name: 'client-ignores-app-option',
-    rule: 'A client refuses an unknown option of a call.',
-    patches: [patch('client/apps/app-functions', 'checkAppOptions(options, ...ownOptions);', '')],
+    rule: 'A client refuses a misspelt option for the idempotency key.',
+    patches: [patch('client/apps/app-functions', 'checkOptions(options, ...ownOptions);', '')],
     killers: [test('client/apps/swarm-app', 'are refused before a request is sent if idempotentKey would be ignored')],
   },
   {

@@ -2,7 +2,7 @@ import { FUNCTION_NAME } from '@concordat/shared-state';
 import { checkedRequest } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { inputText } from './app-json';
-import { checkAppOptions } from './known-options';
+import type { OptionsCheck } from './known-options';
 import type { AppCallOptions, AppModule, SwarmApp } from './types';
 
 type Op = 'call_app' | 'query_app';
@@ -24,12 +24,16 @@ function methodsOf(invoke: Invoke): SwarmApp['calls'] {
 }
 
 /** Returns the calls and queries of an application. `execute` runs them on a swarm, or in the test kit. */
-export function appFunctions<Module extends AppModule>(app: string, execute: Execute): Omit<SwarmApp<Module>, 'watch'> {
+export function appFunctions<Module extends AppModule>(
+  app: string,
+  checkOptions: OptionsCheck,
+  execute: Execute,
+): Omit<SwarmApp<Module>, 'watch'> {
   checkedRequest({ op: 'get_app', app });
   const invoker =
     (op: Op, ...ownOptions: string[]): Invoke =>
     async (name, input, options = {}) => {
-      checkAppOptions(options, ...ownOptions);
+      checkOptions(options, ...ownOptions);
       const { idempotencyKey, ...limits } = options;
       const request = { op, app, function: name, input: inputText(input), idempotency_key: idempotencyKey };
       return JSON.parse((await execute(request, limits)).output) as unknown;

@@ -1,25 +1,28 @@
 import { invalid } from '../state/state-error';
 
-/** A program of 0.4.0 may pass the options of its deployment to every function, where they need no effect. */
-const SHARED_TERMS = ['callers', 'readers', 'quotaBytes'];
+/** Checks the options of a function that has `own` besides those of every call. */
+export type OptionsCheck = (options: unknown, ...own: readonly string[]) => void;
 
-/** Throws a StateError for an option that would be ignored. A misspelt `idempotencyKey` would remove a protection. */
+/** Throws a StateError for an option that would be ignored, unless `matters` returns false for its name. */
 export function rejectUnknownOptions(
   options: unknown,
   known: readonly string[],
-  tolerated: readonly string[] = [],
+  matters: (name: string) => boolean = () => true,
 ): void {
   if (typeof options === 'string') throw invalid('options', `must be an object with any of ${known.join(', ')}`);
   for (const [name, value] of Object.entries(options ?? {}))
-    if (value !== undefined && !known.includes(name) && !tolerated.includes(name))
+    if (value !== undefined && !known.includes(name) && matters(name))
       throw invalid(name, `unknown option; the options are ${known.join(', ')}`);
 }
 
+export const checkAppOptions: OptionsCheck = (options, ...own) =>
+  rejectUnknownOptions(options, [...own, 'timeoutMs', 'signal']);
+
 /**
- * Checks the options of a function that has `own` besides those of every call. `apps.get` and `apps.list` do not check
- * theirs, because programs of 0.4.0 pass them wider objects, and they neither write nor run code.
+ * Programs of 0.4.0 may pass objects with other fields to its functions. Only a misspelt `idempotencyKey` is refused,
+ * because the call would silently lose its protection.
  */
-export function checkAppOptions(options: unknown, ...own: readonly string[]): void {
-  const areOfDeployment = 'callers' in Object(options);
-  rejectUnknownOptions(options, [...own, 'timeoutMs', 'signal'], areOfDeployment ? SHARED_TERMS : []);
-}
+export const checkReleasedOptions: OptionsCheck = (options, ...own) => {
+  if (own.includes('idempotencyKey'))
+    rejectUnknownOptions(options, [...own, 'timeoutMs', 'signal'], (name) => /^idem/i.test(name));
+};

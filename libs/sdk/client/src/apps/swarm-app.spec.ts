@@ -107,18 +107,14 @@ describe('an application', () => {
 describe('the options of applications', () => {
   it.each<[string, (options: object) => Promise<unknown>]>([
     ['idempotentKey', (options) => app.call('add', {}, options)],
-    ['idempotencyKey', (options) => app.query('total', {}, options)],
-    ['reverse', async (options) => await app.watch('', options).next()],
-    ['quota_bytes', (options) => client.apps.deploy('test', CODE, { callers: [], ...options })],
     ['quotaBytes', (options) => client.apps.rollback('test', options)],
-    ['keepData', (options) => client.apps.remove('test', options)],
   ])('are refused before a request is sent if %s would be ignored', async (name, use) => {
     await expect(settled(use({ [name]: 'x' }))).rejects.toThrow(`${name}: unknown option`);
     expect(link.asked).toEqual([]);
   });
 
-  it('may be those of the deployment, or the index that `map` passes, but not a bare key', async () => {
-    const shared = { callers: [], quotaBytes: 9, timeoutMs: 1000, unset: undefined };
+  it('may have other fields as in 0.4.0, or be the index that `map` passes, but not a bare key', async () => {
+    const shared = { requestId: 9, timeoutMs: 1000 };
     expect(await settled(Promise.all([app.call('add', {}, shared), app.call('add', {}, 1 as never)]))).toEqual([1, 2]);
     await expect(app.call('add', {}, 'key' as never)).rejects.toThrow('options: must be an object');
   });

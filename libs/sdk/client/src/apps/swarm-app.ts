@@ -6,7 +6,7 @@ import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
 import { appFunctions } from './app-functions';
 import { callWithKey } from './keyed-call';
-import { checkAppOptions } from './known-options';
+import { checkReleasedOptions } from './known-options';
 import { APPLICATIONS, orderOnApps } from './swarm-apps';
 import type { AppChange, AppModule, SwarmApp } from './types';
 
@@ -39,13 +39,12 @@ export function createApp<Module extends AppModule>(
   }
 
   return {
-    ...appFunctions<Module>(app, (request, options) =>
+    ...appFunctions<Module>(app, checkReleasedOptions, (request, options) =>
       request.idempotency_key === undefined
         ? orderOnApps(parts, request, options)
         : callWithKey(parts, request, options),
     ),
     watch(prefix = '', options = {}) {
-      checkAppOptions(options, 'after');
       checkedRequest({ op: 'list', prefix });
       return converted(state.watch(appPrefix(app) + prefix, { ...options, of: 'keys' }), options);
     },

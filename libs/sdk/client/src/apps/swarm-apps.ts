@@ -44,7 +44,6 @@ export class SwarmApps {
 
   /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
   async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
-    checkAppOptions(options, 'callers', 'readers', 'quotaBytes', 'sandbox', 'lonePause');
     // If a JavaScript program omits the options, the error names the missing `callers`.
     const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
     if (typeof code === 'string' && utf8Length(code) > APP_BOUNDS.codeBytes)
@@ -88,7 +87,6 @@ export class SwarmApps {
    * step fails, the application stays removed, and the swarm's next writes delete the rest.
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
-    checkAppOptions(options);
     let { more } = await orderOnApps(this.parts, { op: 'remove_app', app: name }, options);
     while (more) {
       // Every write continues the deletion, and this write has no other effect.

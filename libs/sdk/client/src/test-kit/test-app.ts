@@ -1,5 +1,5 @@
 import { APP_BOUNDS, type AtRevision, type StateOperation } from '@concordat/shared-state';
-import { rejectUnknownOptions } from '../apps/known-options';
+import { checkAppOptions, rejectUnknownOptions } from '../apps/known-options';
 import { appFunctions } from '../apps/app-functions';
 import { SwarmApps } from '../apps/swarm-apps';
 import type { AppModule, UntypedModule } from '../apps/types';
@@ -47,7 +47,7 @@ export async function testApp<Module extends AppModule = UntypedModule>(
     const parts = partsOf(member, caller);
     // Sealing turns an assignment such as `app.caller = 'alice'` into an error.
     return Object.seal({
-      ...appFunctions<Rules>(name, (request, limits) => order(parts.channel, request, limits)),
+      ...appFunctions<Rules>(name, checkAppOptions, (request, limits) => order(parts.channel, request, limits)),
       store,
       get time() {
         return member.time;
