@@ -23,7 +23,7 @@ export const APP_CLIENT = [
   {
     name: 'metrics-confirm-hidden-apps',
     rule: 'Metrics do not count a request for an application that is hidden from its caller.',
-    patches: [patch('shared-state/applications/app-handler', ' && scope.hasApp(app);', ';')],
+    patches: [patch('shared-state/applications/app-invocations', ' && scope.hasApp(app);', ';')],
     killers: [test('shared-state/applications/app-handler', 'leaves no trace in the metrics of a hidden application')],
   },
   {

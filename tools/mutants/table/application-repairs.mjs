@@ -21,7 +21,11 @@ export const APPLICATION_REPAIRS = [
     section: '19.7',
     rule: 'A second rollback does not undo the first.',
     patches: [
-      patch('shared-state/applications/app-handler', 'apps.previous.delete(app.name);', 'keepPrevious(apps, record);'),
+      patch(
+        'shared-state/applications/app-deployments',
+        'apps.previous.delete(app.name);',
+        'keepPrevious(apps, record);',
+      ),
     ],
     killers: [
       test('shared-state/applications/app-rollback', 'cannot be repeated, or bring back the code that it replaced'),
@@ -55,7 +59,9 @@ export const APPLICATION_REPAIRS = [
     name: 'app-previous-code-in-protocol-4',
     section: '19.7',
     rule: 'Protocol 4 stores no previous code.',
-    patches: [patch('shared-state/applications/app-handler', 'hasAppRepairs(this.basis().committee.table)', 'true')],
+    patches: [
+      patch('shared-state/applications/app-deployments', 'hasAppRepairs(this.runtime.basis().committee.table)', 'true'),
+    ],
     killers: [
       test(
         'shared-state/applications/app-rollback',

@@ -6,7 +6,7 @@ export const APPLICATION_RULES = [
     name: 'app-failed-call-writes',
     section: '19.3',
     rule: 'A call that fails changes nothing.',
-    patches: [patch('shared-state/applications/app-handler', 'if (isFailure(outcome)) return outcome;', '')],
+    patches: [patch('shared-state/applications/app-invocations', 'if (isFailure(outcome)) return outcome;', '')],
     killers: [test('shared-state/applications/app-handler', 'changes nothing if it throws')],
   },
   {
@@ -20,14 +20,14 @@ export const APPLICATION_RULES = [
     name: 'app-query-writes',
     section: '19.3',
     rule: 'A query cannot write.',
-    patches: [patch('shared-state/applications/app-handler', "kind === 'calls')", 'true)')],
+    patches: [patch('shared-state/applications/app-invocations', "kind === 'calls')", 'true)')],
     killers: [test('shared-state/applications/app-handler', 'cannot write')],
   },
   {
     name: 'app-unlisted-function-runs',
     section: '19.3',
     rule: 'Only exported functions run.',
-    patches: [patch('shared-state/applications/app-handler', '!app[kind].includes(name)', 'false')],
+    patches: [patch('shared-state/applications/app-invocations', '!app[kind].includes(name)', 'false')],
     killers: [test('shared-state/applications/app-handler', 'rejects the invalid request 1')],
   },
   {
@@ -35,7 +35,7 @@ export const APPLICATION_RULES = [
     section: '19.5',
     rule: 'Instructions count towards the work limits.',
     patches: [
-      patch('shared-state/applications/app-handler', 'Math.ceil(instructions / APP_BOUNDS.instructionsPerStep)', '0'),
+      patch('shared-state/applications/app-runtime', 'Math.ceil(instructions / APP_BOUNDS.instructionsPerStep)', '0'),
     ],
     killers: [
       test(
@@ -60,7 +60,7 @@ export const APPLICATION_RULES = [
     name: 'app-inherits-removed-data',
     section: '19.2',
     rule: 'A name is free only when its data is deleted.',
-    patches: [patch('shared-state/applications/app-handler', "before?.status === 'removed'", 'false')],
+    patches: [patch('shared-state/applications/app-deployments', "before?.status === 'removed'", 'false')],
     killers: [
       test(
         'shared-state/applications/app-handler',
@@ -72,7 +72,7 @@ export const APPLICATION_RULES = [
     name: 'app-adopts-foreign-keys',
     section: '19.2',
     rule: 'An application starts without data.',
-    patches: [patch('shared-state/applications/app-handler', '!new AppData(this.parts, name).isEmpty', 'false')],
+    patches: [patch('shared-state/applications/app-deployments', '!new AppData(this.parts, name).isEmpty', 'false')],
     killers: [test('shared-state/applications/app-handler', 'does not adopt keys that it did not write')],
   },
   {
@@ -143,7 +143,11 @@ export const APPLICATION_RULES = [
     section: '19.3',
     rule: 'A result has held only since the last writing call.',
     patches: [
-      patch('shared-state/applications/app-handler', 'this.lastWrites.set(app.name, this.parts.store.revision);', ''),
+      patch(
+        'shared-state/applications/app-invocations',
+        'this.lastWrites.set(app.name, this.parts.store.revision);',
+        '',
+      ),
     ],
     killers: [
       test('shared-state/applications/app-handler', 'has held its result only since the last call that wrote: 0'),

@@ -11,7 +11,7 @@ export const IDEMPOTENCY = [
     name: 'idempotency-repeat-runs-again',
     section: '19.6',
     rule: 'A repeat returns the first result.',
-    patches: [patch('shared-state/applications/app-handler', 'this.records.resultOf(keyed)', 'undefined')],
+    patches: [patch('shared-state/applications/app-invocations', 'this.records.resultOf(keyed)', 'undefined')],
     killers: [SIMULATED],
   },
   {

@@ -19,7 +19,7 @@ export const SIMULATED_APPLICATIONS = [
     rule: 'A call that fails changes nothing.',
     patches: [
       patch(
-        HANDLER,
+        'shared-state/applications/app-invocations',
         'if (isFailure(outcome)) return outcome;',
         'if (isFailure(outcome)) return this.commit(app, data, callStore) ?? outcome;',
       ),

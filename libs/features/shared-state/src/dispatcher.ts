@@ -52,7 +52,7 @@ export class Dispatcher {
     const execute = (): object => this.dispatch(caller, request, time, scope);
     // A second run of an application's code would double the work that the limits allow for one call.
     const outcome = runsCode(request)
-      ? applications.observed(request, scope, execute)
+      ? applications.invocations.observed(request, scope, execute)
       : tickets.withRoom(caller, time, execute);
     if (RULE_CHANGES.has(request.op)) scopes.lastRuleChange = store.revision;
     if (store.revision > before) accessHistory.record(caller, request, outcome, time);

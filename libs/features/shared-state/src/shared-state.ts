@@ -246,9 +246,9 @@ export class SharedState implements StateView {
       const scope = this.scopes.of(caller);
       const nextKey = (prefix: string, after: string): number =>
         this.keys.list({ prefix, after, limit: 1, keys_only: true }, scope).entries[0]?.revision ?? this.revision;
-      const appWrite = (app: string | undefined): number => this.applications.lastWrite(app);
+      const appWrite = (app: string | undefined): number => this.applications.invocations.lastWrite(app);
       const other = Math.max(this.lastOtherChange, this.tickets.lastDeletion);
-      const idempotencyRecord = this.applications.records.lastChange;
+      const idempotencyRecord = this.applications.invocations.records.lastChange;
       const last = { nextKey, appWrite, idempotencyRecord, keyDeleted: this.keys.lastDeletion, other };
       const workLimit = new WorkLimit('envelope');
       let since = this.scopes.unchangedSince(reader);
@@ -321,7 +321,7 @@ export class SharedState implements StateView {
   }
 
   preloadApps(): void {
-    this.applications.preload();
+    this.applications.runtime.preload();
   }
 
   /** Continues in the next epoch, whose members vote on expiry and whose operators may administer the state. */
@@ -341,7 +341,7 @@ export class SharedState implements StateView {
     this.batchHasWrite = true;
     if (!hasAdmittedClients(this.basis.committee.table)) return;
     this.tickets.dropExpired(time);
-    this.applications.records.expire(time);
+    this.applications.invocations.records.expire(time);
     if (this.applications.continueRemoval()) this.lastOtherChange = this.scopes.lastRuleChange = this.revision;
   }
 

@@ -41,7 +41,7 @@ function check(parts: Parts, request: OperatorRequest, time: number): object | u
     case 'replace_client_key':
       return clients.check(THE_OPERATORS, request);
     case 'deploy_app':
-      return applications.checkDeploy(request);
+      return applications.deployments.check(request);
     case 'rollback_app':
     case 'pause_app':
     case 'resume_app':
