@@ -6,7 +6,6 @@ import unittest
 from decimal import Decimal
 
 from concordat_client import JsonText, StateError
-from concordat_client.apps.numbers import parse_output
 from concordat_client.apps.requests import input_text
 from concordat_client.state.failures import state_error_of
 
@@ -21,11 +20,6 @@ class Values(unittest.TestCase):
     def test_accepts_the_texts_of_doubles(self) -> None:
         text = '["1234567890123456789", 1.10, 0.10000000000000001, -0.0e5, 1e21]'
         self.assertEqual(input_text(JsonText(text)), text)
-
-    def test_reads_a_large_output_as_the_number_that_the_application_returned(self) -> None:
-        output = parse_output("[1152921504606847000,1000000000000000000]")
-        self.assertEqual(output, [2**60, 10**18])
-        self.assertIsInstance(output[1], int)
 
     def test_an_error_has_the_thrown_code_and_its_position(self) -> None:
         found = {"app_code": "LOW", "line": 3, "column": 11, "stack": "at bid (app.mjs:3:11)"}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import json
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from types import MappingProxyType
@@ -14,7 +15,6 @@ from ..state.requests import TIMEOUT_SECONDS, check_name, request_of
 from ..state.session import Session
 from .answers import AppChange
 from .keyed_call import call_with_key
-from .numbers import parse_output
 from .requests import checked_name, input_text, require_apps, run
 
 T = TypeVar("T")
@@ -88,17 +88,17 @@ class App:
     def _invoke(self, op: str, function: str, value: object, timeout: float, key: str | None = None) -> Any:
         fields = {"app": self.name, "function": checked_name("function", function), "input": input_text(value)}
         if key is None:
-            return parse_output(run(self._session(), op, timeout, **fields)["output"])
+            return json.loads(run(self._session(), op, timeout, **fields)["output"])
         check_name("idempotency_key", key)
         request = request_of(op, **fields, idempotency_key=key)
-        return parse_output(call_with_key(self._session(), request, timeout)["output"])
+        return json.loads(call_with_key(self._session(), request, timeout)["output"])
 
 
 def _converted(root: str, changes: Iterator[Change]) -> Iterator[AppChange]:
     for change in changes:
         is_put = change["kind"] == "put"
         try:
-            value = parse_output(change["value"]) if is_put else None
+            value = json.loads(change["value"]) if is_put else None
         except ValueError:
             # An operator can write any text to these keys while the name is not deployed.
             continue

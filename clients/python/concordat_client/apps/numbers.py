@@ -6,7 +6,6 @@ import json
 import math
 import re
 from decimal import ROUND_HALF_UP, Context, Decimal
-from typing import Any
 
 from ..state.errors import refusal
 
@@ -18,11 +17,6 @@ _DOUBLE = Context(prec=17, rounding=ROUND_HALF_UP)
 def reject_rounded(text: str) -> None:
     """Raises StateError if an application would receive a number of this JSON text rounded."""
     json.loads(text, parse_int=_check, parse_float=_check)
-
-
-def parse_output(text: str) -> Any:
-    """Parses an application's JSON. Each number has exactly the value that it had in the application."""
-    return json.loads(text, parse_int=_integer)
 
 
 def _is_rounded(written: str) -> bool:
@@ -41,9 +35,3 @@ def _check(written: str) -> None:
         shown = written[:_SHOWN_DIGITS_MAX] + ("..." if len(written) > _SHOWN_DIGITS_MAX else "")
         problem = f"contains the number {shown}, which JavaScript would round: pass it as a string"
         raise refusal("INVALID_FIELD", f"input: {problem}")
-
-
-def _integer(written: str) -> float:
-    """JavaScript prints 2**60 as 1152921504606847000, which only a float reads as the same number."""
-    number = float(written)
-    return int(written) if number == int(written) else number
