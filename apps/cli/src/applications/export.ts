@@ -1,5 +1,6 @@
+import { existsSync, statSync } from 'node:fs';
 import { appPrefix } from '@concordat/shared-state';
-import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
+import { cellText, CliError, EXIT, type ExitCode, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
 import { type StateOptions, withRead } from '../state/connection';
 import { currentKeys, writeExport } from '../state/export-file';
@@ -9,12 +10,16 @@ import { headerOf } from './data-file';
 /** The options of `concordat app export`. */
 export interface ExportOptions extends StateOptions {
   readonly out?: string;
+  readonly force?: boolean;
 }
 
 /** Runs `concordat app export`. */
 export async function exportData(name: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   check({ op: 'get_app', app: name });
-  const { timeoutMs } = options;
+  const { timeoutMs, out, force = false } = options;
+  // After a bad upgrade, an earlier export may be the only copy of the correct data.
+  if (!force && out !== undefined && existsSync(out) && statSync(out).isFile() && statSync(out).size > 0)
+    throw usageError(`${cellText(out)} exists: choose another file, or add --force to replace it.`);
   const keys = await withRead(options, session, async (swarm) => {
     const read = await currentKeys(swarm, appPrefix(name), timeoutMs);
     const { created, restore } = await swarm.apps.get(name, { timeoutMs });
@@ -25,5 +30,5 @@ export async function exportData(name: string, options: ExportOptions, session: 
       `the data of ${name} was being replaced, so nothing was exported: try again when \`concordat app list\` does not show it as restoring.`,
     );
   });
-  return writeExport({ ...keys, header: headerOf(name, keys.revision, keys.entries) }, options.out, session);
+  return writeExport({ ...keys, header: headerOf(name, keys.revision, keys.entries) }, out, session);
 }

@@ -23,16 +23,20 @@ interface Invocation {
 
 /** A file may be larger than the largest input, because of its indentation and encoding. */
 const FILE_BYTES_MAX = 1024 * 1024;
+const NUMBER = /^-?[1-9]\d*$/;
 
 async function inputOf(json: string | undefined, from: string | undefined): Promise<unknown> {
   if (json !== undefined && from !== undefined) throw usageError('pass the input or --from, not both.');
   const text = from === undefined ? (json ?? '{}') : await readSaved(from, FILE_BYTES_MAX);
   try {
     // Reject a repeated key, and name the place of a large integer.
-    parseExactly(text);
+    if (!NUMBER.test(text)) parseExactly(text);
   } catch (thrown) {
     if (!(thrown instanceof CertificateError)) throw thrown;
-    const advice = from === undefined && !text.includes('"') ? ' If your shell removes quotes, use --from.' : '';
+    const advice =
+      from === undefined && !text.includes('"')
+        ? ` A string needs quotes, as in '"text"'. If your shell removes quotes, use --from.`
+        : '';
     throw usageError(`the input is invalid: ${cellText(thrown.message)}.${advice}`, { cause: thrown });
   }
   const rounded = roundedNumberProblem(text);

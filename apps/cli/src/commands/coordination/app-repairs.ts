@@ -26,7 +26,12 @@ export function registerRepairs(app: Command, session: Session): void {
         (await import('../../applications/pause')).pauseOrResume(action, name, options, session),
       ),
     );
-  stateOptions(app.command('export').option('--out <file>', 'write to this file instead of standard output'))
+  stateOptions(
+    app
+      .command('export')
+      .option('--out <file>', 'write to this file instead of standard output')
+      .option('--force', 'replace an existing file'),
+  )
     .description("Export an application's data at one revision, as JSON lines with a checksum.")
     .argument('<name>', NAME)
     .action(

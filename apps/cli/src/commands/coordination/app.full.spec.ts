@@ -153,6 +153,7 @@ describe('a deployed application', () => {
   });
 
   it.each([
+    ['query a echo 9007199254740993', EXIT.usage, 'the input contains the number 9007199254740993'],
     ['query a echo {by:2}', EXIT.usage, 'If your shell removes quotes'],
     ['query a echo {"id":9007199254740993}', EXIT.usage, 'cannot be represented exactly'],
     ['query a echo {"decided_value":9007199254740993}', EXIT.usage, 'JavaScript would round'],
@@ -198,6 +199,14 @@ describe('in protocol 4', () => {
   it('a deployment lists the functions that appear and disappear', async () => {
     const { out } = await run('app deploy a --json', saved(CODE.replace('fail(', 'echo(')));
     expect(JSON.parse(out)).toMatchObject({ functions: { added: ['calls.echo'], removed: ['calls.fail'] } });
+  });
+
+  it('an export replaces a file only with --force', async () => {
+    const file = saved('earlier', 'data.jsonl');
+    expect(await run('app export a --out', file)).toEqual(failure(EXIT.usage, 'add --force'));
+    expect(readFileSync(file, 'utf8')).toBe('earlier');
+    await run('app export a --force --out', file);
+    expect(readFileSync(file, 'utf8')).toContain('sha256');
   });
 
   it('the data can be exported, and the other repairs name the upgrade step', async () => {

@@ -93,6 +93,9 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 /** C's `%.17g` prints this many digits, which identify a double although fewer may do so. */
 const DOUBLE_DIGITS = 17;
 
+const isUnsafeInteger = (written: string): boolean =>
+  /^-?\d{16,}$/.test(written) && !Number.isSafeInteger(Number(written));
+
 function isRounded(written: string): boolean {
   // A double keeps any 15 digits, unless it is near the ends of its range.
   if (/^-?[\d.]{1,15}(?:e[+-]?\d\d?)?$/i.test(written)) return false;
@@ -106,9 +109,11 @@ function isRounded(written: string): boolean {
 
 /**
  * Returns the first number in valid JSON text that loses digits in `JSON.parse`, such as a 64-bit id or 1e400. It accepts
- * the text that a program prints for a double. The rule is part of the protocol (Spec §19.4).
+ * the text that a program prints for a double. With `onlySafe`, it also returns an integer from 2^53 on that has no
+ * exponent, because its sender may have rounded it already. The rule is part of the protocol (Spec §19.4).
  */
-export function findRoundedNumber(json: string): string | undefined {
-  for (const [token] of json.matchAll(STRING_OR_NUMBER)) if (!token.startsWith('"') && isRounded(token)) return token;
+export function findRoundedNumber(json: string, onlySafe = false): string | undefined {
+  for (const [token] of json.matchAll(STRING_OR_NUMBER))
+    if (!token.startsWith('"') && (isRounded(token) || (onlySafe && isUnsafeInteger(token)))) return token;
   return undefined;
 }

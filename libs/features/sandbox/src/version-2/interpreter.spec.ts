@@ -66,18 +66,23 @@ describe('version 2', () => {
     expect(run2('return [...found, Intl]', topLevel).outcome).toEqual({ output: '["undefined",0,1]' });
   });
 
-  it.each(['1234567890123456789', '9007199254740993', '-1e400', '1e-400', '0.1234567890123456789'])(
-    'refuses the input %s',
-    (number) => {
-      expect(run2('', '', `["\\\\",${number}]`).outcome).toMatchObject({
-        reason: 'app_input_rounded',
-        params: { number },
-      });
-    },
-  );
+  it.each([
+    '1234567890123456789',
+    '1234567890123456800',
+    '9007199254740993',
+    '-1e400',
+    '1e-400',
+    '0.1234567890123456789',
+  ])('refuses the input %s', (number) => {
+    expect(run2('', '', `["\\\\",${number}]`).outcome).toMatchObject({
+      reason: 'app_input_rounded',
+      params: { number },
+    });
+  });
 
   it('accepts the texts of doubles, and digits in strings', () => {
-    const input = '[0.1,1.0,1e21,1e-07,-0.0,5e-324,0.10000000000000001,0.30000000000000004,"\\"1234567890123456789"]';
+    const input =
+      '[9007199254740991,0.1,1.0,1e21,1e-07,-0.0,5e-324,0.10000000000000001,0.30000000000000004,"\\"1234567890123456789"]';
     expect(run2('return input', '', input).outcome).toEqual({ output: JSON.stringify(JSON.parse(input)) });
   });
 

@@ -38,7 +38,7 @@ export class Interpreter2 extends Interpreter {
 
   protected override checkInput(input: string): Failure | undefined {
     this.machine.charge(input.length * CHARGES.character);
-    const rounded = findRoundedNumber(input);
+    const rounded = findRoundedNumber(input, true);
     if (rounded === undefined) return undefined;
     return fail('APP_ERROR', 'app_input_rounded', { number: printable(rounded, NUMBER_UNITS) });
   }
