@@ -74,4 +74,44 @@ export const SANDBOX_VERSIONS = [
     patches: [patch('shared-state/read-request', 'bytes.length > max', 'false')],
     killers: [test('shared-state/applications/sandbox-version', 'only a deployment may use the larger request size')],
   },
+  {
+    name: 'sandbox-bigint-comparison-wrong',
+    section: '19.4',
+    rule: 'Version 2 compares a negative BigInt with a double correctly.',
+    patches: [patch('sandbox/version-2/interpreter', 'correctBigIntComparison(instrumented)', 'instrumented')],
+    killers: [test('sandbox/version-2/globals', 'compare a BigInt with a number as Node.js does')],
+  },
+  {
+    name: 'sandbox-bigint-stays-signed',
+    section: '19.4',
+    rule: 'BigInt.asUintN is never negative in version 2.',
+    patches: [patch('sandbox/version-2/environment', 'result < 0n', 'false')],
+    killers: [test('sandbox/version-2/globals', 'wrap a BigInt as Node.js does')],
+  },
+  {
+    name: 'sandbox-escapes-are-free',
+    section: '19.4',
+    rule: 'The host charges for the escapes that it writes.',
+    patches: [patch('sandbox/version-2/plain-json', 'added * CHARGES.character', '0')],
+    killers: [test('sandbox/version-2/plain-json', 'charges for escapes, also if the engine then converts the value')],
+  },
+  {
+    name: 'sandbox-refused-input-is-cheap',
+    section: '19.4',
+    rule: 'A refused input pays for the check of its numbers.',
+    patches: [patch('sandbox/version-2/interpreter', 'CHARGES.refusedCharacter', '0')],
+    killers: [
+      test(
+        'sandbox/version-2/interpreter',
+        'charges as much for refusing the last of many numbers as for accepting it',
+      ),
+    ],
+  },
+  {
+    name: 'member-does-not-preload',
+    section: '19.4',
+    rule: 'A member loads the deployed modules of a new state.',
+    patches: [patch('node/state/member-state', 'view.preloadApps();', '')],
+    killers: [test('node/state/member-state', 'loads the modules of a state once, when it first sees that state')],
+  },
 ];

@@ -74,6 +74,15 @@ describe("a member's key-value and lease service", () => {
     expect(sharing.ordered).toEqual([{ op: 'expire', leases: [[1, 0]], priority: 'critical' }]);
   });
 
+  it('loads the modules of a state once, when it first sees that state', () => {
+    execute({ op: 'tick' });
+    const preload = jest.spyOn(member.sharing.state, 'preloadApps');
+    member.sharing.restart();
+    expect(preload).toHaveBeenCalledTimes(1);
+    execute({ op: 'tick' });
+    expect(preload).toHaveBeenCalledTimes(1);
+  });
+
   it('runs no timer when there are no leases and no waiting requests', async () => {
     execute({ op: 'grant', ttl_ms: 1000 });
     execute({ op: 'revoke', lease: 1 });

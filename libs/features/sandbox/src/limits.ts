@@ -41,6 +41,8 @@ export const CHARGES = {
   character: 50,
   /** In addition, for a number that is not a 32-bit integer. */
   double: 1500,
+  /** In addition, for each character of an input with a rounded number. */
+  refusedCharacter: 600,
 } as const;
 
 /** Returns the exception that ends a run at a limit. The engine has no instruction that can catch it. */

@@ -37,5 +37,12 @@ export const ENVIRONMENT = `
     }
   };
 
+  // QuickJS returns the signed value for many widths, such as 32 and 64 bits.
+  const { asUintN } = BigInt;
+  BigInt.asUintN = (bits, value) => {
+    const result = asUintN(bits, value);
+    return result < 0n ? result + (1n << BigInt(Math.trunc(bits))) : result;
+  };
+
   define(Error, 'captureStackTrace', (target) => { define(target, 'stack', new Error().stack); });
 `;

@@ -48,6 +48,9 @@ const BYTE_GROUPS = [
   'f09080',
 ];
 const BYTES = sample(textOf(...BYTE_GROUPS)).map((hex) => [...Buffer.from(hex, 'hex')]);
+const BIG_INTEGERS = fc
+  .tuple(fc.bigInt(-5n, 5n), fc.constantFrom(0n, 31n, 32n, 63n, 127n))
+  .map(([factor, shift]) => String(factor << shift));
 
 describe('the globals of version 2', () => {
   it.each<[string, readonly unknown[]]>([
@@ -68,6 +71,17 @@ describe('the globals of version 2', () => {
     ],
   ])('compute %s as Node.js does', (expression, inputs) => {
     expect(compare(expression, inputs)).toBe(0);
+  });
+
+  it('wrap a BigInt as Node.js does', () => {
+    const inputs = sample(fc.tuple(fc.constantFrom(0, 1, 31, 32, 33, 64, 64.5, 128, 256), BIG_INTEGERS));
+    expect(compare('String(BigInt.asUintN(input[0], BigInt(input[1])))', inputs)).toBe(0);
+  });
+
+  it('compare a BigInt with a number as Node.js does', () => {
+    const numbers = fc.constantFrom(0, 0.5, -0.5, 2.5, -2.5, -100, -(2 ** 32), Number.MIN_SAFE_INTEGER, 1e30, -1e30);
+    const expression = '((big, number) => [big < number, number < big, big == number])(BigInt(input[0]), input[1])';
+    expect(compare(expression, sample(fc.tuple(BIG_INTEGERS, numbers)))).toBe(0);
   });
 
   it('clone each type as Node.js does', () => {

@@ -15,9 +15,9 @@ describe('version 2', () => {
     const bodies = ["store.put('k', { a: [0.5] })", 'input.a.b', 'return NaN', 'console.log(input)'];
     const runs = [quickJsSandbox.inspect(inVersion2(COUNTER)), ...bodies.map((body) => run2(body))];
     expect(createHash('sha256').update(bytes).digest('hex')).toBe(
-      'd58c0d6f93ea459923fbcabccb6e19f03396f9383912d9f1bbd1d99cb35886e7',
+      '7d2ce45e43a432b52bfbd9c5dcc51dc71634371c1b8e6bf686a33e749f7fe55d',
     );
-    expect(runs.map(({ instructions }) => instructions)).toEqual([245_463, 84_635, 173_479, 282_230, 162_302]);
+    expect(runs.map(({ instructions }) => instructions)).toEqual([245_720, 85_521, 174_842, 280_710, 162_090]);
   });
 
   it('does not share a cached module with version 1', () => {
@@ -78,6 +78,19 @@ describe('version 2', () => {
       reason: 'app_input_rounded',
       params: { number },
     });
+  });
+
+  it('charges as much for refusing the last of many numbers as for accepting it', () => {
+    const endingWith = (last: string) => run2('', '', `[${'1e100,'.repeat(10_921)}${last}]`);
+    const refused = endingWith('1e400');
+    expect(refused.outcome).toMatchObject({ reason: 'app_input_rounded' });
+    expect(refused.instructions).toBeGreaterThan(0.9 * endingWith('1').instructions);
+  });
+
+  it('leaves the faults of BigInt in version 1', () => {
+    const program = withCall('return [-1n < -2.5, String(BigInt.asUintN(32, -1n))]');
+    const outcomes = [inVersion2(program), program].map((each) => run(each).outcome);
+    expect(outcomes).toEqual([{ output: '[false,"4294967295"]' }, { output: '[true,"-1"]' }]);
   });
 
   it('accepts the texts of doubles, and digits in strings', () => {

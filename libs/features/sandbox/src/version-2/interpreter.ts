@@ -3,6 +3,7 @@ import { fail, isFailure, StoreRefusal, type Failure, type SandboxStore } from '
 import { Interpreter } from '../interpreter';
 import { CHARGES, SANDBOX_2_LIMITS } from '../limits';
 import { printable, respond, textOf, type Message } from '../messages';
+import { correctBigIntComparison } from './bigint-comparison';
 import { positionOf, withDetails } from './error-details';
 import { PlainJson, VALUE_BYTES } from './plain-json';
 import { PRELUDE_2 } from './prelude';
@@ -18,7 +19,7 @@ export class Interpreter2 extends Interpreter {
   private readonly locate: number;
 
   constructor(instrumented: Uint8Array) {
-    super(instrumented, { prelude: PRELUDE_2, extraEntries: 3, limits: SANDBOX_2_LIMITS });
+    super(correctBigIntComparison(instrumented), { prelude: PRELUDE_2, extraEntries: 3, limits: SANDBOX_2_LIMITS });
     const [locate = 0, object = 0, array = 0] = this.extraEntries;
     const { memory } = this.machine;
     this.locate = locate;
@@ -40,6 +41,8 @@ export class Interpreter2 extends Interpreter {
     this.machine.charge(input.length * CHARGES.character);
     const rounded = findRoundedNumber(input, true);
     if (rounded === undefined) return undefined;
+    // Checking a number can take as long as parsing it in the engine, for which only an accepted input pays.
+    this.machine.charge(input.length * CHARGES.refusedCharacter);
     return fail('APP_ERROR', 'app_input_rounded', { number: printable(rounded, NUMBER_UNITS) });
   }
 

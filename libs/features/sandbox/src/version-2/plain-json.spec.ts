@@ -66,6 +66,12 @@ describe("the host's conversion to JSON", () => {
     expect(instructions).toBeLessThan(51e6);
   });
 
+  it('charges for escapes, also if the engine then converts the value', () => {
+    const costOf = (unit: string): number =>
+      run2("store.put('k', { text, toJSON: () => 1 })", `const text = '${unit}'.repeat(60_000)`).instructions;
+    expect(costOf('\\ud800')).toBeGreaterThan(5 * costOf('€'));
+  });
+
   it('lets a call write 1,000 objects', () => {
     const job = "{ id: 'job-' + i, state: 'open', owner: caller, tries: 0, due: time * 1e4, tags: ['a', 'b'] }";
     expect(run2(`for (let i = 0; i < 1000; i++) store.put('job/' + i, ${job})`).outcome).toEqual({ output: 'null' });

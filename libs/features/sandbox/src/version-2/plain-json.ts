@@ -111,7 +111,11 @@ export class PlainJson {
     let text = '';
     for (let index = 0; index < length; index++)
       text += String.fromCharCode(this.word(string + STRING.units + index * unitBytes) & mask);
-    return JSON.stringify(text);
+    const json = JSON.stringify(text);
+    // An escape has up to six characters, and each enclosing container copies them.
+    const added = json.length - length - 2;
+    this.machine.charge(added * CHARGES.character);
+    return this.spend(added, 0) ? json : undefined;
   }
 
   private spend(count: number, instructionsEach: number): boolean {

@@ -5,6 +5,7 @@ export const TYPE = { i32: 0x7f, i64: 0x7e, f32: 0x7d, f64: 0x7c, function: 0x60
 /** The opcodes that the instrumenter names. Arithmetic without a type is on i32, and is unsigned by default. */
 export const OP = {
   unreachable: 0x00,
+  nop: 0x01,
   block: 0x02,
   loop: 0x03,
   if: 0x04,
@@ -36,6 +37,7 @@ export const OP = {
   f64Equal: 0x61,
   add: 0x6a,
   subtract: 0x6b,
+  xor: 0x73,
   shiftRight: 0x76,
   prefix: 0xfc,
   memoryCopy: 0xfc0a,
