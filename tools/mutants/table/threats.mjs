@@ -194,7 +194,7 @@ export const THREATS = [
     killers: [
       test(
         'hotstuff/views',
-        'a HotStuff member abandons a view after 2,000 ms if it expects a pause, even if the leader becomes unreachable',
+        'a HotStuff member abandons a view after 1,000 ms if it expects a pause, even if the leader becomes unreachable',
       ),
     ],
   },

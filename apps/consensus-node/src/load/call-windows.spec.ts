@@ -1,4 +1,4 @@
-import { type CodeRequest, fail, FIRST_CALLS, type Result } from '@concordat/shared-state';
+import { type CodeRequest, fail, FIRST_CALLS } from '@concordat/shared-state';
 import { CallWindows, type EndCalls } from './call-windows';
 import { createJob } from './member-load';
 
@@ -19,7 +19,7 @@ async function send(count: number, ...calls: CodeRequest[]): Promise<void> {
 async function batch(steps: number, { room = Infinity, output = '1' } = {}): Promise<number> {
   const calls = inFlight.splice(0);
   windows.onRun(CALL, steps);
-  for (const [index, end] of calls.entries()) end([index < room ? ({ revision: 1, output } as Result) : REFUSED]);
+  for (const [index, end] of calls.entries()) end([index < room ? { revision: 1, output } : REFUSED]);
   await jest.advanceTimersByTimeAsync(0);
   return Math.max(0, calls.length - room);
 }

@@ -52,7 +52,7 @@ class FunctionWindow {
   }
 
   onResult(result: Result): void {
-    if ('output' in result) this.outputBytes = estimate(this.outputBytes, Buffer.byteLength(result.output as string));
+    if ('output' in result) this.outputBytes = estimate(this.outputBytes, Buffer.byteLength(result.output));
     const place = 1 / this.callsPerBatch;
     const change = isFailure(result) && result.error === 'ENVELOPE_FULL' ? -place : place / CALLS_PER_PLACE;
     this.share = Math.min(1, Math.max(place, this.share + change));

@@ -13,8 +13,8 @@ it.each([
   ['after 1,000 ms if it is busy', 'busy', false, Infinity, 1_000],
   ['as soon as the leader is unreachable, even if it is busy', 'busy', false, 300, 509],
   ['after the timeout that an operator has set, even if it is busy', 'busy', true, Infinity, 125],
-  ['after 2,000 ms if it expects a pause, even if the leader becomes unreachable', 'pause', false, 300, 2_000],
-  ['after 2,000 ms if it expects a pause, even if the leader is already unreachable', 'pause', false, -1, 2_000],
+  ['after 1,000 ms if it expects a pause, even if the leader becomes unreachable', 'pause', false, 300, 1_000],
+  ['after 1,000 ms if it expects a pause, even if the leader is already unreachable', 'pause', false, -1, 1_000],
   ['after the timeout that an operator has set, even if it expects a pause', 'pause', true, Infinity, 125],
 ])('a HotStuff member abandons a view %s', (_, load, isPhaseTimeoutFixed, reachableUntilMs, expectedMs) => {
   const config = { ...DEFAULT_REPLICA_CONFIG, isPhaseTimeoutFixed };

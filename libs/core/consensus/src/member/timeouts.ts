@@ -62,9 +62,9 @@ export class Timeouts {
   leastViewMs(areLeadersReachable: boolean): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
     if (isPhaseTimeoutFixed === true) return 0;
-    if (this.expectsPause()) return doubled(phaseTimeoutMs, 2, viewChangeTimeoutMaxMs);
-    if (areLeadersReachable && this.isBusy()) return doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs);
-    return 0;
+    // A longer time for an expected pause would let a slow leader halve the throughput.
+    const mayPause = this.expectsPause() || (areLeadersReachable && this.isBusy());
+    return mayPause ? doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs) : 0;
   }
 
   /** HotStuff: the time by which the views of one pair of leaders may be late in total. */
