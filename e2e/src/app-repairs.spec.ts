@@ -98,6 +98,7 @@ describe('two of three operators, with small batches,', () => {
     expect((await run('app query jobs job 7 --json')).out).toBe('{"n":7,"attempts":0}\n');
     await byTwo('app rollback jobs');
     await byTwo('app restore jobs', at('jobs.jsonl'));
+    expect((await by(3, 'app restore jobs', at('jobs.jsonl'))).err).toContain('already restored');
     expect(readFileSync(at('jobs.jsonl'), 'utf8')).toContain(`"keys":1201,${await checksum()}`);
   });
 
@@ -106,6 +107,10 @@ describe('two of three operators, with small batches,', () => {
     await byTwo('app remove jobs --force');
     await byTwo('app deploy jobs', moduleFile(GOOD));
     const { id } = await propose('app restore jobs', at('jobs.jsonl'));
+    const warning = 'until somebody sends the file';
+    expect((await propose('change approve', id)).err).toContain(warning);
+    expect((await run('change approve --json', id, '--out', at('restore.json'))).err).toContain(warning);
+    for (const change of [id, at('restore.json')]) expect((await run('change show', change)).out).toContain(warning);
     expect((await by(2, 'change approve', id)).err).toContain('run `concordat app restore jobs FILE`');
     expect((await run('app query jobs get "job/7"')).err).toContain('is being restored');
     // The fourth key does not exist, as on a machine whose operator keeps its key offline.

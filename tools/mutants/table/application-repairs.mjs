@@ -209,8 +209,22 @@ export const APPLICATION_REPAIRS = [
     name: 'app-restore-reveals-digest',
     section: '19.9',
     rule: 'A restricted client cannot test guesses of the data.',
-    patches: [patch('shared-state/applications/app-registry', 'isRestricted ?', 'false ?')],
-    killers: [test('shared-state/applications/app-restore', 'hides its digests from a restricted client')],
+    patches: [patch('shared-state/applications/app-registry', '!isRestricted &&', 'true &&')],
+    killers: [
+      test(
+        'shared-state/applications/app-restore',
+        'tells a restricted client that the data is partial, but no digest',
+      ),
+    ],
+  },
+  {
+    name: 'app-restore-repeats-by-mistake',
+    section: '19.9',
+    rule: 'A repeated command does not restore the data a second time.',
+    patches: [patch('cli/applications/restore', 'options.again !== true', 'false')],
+    killers: [
+      test('cli/commands/coordination/app', 'keeps later calls if it is repeated after its end, unless it has --again'),
+    ],
   },
   {
     name: 'app-restore-accepts-damaged-file',

@@ -16,6 +16,7 @@ import { entriesIn } from './data-file';
 /** The options of `concordat app restore`. */
 export interface RestoreOptions extends OfflineOptions {
   readonly force?: boolean;
+  readonly again?: boolean;
 }
 
 /** The part of a batch that a page may fill. The rest is for the envelope and its signatures. */
@@ -37,7 +38,7 @@ async function sendPages({ apps }: StateClient, { request, pages }: RestorePlan,
   const { app, digest } = request;
   const awaited = async (): Promise<string | null> => {
     const { restore: latest } = await apps.get(app, limits);
-    if (latest?.digest === digest) return latest.next;
+    if (latest?.digest === digest) return latest.next ?? null;
     throw new CliError(EXIT.no, 'CONFLICT', `the operators have replaced this restore of ${app} with another one.`);
   };
   const recover = (thrown: unknown): Promise<string | null> => {
@@ -87,7 +88,16 @@ export async function restore(
         'CHANGE_REFUSED',
         'restoring an application requires protocol 5: see `concordat upgrade`.',
       );
-    return app.status === 'restoring' && app.restore?.digest === digest;
+    if (app.restore?.digest !== digest) return false;
+    if (app.status === 'restoring') return true;
+    // A late operator, or one that has missed the last response, would otherwise discard all later calls.
+    if (options.again !== true)
+      throw new CliError(
+        EXIT.no,
+        'CONFLICT',
+        `${name} was already restored from this data at revision ${app.restore.revision}, so nothing was changed. To discard everything that it has written since then, add --again.`,
+      );
+    return false;
   });
   if (!isApproved || options.out !== undefined)
     await withApprover(options, session, (swarm) => approve(swarm, plan, options));

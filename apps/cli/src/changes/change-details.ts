@@ -16,8 +16,6 @@ import { policyDifferences } from '../ticket/policy-text';
 import { type ChangeDetails } from './change-text';
 
 const AS_TEXT = { json: false };
-const RESTORE_WARNING =
-  'the change does not contain the data. Review the file, and approve it with `concordat app restore NAME FILE`.';
 
 async function policyDetails(swarm: StateClient, terms: PolicyTerms, options: ReviewOptions): Promise<ChangeDetails> {
   const empty = { name: terms.name, kinds: [], requesters: [], executors: [], rule: 'majority' } as const;
@@ -48,7 +46,6 @@ export async function detailsOf(
   if (change.kind !== 'state') return { names: {}, effects: [] };
   const { request } = change;
   if (request.op === 'set_policy') return policyDetails(swarm, request as unknown as PolicyTerms, options);
-  if (request.op === 'restore_app') return { names: {}, effects: [], warnings: [RESTORE_WARNING] };
   if (request.op === 'set_limits' && typeof request['bytes'] === 'number')
     return { names: {}, effects: [], warnings: await memoryWarnings(swarm, request['bytes'], options) };
   if (request.op === 'set_access' && request['closed'] === true)

@@ -24,12 +24,21 @@ import {
 /** What a change does to an application's functions, as data and as lines of text. */
 export interface CodeReview {
   readonly functions?: FunctionChanges | { readonly exported: readonly string[] };
+  /** Also appears in `fields`. */
+  readonly warning?: string;
   readonly fields: readonly (readonly [name: string, value: string])[];
 }
 
 const OUTDATED = 'the version that this rollback names is not the previous version, so the rollback would fail.';
 
-const warning = (text: string): CodeReview => ({ fields: [['warning', text]] });
+const warning = (text: string): CodeReview => ({ warning: text, fields: [['warning', text]] });
+
+const RESTORE_REVIEW = warning(
+  'the change does not contain the data. After the last approval, the application runs nothing until somebody sends the file with `concordat app restore NAME FILE`. To approve a file that you have reviewed, use that command.',
+);
+
+const withoutCode = (change: OperatorChange | undefined): CodeReview =>
+  change?.kind === 'state' && change.request.op === 'restore_app' ? RESTORE_REVIEW : { fields: [] };
 
 function compared(before: Functions | undefined, after: Functions): CodeReview {
   const functions = functionChanges(before, after);
@@ -75,7 +84,7 @@ export async function reviewCode(swarm: StateClient, change: OperatorChange, lim
     return evaluated(deployment, sandbox, (after) => compared(before, after));
   }
   const rollback = rollbackIn(change);
-  if (rollback === undefined) return { fields: [] };
+  if (rollback === undefined) return withoutCode(change);
   const versions = await versionsOf(swarm, rollback, limits);
   if (versions === undefined) return warning(OUTDATED);
   const review = compared(versions.current, versions.previous);
@@ -85,7 +94,7 @@ export async function reviewCode(swarm: StateClient, change: OperatorChange, lim
 /** Lists the functions of a deployment without a connection. The deployed functions and sandbox are then unknown. */
 export async function reviewCodeOffline(change: OperatorChange | undefined): Promise<CodeReview> {
   const deployment = change && deployIn(change);
-  if (deployment === undefined) return { fields: [] };
+  if (deployment === undefined) return withoutCode(change);
   const listed = (functions: Functions): CodeReview => {
     const exported = functionNames(functions);
     return { functions: { exported }, fields: [['functions', `${exported.join(', ')}; all others are removed`]] };

@@ -76,7 +76,7 @@ export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pa
 export function hasProtocol5Data(hash: Hash, pages: Version | undefined): boolean {
   if ([...APP_REPAIRS, SPACES.retention, SPACES.clientKey].some((space) => hasEntries(pages, space))) return true;
   const store = new Store(hash, pages);
-  if (new AppRegistry(store).all.some(({ sandbox }) => sandbox !== undefined)) return true;
+  if (new AppRegistry(store).all.some((app) => (app.sandbox ?? app.lone_pause) !== undefined)) return true;
   const { large_quotas: hasLargeQuotas, owners_by_party: isByParty } = new Rules(store).terms;
   return (hasLargeQuotas ?? isByParty) !== undefined;
 }

@@ -117,7 +117,9 @@ function show(id: string, options: ShowOptions, session: Session): Promise<ExitC
         : [...(await describe(swarm, { changes: [pending], operators }, options, session)), fullText(pending.change)]),
       ...(applied === null ? [] : [appliedText(applied)]),
     ];
-    session.output.result({ pending, applied, functions: review?.functions }, () => texts.join('\n'));
+    session.output.result({ pending, applied, functions: review?.functions, warning: review?.warning }, () =>
+      texts.join('\n'),
+    );
     return EXIT.done;
   });
 }
@@ -128,19 +130,19 @@ async function pendingChange({ changes }: StateClient, id: string, timeoutMs: nu
   throw applied === null ? unknownChange(id) : new CliError(EXIT.done, 'ALREADY_APPLIED', `${appliedText(applied)}.`);
 }
 
-/** Prints the code's hash, the terms and the functions that an operator is approving. */
+/** Prints the code's hash, the terms and the functions that an operator is approving, or a warning. */
 async function announceDeployment(
   swarm: StateClient,
   change: OperatorChange,
   timeoutMs: number,
   { output }: Session,
 ): Promise<void> {
-  const { functions, fields } = await reviewCode(swarm, change, { timeoutMs });
+  const { functions, warning, fields } = await reviewCode(swarm, change, { timeoutMs });
   if (fields.length === 0) return;
   const request = deployIn(change);
   const terms = request ? deploymentFields(request, await namesIn(swarm, request, output), CLIENTS_SHOWN_MAX) : [];
   output.event(
-    { event: 'functions', ...functions },
+    warning === undefined ? { event: 'functions', ...functions } : { event: 'warning', message: warning },
     renderFields([['approving', summaryOf(change, [])], ...terms, ...fields]),
   );
 }

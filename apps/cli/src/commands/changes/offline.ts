@@ -100,7 +100,7 @@ async function printFile(
     ['revision', request.revision],
     ['signatures', signatures.length],
   ]);
-  session.output.result({ id, request, signatures, functions: review.functions }, () =>
+  session.output.result({ id, request, signatures, functions: review.functions, warning: review.warning }, () =>
     approval === undefined ? fields : `${fields}\n${fullText(approval.change)}`,
   );
   return EXIT.done;

@@ -40,7 +40,10 @@ export function registerRepairs(app: Command, session: Session): void {
       ),
     );
   repair(
-    app.command('restore').option('--force', 'accept a file without a checksum, as from `concordat state export`'),
+    app
+      .command('restore')
+      .option('--force', 'accept a file without a checksum, as from `concordat state export`')
+      .option('--again', 'repeat the latest completed restore, which discards the writes since then'),
     "Replace all of an application's data with an export, or continue an interrupted restore.",
   )
     .argument('<file>', 'the export, or - for standard input')

@@ -240,7 +240,7 @@ describe('`concordat app restore`', () => {
   /** Runs `act` in place of sending the next page. */
   function atNextPage(act: (send: () => Promise<string | null>) => Promise<string | null>): void {
     const { apps } = member.operator;
-    const send = apps.sendPage.bind(apps);
+    const send = (Object.getPrototypeOf(apps) as typeof apps).sendPage.bind(apps);
     jest.spyOn(apps, 'sendPage').mockImplementationOnce((...args) => act(() => send(...args)));
   }
 
@@ -282,6 +282,18 @@ describe('`concordat app restore`', () => {
     const approve = jest.spyOn(member.operator.changes, 'approve');
     expect((await restore(exported)).out).toBe('Restored 1200 keys of a.\n');
     expect(approve).not.toHaveBeenCalled();
+  });
+
+  it('keeps later calls if it is repeated after its end, unless it has --again', async () => {
+    atNextPage((send) => send());
+    atNextPage((send) => send().then(() => Promise.reject(new UnreachableError('the response is lost'))));
+    expect(await restore(exported)).toEqual(failure(EXIT.unreachable, 'repeat this command'));
+    await run('app call a fill {"from":5000,"keys":1}');
+    const repeated = await restore(exported, '--force');
+    expect(member.state.usage.keys).toBe(1201);
+    expect(repeated).toEqual(failure(EXIT.no, 'was already restored from this data'));
+    await restore(exported, '--again');
+    expect(member.state.usage.keys).toBe(1200);
   });
 
   it('fails an export that it has overtaken', async () => {

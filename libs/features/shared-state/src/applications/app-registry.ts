@@ -6,7 +6,7 @@ import { APP_KEYS, type AppClients, type AppDetails, type AppSummary } from './t
 export type AppRecord = Omit<AppDetails, 'previous' | 'pause' | 'restore' | 'used_bytes' | 'idempotency'>;
 
 /** The latest restore of an application. */
-export interface RestoreRecord extends NonNullable<AppDetails['restore']> {
+export interface RestoreRecord extends Required<NonNullable<AppDetails['restore']>> {
   /** The last restored key, the start of an incomplete line, and the approved keys and bytes that are still missing. */
   readonly cursor: { readonly after: string; readonly rest: string; readonly keys: number; readonly bytes: number };
 }
@@ -66,18 +66,22 @@ export class AppRegistry {
     };
   }
 
-  /** A restricted client does not see a restore, because it could test guesses of the data against the digests. */
+  /** A restricted client does not see the digests of a restore, because it could test guesses of the data against them. */
   detailsOf(app: AppRecord, isRestricted: boolean): AppDetails {
     const previous = this.previous.get(app.name);
     const pause = this.pauses.get(app.name);
-    const restore = isRestricted ? undefined : this.restores.get(app.name);
+    const restore = this.restores.get(app.name);
     return {
       ...app,
       ...this.summaryOf(app),
       ...(previous && { previous: { version: previous.version, sha256: previous.sha256 } }),
       ...(pause && { pause }),
       ...(restore && {
-        restore: { digest: restore.digest, next: restore.next, partial: restore.partial, revision: restore.revision },
+        restore: {
+          ...(!isRestricted && { digest: restore.digest, next: restore.next }),
+          partial: restore.partial,
+          revision: restore.revision,
+        },
       }),
     };
   }

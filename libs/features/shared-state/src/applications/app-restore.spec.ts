@@ -136,9 +136,9 @@ describe('a restore', () => {
     expect(stored()).toEqual([['a', '1']]);
   });
 
-  it('hides its digests from a restricted client', () => {
+  it('tells a restricted client that the data is partial, but no digest', () => {
     bench.admit('n0', 'bidder', { role: 'restricted' });
-    begin([]);
-    expect(detailsIn(bench, idOf('bidder'))).not.toHaveProperty('restore');
+    step(begin(numbered('a', 1001)));
+    expect(detailsIn(bench, idOf('bidder')).restore).toEqual({ partial: true, revision: bench.state.revision });
   });
 });

@@ -158,12 +158,12 @@ export interface AppDetails extends AppSummary {
   readonly previous?: { readonly version: number; readonly sha256: string };
   /** Present during a pause. `by` is an operator's client id, or `operators` for a change. */
   readonly pause?: { readonly by: string; readonly revision: number };
-  /** The latest restore. Restricted clients do not see it. */
+  /** The latest restore. Restricted clients do not see `digest` and `next`. */
   readonly restore?: {
     /** The digest that the operators approved. */
-    readonly digest: string;
+    readonly digest?: string;
     /** The digest of the first missing page, or null if the restore is complete. */
-    readonly next: string | null;
+    readonly next?: string | null;
     /** True while the keys are a mixture of old and restored data. */
     readonly partial: boolean;
     /** The revision of the latest step. */

@@ -62,9 +62,11 @@ const details = z.object({
     .describe('The version to which a rollback returns.'),
   pause: z.object({ by: text, revision: whole }).optional().describe('Present during a pause.'),
   restore: z
-    .object({ digest, next: digest.nullable(), partial: z.boolean(), revision: whole })
+    .object({ digest: digest.optional(), next: digest.nullable().optional(), partial: z.boolean(), revision: whole })
     .optional()
-    .describe('The latest restore, which is complete if `next` is null.'),
+    .describe(
+      'The latest restore, which is complete if `next` is null. Restricted clients get neither `digest` nor `next`.',
+    ),
 });
 
 const read = { ...ordered, since: '0.4.0', role: 'reader', restricted: 'filtered' } as const;
