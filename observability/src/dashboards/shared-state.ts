@@ -61,6 +61,7 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     queries: [
       { expr: `max(state_bytes{${members}})`, legend: 'state' },
       { expr: `max(state_limit_bytes{${members}})`, legend: 'limit of the state' },
+      { expr: `max(state_idempotency_bytes{${members}})`, legend: 'idempotency records' },
       { expr: `max(state_history_bytes{${members}})`, legend: 'history' },
       { expr: `max(state_limit_history_bytes{${members}})`, legend: 'limit of the history' },
     ],

@@ -129,7 +129,10 @@ export function clusterStatusAnswer(member: MemberPort, reader: ReaderId): Clust
     stable_sequence: state.stable,
     fast_path_share: committee.hasFastPath ? (member.fastPathShare() ?? null) : null,
     disk: diskAnswer(member.disk.report()),
-    memory: { limit_bytes: member.memory.bytes, state_bytes_max: stateBytesMax(member.memory) },
+    memory: {
+      limit_bytes: member.memory.bytes,
+      state_bytes_max: stateBytesMax(member.memory, member.shared.view.idempotencyBytes),
+    },
     // The forecast names a client, and shows its use.
     ...(reader === undefined && { ticket_room: member.quotas.room ?? null }),
     oldest_waiting: member.lookup.oldestWaiting() ?? null,

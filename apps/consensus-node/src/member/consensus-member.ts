@@ -195,6 +195,7 @@ export class ConsensusMember implements MemberPort {
         onFailure: (failure) => logger.error({ err: failure.cause }, failure.message),
         onResult: (result) => metrics.apps.count(result),
       },
+      onLeaseExpired: () => metrics.state.leasesExpired.inc(),
       ...parts,
       committee: () => this.committee,
       replica: () => this.host.runtime.replica,

@@ -2,8 +2,10 @@ import { totalmem } from 'node:os';
 import { memoryProblems, processMemory, stateBytesMax } from './memory-budget';
 
 const GIB = 2 ** 30;
-const messagesFor = (gibibytes: number, heap: number, limit: number): string[] =>
-  memoryProblems({ bytes: gibibytes * GIB, heapBytes: heap * GIB }, limit * GIB).map(({ message }) => message);
+const messagesFor = (gibibytes: number, heap: number, limit: number, records = 0): string[] =>
+  memoryProblems({ bytes: gibibytes * GIB, heapBytes: heap * GIB }, limit * GIB, records * GIB).map(
+    ({ message }) => message,
+  );
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -21,6 +23,11 @@ it('names the memory that the limit needs', () => {
   ]);
 });
 
+it('counts the stored idempotency records', () => {
+  expect(messagesFor(4, 2, 1, 0.125)).toEqual([]);
+  expect(messagesFor(4, 2, 1, 0.25)).toEqual([expect.stringContaining('memory for 938 MiB: give it 4352 MiB')]);
+});
+
 it("names the flag if only Node's heap is too small", () => {
   expect(messagesFor(256, 4, 16)).toEqual([
     expect.stringContaining(': set NODE_OPTIONS=--max-old-space-size=8320, or'),
@@ -28,7 +35,7 @@ it("names the flag if only Node's heap is too small", () => {
 });
 
 it('has no room for a state if the member itself hardly fits', () => {
-  expect(stateBytesMax({ bytes: GIB / 4, heapBytes: GIB })).toBe(0);
+  expect(stateBytesMax({ bytes: GIB / 4, heapBytes: GIB }, 0)).toBe(0);
 });
 
 it.each([

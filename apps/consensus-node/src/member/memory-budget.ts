@@ -25,18 +25,18 @@ export const processMemory = (): MemoryBounds => ({
 
 const mebibytes = (bytes: number): number => Math.ceil(bytes / MIB);
 
-/** Returns the largest shared state that fits into the bounds, in whole MiB. */
-export function stateBytesMax({ bytes, heapBytes }: MemoryBounds): number {
+/** Returns the largest shared state that fits into the bounds beside the idempotency records, in whole MiB. */
+export function stateBytesMax({ bytes, heapBytes }: MemoryBounds, recordBytes: number): number {
   const fitting = Math.min((bytes - BASE_BYTES) / PER_STATE_BYTE, (heapBytes - BASE_HEAP_BYTES) / HEAP_PER_STATE_BYTE);
-  return Math.max(0, Math.floor(fitting / MIB)) * MIB;
+  return Math.max(0, Math.floor((fitting - recordBytes) / MIB)) * MIB;
 }
 
 /** Reports a limit `bytes` up to which this member could not store the shared state. */
-export function memoryProblems(bounds: MemoryBounds, limitBytes: number): Problem[] {
-  const fitting = stateBytesMax(bounds);
+export function memoryProblems(bounds: MemoryBounds, limitBytes: number, recordBytes: number): Problem[] {
+  const fitting = stateBytesMax(bounds, recordBytes);
   if (limitBytes <= fitting) return [];
-  const bytes = BASE_BYTES + PER_STATE_BYTE * limitBytes;
-  const heapBytes = BASE_HEAP_BYTES + HEAP_PER_STATE_BYTE * limitBytes;
+  const bytes = BASE_BYTES + PER_STATE_BYTE * (limitBytes + recordBytes);
+  const heapBytes = BASE_HEAP_BYTES + HEAP_PER_STATE_BYTE * (limitBytes + recordBytes);
   const remedies = [
     ...(bytes > bounds.bytes ? [`give it ${mebibytes(bytes)} MiB in place of ${mebibytes(bounds.bytes)} MiB`] : []),
     ...(heapBytes > bounds.heapBytes ? [`set NODE_OPTIONS=--max-old-space-size=${mebibytes(heapBytes)}`] : []),

@@ -54,7 +54,9 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     problems.add(() => this.policyWatch.problems());
     metrics.sampleBeforeScrape(() => metrics.shares.policiesUnsatisfiable.set(this.policyWatch.count));
     problems.add(() => member.disk.problems());
-    problems.add(() => memoryProblems(member.memory, member.shared.view.limits.bytes));
+    problems.add(() =>
+      memoryProblems(member.memory, member.shared.view.limits.bytes, member.shared.view.idempotencyBytes),
+    );
     problems.add(() => timeProblems(member));
     problems.add(() => member.quotas.problems());
     metrics.sampleBeforeScrape(() => metrics.shares.clientsNearQuota.set(member.quotas.count));

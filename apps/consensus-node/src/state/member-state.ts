@@ -37,6 +37,7 @@ export interface StatePorts extends AttesterPorts {
   readonly clock: () => number;
   readonly savedTimes: SavedTimes;
   readonly runObserver: RunObserver;
+  readonly onLeaseExpired: () => void;
 }
 
 /** The interval at which leases, tickets and waiting callers are checked, while there are any. */
@@ -76,6 +77,7 @@ export class MemberState {
     // A state transfer or a new epoch replaces the state. Every query and every executed batch comes through here.
     if (view.runObserver === this.ports.runObserver) return view;
     view.runObserver = this.ports.runObserver;
+    view.onLeaseExpired = this.ports.onLeaseExpired;
     // Loading all modules can take seconds, so it happens before the swarm relies on this member's votes again.
     view.preloadApps();
     return view;

@@ -14,7 +14,7 @@ import { type FastPathShare } from './fast-path-share';
 import { type MemberLogger, SparseLog } from './member-log';
 import { type PhaseClock } from './phase-clock';
 import { type ProposalTraces } from './proposal-traces';
-import { StateCounts } from './state-counts';
+import { countStateResults } from './state-counts';
 
 /** The receivers of the host's events. */
 export interface ObserverOptions {
@@ -82,7 +82,6 @@ export function observeHost(options: ObserverOptions): HostObserver {
   const viewLinesMs = FAILED_VIEW_LINES_MS[options.engine];
   const enteredLog = new SparseLog((fields) => logger.info(fields, 'entered view'), viewLinesMs, options.monotonicMs);
   const leftLog = new SparseLog((fields) => logger.warn(fields, 'left view'), viewLinesMs, options.monotonicMs);
-  const stateCounts = new StateCounts(metrics.state);
 
   const measure = (block: CommittedBlock, durationsMs: readonly number[]): number => {
     metrics.consensusRounds.inc();
@@ -92,7 +91,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
     const counts = countOutcomes(block.outcomes);
     for (const name of OUTCOME_NAMES) if (counts[name] > 0) metrics.requests.inc(name, counts[name]);
     if (block.outcomes.length > 0) metrics.batchRequests.observe(block.outcomes.length);
-    stateCounts.onExecuted(block);
+    countStateResults(metrics.state, block);
     return counts.decided;
   };
 
@@ -158,7 +157,6 @@ export function observeHost(options: ObserverOptions): HostObserver {
     },
     installed({ from, sequence, totalDecided, envelopes }) {
       metrics.snapshotsInstalled.inc();
-      stateCounts.onInstalled();
       options.onProgress();
       metrics.gapSequences.inc(sequence - from + 1);
       totals().onInstalled(sequence, totalDecided);

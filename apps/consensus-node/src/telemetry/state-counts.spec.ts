@@ -1,9 +1,9 @@
 import { sharedStateModule } from '@concordat/modules';
-import { type Batch, type Envelope, type Priority } from '@concordat/protocol';
+import { type Envelope, type Priority } from '@concordat/protocol';
 import { encodeStateRequest, type StateRequest } from '@concordat/shared-state';
 import { createMetrics } from '@concordat/telemetry';
 import { FakeMember } from '../testing/fake-member';
-import { StateCounts } from './state-counts';
+import { countStateResults } from './state-counts';
 
 /**
  * Returns an envelope signed by a member's gateway. Without `requests`, the envelope contains one request that is
@@ -25,13 +25,10 @@ const GRANT = { op: 'grant', ttl_ms: 1_000 } as const;
 function counting() {
   const { sharing } = new FakeMember();
   const metrics = createMetrics(undefined, { processMetrics: false });
-  const counts = new StateCounts(metrics.state);
   return {
-    counts,
     sharing,
     execute: (...envelopes: readonly Envelope[]): void =>
-      counts.onExecuted({
-        batch: { envelopes } as Batch,
+      countStateResults(metrics.state, {
         results: new Map([[sharedStateModule, sharing.execute(envelopes)]]),
       }),
     counted: async (): Promise<string[]> =>
@@ -51,37 +48,13 @@ describe('key-value store metrics', () => {
     ]);
   });
 
-  it('count each expired lease once, and do not count revoked leases', async () => {
-    const { execute, counted } = counting();
+  it('count each expired lease once, and do not count revoked leases', () => {
+    const { execute, sharing } = counting();
+    const { view } = sharing.member;
     execute(asks(GRANT, GRANT, GRANT, { op: 'put', key: 'a', value: '', lease: 1 }));
     execute(envelope('n1', 'critical', { op: 'revoke', lease: 3 }), expires('n0', 1, 2, 3));
-    expect(await counted()).toHaveLength(1);
+    expect([view.leases.size, sharing.expiredLeases]).toEqual([2, 0]);
     execute(expires('n1', 1, 2, 3), expires('n2', 1, 2, 3));
-    expect(await counted()).toContain('state_leases_expired_total 2');
-  });
-
-  it.each([false, true])(
-    'do not mistake the revisions since a repeated call for expired leases (transfer: %s)',
-    async (isTransferred) => {
-      const { counts, execute, counted } = counting();
-      const repeat = asks({ op: 'call_app', app: 'a', function: 'f', idempotency_key: 'k' });
-      execute(asks(GRANT, GRANT, GRANT));
-      if (isTransferred) counts.onInstalled();
-      counts.onExecuted({
-        batch: { envelopes: [repeat] as readonly Envelope[] } as Batch,
-        results: new Map([[sharedStateModule, [{ envelope: repeat.id, results: [{ revision: 1, output: 'null' }] }]]]),
-      });
-      execute(expires('n0', 1));
-      expect(await counted()).toEqual(['state_requests_total{result="ok"} 5']);
-    },
-  );
-
-  it('do not mistake the revision jump after a state transfer for expired leases', async () => {
-    const { counts, sharing, execute, counted } = counting();
-    execute(asks(GRANT));
-    sharing.execute([asks(GRANT, GRANT)]);
-    counts.onInstalled();
-    execute(expires('n0', 1));
-    expect(await counted()).toEqual(['state_requests_total{result="ok"} 2']);
+    expect([view.leases.size, sharing.expiredLeases]).toEqual([0, 2]);
   });
 });

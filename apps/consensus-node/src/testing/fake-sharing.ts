@@ -23,6 +23,7 @@ type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs'
 export class FakeSharing {
   readonly state: SharedState;
   member: MemberState;
+  expiredLeases = 0;
   /** Every list of elapsed timer values (such as those of leases) that the member has saved, oldest first. */
   readonly saved: (readonly Elapsed[])[] = [];
   /** The requests that the member has submitted on its own behalf. */
@@ -76,6 +77,7 @@ export class FakeSharing {
       order: (_, value, priority = 'normal') =>
         Promise.resolve(void this.ordered.push({ ...readStateRequest(value), priority })),
       monotonicMs: () => owner.monotonicMs(),
+      onLeaseExpired: () => this.expiredLeases++,
       runObserver: { onRun: (...run) => owner.load.code.onRun(...run), onFailure: () => undefined },
       clock: () => Date.now(),
     });

@@ -14,6 +14,7 @@ export class LeaseEnding {
   constructor(
     private readonly parts: Pick<Parts, 'store' | 'leases'> & { readonly keys: Keys; readonly locks: Locks },
     private readonly generations: VoteGenerations,
+    private readonly onExpired: () => void,
   ) {}
 
   revoke(caller: Caller, id: number): object {
@@ -31,7 +32,9 @@ export class LeaseEnding {
     for (const renewal of renewals) {
       const lease = leases.all.get(renewal[0]);
       if (lease === undefined || (lease.renewer !== undefined && !isCurrent)) continue;
-      if (leases.isExpired(committee, node, renewal)) this.end(lease);
+      if (!leases.isExpired(committee, node, renewal)) continue;
+      this.end(lease);
+      this.onExpired();
     }
   }
 

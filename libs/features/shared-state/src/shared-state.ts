@@ -65,6 +65,7 @@ export class SharedState implements StateView {
   readonly operatorChanges: ChangeHandler;
   readonly clients: ClientHandler;
   runObserver: RunObserver | undefined;
+  onLeaseExpired: (() => void) | undefined;
   private readonly loneOperators: LoneOperators;
   private readonly store: Store;
   private readonly history: History;
@@ -114,7 +115,7 @@ export class SharedState implements StateView {
     );
     this.tickets = new TicketHandler(parts, basis);
     const { keys, locks, tickets, clients, applications } = this;
-    this.leaseEnding = new LeaseEnding({ ...parts, keys, locks }, this.generations);
+    this.leaseEnding = new LeaseEnding({ ...parts, keys, locks }, this.generations, () => this.onLeaseExpired?.());
     const holders: HoldingParts = { ...parts, keys, tickets, endLease: (lease) => this.leaseEnding.end(lease) };
     this.callers = new Callers(basis);
     const { halts, policies } = tickets;
@@ -165,6 +166,10 @@ export class SharedState implements StateView {
     const { store, history, leases } = this;
     const { bytes, keys } = store;
     return { bytes, keys, leases: leases.size, history_bytes: history.bytes, compacted: history.compacted };
+  }
+
+  get idempotencyBytes(): number {
+    return this.applications.invocations.records.quota.totalBytes;
   }
 
   get leases(): ReadonlyMap<number, Lease> {

@@ -33,6 +33,8 @@ export interface StateView {
   readonly revision: number;
   readonly limits: Limits;
   readonly usage: Usage;
+  /** The size of all idempotency records, which `usage` does not include. */
+  readonly idempotencyBytes: number;
   /** All leases, in ascending order of id. */
   readonly leases: ReadonlyMap<number, Lease>;
   readonly namespaces: readonly Namespace[];
@@ -40,8 +42,9 @@ export interface StateView {
   readonly tickets: TicketView;
   readonly operatorChanges: ChangeView;
   readonly clients: ClientsView;
-  /** It is not part of the agreed state. */
+  /** These two are not part of the agreed state. */
   runObserver: RunObserver | undefined;
+  onLeaseExpired: (() => void) | undefined;
   /** Loads the code of all applications. A failure of the sandbox goes to `runObserver`. */
   preloadApps(): void;
   /** Returns a member's current vote generation (Spec §14.12), if it has begun one. */

@@ -26,6 +26,10 @@ export function createStateMetrics({
     leases: gauge('state_leases', 'Leases in the shared state.'),
     history_bytes: gauge('state_history_bytes', 'Bytes of change history retained for watchers.'),
   };
+  const idempotency = gauge(
+    'state_idempotency_bytes',
+    'Bytes of the results that are stored for idempotency keys, in addition to `state_bytes`.',
+  );
   const allowed = {
     bytes: gauge('state_limit_bytes', 'The limit on the size of the shared state, in bytes.'),
     keys: gauge('state_limit_keys', 'The limit on the number of keys in the shared state.'),
@@ -61,9 +65,10 @@ export function createStateMetrics({
       ['ok', 'no_quorum'] as const,
     ),
     leasesExpired: counter('state_leases_expired_total', 'Leases that expired because they were not renewed.'),
-    sample(view: Pick<StateView, 'revision' | 'usage' | 'limits'>): void {
+    sample(view: Pick<StateView, 'revision' | 'usage' | 'limits' | 'idempotencyBytes'>): void {
       const { usage, limits } = view;
       revision.set(view.revision);
+      idempotency.set(view.idempotencyBytes);
       for (const name of MEASURED) {
         used[name].set(usage[name]);
         allowed[name].set(limits[name]);

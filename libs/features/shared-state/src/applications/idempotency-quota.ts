@@ -26,6 +26,10 @@ const counterKey = (created: number, owner: string): Uint8Array =>
 export class IdempotencyQuota {
   constructor(private readonly store: Store) {}
 
+  get totalBytes(): number {
+    return this.used(ALL_APPS, ALL_OWNERS);
+  }
+
   /** Returns no fields for an application without records, as in protocol 4. */
   usageOf(app: AppRecord): Pick<AppDetails, 'idempotency'> {
     const used = this.used(app.created, ALL_OWNERS);

@@ -159,8 +159,20 @@ describe('idempotency records', () => {
     );
     pass(26);
     expect(entriesIn(SPACES.idempotencyRecord)).toBe(300 - 128);
+    expect(bench.state.idempotencyBytes).toBe((300 - 128) * 130);
     pass(2);
     expect(entriesIn(SPACES.idempotencyRecord, SPACES.idempotencyExpiry, SPACES.idempotencyUsage)).toBe(0);
+  });
+
+  it('are not counted as expired leases if a vote deletes them', () => {
+    const onLeaseExpired = jest.fn();
+    bench.state.onLeaseExpired = onLeaseExpired;
+    run('ann', WRITE);
+    pass(25);
+    bench.time += HOUR_MS;
+    bench.ask('n0', { op: 'expire', leases: [[1, 0]] });
+    expect(usage()).toBeUndefined();
+    expect(onLeaseExpired).not.toHaveBeenCalled();
   });
 
   it('reach a steady size, even if every batch is large', () => {
