@@ -33,4 +33,18 @@ export const SIMULATED_APPLICATIONS = [
     patches: [patch(HANDLER, 'includesClient(app.callers, caller.id)', 'true')],
     killers: [seeds(20, ['app-result'], ALONE)],
   },
+  {
+    name: 'simulated-paused-app-runs',
+    section: '19.8',
+    rule: 'No call runs during a pause or a restore.',
+    patches: [patch('shared-state/applications/app-invocations', 'if (stopped !== undefined) return stopped;', '')],
+    killers: [seeds(20, ['app-result'], { ...ALONE, protocol: 5 })],
+  },
+  {
+    name: 'simulated-restore-keeps-values',
+    section: '19.9',
+    rule: 'A restore replaces the values that differ.',
+    patches: [patch('shared-state/applications/app-restore', 'this.data.get(key) !== json', '!this.data.get(key)')],
+    killers: [seeds(40, ['app-data'], { ...ALONE, protocol: 5 })],
+  },
 ];

@@ -1,5 +1,5 @@
 import { protocolOf } from '@concordat/protocol';
-import { isFailure, type StateOperation } from '@concordat/shared-state';
+import { isFailure, planRestore, type AppEntry, type StateOperation } from '@concordat/shared-state';
 import { ApplicationsChecker } from '../checkers/applications';
 import { ClientKeys, type Identity } from '../clients/client-keys';
 import type { ClientLog } from '../clients/client-log';
@@ -10,8 +10,9 @@ import type { UnorderedReads } from '../reads/unordered-reads';
 import type { Acting } from '../state/state-handler';
 import type { Traffic, TrafficParts } from '../workloads/traffic';
 import { BOARD, FIRST_CODE, UPGRADED_CODE } from './board-code';
-import type { BoardInput, Task } from './board-model';
+import { sortedEntries, type BoardInput, type Task } from './board-model';
 import type { AppEvent } from './reach';
+import { sha256Of } from './repair-model';
 
 type Query = Extract<StateOperation, { op: 'query_app' }>;
 type Call = Extract<StateOperation, { op: 'call_app' }>;
@@ -22,6 +23,8 @@ const ROUNDS = 3;
 /** The longest wait for the results of a round, in intervals, and the number of attempts at each change. */
 const WAITS_MAX = 8;
 const TRIES = 3;
+/** Most tasks span two pages of a restore. */
+const PAGE_BYTES = 128;
 /** A claim lapses before the next batch, after about one round, or never. */
 const CLAIM_MS = [1, 80, 60_000];
 
@@ -33,7 +36,7 @@ const MOVES: Record<Task['state'], readonly (readonly string[])[]> = {
   accepted: [['post']],
 };
 
-/** Lets agents compete on the task board, while the operators deploy, upgrade and remove it. */
+/** Lets agents compete on the task board, while the operators deploy, upgrade, repair and remove it. */
 export class AppTraffic implements Traffic<readonly AppEvent[]> {
   readonly intervalMs = ROUND_MS;
   readonly checker: ApplicationsChecker;
@@ -104,17 +107,44 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
     const deploy = { op: 'deploy_app', app: BOARD, code: FIRST_CODE, callers: 'anybody' } as const;
     yield* this.change(deploy);
     for (let round = 0; round < ROUNDS; round++) yield* this.round();
+    const exported = sortedEntries(this.checker.data).map(([key, value]): AppEntry => [key, JSON.stringify(value)]);
+    const mayRepair = this.protocol >= 5;
     yield* this.change({ ...deploy, code: UPGRADED_CODE, callers: this.agents.slice(1).map(({ id }) => id) });
     for (let round = 1; round < ROUNDS; round++) yield* this.round();
+    if (mayRepair && random.chance(0.5)) yield* this.repair(exported);
     // The other schedules keep their data for the final checks, such as those of successors.
     if (random.chance(0.5)) yield* this.change({ op: 'remove_app', app: BOARD });
     if (random.chance(0.3)) yield* this.change(deploy);
   }
 
-  /** Requests a change while the agents continue. Its approvals may be late or stale. */
+  /** Undoes the upgrade. A restore may lack its later pages, and then stays unfinished. */
+  private *repair(exported: readonly AppEntry[]): Acting {
+    const { checker, parts } = this;
+    const isPaused = (): boolean => checker.repairs.pausedAt !== undefined;
+    if (parts.random.chance(0.5)) yield* this.request({ op: 'pause_app', app: BOARD }, isPaused);
+    yield* this.request(
+      { op: 'rollback_app', app: BOARD, version: checker.previous?.version ?? 0, sha256: sha256Of(FIRST_CODE) },
+      () => checker.previous === undefined,
+    );
+    const { request, pages } = planRestore(parts.hash, BOARD, exported, PAGE_BYTES);
+    yield* this.request(request, () => checker.repairs.awaited !== undefined);
+    const inOrder = [...pages.values()]
+      .reverse()
+      .map((page) => ({ op: 'restore_app_page', app: BOARD, ...page }) as const);
+    yield* this.round(parts.random.shuffled(inOrder));
+    if (parts.random.chance(0.8)) yield* this.round(inOrder);
+    yield* this.request({ op: 'resume_app', app: BOARD }, () => !isPaused());
+    yield* this.round();
+  }
+
   private *change(request: Extract<StateOperation, { op: 'deploy_app' | 'remove_app' }>): Acting {
     const code = request.op === 'deploy_app' ? request.code : undefined;
-    for (let tried = 0; tried < TRIES && this.checker.deployed?.code !== code; tried++)
+    yield* this.request(request, () => this.checker.deployed?.code === code);
+  }
+
+  /** Requests a change while the agents continue. Its approvals may be late or stale. */
+  private *request(request: StateOperation, isApplied: () => boolean): Acting {
+    for (let tried = 0; tried < TRIES && !isApplied(); tried++)
       yield* this.round(this.operators?.approve(request) ?? [request]);
   }
 

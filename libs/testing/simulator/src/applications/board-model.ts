@@ -21,6 +21,8 @@ export interface BoardInput extends Pick<Task, 'id' | 'title' | 'claim_ms'> {
 export interface Prediction {
   readonly output?: unknown;
   readonly writes?: Readonly<Record<string, Task | number | undefined>>;
+  /** The keys that are deleted one revision before the writes. */
+  readonly deletedBefore?: readonly string[];
   readonly error?: string;
   readonly message?: string;
   readonly event?: AppEvent | undefined;

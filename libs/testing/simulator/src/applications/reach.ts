@@ -4,6 +4,9 @@ export const APP_EVENTS = [
   'upgraded_with_data',
   'removed_with_data',
   'deployed_after_removal',
+  'rolled_back',
+  'resumed',
+  'restored',
   // A call or query succeeded.
   'lapsed_claim_taken',
   'work_accepted',
@@ -12,6 +15,8 @@ export const APP_EVENTS = [
   'queried',
   'repeated',
   // A call failed.
+  'halted_by_pause',
+  'halted_by_restore',
   'key_reused',
   'claim_lost',
   'submitted_late',

@@ -11,6 +11,7 @@ import {
   type Task,
 } from '../applications/board-model';
 import type { AppEvent } from '../applications/reach';
+import { RepairModel, sha256Of } from '../applications/repair-model';
 import type { ClientLog } from '../clients/client-log';
 import { requestInChange, resultOfChange } from '../operators/authority';
 import { requestsIn, type OrderedRequest } from '../state/executed-requests';
@@ -23,18 +24,33 @@ const OF_UPGRADE: readonly string[] = ['discard', 'overflow'];
 const OF_CLIENTS: readonly string[] = ['NOT_ADMITTED', 'ENVELOPE_FULL'];
 const OF_OPERATORS: readonly string[] = ['NOT_PERMITTED', 'THRESHOLD_REQUIRED'];
 
+const CHANGES = [
+  'deploy_app',
+  'remove_app',
+  'rollback_app',
+  'pause_app',
+  'resume_app',
+  'restore_app',
+  'restore_app_page',
+] as const;
+type Change = Extract<StateOperation, { op: (typeof CHANGES)[number] }>;
+
+const isChange = (request: StateOperation): request is Change => CHANGES.some((op) => op === request.op);
 const errorOf = (result: Result): string => (isFailure(result) ? result.error : 'none');
 
 /**
  * Follows the log with a model of the task board (Spec §19):
  *
- * - `app-result`: each deployment, removal, call and ordered query has the model's result. A repeat has its first result.
+ * - `app-result`: each change, call and ordered query has the model's result. A repeat has its first result.
  * - `app-data`: each correct member has the model's keys and values.
  */
 export class ApplicationsChecker {
   readonly reached = new Set<AppEvent>();
   readonly data = new Map<string, Task | number>();
   deployed: DeployApp | undefined;
+  previous: { readonly version: number; readonly code: string } | undefined;
+  repairs = new RepairModel();
+  private version = 0;
   /** The data as text after each revision that changed it, newest first. */
   private readonly history = [{ revision: 0, text: '' }];
   /** The successful calls, by caller and idempotency key. */
@@ -78,13 +94,15 @@ export class ApplicationsChecker {
       const call = { name: request.function, input, caller: envelope.signerKey.slice(2), time };
       const refusal = this.refusalOf(request.op, call);
       const key = request.op === 'call_app' ? request.idempotency_key : undefined;
-      const isPermitted = refusal === undefined || refusal.event === 'unknown_function';
+      const isPermitted = refusal === undefined || refusal.event === 'unknown_function' || refusal.error === 'HALTED';
       if (key !== undefined && isPermitted && this.checkRepeat(key, call, result)) return;
       this.compare(JSON.stringify(call), result, refusal ?? predict(this.data, call));
-    } else if (request.op === 'deploy_app' || request.op === 'remove_app') {
+    } else if (isChange(request)) {
       if (cluster.options.operators && request === sent && OF_OPERATORS.includes(errorOf(result))) return;
-      this.compare(request.op, result, request.op === 'deploy_app' ? this.deploy(request) : this.remove());
-      if (request !== sent && !isFailure(result)) interactions.add(`approved_${request.op}`);
+      const approvedAt = sent.op === 'approve_change' ? sent.revision : undefined;
+      this.compare(request.op, result, this.change(request, result.revision, approvedAt));
+      if (request !== sent && !isFailure(result) && request.op !== 'restore_app_page')
+        interactions.add(`approved_${request.op}`);
     }
   }
 
@@ -109,33 +127,67 @@ export class ApplicationsChecker {
     const { callers, code } = this.deployed;
     if (op === 'call_app' && callers !== 'anybody' && !callers.includes(caller))
       return { error: 'NOT_PERMITTED', event: 'unlisted_caller' };
+    const halted = this.repairs.refusalOf(op);
+    if (halted !== undefined) return halted;
     if (code === FIRST_CODE && OF_UPGRADE.includes(name)) return { error: 'UNKNOWN_APP', event: 'unknown_function' };
     return undefined;
   }
 
+  private change(request: Change, revision: number, approvedAt: number | undefined): Prediction {
+    const { deployed, previous, repairs } = this;
+    if (request.op === 'deploy_app') return this.deploy(request);
+    if (deployed === undefined)
+      return { error: request.op === 'resume_app' && approvedAt !== undefined ? 'CHANGE_REFUSED' : 'UNKNOWN_APP' };
+    switch (request.op) {
+      case 'remove_app':
+        return this.remove();
+      case 'rollback_app':
+        if (previous?.version !== request.version || sha256Of(previous.code) !== request.sha256)
+          return { error: 'CONFLICT' };
+        this.deployed = { ...deployed, code: previous.code };
+        this.previous = undefined;
+        this.version++;
+        return { event: 'rolled_back' };
+      case 'pause_app':
+        repairs.pausedAt ??= revision;
+        return {};
+      case 'resume_app':
+        return repairs.resume(approvedAt);
+      case 'restore_app':
+        return repairs.restore(request.digest);
+      case 'restore_app_page':
+        return repairs.page(this.data, request);
+    }
+  }
+
   private deploy(request: DeployApp): Prediction {
     const before = this.deployed;
+    if (before !== undefined && before.code !== request.code)
+      this.previous = { version: this.version, code: before.code };
     this.deployed = request;
+    this.version++;
     if (before === undefined)
       return { event: this.reached.has('removed_with_data') ? 'deployed_after_removal' : 'deployed' };
     return before.code !== request.code && this.data.size > 0 ? { event: 'upgraded_with_data' } : {};
   }
 
   private remove(): Prediction {
-    if (this.deployed === undefined) return { error: 'UNKNOWN_APP' };
-    this.deployed = undefined;
+    this.deployed = this.previous = undefined;
+    this.version = 0;
+    this.repairs = new RepairModel();
     this.keyedCalls.clear();
     const writes = Object.fromEntries(sortedEntries(this.data).map(([key]) => [key, undefined]));
     return this.data.size > 0 ? { writes, event: 'removed_with_data' } : {};
   }
 
   private compare(request: string, result: Result, prediction: Prediction): void {
-    const { output, writes, error = 'none', message = '', event } = prediction;
+    const { output, writes, deletedBefore = [], error = 'none', message = '', event } = prediction;
     const found = JSON.stringify(result);
     const hasOutput = ('output' in result ? result.output : undefined) === JSON.stringify(output);
     if (errorOf(result) !== error || !hasOutput || !found.includes(message))
       this.parts.cluster.blame('app-result', SWARM, `${request} returned ${found}, not ${JSON.stringify(prediction)}`);
     if (event !== undefined) this.reached.add(event);
+    for (const key of deletedBefore) this.write({ [key]: undefined }, result.revision - 1);
     if (writes !== undefined) this.write(writes, result.revision);
   }
 

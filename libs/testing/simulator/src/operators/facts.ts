@@ -50,6 +50,8 @@ function itemOf(step: Exclude<Step, { kind: 'operators' }>): string {
 /** Returns the items for which a change supersedes earlier approvals (Spec §16.5). */
 export const itemsOf = (change: OperatorChange): string[] =>
   stepsOf(change).flatMap((step) => {
+    if (step.kind === 'state' && step.request.op === 'remove_app')
+      return (['remove_app', 'pause_app', 'restore_app'] as const).map((op) => effectOf({ ...step.request, op }).item);
     if (step.kind !== 'operators') return itemOf(step);
     const added = (step.add ?? []).map(({ name }) => `operator/${name}`);
     return step.threshold === undefined ? added : [...added, 'threshold'];

@@ -1,5 +1,6 @@
 import { invariant } from '@concordat/protocol';
 import type { AdmittedClient, Result, StateChange, StateOperation } from '@concordat/shared-state';
+import { FIRST_CODE } from '../applications/board-code';
 
 /** What a state request does when it has operator rights. */
 export interface RequestEffect {
@@ -52,6 +53,14 @@ export function findEffect(request: StateOperation): RequestEffect | undefined {
       return { item: `app/${request.app}`, value: String(request.code.length), isCheckedElsewhere: true };
     case 'remove_app':
       return { item: `app/${request.app}`, value: null, isCheckedElsewhere: true };
+    case 'rollback_app':
+      // A schedule only returns to the first code.
+      return { item: `app/${request.app}`, value: String(FIRST_CODE.length), isCheckedElsewhere: true };
+    case 'pause_app':
+    case 'resume_app':
+      return { item: `app-pause/${request.app}`, isCheckedElsewhere: true };
+    case 'restore_app':
+      return { item: `app-data/${request.app}`, isCheckedElsewhere: true };
     default:
       return undefined;
   }

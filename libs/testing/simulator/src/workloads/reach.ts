@@ -24,6 +24,10 @@ export const MIXED_EVENTS = [
   // An application overlapped with another workload.
   'approved_deploy_app',
   'approved_remove_app',
+  'approved_rollback_app',
+  'approved_pause_app',
+  'approved_resume_app',
+  'approved_restore_app',
   'app_call_by_admitted_client',
   'unordered_app_query',
 ] as const;
