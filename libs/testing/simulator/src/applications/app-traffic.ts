@@ -12,7 +12,7 @@ import type { Traffic, TrafficParts } from '../workloads/traffic';
 import { BOARD, FIRST_CODE, UPGRADED_CODE } from './board-code';
 import { sortedEntries, type BoardInput, type Task } from './board-model';
 import type { AppEvent } from './reach';
-import { sha256Of } from './repair-model';
+import { digestOf } from './repair-model';
 
 type Query = Extract<StateOperation, { op: 'query_app' }>;
 type Call = Extract<StateOperation, { op: 'call_app' }>;
@@ -123,7 +123,12 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
     const isPaused = (): boolean => checker.repairs.pausedAt !== undefined;
     if (parts.random.chance(0.5)) yield* this.request({ op: 'pause_app', app: BOARD }, isPaused);
     yield* this.request(
-      { op: 'rollback_app', app: BOARD, version: checker.previous?.version ?? 0, sha256: sha256Of(FIRST_CODE) },
+      {
+        op: 'rollback_app',
+        app: BOARD,
+        version: checker.previous?.version ?? 0,
+        sha256: digestOf(parts.hash, FIRST_CODE),
+      },
       () => checker.previous === undefined,
     );
     const { request, pages } = planRestore(parts.hash, BOARD, exported, PAGE_BYTES);

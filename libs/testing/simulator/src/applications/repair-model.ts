@@ -1,8 +1,8 @@
-import { portableHash, toHex, utf8Bytes } from '@concordat/protocol';
+import { toHex, utf8Bytes, type Hash } from '@concordat/protocol';
 import type { RestorePage } from '@concordat/shared-state';
 import { sortedEntries, type BoardData, type Prediction, type Task } from './board-model';
 
-export const sha256Of = (text: string): string => toHex(portableHash(utf8Bytes(text)));
+export const digestOf = (hash: Hash, text: string): string => toHex(hash(utf8Bytes(text)));
 
 /** The reference model of a board's pause and restore (Spec §19.8, §19.9). */
 export class RepairModel {
@@ -32,8 +32,8 @@ export class RepairModel {
   }
 
   /** After a page, all keys up to the last complete line equal the received text. */
-  page(data: BoardData, { text, next }: RestorePage): Prediction {
-    if (sha256Of(`${next ?? ''}\n${text}`) !== this.awaited) return { error: 'CONFLICT' };
+  page(hash: Hash, data: BoardData, { text, next }: RestorePage): Prediction {
+    if (digestOf(hash, `${next ?? ''}\n${text}`) !== this.awaited) return { error: 'CONFLICT' };
     this.awaited = next;
     this.received += text;
     const lines = [...this.received.matchAll(/(.*)\t(.*)\n/g)].map(([, key = '', json = '']) => ({ key, json }));

@@ -11,7 +11,7 @@ import {
   type Task,
 } from '../applications/board-model';
 import type { AppEvent } from '../applications/reach';
-import { RepairModel, sha256Of } from '../applications/repair-model';
+import { digestOf, RepairModel } from '../applications/repair-model';
 import type { ClientLog } from '../clients/client-log';
 import { requestInChange, resultOfChange } from '../operators/authority';
 import { requestsIn, type OrderedRequest } from '../state/executed-requests';
@@ -58,7 +58,7 @@ export class ApplicationsChecker {
   private checkedBlocks = 0;
 
   constructor(
-    private readonly parts: Pick<TrafficParts, 'cluster' | 'stateChecker' | 'interactions'>,
+    private readonly parts: Pick<TrafficParts, 'cluster' | 'hash' | 'stateChecker' | 'interactions'>,
     private readonly log: ClientLog,
   ) {}
 
@@ -142,7 +142,7 @@ export class ApplicationsChecker {
       case 'remove_app':
         return this.remove();
       case 'rollback_app':
-        if (previous?.version !== request.version || sha256Of(previous.code) !== request.sha256)
+        if (previous?.version !== request.version || digestOf(this.parts.hash, previous.code) !== request.sha256)
           return { error: 'CONFLICT' };
         this.deployed = { ...deployed, code: previous.code };
         this.previous = undefined;
@@ -156,7 +156,7 @@ export class ApplicationsChecker {
       case 'restore_app':
         return repairs.restore(request.digest);
       case 'restore_app_page':
-        return repairs.page(this.data, request);
+        return repairs.page(this.parts.hash, this.data, request);
     }
   }
 
