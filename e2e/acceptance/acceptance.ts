@@ -143,10 +143,7 @@ function dailyUse(deployment: Deployment): void {
     await deployment.change('app rollback counter');
     expect(await runAgent(deployment, total)).toEqual({ result: -1 });
     await deployment.change('app pause counter');
-    await deployment.change('app restore counter counter.jsonl');
-    // An operator who approves by the change's id has no file to send.
-    if ((await deployment.operator('app list')).includes('restoring'))
-      await deployment.operator('app restore counter counter.jsonl');
+    await deployment.changeFromFile('app restore counter', 'counter.jsonl');
     expect(await runAgent(deployment, total)).toMatchObject({ error: 'HALTED' });
     await deployment.change('app resume counter');
     expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });

@@ -55,6 +55,11 @@ export abstract class Deployment {
     await this.operator(line);
   }
 
+  /** Makes a change for which each operator passes the same file. */
+  changeFromFile(line: string, name: string): Promise<void> {
+    return this.change(`${line} ${name}`);
+  }
+
   /** Restores the operator's connections after a member has restarted. */
   reconnect(): Promise<void> {
     return Promise.resolve();

@@ -114,13 +114,18 @@ export class Parties extends Deployment {
 
   override async change(line: string, first = this.alpha): Promise<void> {
     const begun = await first.attempt(`concordat ${line}`);
-    const id = /change (?:approve )?([0-9a-f]{8,})/.exec(begun.out + begun.err)?.[1];
-    const approve = `concordat change approve ${id}`;
-    if (begun.exitCode !== PENDING || id === undefined) throw new Error(`${line}: ${JSON.stringify(begun)}`);
+    const approve = /concordat change approve \w+/.exec(begun.out + begun.err)?.[0];
+    if (begun.exitCode !== PENDING || approve === undefined) throw new Error(`${line}: ${JSON.stringify(begun)}`);
     const [second, third] = this.parties.filter((party) => party !== first);
     assert(second && third, 'a change needs three parties');
     expect(await second.attempt(approve)).toMatchObject({ exitCode: PENDING });
     await third.run(approve);
+  }
+
+  override async changeFromFile(line: string, name: string): Promise<void> {
+    const command = `concordat ${line} ${this.terminal.file(`${this.files}/${name}`)}`;
+    for (const [index, party] of this.parties.slice(0, 3).entries())
+      expect(await party.attempt(command)).toMatchObject({ exitCode: index < 2 ? PENDING : 0 });
   }
 
   private async found(directory: string, options: string): Promise<void> {
