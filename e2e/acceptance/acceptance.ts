@@ -149,7 +149,7 @@ function dailyUse(deployment: Deployment): void {
     expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
     expect(await runAgent(deployment, total)).toEqual({ result: 5 });
     await until('the rollback in the audit log', async () =>
-      /roll.*back.*counter/.test(await deployment.operator('log tail --limit 100')),
+      /roll the application counter back|"op":"rollback_app"/.test(await deployment.operator('log tail --limit 100')),
     );
   });
 
