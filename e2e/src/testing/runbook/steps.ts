@@ -70,6 +70,8 @@ export const STEPS: Readonly<Record<string, Step>> = {
     values: { NAME: 'pay' },
     prints: /needs the room/,
   },
+  'concordat ticket policy list': { before: (incidents) => incidents.unsureTicket(), prints: /pay/ },
+  'concordat ticket policy update NAME --rule RULE': { values: { NAME: 'pay', RULE: '0' }, prints: /pay/ },
   'concordat state quota PARTY --keys N': { values: { PARTY: 'node-0', N: '4321' }, prints: /4,?321/ },
   'concordat ticket show ID': { values: TICKET, prints: /unsure/ },
   'concordat ticket settle ID OUTCOME --as-operator': { values: { ...TICKET, OUTCOME: 'done' }, prints: /done/ },
