@@ -63,6 +63,9 @@ describe('the fault-injecting NATS proxy', () => {
     // them.
     await member.flush();
     say(other, 't.vote', '3');
+    // The proxy must drop the member's copy before the next test changes the filter.
+    await other.flush();
+    await member.flush();
     await until('both are heard', () => heard.length === 2);
     expect(heard).toEqual(['other t.status 2', 'other t.vote 3']);
   });
