@@ -3,24 +3,29 @@ const namedBy = ({ long, short }) => [long, short].filter(Boolean);
 /** Returns whether an option takes a required value, an optional value, or none. */
 const valueOf = ({ required, optional }) => (required ? 'required' : optional ? 'optional' : 'none');
 
-const optionOf = (option) => ({
+/** Any spelling satisfies a mandatory option. The offer marks only the oldest, which a command lists last. */
+const isMandatory = (option, options) =>
+  option.mandatory && option === options.findLast((each) => each.attributeName() === option.attributeName());
+
+const optionOf = (option, options) => ({
   value: valueOf(option),
-  ...(option.mandatory ? { mandatory: true } : {}),
+  ...(isMandatory(option, options) ? { mandatory: true } : {}),
   ...(option.argChoices === undefined ? {} : { choices: option.argChoices }),
 });
 
-/** Returns the arguments and options of every visible command, under its full name and under each alias. */
+/** Returns the arguments and options of every command under each of its full names, including hidden ones. */
 export function commandsOf(command, words = []) {
-  const help = command.createHelp();
-  const options = help.visibleOptions(command).filter(({ long }) => long !== '--help');
+  const { options } = command;
   const described = {
     arguments: command.registeredArguments.map(({ required, variadic, argChoices }) => ({
       ...{ required, variadic },
       ...(argChoices === undefined ? {} : { choices: argChoices }),
     })),
-    options: Object.fromEntries(options.flatMap((option) => namedBy(option).map((name) => [name, optionOf(option)]))),
+    options: Object.fromEntries(
+      options.flatMap((option) => namedBy(option).map((name) => [name, optionOf(option, options)])),
+    ),
   };
-  const below = help.visibleCommands(command).filter((each) => each.name() !== 'help');
+  const below = command.commands.filter((each) => each.name() !== 'help');
   return Object.assign(
     { [words.join(' ')]: described },
     ...below.flatMap((each) => [each.name(), ...each.aliases()].map((name) => commandsOf(each, [...words, name]))),

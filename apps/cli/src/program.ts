@@ -8,6 +8,7 @@ import { acceptDashedIds } from './arguments/dashed-ids';
 import { checkArgumentBytes, requireValidPaths } from './arguments/input-encoding';
 import { addHelp, HELP_LAYOUT } from './help/help';
 import { normalizeArguments } from './arguments/normalized-arguments';
+import { addOldSpellings } from './arguments/renamed-option';
 import { Output, type Surroundings } from './output/output';
 import { Session, type Register } from './session';
 
@@ -39,7 +40,7 @@ export async function runCli(
 export function createProgram(session: Session, commands: readonly Register[]): Command {
   const program = new Command('concordat')
     .description(
-      'Concordat lets agents share decisions, keys, locks and single-use approvals through a swarm: a cluster of servers that stays correct even if some of them fail or lie.',
+      'Concordat lets agents share decisions, keys, locks and single-use approvals through a swarm: servers that stay correct even if some of them fail or lie.',
     )
     .version(session.output.json ? JSON.stringify({ version: VERSION }) : VERSION, '--version', 'print the version')
     .option('--json', 'print results as JSON on standard output, and errors as JSON on standard error')
@@ -55,6 +56,7 @@ export function createProgram(session: Session, commands: readonly Register[]): 
       outputError: () => undefined,
     });
   for (const register of commands) register(program, session);
+  addOldSpellings(program);
   addSwarmDiscovery(program, session);
   acceptDashedIds(program);
   normalizeArguments(program);

@@ -18,14 +18,14 @@ export function durationText(ms: number): string {
 }
 
 /**
- * Returns a parser that converts a duration such as `10s` to milliseconds. The unit is required, because a bare number
- * could mean seconds or milliseconds.
+ * Returns a parser that converts a duration such as `10s` to milliseconds, or to units of `unitMs`. The text needs a
+ * unit, because a bare number could mean seconds or milliseconds.
  */
 export const duration =
-  (minMs: number, maxMs: number) =>
+  (minMs: number, maxMs: number, unitMs = 1) =>
   (text: string): number => {
     const ms = text === '0' ? 0 : millisecondsOf(text);
-    if (ms >= minMs && ms <= maxMs) return ms;
+    if (ms >= minMs && ms <= maxMs) return ms / unitMs;
     const range = `from ${durationText(minMs)} to ${durationText(maxMs)}`;
     throw new InvalidArgumentError(`It must be a duration with a unit (ms, s, m, h or d), such as 10s, ${range}.`);
   };

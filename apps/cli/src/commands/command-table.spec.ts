@@ -5,13 +5,13 @@ import { CapturedSurroundings, run } from '../testing/captured';
 import { COMMAND_MODULES, loadAllCommands } from './command-table';
 
 describe('lazy loading of CLI commands', () => {
-  it.each(COMMAND_MODULES)(
-    'uses an index that lists exactly the command names and aliases that each module registers (commands: $names)',
+  it.each(Object.values(COMMAND_MODULES).flat())(
+    'uses an index that lists exactly the command names that each module registers (commands: $names)',
     async ({ names, load }) => {
       const surroundings = new CapturedSurroundings();
       const program = new Command();
       (await load())(program, new Session(surroundings, new Output(surroundings, false)));
-      expect(program.commands.map((command) => [command.name(), ...command.aliases()].join('|'))).toEqual(names);
+      expect(program.commands.map((command) => command.name())).toEqual(names);
     },
   );
 
@@ -30,6 +30,14 @@ describe('lazy loading of CLI commands', () => {
     'state gte',
     '--jsno state',
     'help stat',
+    'help options',
+    'member',
+    'member jion',
+    'help member what-if join',
+    'member help join',
+    'party help grant',
+    'client --context prod grant',
+    'log --help',
   ])('produces the same output as loading all commands up front (command line: `concordat %s`)', async (line) => {
     const args = line.split(' ').filter(Boolean);
     expect(await run(args)).toEqual(await run(args, {}, await loadAllCommands()));

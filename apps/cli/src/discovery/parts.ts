@@ -50,7 +50,8 @@ export class PartOption extends Option {
 }
 
 /** Creates the `--genesis` option. Discovery fills in its value before the command runs. */
-export const genesisOption = (what: string): Option => new PartOption('genesis', '--genesis <file>', what);
+export const genesisOption = (what = 'trusted genesis file'): Option =>
+  new PartOption('genesis', '--genesis <file>', what);
 
 /** Creates the `--data` option. Discovery fills in its value before the command runs. */
 export const folderOption = (): Option =>

@@ -1,10 +1,11 @@
 import { APP_HELP } from './app-help';
-import { UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
+import { CLIENT_HELP } from './client-help';
+import { help, OTHER, UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
 import { CONTEXT_HELP } from './context-help';
-import { MEMBERSHIP_HELP } from './membership-help';
-import { AUDIT_HELP, DEPLOYMENT_HELP, THREAT_HELP } from './operations-help';
+import { MEMBER_HELP } from './membership-help';
+import { AUDIT_HELP, SETUP_HELP } from './operations-help';
 import { PARTY_HELP } from './party-help';
-import { OPERATOR_HELP } from './operator-help';
+import { GUARD_HELP, OPERATOR_HELP } from './operator-help';
 import { STATE_HELP } from './state-help';
 import { TICKET_HELP } from './ticket-help';
 
@@ -37,6 +38,80 @@ const BALLOT_HELP: CommandHelp = {
   },
 };
 
+const PROPOSAL_HELP: CommandHelp = {
+  ...help('Submit and inspect proposals', 'List recent decisions.', 'proposal history'),
+  subcommands: {
+    [UNGROUPED]: {
+      submit: {
+        summary: 'Submit a value without waiting for the decision',
+        examples: {
+          'Submit a value, and print its proposal id.': `concordat propose '{"action":"deploy","version":2}'`,
+        },
+      },
+      get: {
+        summary: 'Show the status of a proposal',
+        examples: { 'Show a proposal, and save its certificate.': 'concordat get node-0:0:1 --cert decision.json' },
+      },
+      history: {
+        summary: 'List recent decisions',
+        examples: { 'List the last 20 decided proposals.': 'concordat history --limit 20' },
+      },
+      why: {
+        summary: 'Explain why a proposal or a lock is waiting',
+        examples: {
+          'Show which votes a proposal still needs.': 'concordat why node-0:0:1',
+          'Show which client holds a lock.': 'concordat why --lock database',
+        },
+      },
+    },
+  },
+};
+
+const LAB_HELP: CommandHelp = {
+  ...help('Run demos, attacks, simulations and benchmarks', 'Run the payment demo.', 'lab demo pay'),
+  subcommands: {
+    [UNGROUPED]: {
+      demo: {
+        summary: 'See what tickets protect against',
+        examples: { 'Run the payment demo.': 'concordat demo pay' },
+        subcommands: {
+          [UNGROUPED]: {
+            pay: {
+              summary: 'Compare payments with and without tickets',
+              examples: { 'Run the demo, and keep its ledgers and receipt.': 'concordat demo pay --keep demo-results' },
+            },
+          },
+        },
+      },
+      attack: {
+        summary: 'Simulate an attack on a local swarm',
+        examples: {
+          'Make one member send conflicting votes until the swarm isolates it.':
+            'concordat attack equivocate --until-answered',
+        },
+      },
+      simulate: {
+        summary: 'Test the consensus engine in a simulator',
+        examples: {
+          'Run 100 random schedules.': 'concordat simulate --count 100',
+          'Repeat one schedule exactly.': 'concordat simulate --seed 42',
+        },
+      },
+      bench: {
+        summary: 'Measure throughput and latency',
+        examples: {
+          'Measure the latency of single requests, in a short run.':
+            'concordat bench --scenario one-in-flight --runs 1 --no-baseline',
+        },
+      },
+      req: {
+        summary: 'Send a raw NATS request',
+        examples: { "Request the swarm's status over NATS.": "concordat req bft.local.api.cluster.status '{}'" },
+      },
+    },
+  },
+};
+
 /** All commands, grouped by task. The first group contains the commands that a new user needs. */
 export const COMMAND_GROUPS: CommandGroups = {
   'Get started': {
@@ -47,16 +122,18 @@ export const COMMAND_GROUPS: CommandGroups = {
         'Start a second swarm, with seven members.': 'concordat up --swarm big --nodes 7 --port 9000',
       },
     },
-    demo: {
-      summary: 'See what tickets protect against',
-      examples: { 'Run the payment demo.': 'concordat demo pay' },
-      subcommands: {
-        [UNGROUPED]: {
-          pay: {
-            summary: 'Compare payments with and without tickets',
-            examples: { 'Run the demo, and keep its ledgers and receipt.': 'concordat demo pay --keep demo-results' },
-          },
-        },
+    down: {
+      summary: 'Stop a local swarm',
+      examples: {
+        'Stop the running swarm.': 'concordat down',
+        'Stop the swarm named "big".': 'concordat down --swarm big',
+      },
+    },
+    status: {
+      summary: 'Show the members and their health',
+      examples: {
+        'Show the local swarm.': 'concordat status',
+        'Contact a specific member, and print JSON.': 'concordat status --server http://127.0.0.1:8003 --json',
       },
     },
     decide: {
@@ -66,16 +143,16 @@ export const COMMAND_GROUPS: CommandGroups = {
         'Also save the certificate, for `concordat verify`.': 'concordat decide hello --cert decision.json',
       },
     },
-    ticket: TICKET_HELP,
-    status: {
-      summary: 'Show the members and their health',
+    verify: {
+      summary: 'Verify a certificate, receipt or proof offline',
       examples: {
-        'Show the local swarm.': 'concordat status',
-        'Contact a specific member, and print JSON.': 'concordat status --server http://127.0.0.1:8003 --json',
+        'Verify a decision of the local swarm.': 'concordat verify decision.json',
+        'Verify a receipt from another swarm.': 'concordat verify receipt.json --genesis genesis.json',
       },
     },
   },
   'Coordinate agents': {
+    ticket: TICKET_HELP,
     state: STATE_HELP,
     lock: {
       summary: 'Run a command while holding a lock',
@@ -89,6 +166,7 @@ export const COMMAND_GROUPS: CommandGroups = {
     },
     app: APP_HELP,
     ballot: BALLOT_HELP,
+    proposal: PROPOSAL_HELP,
     mcp: {
       summary: 'Serve tickets and shared state to an agent over MCP',
       examples: {
@@ -100,79 +178,13 @@ export const COMMAND_GROUPS: CommandGroups = {
       examples: { 'Serve the hook on its default port.': 'concordat hook --rules rules.json --key agent.json' },
     },
   },
-  'Submit and inspect proposals': {
-    propose: {
-      summary: 'Submit a value without waiting for the decision',
-      examples: { 'Submit a value, and print its proposal id.': `concordat propose '{"action":"deploy","version":2}'` },
-    },
-    get: {
-      summary: 'Show the status of a proposal',
-      examples: { 'Show a proposal, and save its certificate.': 'concordat get node-0:0:1 --cert decision.json' },
-    },
-    history: {
-      summary: 'List recent decisions',
-      examples: { 'List the last 20 decided proposals.': 'concordat history --limit 20' },
-    },
-    why: {
-      summary: 'Explain why a proposal or a lock is waiting',
-      examples: {
-        'Show which votes a proposal still needs.': 'concordat why node-0:0:1',
-        'Show which client holds a lock.': 'concordat why --lock database',
-      },
-    },
+  'Deploy a swarm': { setup: SETUP_HELP, ...PARTY_HELP, context: CONTEXT_HELP },
+  'Operate a swarm': {
+    client: CLIENT_HELP,
+    member: MEMBER_HELP,
+    operator: OPERATOR_HELP,
+    guard: GUARD_HELP,
+    audit: AUDIT_HELP,
   },
-  'Verify and audit': AUDIT_HELP,
-  'Manage a local swarm': {
-    down: {
-      summary: 'Stop a local swarm',
-      examples: {
-        'Stop the running swarm.': 'concordat down',
-        'Stop the swarm named "big".': 'concordat down --swarm big',
-      },
-    },
-    'add-node': {
-      summary: 'Create and start a new member of a local swarm',
-      examples: { 'Add a member that `concordat up` runs with the others.': 'concordat add-node --detach' },
-    },
-    'replace-node': {
-      summary: 'Replace a member that lost its key or data',
-      examples: { 'Give node-2 a new key and empty storage.': 'concordat replace-node --node-id node-2' },
-    },
-    'fetch-broker': {
-      summary: 'Download the NATS server for offline use',
-      examples: { 'Download the server if necessary, and print its path.': 'concordat fetch-broker' },
-    },
-  },
-  'Prepare a deployment': { ...DEPLOYMENT_HELP, context: CONTEXT_HELP },
-  'Run a swarm with other parties': PARTY_HELP,
-  'Change the members': MEMBERSHIP_HELP,
-  'Share control': OPERATOR_HELP,
-  'Respond to threats': THREAT_HELP,
-  'Test and measure': {
-    attack: {
-      summary: 'Simulate an attack on a local swarm',
-      examples: {
-        'Make one member send conflicting votes until the swarm isolates it.':
-          'concordat attack equivocate --until-answered',
-      },
-    },
-    simulate: {
-      summary: 'Test the consensus engine in a simulator',
-      examples: {
-        'Run 100 random schedules.': 'concordat simulate --count 100',
-        'Repeat one schedule exactly.': 'concordat simulate --seed 42',
-      },
-    },
-    bench: {
-      summary: 'Measure throughput and latency',
-      examples: {
-        'Measure the latency of single requests, in a short run.':
-          'concordat bench --scenario one-in-flight --runs 1 --no-baseline',
-      },
-    },
-    req: {
-      summary: 'Send a raw NATS request',
-      examples: { "Request the swarm's status over NATS.": "concordat req bft.local.api.cluster.status '{}'" },
-    },
-  },
+  [OTHER]: { lab: LAB_HELP },
 };

@@ -12,3 +12,12 @@ export type CommandGroups = Readonly<Record<string, Readonly<Record<string, Comm
 
 /** The heading for subcommands that are too few to need several groups. */
 export const UNGROUPED = 'Commands';
+
+/** The last heading of grouped commands, which also lists `help`. */
+export const OTHER = 'Other';
+
+/** Returns the help of a command with one example. `line` omits the word `concordat`. */
+export const help = (summary: string, explanation: string, line: string): CommandHelp => ({
+  summary,
+  examples: { [explanation]: `concordat ${line}` },
+});

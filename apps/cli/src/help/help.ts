@@ -1,7 +1,9 @@
 import { EXIT } from '@concordat/tooling';
-import { Help, type Command, type HelpConfiguration } from 'commander';
+import { Help, type Command, type HelpConfiguration, type Option } from 'commander';
 import { COMMAND_GROUPS } from './command-groups';
-import { UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
+import { OTHER, UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
+import { fullNameOf, OLD_NAMES } from '../commands/old-names';
+import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './shared-options';
 
 /** The exit codes that all commands share, each with its meaning. */
 export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
@@ -17,9 +19,22 @@ export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] =
 /** Removes the note that commander appends for an empty default, such as the initial list of a repeatable option. */
 const withoutEmptyDefault = (description: string): string => description.replace(/ \(default: (\[\]|""|false)\)$/, '');
 
+const POINTER = 'Run `concordat help options` for the shared options and the exit codes.';
+
+/** Returns the lines that replace the descriptions of the shared options in a command's help. */
+function pointerOf(command: Command): string {
+  const flags = connectionFlagsOf(command);
+  return flags.length === 0 ? POINTER : `Connection options (see \`concordat help options\`):\n  ${flags.join(', ')}`;
+}
+
 /** The layout of all help output. Set it before adding commands, because they inherit it when they are created. */
 export const HELP_LAYOUT: HelpConfiguration = {
-  showGlobalOptions: true,
+  formatHelp(command, layout) {
+    // These options are not hidden, so that commander still suggests them after a typing error.
+    const own = layout.visibleOptions(command).filter((option) => !isConnectionOption(option));
+    layout.visibleOptions = () => (command.parent === null ? [] : own.filter(({ long }) => long !== '--help'));
+    return `${Help.prototype.formatHelp.call(layout, command, layout)}\n${pointerOf(command)}\n`;
+  },
   // List subcommands by name only, without their arguments, so that each summary fits on one line.
   subcommandTerm: (command) => command.name(),
   optionDescription: (option) => withoutEmptyDefault(new Help().optionDescription(option)),
@@ -36,29 +51,67 @@ export const examplesScript = ({ examples }: CommandHelp): string =>
 export const examplesSection = (help: CommandHelp): string =>
   `\nExamples:\n${examplesScript(help).replace(/^(?=.)/gm, '  ')}`;
 
-/** Adds the groups, summaries and examples to all commands of the program, and the exit codes to its main help. */
+/** Adds the groups, summaries, examples and `help` commands to the program. */
 export function addHelp(program: Command): void {
   addGroups(program, COMMAND_GROUPS);
-  const exitCodes = EXIT_CODES.map(([code, meaning]) => `  ${code}  ${meaning}`).join('\n');
-  program.addHelpText(
-    'after',
-    `\nExit codes:\n${exitCodes}\n\`lock\`, \`ticket run\` and \`ticket wait\` have more exit codes: see their help.\n\nRun \`concordat <command> --help\` for a command's options and examples.`,
-  );
+  program.addHelpText('after', "Run `concordat <command> --help` for a command's options and examples.");
+}
+
+/** Returns the help of the command with this full name. */
+function helpAt([word = '', ...below]: readonly string[], groups: CommandGroups = {}): CommandHelp | undefined {
+  const help = Object.values(groups).find((group) => word in group)?.[word];
+  return below.length === 0 ? help : helpAt(below, help?.subcommands);
 }
 
 function addGroups(parent: Command, groups: CommandGroups): void {
   const order = Object.values(groups).flatMap((group) => Object.keys(group));
   // Commander lists groups and commands in the order of this array, and has no option for a custom order.
   (parent.commands as Command[]).sort((a, b) => order.indexOf(a.name()) - order.indexOf(b.name()));
-  for (const [heading, group] of Object.entries(groups)) {
-    for (const command of parent.commands) {
-      const help = group[command.name()];
-      if (help === undefined) continue;
-      command.helpGroup(`${heading}:`).summary(help.summary).addHelpText('after', examplesSection(help));
-      if (help.subcommands !== undefined) addGroups(command, help.subcommands);
-    }
+  for (const command of parent.commands) {
+    const currentName = OLD_NAMES.get(fullNameOf(command));
+    const help =
+      currentName === undefined ? helpAt([command.name()], groups) : helpAt(currentName.split(' '), COMMAND_GROUPS);
+    if (help === undefined) continue;
+    for (const [heading, group] of Object.entries(groups))
+      if (command.name() in group) command.helpGroup(`${heading}:`);
+    if (command.description() === '') command.description(`${help.summary}.`);
+    command.summary(help.summary).addHelpText('after', examplesSection(help));
+    if (help.subcommands !== undefined) addGroups(command, help.subcommands);
   }
+  // Commander's own `help` command reads only one word of a name.
   parent
-    .commandsGroup(UNGROUPED in groups ? `${UNGROUPED}:` : 'Help:')
-    .helpCommand('help [command]', 'Show the help of a command');
+    .command('help [command...]')
+    .description('Show the help of a command')
+    .helpGroup(`${UNGROUPED in groups ? UNGROUPED : OTHER}:`)
+    .helpOption(false)
+    .allowUnknownOption()
+    .action((args: string[]) =>
+      showHelp(
+        parent,
+        args.filter((word) => !word.startsWith('-')),
+      ),
+    );
+}
+
+function showHelp(parent: Command, words: readonly string[]): void {
+  if (parent.parent === null && words[0] === 'options') return parent.configureOutput().writeOut?.(optionsHelp(parent));
+  const command = words.reduce((found, word) => found.commands.find((each) => each.name() === word) ?? found, parent);
+  command.help({ error: words.length > 0 && command === parent });
+}
+
+/** Returns the text of `concordat help options`. */
+function optionsHelp(program: Command): string {
+  const layout = program.createHelp();
+  const width = Math.max(...CONNECTION_OPTIONS.map(({ flags }) => flags.length));
+  const item = (option: Option): string =>
+    layout.formatItem(option.flags, width, layout.optionDescription(option), layout);
+  return [
+    'Global options:',
+    ...layout.visibleOptions(program).map(item),
+    "\nConnection options (a command's help names those that it takes):",
+    ...CONNECTION_OPTIONS.map(item),
+    '\nExit codes:',
+    ...EXIT_CODES.map(([code, meaning]) => `  ${code}  ${meaning}`),
+    '`lock`, `ticket run` and `ticket wait` have more exit codes: see their help.\n',
+  ].join('\n');
 }

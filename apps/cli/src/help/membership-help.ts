@@ -1,74 +1,87 @@
-import { UNGROUPED, type CommandHelp } from './command-help';
+import { help, UNGROUPED, type CommandHelp } from './command-help';
 
-const preview = (summary: string, explanation: string, args: string): CommandHelp => ({
-  summary,
-  examples: { [explanation]: `concordat what-if ${args}` },
-});
+const preview = (summary: string, explanation: string, args: string): CommandHelp =>
+  help(summary, explanation, `member what-if ${args}`);
 
-/** The help of the commands that change a swarm's members. */
-export const MEMBERSHIP_HELP: Readonly<Record<string, CommandHelp>> = {
-  'what-if': {
-    summary: 'Preview how a change affects fault tolerance',
-    examples: { 'Preview the removal of node-3.': 'concordat what-if leave --node-id node-3 --f 0' },
-    subcommands: {
-      [UNGROUPED]: {
-        join: preview('Preview adding a member', 'Preview adding node-4.', 'join --node-id node-4'),
-        leave: preview(
-          'Preview removing a member',
-          'Preview removing node-3 from a swarm of four, which then tolerates no Byzantine member.',
-          'leave --node-id node-3 --f 0',
-        ),
-        reputation: preview(
-          'Preview scoring a member',
-          'Preview a low score for node-2.',
-          'reputation --node-id node-2 --score 0.2',
-        ),
-        isolate: preview('Preview isolating a member', 'Preview isolating node-3.', 'isolate --node-id node-3'),
-        release: preview('Preview ending an isolation', 'Preview releasing node-3.', 'release --node-id node-3'),
+/** The help of `concordat member`. */
+export const MEMBER_HELP: CommandHelp = {
+  ...help('Add, remove and maintain members', 'Remove node-4.', 'member leave --node-id node-4'),
+  subcommands: {
+    'Change the members': {
+      'what-if': {
+        summary: 'Preview how a change affects fault tolerance',
+        examples: { 'Preview the removal of node-3.': 'concordat what-if leave --node-id node-3 --f 0' },
+        subcommands: {
+          [UNGROUPED]: {
+            join: preview('Preview adding a member', 'Preview adding node-4.', 'join --node-id node-4'),
+            leave: preview(
+              'Preview removing a member',
+              'Preview removing node-3 from a swarm of four, which then tolerates no Byzantine member.',
+              'leave --node-id node-3 --f 0',
+            ),
+            reputation: preview(
+              'Preview scoring a member',
+              'Preview a low score for node-2.',
+              'reputation --node-id node-2 --score 0.2',
+            ),
+            isolate: preview('Preview isolating a member', 'Preview isolating node-3.', 'isolate --node-id node-3'),
+            release: preview('Preview ending an isolation', 'Preview releasing node-3.', 'release --node-id node-3'),
+          },
+        },
+      },
+      join: {
+        summary: 'Add a node that you run yourself to the member table',
+        examples: { 'Add node-4, whose key is in node-4.json.': 'concordat join --node-id node-4 --key node-4.json' },
+      },
+      leave: { summary: 'Remove a member', examples: { 'Remove node-4.': 'concordat leave --node-id node-4' } },
+      rotate: {
+        summary: "Replace a member's key",
+        examples: { 'Give node-1 a new key.': 'concordat rotate --node-id node-1 --key next-key.json' },
+      },
+      'prove-key': {
+        summary: 'Prove possession of a new member key to the operators',
+        examples: {
+          'Write the file for `join --proof`.':
+            'concordat prove-key --node-id node-4 --key node-4.json --out proof.json',
+        },
+      },
+      reputation: {
+        summary: "Score a member's behaviour",
+        examples: {
+          'Lower the reputation of node-2.':
+            "concordat reputation --node-id node-2 --score 0.2 --reason 'often offline'",
+        },
+      },
+      isolate: {
+        summary: 'Stop counting the votes of a Byzantine member',
+        examples: { 'Isolate node-3, using the newest evidence against it.': 'concordat isolate --node-id node-3' },
+      },
+      release: {
+        summary: 'Let an isolated member vote again',
+        examples: { 'End the isolation of node-3.': 'concordat release --node-id node-3' },
       },
     },
-  },
-  join: {
-    summary: 'Add a node that you run yourself to the member table',
-    examples: { 'Add node-4, whose key is in node-4.json.': 'concordat join --node-id node-4 --key node-4.json' },
-  },
-  leave: { summary: 'Remove a member', examples: { 'Remove node-4.': 'concordat leave --node-id node-4' } },
-  rotate: {
-    summary: "Replace a member's key",
-    examples: { 'Give node-1 a new key.': 'concordat rotate --node-id node-1 --key next-key.json' },
-  },
-  'prove-key': {
-    summary: 'Prove possession of a new member key to the operators',
-    examples: {
-      'Write the file for `join --proof`.': 'concordat prove-key --node-id node-4 --key node-4.json --out proof.json',
+    'Maintain a member': {
+      upgrade: {
+        summary: 'Record that a member supports a newer protocol',
+        examples: {
+          'Run this after installing a new release on the member.': 'concordat upgrade --server http://127.0.0.1:8003',
+        },
+      },
+      prune: {
+        summary: "Free disk space in a stopped member's data",
+        examples: { 'Keep at least the last 100,000 sequences.': 'concordat prune --data-dir data --keep 100000' },
+      },
     },
-  },
-  reputation: {
-    summary: "Score a member's behaviour",
-    examples: {
-      'Lower the reputation of node-2.': "concordat reputation --node-id node-2 --score 0.2 --reason 'often offline'",
-    },
-  },
-  isolate: {
-    summary: 'Stop counting the votes of a Byzantine member',
-    examples: { 'Isolate node-3, using the newest evidence against it.': 'concordat isolate --node-id node-3' },
-  },
-  release: {
-    summary: 'Let an isolated member vote again',
-    examples: { 'End the isolation of node-3.': 'concordat release --node-id node-3' },
-  },
-  upgrade: {
-    summary: 'Record that a member supports a newer protocol',
-    examples: {
-      'Run this after installing a new release on the member.': 'concordat upgrade --server http://127.0.0.1:8003',
-    },
-  },
-  'sign-succession': {
-    summary: 'Hand over to a new swarm after the quorum is lost',
-    examples: {
-      'Sign that the swarm in new-genesis.json continues the old swarm.':
-        'concordat sign-succession --genesis old-genesis.json --successor new-genesis.json \\\n' +
-        '  --snapshot last.snapshot --operator-key operator.json --out succession.json',
+    'Change a local swarm': {
+      'add-node': {
+        summary: 'Create and start a new member of a local swarm',
+        examples: { 'Add a member that `concordat up` runs with the others.': 'concordat add-node --detach' },
+      },
+      'replace-node': {
+        summary: 'Replace a member that lost its key or data',
+        examples: { 'Give node-2 a new key and empty storage.': 'concordat replace-node --node-id node-2' },
+      },
     },
   },
 };

@@ -32,56 +32,10 @@ export const PARTY_HELP: Readonly<Record<string, CommandHelp>> = {
           examples: { 'Renew the certificates that expire soon.': 'concordat party renew' },
         },
       },
-      'Manage its clients': {
-        grant: {
-          summary: 'Admit a client',
-          examples: {
-            'Create the credentials of an agent.': 'concordat party grant planner --out planner',
-            'Admit an agent that sees only its own data.':
-              'concordat party grant payer --role restricted --expires 30d',
-          },
-        },
-        invite: {
-          summary: 'Invite an approver to create a passkey',
-          examples: {
-            'Invite an approver to a local swarm.': 'concordat party invite alice',
-            'Invite an approver who uses a phone.': 'concordat party invite alice --url https://approve.example.com',
-          },
-        },
-        request: {
-          summary: 'Ask for admission without revealing your key',
-          examples: {
-            'Sign a request for the party alpha.':
-              'concordat party request alpha/payer --genesis genesis.json --key key.json',
-          },
-        },
-        update: {
-          summary: "Change a client's role, quota or expiry",
-          examples: { 'Limit the leases of an agent.': 'concordat party update payer --quota leases=100' },
-        },
-        refresh: {
-          summary: "Update the addresses in a client's directory",
-          examples: { 'Let an agent use a new party.': 'concordat party refresh planner --out planner' },
-        },
-        'replace-key': {
-          summary: "Replace a client's key, and keep its rights and tickets",
-          examples: {
-            'Give an agent a new key, in the directory payer-new.': 'concordat party replace-key payer',
-            'Prepare the change for an offline operator key.':
-              'concordat party replace-key payer --change-file change.json',
-          },
-        },
+      'Remove its own clients': {
         revoke: {
           summary: "End a client's access",
           examples: { "Reject an agent's credentials.": 'concordat party revoke planner' },
-        },
-        uninvite: {
-          summary: "Withdraw a person's open invitations",
-          examples: { 'End a link that went to the wrong address.': 'concordat party uninvite alice' },
-        },
-        'remove-person': {
-          summary: 'End all devices and invitations of a person',
-          examples: { 'Remove an approver who has left.': 'concordat party remove-person alice' },
         },
         free: {
           summary: 'Delete what a revoked client holds',

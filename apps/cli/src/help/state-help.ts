@@ -91,21 +91,6 @@ export const STATE_HELP: CommandHelp = {
         summary: 'Change the limits of the shared state',
         examples: { 'Allow at most 50000 keys.': 'concordat state limits --keys 50000' },
       },
-      quota: {
-        summary: "Show or change the parties' shares",
-        examples: {
-          'Show how much of its share each party uses.': 'concordat state quota',
-          "Limit one party's clients to 2000 leases.": 'concordat state quota acme --leases 2000',
-        },
-      },
-      close: {
-        summary: 'Refuse keys that no party admitted',
-        examples: { 'List the keys that would lose their rights.': 'concordat state close --dry-run' },
-      },
-      open: {
-        summary: 'Accept keys that no party admitted',
-        examples: { 'Open the swarm again.': 'concordat state open' },
-      },
     },
   },
 };

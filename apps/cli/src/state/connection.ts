@@ -21,11 +21,10 @@ import {
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import type { brokerOf } from '../discovery/broker';
-import { brokerFilesOf, brokerOptions, type BrokerOptions } from '../arguments/broker-options';
-import { genesisOption } from '../discovery/parts';
-import { pinOf, pinOption, type PinOptions } from '../arguments/epoch-pin';
-import { integer } from '../arguments/options';
-import { memberUrlOf, serverOption, type ServerOptions, type Session, tokenOf } from '../session';
+import { brokerFilesOf, type BrokerOptions } from '../arguments/broker-options';
+import { pinOf, type PinOptions } from '../arguments/epoch-pin';
+import { connectionOptions } from '../arguments/connection-options';
+import { memberUrlOf, type ServerOptions, type Session, tokenOf } from '../session';
 import { appErrorDetails } from './app-error-details';
 import { clientKeyFile, hasOperatorKey, KEY_SETTING, type KeyOptions, operatorKeyFile, readKeyFor } from './client-key';
 import { withNames } from '../clients/shown-names';
@@ -35,23 +34,6 @@ export interface StateOptions extends ServerOptions, BrokerOptions, KeyOptions, 
   readonly timeoutMs: number;
 }
 
-/** The default of `--timeout-ms`. */
-export const TIMEOUT_MS = 10_000;
-
-const reachOptions = (command: Command): Command =>
-  brokerOptions(
-    command
-      .addOption(genesisOption('trusted genesis file'))
-      .addOption(pinOption())
-      .option(
-        '--timeout-ms <ms>',
-        'maximum time to wait for each response, in milliseconds',
-        integer(100, 600_000),
-        TIMEOUT_MS,
-      )
-      .addOption(serverOption()),
-  );
-
 /** Adds `--key`. */
 export const keyOption = (command: Command): Command =>
   command.option(
@@ -60,7 +42,7 @@ export const keyOption = (command: Command): Command =>
   );
 
 /** Adds the connection options and `--key`, for commands that sign as a client. */
-export const stateOptions = (command: Command): Command => reachOptions(keyOption(command));
+export const stateOptions = (command: Command): Command => connectionOptions(keyOption(command));
 
 /** Adds `--operator-key`. */
 export const operatorKeyOption = (command: Command): Command =>
@@ -77,7 +59,8 @@ export const offlineOption = (command: Command): Command =>
   );
 
 /** Adds the connection options, `--operator-key` and `--out`, for commands that sign as an operator. */
-export const operatorOptions = (command: Command): Command => reachOptions(offlineOption(operatorKeyOption(command)));
+export const operatorOptions = (command: Command): Command =>
+  connectionOptions(offlineOption(operatorKeyOption(command)));
 
 /**
  * Chooses the servers to connect to. Flags take precedence over the environment, and CONCORDAT_URL over NATS_URL. For a

@@ -31,7 +31,7 @@ export function registerEpochs(program: Command, session: Session): void {
     .description(
       'Show the member table of every epoch. Each table is verified against the previous one, starting from the genesis.',
     )
-    .addOption(genesisOption('trusted genesis file'))
+    .addOption(genesisOption())
     .option('--out <file>', 'save the chain to this file, for `concordat verify --epochs`')
     .addOption(maxEpochAgeOption())
     .addOption(serverOption())

@@ -68,7 +68,7 @@ export function registerEvidence(program: Command, session: Session): void {
     )
     .option('--file <file>', 'verify the evidence in this file offline, instead of fetching it from a member')
     .option('--epochs <file>', 'with --file: the epoch chain, as written by `concordat epochs --out`')
-    .addOption(genesisOption('trusted genesis file'))
+    .addOption(genesisOption())
     .addOption(maxEpochAgeOption())
     .addOption(serverOption())
     .action(

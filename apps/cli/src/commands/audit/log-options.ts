@@ -27,7 +27,7 @@ export const loggerCommand = (parent: Command, name: string, description: string
 /** Adds a subcommand with the options that `loggerOf` and `trustOf` read. */
 export const verifyingCommand = (parent: Command, name: string, description: string): Command =>
   loggerCommand(parent, name, description)
-    .addOption(genesisOption('trusted genesis file'))
+    .addOption(genesisOption())
     .option(
       '--epochs <file>',
       'current epoch chain, as written by `concordat epochs --out` (default: that of the witnesses)',

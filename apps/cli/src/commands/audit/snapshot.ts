@@ -15,7 +15,7 @@ interface SnapshotOptions extends ServerOptions, PinOptions {
 }
 
 const trustOptions = (command: Command): Command =>
-  command.addOption(genesisOption('trusted genesis file')).addOption(maxEpochAgeOption()).addOption(pinOption());
+  command.addOption(genesisOption()).addOption(maxEpochAgeOption()).addOption(pinOption());
 
 /** Registers `concordat snapshot save` and `verify`. */
 export function registerSnapshot(program: Command, session: Session): void {

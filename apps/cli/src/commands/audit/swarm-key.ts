@@ -33,7 +33,7 @@ export function registerSwarmKey(program: Command, session: Session): void {
     .description(
       'Show the public half of the swarm key, a threshold key of which each member holds one share. Verifies that a quorum has signed the key.',
     )
-    .addOption(genesisOption('trusted genesis file'))
+    .addOption(genesisOption())
     .option('--out <file>', 'write the public key and its proof to this file, for `concordat verify --swarm-key`')
     .option('--checkpoint <file>', 'write the newest stable checkpoint, signed with the swarm key, to this file')
     .addOption(serverOption())

@@ -59,7 +59,7 @@ export function registerVerify(program: Command, session: Session): void {
       '<file>',
       'file written by `decide --cert`, `ticket receipt`, `state get --proof`, `evidence --out FILE.json`, `ballot tally --out`, `snapshot save` or `sign-succession`',
     )
-    .addOption(genesisOption('trusted genesis file'))
+    .addOption(genesisOption())
     .option(
       '--epochs <file>',
       'epoch chain, as written by `concordat epochs --out`; needed for a file signed after epoch 0',

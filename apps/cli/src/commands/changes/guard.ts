@@ -14,11 +14,8 @@ interface RenewOptions extends ApprovalOptions {
   readonly until: number;
 }
 
-/** Registers `concordat guard`, which manages the guards of the member table. */
-export function registerGuard(program: Command, session: Session): void {
-  const guard = program
-    .command('guard')
-    .description('Manage the guards in the member table. `concordat appoint` adds one.');
+/** Registers the `concordat guard` commands that manage the guards of the member table. */
+export function registerGuard(guard: Command, session: Session): void {
   const named = (name: string, description: string): Command =>
     approvalOptions(guard.command(name)).description(description).argument('<name>', "the guard's name", subjectToken);
 

@@ -66,7 +66,7 @@ export function registerOffline(change: Command, session: Session): void {
       'Add your signature to a file that --out wrote, and print what you signed. Needs no connection to the swarm.',
     )
     .argument('<file>', 'the change file')
-    .addOption(genesisOption('trusted genesis file'))
+    .addOption(genesisOption())
     .option('--log-time <time>', "the swarm's log time, if a wrong date has left it ahead of the clock", time)
     .action(session.action((file: string, options: SignOptions) => sign(file, options, session)));
   stateOptions(change.command('submit'))

@@ -3,6 +3,7 @@ import { isBase64Url, OPERATORS_MAX, type OperatorsChange } from '@concordat/pro
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
+import { RenamedOption } from '../../arguments/renamed-option';
 import { approvalOptions, approveChange, printApplied, type ApprovalOptions } from '../../changes/approve-change';
 import { keepingGuards } from '../../guards/keep-guards';
 import { type Session } from '../../session';
@@ -23,9 +24,11 @@ interface Wanted {
 
 const thresholdValue = integer(1, OPERATORS_MAX);
 const thresholdOption = (): Option =>
-  new Option('--threshold <m>', 'number of operators that must approve later changes (default: unchanged)').argParser(
-    thresholdValue,
-  );
+  new RenamedOption(
+    '--operator-threshold <m>',
+    'number of operators that must approve later changes (default: unchanged)',
+    { was: '--threshold <m>' },
+  ).argParser(thresholdValue);
 
 const appointmentOption = (): Option =>
   new Option(
@@ -42,11 +45,8 @@ const publicKeyOption = (): Option =>
       return text;
     });
 
-/** Registers `concordat operator`, which manages the operators and their threshold. */
-export function registerOperator(program: Command, session: Session): void {
-  const operator = program
-    .command('operator')
-    .description('Manage the operators, and the number of them that must approve a change.');
+/** Registers the `concordat operator` commands that manage the operators and their threshold. */
+export function registerOperator(operator: Command, session: Session): void {
   const named = (name: string, description: string, wanted: (name: string) => Wanted): Command =>
     approvalOptions(operator.command(name))
       .addOption(appointmentOption())

@@ -8,8 +8,9 @@ import {
 import { notJsonMessage } from '@concordat/protocol';
 import { EXIT, readText, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { orDuration } from '../../arguments/duration';
+import { orDuration, duration } from '../../arguments/duration';
 import { integer } from '../../arguments/options';
+import { RenamedOption } from '../../arguments/renamed-option';
 import { ClientArguments, isFullName } from '../../clients/client-arguments';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
@@ -69,11 +70,14 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
       '--voters <file>',
       'file of voters: one party/name or public key per line, or a JSON list with optional names, weights and tags',
     )
-    .option(
-      '--duration-ms <ms>',
-      'time until the ballot closes, in milliseconds or with a unit, such as 3d; it closes earlier if all voters have voted',
-      orDuration(1, integer(1_000, BALLOT_DURATION_MAX_MS)),
-      3_600_000,
+    .addOption(
+      new RenamedOption(
+        '--duration <time>',
+        'time until the ballot closes; it closes earlier if all voters have voted',
+        { was: '--duration-ms <ms>', parse: orDuration(1, integer(1_000, BALLOT_DURATION_MAX_MS)) },
+      )
+        .argParser(duration(1_000, BALLOT_DURATION_MAX_MS))
+        .default(3_600_000, '1h'),
     )
     .option('--open', 'make all votes and their reasons public')
     .addOption(

@@ -20,8 +20,8 @@ import { castVote } from '../../ballots/cast-vote';
 import { checkRecord, refusedBallot } from '../../ballots/check-record';
 import { waitForBallot } from '../../ballots/wait-for-ballot';
 import { exitCodeFor, type VerificationData, verifyFetchingMissing } from '../../verification/verification';
-import { orDuration } from '../../arguments/duration';
-import { integer, maxEpochAgeOption, proposalIdText } from '../../arguments/options';
+import { maxEpochAgeOption, proposalIdText } from '../../arguments/options';
+import { timeoutOption } from '../../arguments/renamed-option';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { KEY_SETTING } from '../../state/client-key';
@@ -47,13 +47,8 @@ interface VerifyOptions extends ServerOptions {
 
 const waiting = (command: Command, timeoutMs: number): Command =>
   command
-    .addOption(genesisOption('trusted genesis file'))
-    .option(
-      '--timeout-ms <ms>',
-      'maximum time to wait, in milliseconds or with a unit, such as 3d',
-      orDuration(1, integer(0, 30 * DAY_MS)),
-      timeoutMs,
-    )
+    .addOption(genesisOption())
+    .addOption(timeoutOption('maximum time to wait', 0, 30 * DAY_MS, timeoutMs))
     .addOption(serverOption());
 
 /** Registers `concordat ballot` and its subcommands `open`, `list`, `cast`, `tally` and `verify`. */
@@ -105,7 +100,7 @@ export function registerBallot(program: Command, session: Session): void {
     .command('verify')
     .description('Verify a ballot record offline, against a trusted genesis.')
     .argument('<file>', 'ballot record, as written by `concordat ballot tally --out`')
-    .addOption(genesisOption('trusted genesis file'))
+    .addOption(genesisOption())
     .option('--epochs <file>', 'epoch chain, as written by `concordat epochs --out`; needed for a ballot after epoch 0')
     .addOption(maxEpochAgeOption())
     .addOption(serverOption('member from which to fetch the epoch chain, if it is needed and --epochs is omitted'))

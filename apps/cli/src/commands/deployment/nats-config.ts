@@ -45,7 +45,7 @@ export function registerNatsConfig(program: Command, session: Session): void {
     .description(
       'Generate a nats-server configuration, with permissions for each identity, from a genesis and public nkeys.',
     )
-    .addOption(genesisOption('genesis file of the swarm'))
+    .addOption(genesisOption())
     .option('--member <id=nkey>', 'a member, or a node that will join; repeatable', named, [])
     .option('--guard <role=nkey>', `a guard, where the role is one of ${GUARDS.join(', ')}; repeatable`, named, [])
     .option('--operator <name=nkey>', 'an operator who administers the swarm; repeatable', named, [])

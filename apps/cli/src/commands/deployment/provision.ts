@@ -9,6 +9,7 @@ import { snapshotOptions } from '../../arguments/snapshot-options';
 import { type Session } from '../../session';
 import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
+import { RenamedOption } from '../../arguments/renamed-option';
 
 const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
 
@@ -48,10 +49,12 @@ export function registerProvision(program: Command, session: Session): void {
       '--kubernetes <name.namespace>',
       "the Helm chart's Service for all members; certificates and contexts then name each process's own Service, also in later runs",
     )
-    .option(
-      '--nats-url <url>',
-      'URLs of an external broker for the contexts, separated by commas; pass it in every run',
-      natsUrl,
+    .addOption(
+      new RenamedOption(
+        '--nats <url>',
+        'URLs of an external broker for the contexts, separated by commas; pass it in every run',
+        { was: '--nats-url <url>' },
+      ).argParser(natsUrl),
     )
     .option('--nats-public-ca', "the external broker's certificate is publicly trusted; pass it in every run")
     .option(

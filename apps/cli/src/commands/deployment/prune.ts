@@ -10,6 +10,7 @@ import {
 import { EXIT, type ExitCode, renderFields, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
+import { RenamedOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
 interface PruneOptions {
@@ -25,7 +26,11 @@ export function registerPrune(program: Command, session: Session): void {
     .description(
       "Delete a stopped member's old decisions and unused pages to free disk space. Works on a full disk, and keeps the member's votes and the shared state.",
     )
-    .requiredOption('--data-dir <dir>', "the member's data directory")
+    .addOption(
+      new RenamedOption('--data <dir>', "the member's data directory", {
+        was: '--data-dir <dir>',
+      }).makeOptionMandatory(),
+    )
     .requiredOption(
       '--keep <n>',
       'minimum number of sequences to keep up to the stable checkpoint',

@@ -13,6 +13,7 @@ import { selectorOf } from '../../discovery/choose-swarm';
 import { folderOption } from '../../discovery/parts';
 import { orDuration } from '../../arguments/duration';
 import { natsUrl, positive, subjectToken } from '../../arguments/options';
+import { RenamedOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
 /**
@@ -27,13 +28,20 @@ export function registerAttack(program: Command, session: Session): void {
     )
     .addArgument(new Argument('<kind>', 'kind of attack, described below').choices(Object.keys(ATTACKS)))
     .addOption(folderOption())
-    .option(
-      '--member <id>',
-      'member that misbehaves (default: the last member; collude uses the last f members)',
-      subjectToken,
+    .addOption(
+      new RenamedOption(
+        '--node-id <id>',
+        'member that misbehaves (default: the last member; collude uses the last f members)',
+        { was: '--member <id>' },
+      ).argParser(subjectToken),
     )
     .option('--strength <share>', 'intensity of the attack: above 0, at most 1', positive(1), 1)
-    .option('--duration <seconds>', 'duration of the attack, in seconds', orDuration(1_000, positive(3_600)), 20)
+    .option(
+      '--duration <time>',
+      'duration of the attack, in seconds or with a unit',
+      orDuration(1_000, positive(3_600)),
+      20,
+    )
     .option(
       '--until-answered',
       'stop as soon as the orchestrator responds; equivocate and collude continue until their members are isolated, and slow-leader until PBFT has another leader',

@@ -6,6 +6,7 @@ import { orDuration } from '../../arguments/duration';
 import { integer, positive } from '../../arguments/options';
 import { type Session } from '../../session';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
+import { RenamedOption } from '../../arguments/renamed-option';
 
 /**
  * The default warm-up time. Until V8 has compiled the members' frequently used code, throughput is about half of its
@@ -24,8 +25,16 @@ export function registerBench(program: Command, session: Session): void {
       new Option('--scenario <name...>', 'run only these scenarios').choices(SCENARIOS.map(({ name }) => name)),
     )
     .option('--runs <n>', 'runs per scenario; medians are reported', integer(1, 100), 5)
-    .option('--duration, --duration-s <s>', 'seconds per run', orDuration(1_000, positive(3600)), 5)
-    .option('--warm-up-s <s>', 'warm-up time before the first run, in seconds', positive(600), WARM_UP_S)
+    .addOption(
+      new RenamedOption('--duration <time>', 'duration of each run', { was: '--duration-s <s>', allowsBoth: true })
+        .argParser(orDuration(1_000, positive(3600)))
+        .default(5, '5s'),
+    )
+    .addOption(
+      new RenamedOption('--warm-up <time>', 'warm-up time before the first run', { was: '--warm-up-s <s>' })
+        .argParser(orDuration(1_000, positive(600)))
+        .default(WARM_UP_S, `${WARM_UP_S}s`),
+    )
     .option(
       '--clients <n>',
       'number of clients, each with one envelope in flight (default: depends on the scenario)',

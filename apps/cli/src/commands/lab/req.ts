@@ -12,7 +12,7 @@ import { CliError, EXIT, messageOf, usageError, type ExitCode } from '@concordat
 import { type Command } from 'commander';
 import { brokerOf } from '../../discovery/broker';
 import { brokerOptions, type BrokerOptions } from '../../arguments/broker-options';
-import { integer } from '../../arguments/options';
+import { timeoutOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
 interface ReqOptions extends BrokerOptions {
@@ -28,7 +28,7 @@ export function registerReq(program: Command, session: Session): void {
     .description('Send a raw NATS request and print the reply, like `nats req`.')
     .argument('<subject>', 'NATS subject, such as bft.local.api.cluster.status')
     .argument('[json]', 'payload, sent unchanged', '')
-    .option('--timeout-ms <ms>', 'maximum time to wait for the reply, in milliseconds', integer(1, 3_600_000), 10_000)
+    .addOption(timeoutOption('maximum time to wait for the reply', 1, 3_600_000, 10_000))
     .action(
       session.action((subject: string, payload: string, options: ReqOptions) =>
         request(subject, payload, options, session),

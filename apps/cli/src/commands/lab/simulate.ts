@@ -1,11 +1,14 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { describeMessages, describeSimulation, holds, measureAll, runSimulation } from '@concordat/lab';
-import { ENGINES, type EngineName } from '@concordat/protocol';
+import { type EngineName } from '@concordat/protocol';
 import { MESSAGE_SIZES, withWriter, WORKLOADS, workloadsOf, type Clients } from '@concordat/simulator';
 import { EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { integer, positive } from '../../arguments/options';
+import { RenamedOption } from '../../arguments/renamed-option';
+import { duration } from '../../arguments/duration';
+import { engineOption } from '../../arguments/swarm-form-options';
 import { type Session } from '../../session';
 
 interface SimulateOptions extends Clients {
@@ -36,10 +39,10 @@ export function registerSimulate(program: Command, session: Session): void {
     .description(
       'Run the consensus engine in a deterministic simulator, with injected faults and Byzantine members. Each seed produces one schedule of events. Workload options, such as --tickets and --operators, can be combined: the workloads then share one replicated state in each schedule. If a rule is violated, prints a command that replays the schedule, and exits with 1.',
     )
-    .addOption(new Option('--protocol <engine>', 'consensus engine').choices(Object.keys(ENGINES)).default('pbft'))
+    .addOption(engineOption().default('pbft'))
     .option(
       '--seed <s>',
-      'first seed; without --count or --minutes, run only this seed (default: random)',
+      'first seed; without --count or --duration, run only this seed (default: random)',
       integer(0, SEED_MAX),
     )
     .option(
@@ -47,10 +50,12 @@ export function registerSimulate(program: Command, session: Session): void {
       `number of schedules to run (default: ${COUNT_DEFAULT}, or 1 with --seed)`,
       integer(1, COUNT_MAX),
     )
-    .option(
-      '--minutes <m>',
-      'run for this many minutes, or until the first violation, instead of --count',
-      positive(1440),
+    .addOption(
+      new RenamedOption(
+        '--duration <time>',
+        'run for this time, such as 10m, or until the first violation, instead of --count',
+        { was: '--minutes <m>', parse: positive(1440) },
+      ).argParser(duration(1, 86_400_000, 60_000)),
     )
     .addOption(
       new Option('--jobs <n>', 'number of schedules to run in parallel')
@@ -63,20 +68,24 @@ export function registerSimulate(program: Command, session: Session): void {
       '--messages',
       'instead of simulating faults, count the messages per decision for each engine and swarm size',
     )
-    .option('--members <n...>', `swarm sizes for --messages (default: ${MESSAGE_SIZES.join(' ')})`, sizes)
+    .addOption(
+      new RenamedOption('--nodes <n...>', `swarm sizes for --messages (default: ${MESSAGE_SIZES.join(' ')})`, {
+        was: '--members <n...>',
+      }).argParser(sizes),
+    )
     .action(session.action((options: SimulateOptions) => simulate(options, session)));
 }
 
 async function simulate(options: SimulateOptions, session: Session): Promise<ExitCode> {
   if (options.minutes !== undefined && options.count !== undefined)
-    throw usageError('pass --count or --minutes, not both.');
+    throw usageError('pass --count or --duration, not both.');
   const workloads = workloadsOf(options);
   if (options.messages === true && workloads[0] !== undefined)
     throw usageError(`pass ${workloads[0].flag} or --messages, not both.`);
   if (options.passkeys === true && workloads.length > 1)
     throw usageError('--passkeys cannot be combined with another workload: run it alone.');
   if (options.messages === true) return measure(options.members ?? MESSAGE_SIZES, session);
-  if (options.members !== undefined) throw usageError('--members requires --messages.');
+  if (options.members !== undefined) throw usageError('--nodes requires --messages.');
   const engine = options.protocol;
   const clients: Clients = withWriter(Object.fromEntries(workloads.map(({ option }) => [option, true])));
   const firstSeed = options.seed ?? randomInt(FRESH_MAX);

@@ -6,7 +6,7 @@ import { findSwarm, notLocal } from '../../discovery/find-swarm';
 import { type KnownSwarm, knownSwarms, swarmIn } from '../../discovery/known-swarms';
 import { type Part } from '../../discovery/parts';
 import { addressesInEnvironment, swarmOption } from '../../discovery/swarm-option';
-import { integer } from '../../arguments/options';
+import { timeoutOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
 interface DownOptions {
@@ -24,7 +24,7 @@ export function registerDown(program: Command, session: Session): void {
     .description("Stop a local swarm, and wait until it has stopped. The swarm's data is kept.")
     .addOption(swarmOption())
     .option('--data <dir>', "the swarm's data directory")
-    .option('--timeout-ms <ms>', 'maximum time to wait, in milliseconds', integer(1, 3_600_000), 60_000)
+    .addOption(timeoutOption('maximum time to wait', 1, 3_600_000, 60_000))
     .action(session.action((options: DownOptions, command: Command) => down(options, command, session)));
 }
 

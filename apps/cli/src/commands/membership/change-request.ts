@@ -12,6 +12,7 @@ import {
 import { InvalidArgumentError, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { integer } from '../../arguments/options';
+import { timeoutOption } from '../../arguments/renamed-option';
 import { approveChange, expiryOption, printApplied } from '../../changes/approve-change';
 import { offlineOption } from '../../state/connection';
 import { serverOption, type ServerOptions, type Session } from '../../session';
@@ -33,9 +34,9 @@ export const changeRequestOptions = (command: Command): Command =>
       several,
       [],
     )
-    .addOption(genesisOption("the swarm's genesis file; the signatures are valid only for this swarm"))
+    .addOption(genesisOption())
     .option('--no-wait', 'return when the change is decided, without waiting for its epoch to begin')
-    .option('--timeout-ms <ms>', 'maximum time to wait, in milliseconds', integer(1_000, 60_000), TIMEOUT_MS)
+    .addOption(timeoutOption('maximum time to wait', 1_000, 60_000, TIMEOUT_MS))
     .option(
       '--nonce-above <nonce>',
       'use a nonce above this value; needed if an earlier change was signed with a clock that was ahead',

@@ -49,7 +49,7 @@ export function registerProveKey(program: Command, session: Session): void {
     .requiredOption('--key <file>', 'the new private key file')
     .requiredOption('--node-id <id>', 'id of the member', subjectToken)
     .requiredOption('--out <file>', 'file to write the proof to')
-    .addOption(genesisOption("the swarm's genesis file; the proof is valid only for this swarm"))
+    .addOption(genesisOption())
     .action(
       session.action(({ key, nodeId, genesis: genesisFile, out }: ProveOptions) => {
         const genesis = readGenesisFile(genesisFile);

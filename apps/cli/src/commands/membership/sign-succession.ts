@@ -62,7 +62,6 @@ interface SucceedOptions extends KnownEpochOptions {
 export function registerSignSuccession(program: Command, session: Session): void {
   program
     .command('sign-succession')
-    .alias('succeed')
     .description(
       "Sign that a new swarm continues a swarm that has permanently lost its quorum. The old swarm's operators run this command in turn on the same file, each with their own key. It exits with 6 until their number reaches the threshold.",
     )

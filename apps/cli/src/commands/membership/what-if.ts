@@ -53,7 +53,7 @@ export function registerWhatIf(program: Command, session: Session): void {
       .command(name)
       .description(description)
       .requiredOption('--node-id <id>', 'id of the member', subjectToken)
-      .addOption(genesisOption('trusted genesis file'))
+      .addOption(genesisOption())
       .addOption(maxEpochAgeOption())
       .addOption(serverOption());
   const action = (operationOf: (options: WhatIfOptions, table: EpochTable) => object) =>

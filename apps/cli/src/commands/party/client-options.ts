@@ -5,6 +5,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { duration } from '../../arguments/duration';
 import { httpUrl, integer, subjectToken } from '../../arguments/options';
 import { size } from '../../arguments/size';
+import { timeoutOption } from '../../arguments/renamed-option';
 import { acceptContext } from '../../discovery/context-option';
 import { swarmOption } from '../../discovery/swarm-option';
 
@@ -54,7 +55,7 @@ export const sponsorOptions = (command: Command): Command =>
       'address at which the client reaches a provisioned member, if it is not the default; repeatable',
       memberUrls,
     )
-    .option('--timeout-ms <ms>', 'maximum time to wait for a quorum, in milliseconds', integer(100, 600_000), 10_000);
+    .addOption(timeoutOption('maximum time to wait for a quorum', 100, 600_000, 10_000));
 
 /** Adds the options of TermOptions. */
 export const termOptions = (command: Command): Command =>

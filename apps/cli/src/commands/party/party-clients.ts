@@ -43,10 +43,10 @@ interface ClientOptions extends SponsorOptions, TermOptions {
 type RequestOptions = Readonly<Record<'genesis' | 'key', string>>;
 type Action = (client: NamedClient, options: ClientOptions, output: Output) => Promise<Report>;
 
-/** Registers the `concordat party` commands with which a member manages its own clients. */
-export function registerClients(party: Command, session: Session): void {
-  const command = (name: string, action: Action, description: string): Command =>
-    sponsorOptions(party.command(name).description(description))
+const commandsBelow =
+  (parent: Command, session: Session) =>
+  (name: string, action: Action, description: string): Command =>
+    sponsorOptions(parent.command(name).description(description))
       .argument('<name>', "name of the client, or MEMBER/NAME in one organisation's swarm (default: the first member)")
       .action(
         session.action((text: string, options: ClientOptions, parsed: Command) =>
@@ -54,6 +54,9 @@ export function registerClients(party: Command, session: Session): void {
         ),
       );
 
+/** Registers the `concordat client` commands with which a member admits and changes its own clients. */
+export function registerClients(parent: Command, session: Session): void {
+  const command = commandsBelow(parent, session);
   termOptions(
     command(
       'grant',
@@ -66,7 +69,7 @@ export function registerClients(party: Command, session: Session): void {
     .addOption(
       new Option('--request <file>', 'output of `concordat party request`, in place of a key').conflicts('key'),
     );
-  party
+  parent
     .command('request')
     .description(
       'As a client, print a signed request for the option --request of `concordat party grant` or `replace-key`. It contains no secret.',
@@ -89,6 +92,11 @@ export function registerClients(party: Command, session: Session): void {
   )
     .option('--out <dir>', "the client's directory, or a new one to copy over it (default: its name)")
     .option('--key <file>', 'for a client that has only a token: its signing key, to admit in place of a new key');
+}
+
+/** Registers `concordat party revoke` and `free`, which need only the authority of the client's own member. */
+export function registerRevocations(party: Command, session: Session): void {
+  const command = commandsBelow(party, session);
   command(
     'revoke',
     revoke,

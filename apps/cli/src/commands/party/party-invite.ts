@@ -29,8 +29,8 @@ function pageOrigin(text: string): string {
 }
 
 /** Registers `concordat party invite`. */
-export function registerInvite(party: Command, session: Session): void {
-  sponsorOptions(party.command('invite'))
+export function registerInvite(parent: Command, session: Session): void {
+  sponsorOptions(parent.command('invite'))
     .description(
       'Print a link and a QR code with which one person creates a passkey for approving tickets. If the name has a key, the passkey is named NAME-2. Needs a quorum.',
     )

@@ -14,9 +14,9 @@ interface PersonReport extends Report {
 }
 
 /** Registers `concordat party uninvite` and `remove-person`. */
-export function registerPeople(party: Command, session: Session): void {
+export function registerPeople(parent: Command, session: Session): void {
   const command = (name: string, action: typeof remove, description: string): Command =>
-    sponsorOptions(party.command(name).description(description))
+    sponsorOptions(parent.command(name).description(description))
       .argument('<name>', 'name of the person, as you gave it to `concordat party invite`')
       .action(
         session.action((text: string, _options: SponsorOptions, parsed: Command) =>

@@ -34,8 +34,8 @@ interface ReplaceOptions extends SponsorOptions {
 }
 
 /** Registers `concordat party replace-key`. */
-export function registerReplaceKey(party: Command, session: Session): void {
-  sponsorOptions(party.command('replace-key'))
+export function registerReplaceKey(parent: Command, session: Session): void {
+  sponsorOptions(parent.command('replace-key'))
     .description(
       "Write a new key and directory for a client, and approve the change that gives it the client's rights, tickets and data. That change revokes the old key, and admits a revoked client again. Exits with 6 until enough operators have run `concordat change approve`. A repeated command keeps the new key.",
     )

@@ -2,11 +2,8 @@ import { type Command } from 'commander';
 import { type Session } from '../../session';
 import { registerAccess } from './party-access';
 import { registerChanges } from './party-changes';
-import { registerClients } from './party-clients';
+import { registerRevocations } from './party-clients';
 import { registerFounding } from './party-founding';
-import { registerInvite } from './party-invite';
-import { registerPeople } from './party-people';
-import { registerReplaceKey } from './party-replace-key';
 
 /** Registers `concordat party` and its subcommands. */
 export function registerParty(program: Command, session: Session): void {
@@ -17,9 +14,6 @@ export function registerParty(program: Command, session: Session): void {
     );
   registerFounding(party, session);
   registerAccess(party, session);
-  registerClients(party, session);
-  registerReplaceKey(party, session);
-  registerInvite(party, session);
-  registerPeople(party, session);
+  registerRevocations(party, session);
   registerChanges(party, session);
 }

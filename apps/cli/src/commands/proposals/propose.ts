@@ -2,7 +2,8 @@ import { ANSWER_MS, TIMEOUT_MS } from '@concordat/api';
 import { CLIENT_CATEGORIES, PRIORITIES, type Priority } from '@concordat/protocol';
 import { EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
-import { integer, jsonOrText, subjectToken } from '../../arguments/options';
+import { jsonOrText, subjectToken } from '../../arguments/options';
+import { timeoutOption } from '../../arguments/renamed-option';
 import { NoMemberError } from '../../contexts/member-failover';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
@@ -18,18 +19,20 @@ interface ProposeOptions extends ServerOptions {
   readonly unanimous?: boolean;
 }
 
-/**
- * Registers `concordat propose VALUE` and `concordat decide VALUE`, which is `propose --wait`. They exit with 0 if the
- * proposal was accepted or, if they wait, decided.
- */
-export function registerPropose(program: Command, session: Session): void {
-  const waitOption = (): Option => new Option('--wait', 'wait until the proposal is decided, like `concordat decide`');
-  proposalOptions(program.command('propose'))
+const waitOption = (): Option => new Option('--wait', 'wait until the proposal is decided, like `concordat decide`');
+
+/** Registers `concordat proposal submit`. It exits with 0 if the proposal was accepted or, if it waits, decided. */
+export function registerSubmit(proposal: Command, session: Session): void {
+  proposalOptions(proposal.command('submit'))
     .description(
       'Submit a value for the members to order, and print its proposal id. Without --wait, the command does not wait for the decision.',
     )
     .addOption(waitOption())
     .action(session.action((value: string, options: ProposeOptions) => propose(value, options, session)));
+}
+
+/** Registers `concordat decide`, which is `proposal submit --wait`. */
+export function registerDecide(program: Command, session: Session): void {
   proposalOptions(program.command('decide'))
     .description(
       'Submit a value, and wait until the members have decided its position in the log. Exits with 0 if the value was decided. This is the same as `concordat propose --wait`.',
@@ -47,10 +50,12 @@ const proposalOptions = (command: Command): Command =>
     .addOption(new Option('--category <category>', 'category of the proposal').choices(CLIENT_CATEGORIES))
     .addOption(new Option('--priority <priority>', 'priority of the proposal').choices(PRIORITIES))
     .option('--proposer <id>', 'name to record as the proposer', subjectToken)
-    .option(
-      '--timeout-ms <ms>',
-      'let the proposal expire unless it is ordered within this many milliseconds',
-      integer(TIMEOUT_MS.min, TIMEOUT_MS.max),
+    .addOption(
+      timeoutOption(
+        'let the proposal expire unless it is ordered within this time, such as 10s',
+        TIMEOUT_MS.min,
+        TIMEOUT_MS.max,
+      ),
     )
     .option('--unanimous', 'require approval by every member, and wait for the result')
     .option('--cert <file>', 'wait for the decision, and write its certificate to this file')

@@ -25,11 +25,8 @@ interface FreeOptions extends StateOptions {
   readonly after?: string;
 }
 
-/** Registers `concordat client`. A party admits and revokes its own clients with `concordat party`. */
-export function registerClient(program: Command, session: Session): void {
-  const client = program
-    .command('client')
-    .description('Show the clients that the parties have admitted, and remove one as an operator.');
+/** Registers the `concordat client` commands that apply to the clients of any party. */
+export function registerClient(client: Command, session: Session): void {
   stateOptions(
     client.command('list').option('--party <party>', 'list only the clients of the member with this node id'),
   )

@@ -24,8 +24,8 @@ const limitOf =
     text === 'default' ? text : (name === 'bytes' ? size : count)(text);
 
 /** Registers `concordat state quota`, `close` and `open`. */
-export function registerStateAccess(state: Command, session: Session): void {
-  const quota = state
+export function registerStateAccess(client: Command, session: Session): void {
+  const quota = client
     .command('quota')
     .description("Show each party's share of the shared state, or change a share. A change requires an operator's key.")
     .argument('[party]', "node id of the party's member")
@@ -46,12 +46,12 @@ export function registerStateAccess(state: Command, session: Session): void {
       (await loadAccess()).quota(party, options, session),
     ),
   );
-  operatorOptions(state.command('close').option('--dry-run', 'only list those keys'))
+  operatorOptions(client.command('close').option('--dry-run', 'only list those keys'))
     .description(
       "Refuse all keys that no party admitted, and list those that policies, namespaces and applications name. Requires an operator's key.",
     )
     .action(session.action(async (options: Access.CloseOptions) => (await loadAccess()).close(options, session)));
-  operatorOptions(state.command('open'))
+  operatorOptions(client.command('open'))
     .description("Accept keys that no party admitted. Revoked keys stay refused. Requires an operator's key.")
     .action(
       session.action(async (options: OfflineOptions) =>

@@ -6,6 +6,7 @@ import { type Command, Option } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { integer, repeated } from '../../arguments/options';
 import { size } from '../../arguments/size';
+import { TIMEOUT_MS } from '../../arguments/connection-options';
 import { type Session } from '../../session';
 import { clientKeyFile, type KeyOptions, readKeyFor } from '../../state/client-key';
 import {
@@ -14,7 +15,6 @@ import {
   operatorOptions,
   stateOptions,
   type StateOptions,
-  TIMEOUT_MS,
   withSwarm,
   withWrite,
 } from '../../state/connection';
@@ -55,7 +55,7 @@ export function registerStateAdmin(state: Command, session: Session): void {
       'Print the client id of your signing key. Only this client may write stored keys that start with `~<id>/`.',
     )
     .option('--name', 'print the name under which a party admitted the key; needs a running swarm')
-    .addOption(genesisOption('genesis file of the swarm'))
+    .addOption(genesisOption())
     .action(session.action((options: IdOptions) => printId(options, session)));
   stateOptions(offlineOption(state.command('revoke')))
     .description(

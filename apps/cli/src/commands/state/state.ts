@@ -1,6 +1,5 @@
 import { type Command } from 'commander';
 import { type Session } from '../../session';
-import { registerStateAccess } from './state-access';
 import { registerStateAdmin } from './state-admin';
 import { registerStateReads } from './state-reads';
 import { registerStateTransfer } from './state-transfer';
@@ -18,7 +17,6 @@ export function registerState(program: Command, session: Session): void {
     registerStateTransfer,
     registerStateViews,
     registerStateAdmin,
-    registerStateAccess,
   ])
     register(state, session);
 }

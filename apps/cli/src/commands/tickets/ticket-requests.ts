@@ -40,9 +40,9 @@ export function registerTicketRequests(ticket: Command, session: Session): void 
     .description(
       'Print the client id of your signing key. Policies identify you by this id. Works without a running swarm; `concordat state id --name` prints your name.',
     )
-    .addOption(genesisOption('genesis file of the swarm'))
+    .addOption(genesisOption())
     .action(session.action((options: KeyOptions) => whoami(options, session)));
-  const asking = askOptions(ticket.command('request').alias('ask'))
+  const asking = askOptions(ticket.command('request'))
     .description(
       'Request approval for one action, and print the id of its ticket. The command does not wait for the votes.',
     )
