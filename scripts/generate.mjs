@@ -1,23 +1,30 @@
 import { bundled } from './bundled.mjs';
 import { formattedMarkdown, keepWritten, withParts } from './generated-files.mjs';
+import { readJson } from './packages/manifest.mjs';
 import { versionedFiles } from './packages/versioned-files.mjs';
 import { settingsParts } from './settings-parts.mjs';
 
 // `npm run generate` writes the generated files:
 //
 // - the clients' routes and the API reference, from the table of operations
-// - the tables of settings, and the command reference
+// - the tables of settings and error codes, and the command reference
 // - the version and image registry, in files that cannot read package.json
 //
 // The npm script then runs observability/generate.mjs and k8s/copy-observability.mjs.
 
 const COMMAND = 'npm run generate';
 const SETTINGS = 'docs/operating/settings.md';
+const ERRORS = 'docs/errors.md';
 const COMMANDS = 'docs/commands.md';
 const { GENERATED } = await bundled('libs/platform/api', 'src/reference/generated.ts');
 for (const [path, content] of Object.entries(GENERATED))
   keepWritten(path, typeof content === 'string' ? content : await withParts(path, content), COMMAND);
 keepWritten(SETTINGS, await withParts(SETTINGS, await settingsParts()), COMMAND);
+for (const [part, codes] of Object.entries(readJson('libs/sdk/tooling/src/error-codes.json'))) {
+  const rows = Object.entries(codes).map(([code, text]) => `| \`${code}\` | ${text} |`);
+  const table = ['| Code | Meaning, and what to do |', '| --- | --- |', ...rows].join('\n');
+  keepWritten(ERRORS, await withParts(ERRORS, { [part]: table }), COMMAND);
+}
 // The command reference comes from the definitions that `concordat --help` also uses.
 const { commandReference } = await bundled('apps/cli', 'src/help/reference.ts');
 keepWritten(COMMANDS, await formattedMarkdown(COMMANDS, await commandReference()), COMMAND);

@@ -18,6 +18,7 @@ import {
   OPERATOR_KEY,
   readGenesisFile,
   type ExitCode,
+  type DocumentedCode,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import type { brokerOf } from '../discovery/broker';
@@ -107,7 +108,7 @@ export const pendingError = (progress: string, id: string): CliError =>
 /** Converts an error of the client library to a CliError with the matching exit code. */
 export function toCliError(thrown: unknown): unknown {
   const details = thrown instanceof StateError ? appErrorDetails(thrown) : undefined;
-  const cliError = (exitCode: ExitCode, code: string, message: string): CliError =>
+  const cliError = (exitCode: ExitCode, code: DocumentedCode, message: string): CliError =>
     new CliError(exitCode, code, cellText(message).replace(/\.?$/, '.'), { cause: thrown, details });
   if (thrown instanceof StateError && thrown.progress !== undefined)
     return pendingError(thrown.message, thrown.progress.id);
@@ -118,7 +119,8 @@ export function toCliError(thrown: unknown): unknown {
       `${thrown.message}: select an admitted key or an operator's key, with --key or ${KEY_SETTING}`,
     );
   if (thrown instanceof StateError) return cliError(EXIT_OF[thrown.code] ?? EXIT.no, thrown.code, thrown.message);
-  if (thrown instanceof RefusedRequest) return cliError(exitCodeOfStatus(thrown.status), thrown.code, thrown.reason);
+  if (thrown instanceof RefusedRequest)
+    return cliError(exitCodeOfStatus(thrown.status), thrown.code as DocumentedCode, thrown.reason);
   if (thrown instanceof KeyFileError) return cliError(EXIT.usage, 'USAGE', thrown.message);
   if (thrown instanceof UnprovenError) return cliError(EXIT.no, 'UNPROVEN', thrown.message);
   if (thrown instanceof UnknownOutcomeError) return cliError(EXIT.unreachable, thrown.code, thrown.message);

@@ -188,7 +188,8 @@ export class Run {
       const names = await namesIn(this.parts.swarm, ticket.votes, this.parts.output);
       const against = ticket.votes.filter(({ approve }) => !approve).map((vote) => `; ${voteText(vote, names)}`);
       const advice = isOverBudget(ticket) ? '; repeat the command when the budget has room' : again;
-      throw new CliError(EXIT.noLeave, ticket.state.toUpperCase(), `${stateText(ticket)}${against.join('')}${advice}.`);
+      const code = ticket.state.toUpperCase() as Uppercase<Exclude<Ticket['state'], 'asked' | 'granted' | 'started'>>;
+      throw new CliError(EXIT.noLeave, code, `${stateText(ticket)}${against.join('')}${advice}.`);
     }
     this.print('repeated', ticket, `${stateText(ticket)}; the command is not run again${again}`);
     return exitCode;

@@ -1,6 +1,6 @@
 import { type Ticket } from '@concordat/client';
 import { canonicalArguments, isFinal } from '@concordat/shared-state';
-import { CliError, EXIT } from '@concordat/tooling';
+import { CliError, EXIT, type DocumentedCode } from '@concordat/tooling';
 import { digestOf } from './user-input';
 
 /** The data that an approver received from the requester outside the swarm. */
@@ -10,7 +10,7 @@ export interface Shown {
   readonly digest?: string | undefined;
 }
 
-const refusal = (code: string, message: string): CliError =>
+const refusal = (code: DocumentedCode, message: string): CliError =>
   new CliError(EXIT.no, code, `${message} No vote was cast.`);
 
 /**

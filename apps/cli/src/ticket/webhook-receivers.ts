@@ -1,5 +1,5 @@
 import { STATUS_CODES } from 'node:http';
-import { CliError, EXIT } from '@concordat/tooling';
+import { CliError, EXIT, type DocumentedCode } from '@concordat/tooling';
 import { type Failure, PROXY_UNAUTHORIZED } from './webhook-request';
 
 /** The limits of one kind of receiver, and the meaning of its responses. */
@@ -44,7 +44,7 @@ export function backoffMs({ intervalMs }: Receiver, { status, requestedMs = 0 }:
 
 /** Throws a CliError if a retry cannot succeed. */
 export function throwIfFinal({ finalStatuses }: Receiver, { status = 0 }: Failure): void {
-  const fail = (code: string, server: string, advice: string): never => {
+  const fail = (code: DocumentedCode, server: string, advice: string): never => {
     const response = `${status} ${STATUS_CODES[status] ?? ''}`;
     throw new CliError(
       EXIT.no,

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { CliError, EXIT } from '@concordat/tooling';
+import { CliError, EXIT, type DocumentedCode } from '@concordat/tooling';
 import { addressesOf, type Broker } from './broker/broker';
 import { CLIENT_CHANGES } from './folder/client-files';
 import { operatorSetting, memberPathsIn, type MemberPaths, type SwarmState } from './folder/state-folder';
@@ -227,7 +227,7 @@ export class LocalSwarm {
     return lines.length === 0 ? '' : `the end of ${logFile}:\n${lines.join('\n')}`;
   }
 
-  private startError(code: string, nodeId: string, what: string): CliError {
+  private startError(code: DocumentedCode, nodeId: string, what: string): CliError {
     const logged = this.lastLinesOf(nodeId);
     return new CliError(EXIT.no, code, logged === '' ? what : `${what}\n${logged}`);
   }

@@ -1,3 +1,10 @@
+import type { ErrorCode } from '@concordat/api';
+import type CODES from './error-codes.json';
+
+/** The codes that docs/errors.md lists for one part of the product, with those that this part passes on. */
+export type DocumentedCode<Part extends keyof typeof CODES = 'command'> =
+  keyof (typeof CODES)[Part] | keyof typeof CODES.clients | ErrorCode | `${'HTTP' | 'SERVICE_ERROR'}_${number}`;
+
 /** The exit codes of the CLI. Scripts depend on these values. */
 export const EXIT = {
   /** The command succeeded, the request was decided, or the verified item is valid. */
@@ -54,7 +61,7 @@ export class CliError extends Error {
 
   constructor(
     readonly exitCode: ExitCode,
-    readonly code: string,
+    readonly code: DocumentedCode,
     message: string,
     options?: CliErrorOptions,
   ) {

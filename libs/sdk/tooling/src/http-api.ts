@@ -13,7 +13,7 @@ import { NotSentError, parseResponse, RefusedRequest } from '@concordat/client';
 import { errorIn, httpExchange, isInDoubt, isSuccess, isWrite, quickFetch } from '@concordat/client/internal';
 import type { z } from 'zod';
 import { commandLine } from './command-line';
-import { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError } from './errors';
+import { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError, type DocumentedCode } from './errors';
 
 const RENEWAL_ADVICE = "renew the certificate in the server's HTTP_TLS_CERT_FILE, or that of its authority";
 
@@ -99,7 +99,8 @@ export class HttpApi {
     const { code, message } = refusalIn(status, text);
     const cause = new RefusedRequest(status, code, message);
     if (isWrite(route) && isInDoubt(cause)) throw unknownOutcome(`${this.server}: ${code && `${code}: `}${message}`);
-    throw new CliError(exitCodeOfStatus(status), code || `HTTP_${status}`, `${this.server}: ${message}`, { cause });
+    const passedOn = (code || `HTTP_${status}`) as DocumentedCode;
+    throw new CliError(exitCodeOfStatus(status), passedOn, `${this.server}: ${message}`, { cause });
   }
 
   /** Submits a proposal, waits for the decision, and returns the proposal's status. */

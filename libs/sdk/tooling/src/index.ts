@@ -30,6 +30,7 @@ export {
   messageOf,
   systemCode,
   usageError,
+  type DocumentedCode,
   type ExitCode,
 } from './errors';
 export { createGenesis, genesisText, readGenesisFile, UNNAMED_GENESIS, writeGenesisFile } from './genesis-file';

@@ -78,7 +78,8 @@ function explained(thrown: unknown): CliError {
   if (thrown instanceof BusConnectError)
     return new CliError(EXIT.unreachable, 'UNREACHABLE', message, { cause: thrown });
   if (thrown instanceof BusRequestError) {
-    return new CliError(EXIT.unreachable, thrown.code.toUpperCase(), message, { cause: thrown });
+    const code = thrown.code.toUpperCase() as Uppercase<typeof thrown.code>;
+    return new CliError(EXIT.unreachable, code, message, { cause: thrown });
   }
   if (thrown instanceof InvalidSubjectError || thrown instanceof PayloadTooLargeError)
     return usageError(message, { cause: thrown });

@@ -101,7 +101,8 @@ export async function decideFirst<Asked extends { readonly url: string }>(
   if (decided !== undefined) return decided;
   const last = lastFailure === undefined ? '' : ` The last attempt failed: ${messageOf(lastFailure)}`;
   const message = `the members have not decided a test proposal, and ${wait.stallText}.${last}\n${dataIsUnchanged(folder)} ${STALL_ADVICE}`;
-  const { exitCode, code } = lastFailure instanceof CliError ? lastFailure : { exitCode: EXIT.no, code: 'NOT_DECIDED' };
+  const { exitCode, code } =
+    lastFailure instanceof CliError ? lastFailure : { exitCode: EXIT.no, code: 'NOT_DECIDED' as const };
   throw new CliError(exitCode, code, message, { cause: lastFailure });
 }
 

@@ -83,6 +83,7 @@ export const GENERATED: Readonly<Record<string, string | Readonly<Record<string,
   'clients/python/concordat_client/state/failure_catalogue.py': {
     catalogue: ['FAILURE_MESSAGES = {', ...pythonCatalogue, '}'].join('\n'),
   },
-  'docs/api.md': { calls: callTables(), errors: errorTable() },
+  'docs/api.md': { calls: callTables() },
+  'docs/errors.md': { api: errorTable() },
   'docs/specification/interfaces.md': { calls: specified.map(fieldsOf).join('\n\n') },
 };

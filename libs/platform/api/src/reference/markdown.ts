@@ -95,6 +95,6 @@ export function callTables(operations = ALL_OPERATIONS): string {
 /** Renders the Markdown table of all error codes. */
 export const errorTable = (): string =>
   table(
-    ['status', 'code', 'meaning'],
+    ['Status', 'Code', 'Meaning'],
     Object.entries(ERRORS).map(([name, [status, meaning]]) => [String(status), code(name), meaning]),
   );

@@ -1,5 +1,5 @@
 import { RefusedRequest, StateError, type StateErrorCode, type SwarmClient, SwarmError } from '@concordat/client';
-import { CliError, messageOf } from '@concordat/tooling';
+import { CliError, messageOf, type DocumentedCode } from '@concordat/tooling';
 import { z } from 'zod';
 import { type Answer } from './answer';
 import { fittingPart } from './answer-size';
@@ -40,7 +40,7 @@ export class ToolError extends Error {
   override readonly name = 'ToolError';
 
   constructor(
-    readonly code: string,
+    readonly code: DocumentedCode<'mcp'>,
     message: string,
     readonly next: string,
     readonly details: Answer = {},
