@@ -96,7 +96,7 @@ function dailyUse(deployment: Deployment): void {
     expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
     expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
     await until('the replacement in the audit log', async () =>
-      (await deployment.operator('log tail --limit 100')).includes(`replace the key of ${payer} by the key`),
+      (await deployment.operator('audit log tail --limit 100')).includes(`replace the key of ${payer} by the key`),
     );
   });
 
@@ -120,7 +120,7 @@ function dailyUse(deployment: Deployment): void {
     expect(await healthyMembers(deployment)).toHaveLength(4);
     expect((await json('status'))['epoch']).toBeGreaterThan(before);
     expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
-    await deployment.operator('party grant visitor --role restricted');
+    await deployment.operator('client grant visitor --role restricted');
     await deployment.operator('party revoke visitor');
     expect(await deployment.operator(`client show ${member}/visitor`)).toContain('revoked');
   });
@@ -128,7 +128,7 @@ function dailyUse(deployment: Deployment): void {
   it('repeats a call over NATS, whose caller has other idempotency keys than the agent', async () => {
     const call = JSON.stringify({ app: 'counter', function: 'add', input: { by: 3 }, idempotency_key: 'order-1' });
     for (let count = 0; count < 2; count++)
-      expect(await json(`req bft.${deployment.swarm}.api.state.app-call.${member} '${call}'`)).toMatchObject({
+      expect(await json(`lab req bft.${deployment.swarm}.api.state.app-call.${member} '${call}'`)).toMatchObject({
         output: 5,
       });
   });
@@ -149,40 +149,44 @@ function dailyUse(deployment: Deployment): void {
     expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });
     expect(await runAgent(deployment, total)).toEqual({ result: 5 });
     await until('the rollback in the audit log', async () =>
-      /roll the application counter back|"op":"rollback_app"/.test(await deployment.operator('log tail --limit 100')),
+      /roll the application counter back|"op":"rollback_app"/.test(
+        await deployment.operator('audit log tail --limit 100'),
+      ),
     );
   });
 
   it('removes the approver, whose passkey then cannot sign in', async () => {
-    expect(await deployment.operator('party remove-person alice')).toContain(`${member}/alice`);
+    expect(await deployment.operator('client remove-person alice')).toContain(`${member}/alice`);
     expect(await deployment.operator(`client show ${member}/alice`)).toContain('revoked');
     await phone.signInAt(`${origin}/approve`);
     await phone.sees('This passkey no longer works');
     await phone.page.goto('about:blank');
     await until('the revocation in the audit log', async () =>
-      (await deployment.operator('log tail --limit 100')).includes(`revoke_client ${member}/alice by ${member}`),
+      (await deployment.operator('audit log tail --limit 100')).includes(`revoke_client ${member}/alice by ${member}`),
     );
   });
 
   it('lists who approved the payment, with a proof that verifies offline', async () => {
     const votes = [{ approve: true, approver: { name: `${member}/alice` } }];
     const payment = { key: 'invoice-17', state: 'done', cost: 129900, requester: { name: payer }, votes };
-    expect(await json('log tickets --approver alice --export tickets.jsonl')).toMatchObject({ tickets: [payment] });
-    expect(await json('log verify tickets.jsonl')).toMatchObject({ holds: true, count: 1, unsigned: 0 });
+    expect(await json('audit log tickets --approver alice --export tickets.jsonl')).toMatchObject({
+      tickets: [payment],
+    });
+    expect(await json('audit log verify tickets.jsonl')).toMatchObject({ holds: true, count: 1, unsigned: 0 });
   });
 
   it('verifies the audit log, whose export has the payment', async () => {
     await until('a witnessed log with the payment', async () => {
-      await deployment.operator('log export log.json');
+      await deployment.operator('audit log export log.json');
       await terminal.run(`grep -q '"cost":129900,.*"state":"done"' ${files}/log.json`);
-      return Number((await json(`log verify ${deployment.witnesses}`))['witnessed']) > 0;
+      return Number((await json(`audit log verify ${deployment.witnesses}`))['witnessed']) > 0;
     });
-    expect(await json('log verify log.json')).toMatchObject({ holds: true });
+    expect(await json('audit log verify log.json')).toMatchObject({ holds: true });
   });
 
   it("saves a backup on the operator's machine", async () => {
-    await deployment.operator('snapshot save swarm.snapshot');
-    await deployment.operator('epochs --out epochs.json');
+    await deployment.operator('operator snapshot save swarm.snapshot');
+    await deployment.operator('audit epochs --out epochs.json');
     expect(statSync(terminal.file(`${files}/swarm.snapshot`)).size).toBeGreaterThan(0);
   });
 }

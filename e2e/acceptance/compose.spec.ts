@@ -34,7 +34,7 @@ acceptNewSwarm(compose, () => {
     const leader = (await healthyMembers(compose)).find((member) => member.is_leader)!.node_id;
     await underLoad(compose, async () => {
       await terminal.run(`docker compose kill nats-1 ${leader}`);
-      await compose.operator('state put outage survived --timeout-ms 60000');
+      await compose.operator('state put outage survived --timeout 60s');
       await terminal.run('docker compose up --wait');
       const query = `node '${join(__dirname, 'programs/dashboards.mjs')}' http://127.0.0.1:9090`;
       const hasData = async (): Promise<boolean> => {

@@ -54,7 +54,9 @@ it("serves a pod with the client's Secret over NATS, with this release's permiss
     .replace(/( +)image: .*/, `$1image: concordat/cli:${VERSION}\n$1command: [sleep, infinity]`);
   terminal.write('payer.yaml', manifest);
   await terminal.run(guide('Admit an agent').split('\n').at(-1)!);
-  const response = await terminal.run(`${helm.inAgent} node /concordat/app/main.cjs req bft.main.api.state.apps {}`);
+  const response = await terminal.run(
+    `${helm.inAgent} node /concordat/app/main.cjs lab req bft.main.api.state.apps {}`,
+  );
   expect(JSON.parse(response)).toMatchObject({ apps: [] });
   await helm.kubectl('delete -f payer.yaml');
 });

@@ -53,7 +53,7 @@ async function workUntil(lastWeek: number): Promise<void> {
 
 /** Enrols a device, and returns its name and code as operators type them. */
 async function enrol(person: string, device = person): Promise<string> {
-  const link = /\S+#invite=\S+/.exec(await swarm.operator(`party invite ${person} --url ${page.origin}`))![0];
+  const link = /\S+#invite=\S+/.exec(await swarm.operator(`client invite ${person} --url ${page.origin}`))![0];
   const phone = (phones[device] = await Phone.create(browser));
   await phone.open(link);
   await phone.tap('Create passkey');
@@ -86,7 +86,7 @@ afterAll(() => Promise.all([browser.close(), page.stop()]));
 it('Alice and Bob approve a payment on the first day', async () => {
   page = await servePage(swarm.alpha);
   browser = await startBrowser(trustingFlags(swarm.alpha));
-  await swarm.operator('party grant payer --role restricted');
+  await swarm.operator('client grant payer --role restricted');
   let people = '--requester alpha/payer --executor alpha/payer';
   for (const person of ['alice', 'bob', 'carol']) people += ` --approver ${await enrol(person)}`;
   await swarm.change(`ticket policy set pay ${people} --cost-from /cents --up-to 5000=0 --rule 2 --shrink-early`);
@@ -105,7 +105,7 @@ it('Alice loses her phone in week 3, and approves with a new one', async () => {
 it('Bob leaves in week 6, with both of his devices', async () => {
   await swarm.change(`ticket policy update pay --add-key alpha/bob=${await enrol('bob', 'bob-2')}`);
   await workUntil(6);
-  await swarm.operator('party remove-person bob');
+  await swarm.operator('client remove-person bob');
   for (const device of ['bob', 'bob-2'])
     expect(await swarm.operator(`client show alpha/${device}`)).toContain('revoked');
   await swarm.change('ticket policy update pay --remove-approver alpha/bob');
@@ -113,7 +113,7 @@ it('Bob leaves in week 6, with both of his devices', async () => {
 
 it("the agent's key is replaced in week 9, and it works until the end of the quarter", async () => {
   await workUntil(9);
-  await swarm.change('party replace-key payer');
+  await swarm.change('client replace-key payer');
   await terminal.run('mv alpha/payer alpha/old-payer', 'mv alpha/payer-new alpha/payer');
   await workUntil(WEEKS);
   await payApprovedBy(3, 'alice-2', 'carol');
@@ -125,22 +125,30 @@ it('opening a ticket transfers at most 50 kB, also at the end of the quarter', (
 });
 
 it('the audit log has every payment with its receipt, and no gap', async () => {
-  await until('the last payment in the log', async () => (await json('log tickets --once invoice-3'))['count'] === 1);
-  await swarm.operator('log tickets --agent payer --export all.jsonl --csv > all.csv');
-  expect(await json('log verify all.jsonl')).toMatchObject({ count: SMALL_PAYMENTS + 3, unsigned: 0, gaps: [] });
-  expect(await json('log tickets --approver alice')).toMatchObject({ count: 3 });
+  await until(
+    'the last payment in the log',
+    async () => (await json('audit log tickets --once invoice-3'))['count'] === 1,
+  );
+  await swarm.operator('audit log tickets --agent payer --export all.jsonl --csv > all.csv');
+  expect(await json('audit log verify all.jsonl')).toMatchObject({ count: SMALL_PAYMENTS + 3, unsigned: 0, gaps: [] });
+  expect(await json('audit log tickets --approver alice')).toMatchObject({ count: 3 });
 });
 
 it('one command names the approvers of the first payment, which is in the archive', async () => {
-  await until('a pruned log', async () => Number((await json('log verify'))['archived']) > SMALL_PAYMENTS / 2, 300_000);
-  expect(await swarm.operator(`log tickets --until ${firstDay} --once invoice-1 --export first.jsonl`)).toMatch(
+  await until(
+    'a pruned log',
+    async () => Number((await json('audit log verify'))['archived']) > SMALL_PAYMENTS / 2,
+    300_000,
+  );
+  expect(await swarm.operator(`audit log tickets --until ${firstDay} --once invoice-1 --export first.jsonl`)).toMatch(
     /invoice-1 .* 129900 .* alpha\/payer .* alpha\/alice, alpha\/bob /,
   );
 });
 
 it('a changed digit in the export is detected while the swarm is stopped', async () => {
   await swarm.remove();
-  const verify = (file: string) => terminal.start(`concordat log verify ${file} --genesis alpha/genesis.json`).ended;
+  const verify = (file: string) =>
+    terminal.start(`concordat audit log verify ${file} --genesis alpha/genesis.json`).ended;
   await terminal.run(String.raw`sed 's/cents\\":129900/cents\\":129901/' alpha/first.jsonl > changed.jsonl`);
   expect(await verify('alpha/first.jsonl')).toMatchObject({ exitCode: 0 });
   expect(await verify('changed.jsonl')).toMatchObject({

@@ -1,5 +1,6 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { until } from '@concordat/until';
+import { guideAt } from '../acceptance/guide';
 import { ensuredSystemdAnalyze } from '../src/testing/ensured';
 import { EmptyFolder } from './empty-folder';
 import { guide, Party } from './party';
@@ -87,11 +88,11 @@ describe('a swarm that four organisations set up by following the guide', () => 
   });
 
   it("lets one organisation grant and revoke an agent's access", async () => {
-    const [grant = '', use = '', revoke = ''] = guide('Give an agent access');
-    await beta.run(grant);
+    const use = 'concordat state put plan ready --context planner/context.json';
+    await beta.run(guideAt('docs/operating/access.md')('Tokens and nkeys'));
     await beta.run(use);
     const connection = await beta.connect(beta.file('planner/nats.nk'));
-    await beta.run(revoke);
+    await beta.run('concordat party revoke planner');
     await until('the connection is closed', () => connection.isClosed());
     expect(beta.log).not.toContain('restarting');
     await expect(beta.connect(beta.file('planner/nats.nk'))).rejects.toThrow('Authorization Violation');

@@ -1,4 +1,4 @@
-# README.md describes every value, and values.schema.json validates them.
+# This file lists every value with its default. values.schema.json rejects unknown values.
 
 # The swarm's name. It is part of every NATS subject and of signed data, so it cannot change after installation.
 swarm: main
@@ -9,6 +9,7 @@ image:
   registry: concordat
   tag: ''
   pullPolicy: IfNotPresent
+  # The names of image pull Secrets.
   pullSecrets: []
 
 # ReadWriteOncePod ensures that two pods never run with the same identity. Use ReadWriteOnce if your storage driver does
@@ -16,6 +17,7 @@ image:
 storageAccessMode: ReadWriteOncePod
 
 # The security context of all pods. On OpenShift, which assigns the ids itself, set the three ids to null.
+# With existing volumes, change the three ids together.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -25,6 +27,7 @@ podSecurityContext:
 identities:
   # If true, a Job generates the keys, TLS certificates and genesis, and stores them in one Secret per identity. If
   # false, you create the Secrets yourself with `concordat provision`, and no key is generated in the cluster.
+  # The Job cannot change or delete Secrets. It does nothing if those of all pods exist, so Argo CD can run it at each sync.
   provision: true
   # Secrets are named <prefix>-<identity>. If empty, the prefix is the release's full name, such as prod-concordat.
   secretPrefix: ''
@@ -68,6 +71,7 @@ members:
   nodeSelector: {}
   tolerations: []
 
+# Each guard's `settings` work like those of the members. The security monitor has no volume.
 guards:
   orchestrator:
     enabled: true
@@ -109,7 +113,7 @@ api:
     annotations: {}
 
 approverPage:
-  # The member that invites approvers and serves their page.
+  # The member that invites approvers and serves their page. Invite with `concordat client invite MEMBER/NAME`.
   member: node-0
   # An Ingress that exposes only the approvers' page.
   ingress:

@@ -12,7 +12,7 @@ export abstract class Deployment {
   readonly files: string = '.';
   /** The start of a command line that runs a program in the agent's container. */
   readonly inAgent: string = 'docker exec -i payer';
-  /** The options of `log verify` that name the witnesses, unless a context does. */
+  /** The options of `audit log verify` that name the witnesses, unless a context does. */
   readonly witnesses: string = '';
   /** The swarm's name in NATS subjects. */
   abstract readonly swarm: string;
@@ -34,7 +34,7 @@ export abstract class Deployment {
   /** Replaces the agent's key, and restarts its container with the new directory under the old name. */
   abstract replaceAgentKey(): Promise<void>;
 
-  /** Publishes the approvers' page, and returns the output of `party invite`. */
+  /** Publishes the approvers' page, and returns the output of `client invite`. */
   abstract inviteApprover(): Promise<string>;
 
   /** Gives `member` a new signing key. */

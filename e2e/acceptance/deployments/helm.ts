@@ -8,7 +8,8 @@ import { startIngressController, TRAEFIK_VALUES } from './ingress-controller';
 
 export const guide = guideAt('k8s/concordat/README.md');
 
-const OPTIONS = /concordat provision ([^]+?)\nconcordat/.exec(guide('Generating keys outside the cluster'))?.[1] ?? '';
+const OPTIONS =
+  /concordat setup provision ([^]+?)\nconcordat/.exec(guide('Generating keys outside the cluster'))?.[1] ?? '';
 const FORWARDED_PORTS = 7;
 const GUARDS = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'];
 /** Pods request little CPU, because they all share one small machine. */

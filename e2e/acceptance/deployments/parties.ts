@@ -47,34 +47,35 @@ export class Parties extends Deployment {
       party.start(guide('3. Run'));
       await serving(party);
     }
-    for (const party of this.parties) await this.change('upgrade', party);
+    for (const party of this.parties) await this.change('member upgrade', party);
   }
 
   async loadContext(): Promise<string> {
+    // This runs before the upgrade, and release 0.4.0 has no `client grant`.
     await this.operator('party grant load --role proposer');
     return this.alpha.file('load');
   }
 
   async admitAgent(): Promise<void> {
-    await this.operator('party grant payer --role restricted');
+    await this.operator('client grant payer --role restricted');
     await startAgentOnHost(this.terminal, 'alpha/payer');
   }
 
   async replaceAgentKey(): Promise<void> {
-    await this.change('party replace-key payer');
+    await this.change('client replace-key payer');
     await moveAgentOnHost(this.terminal, 'alpha/payer');
   }
 
   async inviteApprover(): Promise<string> {
     const { origin, stop } = await servePage(this.alpha);
     this.stopProxy = stop;
-    return this.operator(`party invite alice --url ${origin}`);
+    return this.operator(`client invite alice --url ${origin}`);
   }
 
   async replaceMemberKey(): Promise<void> {
     const { alpha } = this;
-    await this.operator('key member/next-key.json');
-    await this.change('rotate --node-id alpha --key member/next-key.json');
+    await this.operator('setup key member/next-key.json');
+    await this.change('member rotate --node-id alpha --key member/next-key.json');
     await serving(alpha);
     await alpha.stop();
     await alpha.run(
@@ -93,7 +94,7 @@ export class Parties extends Deployment {
     await Promise.all(old.map((party) => party.stop()));
     const stoppedAt = await this.terminal.run('date -u +%FT%T.%3NZ');
     await this.found('successor', `--from-snapshot ${snapshot} --stopped-at ${stoppedAt}`);
-    const sign = `concordat sign-succession --snapshot ${snapshot} --successor ${this.alpha.file('genesis.json')} --out ../succession.json`;
+    const sign = `concordat operator sign-succession --snapshot ${snapshot} --successor ${this.alpha.file('genesis.json')} --out ../succession.json`;
     for (const party of old.slice(2)) expect(await party.attempt(sign)).toMatchObject({ exitCode: PENDING });
     await alpha.run(sign);
     // The command acts as the owner of the agent's directory, who must be able to reach it.
@@ -114,7 +115,7 @@ export class Parties extends Deployment {
 
   override async change(line: string, first = this.alpha): Promise<void> {
     const begun = await first.attempt(`concordat ${line}`);
-    const approve = /concordat change approve \w+/.exec(begun.out + begun.err)?.[0];
+    const approve = /concordat operator change approve \w+/.exec(begun.out + begun.err)?.[0];
     if (begun.exitCode !== PENDING || approve === undefined) throw new Error(`${line}: ${JSON.stringify(begun)}`);
     const [second, third] = this.parties.filter((party) => party !== first);
     assert(second && third, 'a change needs three parties');

@@ -29,23 +29,23 @@ export class Up extends Deployment {
   }
 
   async admitAgent(): Promise<void> {
-    await this.operator('party grant payer --role restricted');
+    await this.operator('client grant payer --role restricted');
     await startAgentOnHost(this.terminal, 'payer');
   }
 
   async replaceAgentKey(): Promise<void> {
-    await this.change('party replace-key payer');
+    await this.change('client replace-key payer');
     await moveAgentOnHost(this.terminal, 'payer');
   }
 
   inviteApprover(): Promise<string> {
-    return this.operator('party invite alice');
+    return this.operator('client invite alice');
   }
 
   async replaceMemberKey(): Promise<void> {
     const key = `.concordat/local/${this.member}/next-key.json`;
-    await this.operator(`key ${key}`);
-    await this.change(`rotate --node-id ${this.member} --key ${key}`);
+    await this.operator(`setup key ${key}`);
+    await this.change(`member rotate --node-id ${this.member} --key ${key}`);
   }
 
   async restore(): Promise<void> {

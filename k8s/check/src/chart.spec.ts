@@ -108,12 +108,12 @@ describe('the Helm chart', () => {
     expect(spawnSync(process.execPath, [script, '--check'], { encoding: 'utf8' }).stderr).toBe('');
   });
 
-  it('documents every value in its README', () => {
-    const readme = readFileSync(join(CHART, 'README.md'), 'utf8');
+  it('lists every value of its schema in values.yaml', () => {
+    const values = readFileSync(join(CHART, 'values.yaml'), 'utf8');
     const schema = JSON.parse(readFileSync(join(CHART, 'values.schema.json'), 'utf8')) as Properties;
-    const isExplained = (name: string): boolean => readme.includes(`.${name}\``) || readme.includes(`\`${name}\``);
+    const isListed = (name: string): boolean => new RegExp(`^[^#\\n]*\\b${name}:`, 'm').test(values);
     // Helm adds `global` when this chart is used as a subchart.
-    expect(leavesOf(schema).filter((name) => name !== 'global' && !isExplained(name))).toEqual([]);
+    expect(leavesOf(schema).filter((name) => name !== 'global' && !isListed(name))).toEqual([]);
   });
 
   it('prints installation notes on deleting the key Secrets and on API access', () => {

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 
 // The acceptance test runs these blocks, and stops at the first failure. A user's shell does so only after `&&`.
 
-const DESTRUCTIVE = /delete (secret|pvc)|concordat provision OPTIONS|rm -r|--no-deps/;
+const DESTRUCTIVE = /delete (secret|pvc)|concordat setup provision OPTIONS|rm -r|--no-deps/;
 
 it.each([
   ['k8s/concordat/README.md', 6],
