@@ -264,7 +264,7 @@ func (e epoch) place(name string) int {
 }
 
 // signedBy verifies a signature with Go's Ed25519. The acceptance rule (0.4) is stricter; for why that does not matter here, see
-// docs/verifying.md.
+// that section.
 func signedBy(key, message, signature []byte) bool {
 	return len(key) == ed25519.PublicKeySize && ed25519.Verify(key, message, signature)
 }

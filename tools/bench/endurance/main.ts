@@ -103,7 +103,12 @@ async function endure(swarm: Swarm, connectClient: ConnectClient, setup: Setup):
   return passed;
 }
 
-/** Runs a swarm with guards under a mixed workload. `seconds` is the interval between restarts and epoch changes. */
+/**
+ * Runs a swarm with guards under a mixed workload. `seconds` is the interval between restarts and epoch changes. One
+ * member, the guards and the broker never restart, because that would hide a leak. Results go to `endurance-runs/`.
+ * Caches and files fill for 20 minutes, so a run below 40 minutes can report growth. One hour detects a leak of about
+ * 15 MiB per hour.
+ */
 export async function main(minutes = '60', engine = 'pbft', seconds = '60'): Promise<void> {
   const durationMs = MINUTE_MS * numberUpTo(MINUTES_MAX, 'MINUTES', minutes);
   const disruptionIntervalMs = 1_000 * numberUpTo(60 * MINUTES_MAX, 'SECONDS', seconds);

@@ -51,7 +51,10 @@ async function measure(code: string): Promise<Record<string, number>> {
   };
 }
 
-/** Prints what the libraries that `project` has installed cost in an application. The counts are deterministic. */
+/**
+ * Prints what the libraries that `project` has installed cost in an application. The counts are deterministic. The
+ * documented counts are those of valibot 1.6.0, zod 4.6.7 and `@noble/hashes` 2.4.0.
+ */
 export async function main(project = ROOT): Promise<void> {
   const modules = resolve(project, 'node_modules');
   const folder = mkdtempSync(join(tmpdir(), 'concordat-libraries-'));

@@ -110,7 +110,12 @@ async function measureEngine(engine: EngineName, calls: Call[]): Promise<object[
   ).finally(() => link.close());
 }
 
-/** Measures calls while everything that a member sends to the broker is delayed. `only` lists the calls to measure. */
+/**
+ * Measures calls while everything that a member sends to the broker is delayed. `only` lists the calls to measure. Each
+ * call runs alternately with 20 and 40 ms. Processing takes equally long in both cases, so the difference of the
+ * medians, divided by 20 ms, is the number of message delays. It needs an idle machine, and varies by half a delay per
+ * request.
+ */
 export async function main(engines?: string, only?: string): Promise<void> {
   const names = Object.keys(CALLS);
   const calls = (only?.split(',') ?? names).map((name) => {

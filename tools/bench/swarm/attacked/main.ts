@@ -79,7 +79,11 @@ async function rowsOf(engine: EngineName, strategies: readonly [string, Strategy
   return rows;
 }
 
-/** Attacks a new swarm with each strategy. The exit code is 1 if a criterion is missed. */
+/**
+ * Attacks a new swarm with each strategy. The exit code is 1 if a criterion is missed. The faulty member is the first
+ * PBFT leader, and no guards run. Each measurement lasts 10 s, from 5 s after the attack begins. Both baselines are
+ * measured before and after every five strategies. An attack that has no counted effect fails the run.
+ */
 export async function main(names = 'all', engines?: string): Promise<void> {
   const strategies = (names === 'all' ? Object.keys(STRATEGIES) : names.split(',')).map((name): [string, Strategy] => {
     if (Object.hasOwn(STRATEGIES, name)) return [name, STRATEGIES[name] as Strategy];

@@ -81,16 +81,19 @@ const slowResponses = (delayMs: number): Strategy => ({
   httpDelayMs: delayMs,
 });
 
-/** The strategies by name. docs/performance.md describes them. */
+/** The strategies by name. A backlog is refilled whenever the faulty member proposes. */
 export const STRATEGIES: Readonly<Record<string, Strategy>> = {
+  // Announces its own requests, and orders only the oldest one.
   'own-backlog': {
     batches: { envelopes: 1, backlog: { envelopes: 1_000, step: 100, requestsEach: 1 } },
     filter: delayProposals(50),
   },
+  // Delays each proposal by 0.9 of the engine's timeout.
   'delay-timeout': { filter: ATTACKS['slow-leader'].networkFault(1, SOURCES) },
   'delay-100': { filter: delayProposals(100) },
   'delay-20': { filter: delayProposals(20) },
   'small-batches': { batches: { envelopes: 1 } },
+  // Fills its batches from a backlog, and holds other requests back.
   'colluding-clients': {
     batches: { envelopes: 5, backlog: { envelopes: 10, step: 10, requestsEach: 100 }, holdMs: 400 },
   },

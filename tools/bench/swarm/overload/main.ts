@@ -157,7 +157,11 @@ async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): 
   }
 }
 
-/** Overloads a new swarm with each kind of call. The exit code is 1 if a criterion is missed. */
+/**
+ * Overloads a new swarm with each kind of call. The exit code is 1 if a criterion is missed. The calls in flight double
+ * until the throughput stops growing, and then ten times that number run for 5 s. If a ratio misses, the medians of
+ * three rounds count, and then of five. A view change or a lost lock counts in every round.
+ */
 export async function main(names = 'all', engines = 'pbft'): Promise<void> {
   const kinds = (names === 'all' ? Object.keys(KINDS) : names.split(',')).map((name): [string, Kind] => {
     if (Object.hasOwn(KINDS, name)) return [name, KINDS[name] as Kind];
