@@ -56,15 +56,16 @@ const WITHOUT_ENGINE = ['client', 'crypto'].map((project) => ({
 const BOUNDARIES = [
   { type: 'pure', may: ['pure'], packages: ['@noble/hashes', '@noble/hashes/*', '@noble/curves', '@noble/curves/*'] },
   { type: 'contract', may: ['pure'], packages: ['zod'] },
-  { type: 'adapter', may: ['pure', 'contract'] },
+  { type: 'system', may: [], packages: ['node:*'] },
+  { type: 'adapter', may: ['pure', 'contract', 'system'] },
   { type: 'host', may: ['pure'] },
-  { type: 'kit', may: ['pure', 'contract', 'adapter'] },
-  { type: 'sdk', may: ['pure', 'contract', 'adapter'] },
+  { type: 'kit', may: ['pure', 'contract', 'system', 'adapter'] },
+  { type: 'sdk', may: ['pure', 'contract', 'system', 'adapter'] },
   { type: 'harness', may: ['pure', 'host'] },
-  { type: 'tool', may: ['pure', 'contract', 'adapter', 'kit', 'sdk', 'tool'] },
-  { type: 'lab', may: ['pure', 'contract', 'adapter', 'sdk', 'harness', 'tool'] },
-  { type: 'app', may: ['pure', 'contract', 'adapter', 'host', 'kit', 'sdk', 'harness', 'tool', 'lab'] },
-  { type: 'testing', may: ['pure', 'contract', 'adapter', 'host', 'kit', 'sdk', 'harness', 'testing'] },
+  { type: 'tool', may: ['pure', 'contract', 'system', 'adapter', 'kit', 'sdk', 'tool'] },
+  { type: 'lab', may: ['pure', 'contract', 'system', 'adapter', 'sdk', 'harness', 'tool'] },
+  { type: 'app', may: ['pure', 'contract', 'system', 'adapter', 'host', 'kit', 'sdk', 'harness', 'tool', 'lab'] },
+  { type: 'testing', may: ['pure', 'contract', 'system', 'adapter', 'host', 'kit', 'sdk', 'harness', 'testing'] },
 ];
 
 /**
@@ -74,7 +75,19 @@ const INDEPENDENT_VERIFIERS = [
   { project: 'evidence', may: ['protocol'] },
   {
     project: 'validator',
-    may: ['protocol', 'evidence', 'ballots', 'threshold', 'crypto', 'api', 'client', 'nats', 'service', 'telemetry'],
+    may: [
+      'protocol',
+      'evidence',
+      'ballots',
+      'threshold',
+      'files',
+      'crypto',
+      'api',
+      'client',
+      'nats',
+      'service',
+      'telemetry',
+    ],
   },
   { project: 'threat-detection', may: ['protocol', 'evidence', 'guards'] },
   {

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { Script } from 'node:vm';
+import { replaceFile } from '@concordat/files';
 
 // A cache file has one entry for each script: the script's file name, a digest, and V8's compiled code. V8 checks
 // neither the code, nor the text of its source, nor the build of Node.js that compiled it: Node.js 20.19 accepts the
@@ -83,14 +84,8 @@ export class CodeCache {
       const code = script.createCachedData();
       return [Buffer.from(name), digestOf(this.build, source, code), code];
     });
-    const temporary = `${this.file}.${process.pid}.tmp`;
     try {
-      try {
-        writeFileSync(temporary, Buffer.concat(fields.flatMap(withLength)), { mode: 0o600 });
-        renameSync(temporary, this.file);
-      } finally {
-        rmSync(temporary, { force: true });
-      }
+      replaceFile(this.file, Buffer.concat(fields.flatMap(withLength)), { isCache: true });
     } catch {
       // Without a cache, the next run only takes longer.
     }

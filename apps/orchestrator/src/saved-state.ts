@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '@concordat/files';
 import { PROTECTION_LEVELS } from '@concordat/guards';
 import { errorMessage } from '@concordat/protocol';
-import { nodeFileSystem } from '@concordat/storage';
 import { z } from 'zod';
 
 const shape = z.strictObject({ level: z.enum(PROTECTION_LEVELS), at: z.int() });
@@ -63,8 +63,6 @@ export class SavedState {
 
   private writeFile(name: string, value: object): void {
     const file = join(this.folder, name);
-    writeFileSync(`${file}.tmp`, `${JSON.stringify(value)}\n`, { mode: 0o600, flush: true });
-    nodeFileSystem.rename(`${file}.tmp`, file);
-    nodeFileSystem.syncFolder(this.folder);
+    replaceFile(file, `${JSON.stringify(value)}\n`, { temporary: `${file}.tmp` });
   }
 }

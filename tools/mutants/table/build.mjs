@@ -18,6 +18,7 @@ const ALIASES = {
   'shared-state': 'libs/features/shared-state/src',
   threats: 'libs/monitoring/threat-detection/src',
   storage: 'libs/platform/storage/src',
+  files: 'libs/platform/files/src',
   host: 'libs/core/replica-host/src',
   gateway: 'libs/platform/gateway/src',
   crypto: 'libs/platform/crypto/src',

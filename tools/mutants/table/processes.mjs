@@ -46,9 +46,7 @@ export const PROCESSES = [
     name: 'directory-sync-error-is-ignored',
     section: '6',
     rule: 'A failed directory sync is an error, unless the file system does not support directory syncs.',
-    patches: [
-      patch('storage/node-file-system', '!SYNC_UNSUPPORTED.includes((error as NodeJS.ErrnoException).code)', 'false'),
-    ],
+    patches: [patch('files/sync-folder', '!isUnsupported(error)', 'false')],
     killers: [test('storage/platforms', 'throws if the operating system returns the error EIO')],
   },
   {

@@ -147,7 +147,11 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'The file store runs a ticket at most once.',
     patches: [
-      patch('client/tickets/file-store', 'if (!(await create(this.begun, `${marker.name}\\n`))) return undefined;', ''),
+      patch(
+        'client/tickets/file-store',
+        'if (!(await makeFileAsync(this.begun, `${marker.name}\\n`))) return undefined;',
+        '',
+      ),
     ],
     killers: [
       test(
@@ -160,7 +164,7 @@ export const TICKET_CLIENT = [
     name: 'file-store-emptied',
     section: '15',
     rule: 'The file store detects that its directory was emptied, and runs nothing in it.',
-    patches: [patch('client/tickets/file-store', '(await textOf(idFile)) !== id', 'false')],
+    patches: [patch('client/tickets/file-store', '(await readTrimmed(idFile)) !== id', 'false')],
     killers: [
       test('client/tickets/ticket-store', 'refuses to run a ticket if its directory was emptied after it was opened'),
     ],

@@ -1,9 +1,11 @@
-import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readSync, realpathSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { StringDecoder } from 'node:string_decoder';
-import { EXPORT_MODE, ExportFile, fileToReplace, temporaryName, writing } from './export-file';
+import { DraftFile, temporaryName } from '@concordat/files';
+import { writing } from '@concordat/tooling';
 
+/** Exports contain the arguments of tickets, so only the owner may read them. */
+const EXPORT_MODE = 0o600;
 const CHUNK_BYTES = 64 * 1024;
 
 /**
@@ -42,20 +44,23 @@ export class ExportBody {
     this.end = bytes;
   }
 
-  /** Writes the export: the header, and then the lines. */
+  /** Writes the header and the lines. An earlier file is replaced only when the export is complete and durable. */
   save(header: string): void {
-    const file = new ExportFile(this.path);
+    const { path } = this;
+    const target = fileToReplace(path);
+    const file = writing(path, () =>
+      target === undefined ? openDevice(path) : new DraftFile(target, { mode: EXPORT_MODE }),
+    );
     try {
-      file.write(`${header}\n`);
-      const decoder = new StringDecoder();
+      writing(path, () => file.write(`${header}\n`));
       for (let at = 0; at < this.end;) {
         const chunk = this.read(at);
-        file.write(decoder.write(chunk));
+        writing(path, () => file.write(chunk));
         at += chunk.length;
       }
-      file.commit();
+      writing(path, () => file.commit());
     } finally {
-      file.discard();
+      writing(path, () => file.close());
     }
   }
 
@@ -71,4 +76,23 @@ export class ExportBody {
       return buffer.subarray(0, count);
     });
   }
+}
+
+/** Returns the regular file that an export to `path` creates or replaces, or undefined for a pipe or device. */
+const fileToReplace = (path: string): string | undefined =>
+  writing(path, () => {
+    const existing = statSync(path, { throwIfNoEntry: false });
+    if (existing === undefined) return path;
+    if (existing.isDirectory()) throw new Error('EISDIR');
+    return existing.isFile() ? realpathSync(path) : undefined;
+  });
+
+/** A pipe or device cannot be replaced, so it receives the parts directly. */
+function openDevice(path: string): Pick<DraftFile, 'write' | 'commit' | 'close'> {
+  const descriptor = openSync(path, 'w');
+  return {
+    write: (part) => writeFileSync(descriptor, part),
+    commit: () => undefined,
+    close: () => closeSync(descriptor),
+  };
 }

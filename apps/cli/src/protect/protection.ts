@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type SecurityEvent, type SwarmSecurityStatus } from '@concordat/client';
@@ -25,9 +24,9 @@ import {
   messageOf,
   processLifetime,
   readGenesisFile,
-  systemCode,
   usageError,
   type ExitCode,
+  writeOut,
 } from '@concordat/tooling';
 import { brokerUrlOf } from '../discovery/broker';
 import { needsSeveralOperators } from '../guards/current-table';
@@ -236,10 +235,10 @@ export class Protection {
     const committee = new Committee(this.genesis.table, nativeHash);
     const assessment = assess({ status, events, committee, timeline: this.timeline, monitoredMs });
     const page = `${file.replace(/\.json$/, '')}.html`;
-    save(file, `${JSON.stringify(assessment, undefined, 2)}\n`);
+    writeOut(file, `${JSON.stringify(assessment, undefined, 2)}\n`);
     // Import lazily: the chart library is as large as the rest of the CLI, and other commands do not need it.
     const { reportPage } = await import('./report');
-    save(page, reportPage(assessment));
+    writeOut(page, reportPage(assessment));
     if (status.consensus.connected_nodes.length === 0)
       throw noMemberReachable(this.genesis, `any more (${file} contains the observations so far)`);
     const { highest_threat_level: highest } = assessment.threat_analysis;
@@ -249,13 +248,5 @@ export class Protection {
       () => `Threat level ${status.security.threat_level}, highest observed ${highest}. See ${file} and ${page}.`,
     );
     return EXIT.done;
-  }
-}
-
-function save(path: string, text: string): void {
-  try {
-    writeFileSync(path, text);
-  } catch (thrown) {
-    throw usageError(`${path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
   }
 }

@@ -1,4 +1,4 @@
-import { createReadStream, writeFileSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { fileText } from '@concordat/crypto';
 import { BOUNDS, validateRequest, failureMessage } from '@concordat/shared-state';
 import { CliError, messageOf, systemCode, usageError } from '@concordat/tooling';
@@ -82,14 +82,5 @@ export async function readSaved(file: string, bytesMax: number): Promise<string>
     return fileText(bytes);
   } catch (thrown) {
     throw usageError(`${sourceName(file)} ${messageOf(thrown)}.`, { cause: thrown });
-  }
-}
-
-/** Writes an output file. Throws a CliError on failure. */
-export function writeOut(file: string, text: string): void {
-  try {
-    writeFileSync(file, text);
-  } catch (thrown) {
-    throw usageError(`${file} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
   }
 }

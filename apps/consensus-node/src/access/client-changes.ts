@@ -1,11 +1,11 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENT_CHANGE_FILE, type ErrorBody, REFUSED_CHANGE_FILE } from '@concordat/api';
 import { fileJson, nativeHash } from '@concordat/crypto';
+import { isMissing, replaceFile } from '@concordat/files';
 import { errorMessage } from '@concordat/protocol';
 import { type Problem, reloader } from '@concordat/service';
 import { admittedId, type ClientOperation } from '@concordat/shared-state';
-import { nodeFileSystem } from '@concordat/storage';
 import { checkedRequest } from '../api/state-refusals';
 
 /** An admission or revocation that this member's party has made, and that is not executed yet. */
@@ -18,8 +18,6 @@ export interface ClientChange {
 }
 
 const PROBLEMS_MAX = 8;
-
-const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT';
 
 function parseChange(file: string, bytes: Buffer): ClientChange {
   const { request } = (fileJson(bytes) ?? {}) as { readonly request?: ClientOperation };
@@ -75,8 +73,8 @@ export class ClientChanges {
     const path = join(this.directory, change.file);
     if (error !== undefined) {
       const refused = path.replace(/json$/, 'refused');
-      writeFileSync(`${refused}.tmp`, JSON.stringify({ request: change.request, error }), { flush: true });
-      nodeFileSystem.rename(`${refused}.tmp`, refused);
+      const text = JSON.stringify({ request: change.request, error });
+      replaceFile(refused, text, { mode: 0o666, temporary: `${refused}.tmp` });
     }
     rmSync(path, { force: true });
     this.byFile.delete(change.file);

@@ -1,19 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { replaceFile } from '@concordat/files';
 import { type Digest, toBase64Url } from '@concordat/protocol';
 import { GROUP_HEADER_BYTES } from '@concordat/records';
-import { nodeFileSystem } from '@concordat/storage';
 import { z } from 'zod';
 
 /** Thrown if a member must not start with a data directory. */
@@ -76,16 +66,7 @@ function readLabel(path: string, twin: string): Label | undefined {
 const twinOf = (keyFile: string): string => `${keyFile}.voting-state`;
 
 function writeLabel(path: string, value: Label): void {
-  const temporary = `${path}.tmp`;
-  const descriptor = openSync(temporary, 'w', 0o600);
-  try {
-    writeFileSync(descriptor, `${JSON.stringify(value, undefined, 2)}\n`);
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-  nodeFileSystem.rename(temporary, path);
-  nodeFileSystem.syncFolder(dirname(resolve(path)));
+  replaceFile(path, `${JSON.stringify(value, undefined, 2)}\n`, { temporary: `${path}.tmp` });
 }
 
 const keysOf = ({ public_key: first, further_keys: further = [] }: Label): readonly string[] => [first, ...further];

@@ -1,5 +1,6 @@
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '@concordat/files';
 import { type Digest } from '@concordat/protocol';
 import { type KeptProof, type ProofStore } from './proofs';
 
@@ -31,10 +32,7 @@ export class ProofFolder implements ProofStore {
   save({ id, bytes }: KeptProof): void {
     // One name for all proofs, so that failed or interrupted writes leave at most one file behind.
     const temporary = join(this.folder, 'proof.tmp');
-    this.attempt(() => {
-      writeFileSync(temporary, bytes, { mode: 0o600 });
-      renameSync(temporary, this.fileOf(id));
-    });
+    this.attempt(() => replaceFile(this.fileOf(id), bytes, { temporary, isCache: true }));
   }
 
   drop(id: Digest): void {

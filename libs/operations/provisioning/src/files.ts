@@ -11,6 +11,7 @@ import {
   replaceFile,
   systemCode,
   usageError,
+  writing,
 } from '@concordat/tooling';
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
@@ -74,7 +75,7 @@ export class Files {
   /** Writes a file atomically. Throws a CliError on failure. */
   write(path: string, text: string, mode?: number): void {
     this.put(path, () => {
-      replaceFile(path, text, mode, this.owner);
+      replaceFile(path, text, { mode, owner: this.owner });
       return true;
     });
   }
@@ -89,15 +90,11 @@ export class Files {
    * a CliError on failure.
    */
   make(path: string, text: () => string): void {
-    if (!existsSync(path)) this.put(path, () => makeFile(path, text(), undefined, this.owner));
+    if (!existsSync(path)) this.put(path, () => makeFile(path, text(), { owner: this.owner }));
   }
 
   private put(path: string, write: () => boolean): void {
     this.folder(dirname(path));
-    try {
-      if (write()) this.paths.push(path);
-    } catch (thrown) {
-      throw usageError(`${path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-    }
+    if (writing(path, write)) this.paths.push(path);
   }
 }

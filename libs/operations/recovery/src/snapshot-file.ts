@@ -1,10 +1,8 @@
-import { randomBytes } from 'node:crypto';
-import { closeSync, fstatSync, fsyncSync, openSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { parseExactly } from '@concordat/client';
 import { must } from '@concordat/client/internal';
+import { DraftFile } from '@concordat/files';
 import { asciiBytes, Writer } from '@concordat/protocol';
-import { nodeFileSystem } from '@concordat/storage';
 import {
   headerFields,
   type Snapshot,
@@ -68,36 +66,15 @@ export const readSnapshot = (file: string, trust: SnapshotTrust): Snapshot =>
   });
 
 /** Writes a snapshot file that only its owner can read. An existing file stays intact until `commit`. */
-export class SnapshotWriter {
-  private readonly temporary: string;
-  private readonly descriptor: number;
-
-  constructor(private readonly file: string) {
-    this.temporary = `${file}.${randomBytes(6).toString('hex')}.tmp`;
-    this.descriptor = openSync(this.temporary, 'wx', 0o600);
-  }
-
+export class SnapshotWriter extends DraftFile {
   begin(header: object): void {
-    writeFileSync(this.descriptor, FIRST_LINE);
+    this.write(FIRST_LINE);
     this.append([Buffer.from(JSON.stringify(header))]);
   }
 
   append(records: readonly Uint8Array[]): void {
     const writer = new Writer();
     for (const record of records) writer.long(record);
-    writeFileSync(this.descriptor, writer.bytes());
-  }
-
-  /** Makes the file durable under its final name. */
-  commit(): void {
-    fsyncSync(this.descriptor);
-    nodeFileSystem.rename(this.temporary, this.file);
-    nodeFileSystem.syncFolder(dirname(this.file));
-  }
-
-  /** Closes the file, and deletes it unless it was committed. */
-  close(): void {
-    closeSync(this.descriptor);
-    rmSync(this.temporary, { force: true });
+    this.write(writer.bytes());
   }
 }

@@ -1,16 +1,5 @@
-import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  fchmodSync,
-  fstatSync,
-  fsyncSync,
-  linkSync,
-  openSync,
-  readFileSync,
-  unlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname } from 'node:path';
+import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
+import { makeFile, systemCode } from '@concordat/files';
 import {
   clientId,
   equalBytes,
@@ -63,31 +52,10 @@ export const clientIdOf = (key: StoredKey): string => key.clientId ?? clientId(n
 
 const FORMAT = 'concordat.key.v1';
 const FIELDS = ['format', 'scheme', 'public_key', 'private_key', 'client_id'];
-const OWNER_ONLY = 0o600;
 /** The maximum size of a key file. An RSA key file has about 2 KiB. */
 const FILE_BYTES_MAX = 16 * 1024;
 
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown error';
-
-function syncFolder(folder: string): void {
-  const descriptor = openSync(folder, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
-
-function writeDurably(path: string, text: string): void {
-  const descriptor = openSync(path, 'wx', OWNER_ONLY);
-  try {
-    fchmodSync(descriptor, OWNER_ONLY);
-    writeFileSync(descriptor, text);
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
+const codeOf = (error: unknown): string => systemCode(error) ?? 'unknown error';
 
 /** Returns the content of a key's file. */
 export function keyFileText({ scheme, publicKey, privateKey, clientId: client }: StoredKey): string {
@@ -99,39 +67,21 @@ export function keyFileText({ scheme, publicKey, privateKey, clientId: client }:
  * Generates a key pair, writes it to `path` with access for the owner only, and returns it once it is durable.
  * `replaces` is the id of the client whose key it is to replace.
  *
- * The write is atomic: the file is synced under a temporary name in the same directory and then hard-linked to `path`.
- * A rename is not used, because it would overwrite an existing key, and with it a member's identity.
+ * An existing key is never overwritten, because it may be a member's identity.
  *
  * Throws a KeyFileError with the code `exists`, `missing` (for the directory) or `unwritable`.
  */
 export function createKeyFile(path: string, scheme: SignatureScheme, replaces?: string): StoredKey {
   const { publicKey, privateKey } = signatureSuite(scheme).generate();
   const key = { scheme, publicKey, privateKey, ...(replaces !== undefined && { clientId: replaces }) };
-  const temporary = `${path}.${randomBytes(6).toString('hex')}.tmp`;
   try {
-    try {
-      writeDurably(temporary, keyFileText(key));
-      linkSync(temporary, path);
-    } finally {
-      removeIfThere(temporary);
-    }
-    // Windows cannot sync a directory. NTFS journals the new name instead.
-    if (process.platform !== 'win32') syncFolder(dirname(path));
+    if (makeFile(path, keyFileText(key), { ignoresUmask: true })) return key;
   } catch (error) {
     const code = codeOf(error);
-    if (code === 'EEXIST') throw new KeyFileError('exists', path, 'already exists; a key is never overwritten');
     if (code === 'ENOENT') throw new KeyFileError('missing', path, 'its directory does not exist', { cause: error });
     throw new KeyFileError('unwritable', path, `cannot be written (${code})`, { cause: error });
   }
-  return key;
-}
-
-function removeIfThere(path: string): void {
-  try {
-    unlinkSync(path);
-  } catch (error) {
-    if (codeOf(error) !== 'ENOENT') throw error;
-  }
+  throw new KeyFileError('exists', path, 'already exists; a key is never overwritten');
 }
 
 /**

@@ -3,7 +3,6 @@ export { RECENT_RECEIPTS } from './audit-log/log-archive';
 export { endImport, isImported, OtherLog, restoreAuditLog } from './audit-log/restore';
 export { readLogKey } from './audit-log/log-key';
 export { LogDamage } from './audit-log/log-segment';
-export { retryWhileBusy } from './busy-files';
 export { DataFolder, type DataFolderOptions } from './data-folder';
 export { DecisionStore } from './decisions/decision-store';
 export { BufferFull, FolderInUse, StorageCorruption, StorageFailure } from './errors';

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { systemCode } from '@concordat/files';
 import type * as Binding from 'classic-level';
 import { asFailure, FolderInUse, StorageCorruption, StorageFailure } from './errors';
 import { inspectLevel, type LevelFiles } from './level-files';
@@ -15,10 +16,7 @@ export interface OpenedLevel extends LevelFiles {
 }
 
 /** Returns true if the error is LevelDB's report of corruption. */
-export const isLevelDamage = (error: unknown): boolean => codeOf(error) === 'LEVEL_CORRUPTION';
-
-const codeOf = (error: unknown): unknown =>
-  typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
+export const isLevelDamage = (error: unknown): boolean => systemCode(error) === 'LEVEL_CORRUPTION';
 
 /**
  * Loads LevelDB's native binding. Loading on first use lets a platform without a native build run every command that
@@ -71,7 +69,7 @@ async function open(location: string, cacheBytes: number, dataFolder: string): P
   } catch (error) {
     await level.close();
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
-    if (codeOf(cause) === 'LEVEL_LOCKED') throw new FolderInUse(dataFolder, cause);
+    if (systemCode(cause) === 'LEVEL_LOCKED') throw new FolderInUse(dataFolder, cause);
     if (isLevelDamage(cause)) throw new StorageCorruption(location, 0, (cause as Error).message);
     throw new StorageFailure(location, 'index', cause);
   }
@@ -140,7 +138,7 @@ export async function assertNotInUse(location: string, dataFolder: string): Prom
   const level = new ClassicLevel(location, { createIfMissing: false, errorIfExists: true });
   await level.open().catch((error: unknown) => {
     const { cause } = error as Error;
-    if (codeOf(cause) === 'LEVEL_LOCKED') throw new FolderInUse(dataFolder, cause);
+    if (systemCode(cause) === 'LEVEL_LOCKED') throw new FolderInUse(dataFolder, cause);
   });
 }
 

@@ -3,20 +3,18 @@ import {
   fdatasync,
   fdatasyncSync,
   fstatSync,
-  fsyncSync,
   ftruncateSync,
   mkdirSync,
   openSync,
   read,
   readdirSync,
-  renameSync,
   statfsSync,
   unlinkSync,
   write,
   writeSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
-import { retryWhileBusy } from './busy-files';
+import { renameFile, retryWhileBusy, syncFolder } from '@concordat/files';
 import type { FileSystem, StorageFile, Synced } from './file-system';
 
 const readFrom = promisify(read);
@@ -65,24 +63,6 @@ class NodeFile implements StorageFile {
   }
 }
 
-/**
- * These errors mean that the file system does not support syncing a directory, as on Windows and on some shared folders
- * of other systems. A real sync failure has a different code, such as EIO or ENOSPC.
- */
-const SYNC_UNSUPPORTED: readonly unknown[] = ['EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'];
-
-function syncFolder(folder: string): void {
-  let descriptor: number | undefined;
-  try {
-    descriptor = openSync(folder, 'r');
-    fsyncSync(descriptor);
-  } catch (error) {
-    if (!SYNC_UNSUPPORTED.includes((error as NodeJS.ErrnoException).code)) throw error;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
-  }
-}
-
 function freeBytes(folder: string): number {
   try {
     const { blocks, bavail, bsize } = statfsSync(folder);
@@ -101,5 +81,5 @@ export const nodeFileSystem: FileSystem = {
   syncFolder,
   freeBytes,
   remove: (path) => retryWhileBusy(() => unlinkSync(path)),
-  rename: (from, to) => retryWhileBusy(() => renameSync(from, to)),
+  rename: renameFile,
 };

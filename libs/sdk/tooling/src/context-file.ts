@@ -8,8 +8,8 @@ import {
   type SwarmContext,
   withPaths,
 } from '@concordat/client/internal';
-import { CliError, EXIT, messageOf, systemCode, usageError } from './errors';
-import { replaceFile } from './whole-file';
+import { replaceFile, systemCode } from '@concordat/files';
+import { CliError, EXIT, messageOf, usageError } from './errors';
 
 export {
   CONTEXT_FILE,

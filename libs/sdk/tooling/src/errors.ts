@@ -77,12 +77,6 @@ export const usageError = (message: string, options?: CliErrorOptions): CliError
 /** Returns the message of a thrown value. */
 export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));
 
-/** Returns the error code of a failed system call, such as `ENOENT`, or undefined. */
-export const systemCode = (thrown: unknown): string | undefined => {
-  const code = (thrown as { code?: unknown } | null)?.code;
-  return typeof code === 'string' ? code : undefined;
-};
-
 /**
  * Returns true if an exit code means that a command was stopped before it could report its outcome: 124 from
  * timeout(1), 128 + n from a shell after signal n, or an NTSTATUS error on Windows, which may be shown as negative.

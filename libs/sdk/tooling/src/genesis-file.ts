@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { makeFile, systemCode } from '@concordat/files';
 import {
   createEpochTable,
   digest,
@@ -18,9 +19,8 @@ import {
   type SignatureScheme,
   type TableGuard,
 } from '@concordat/protocol';
-import { messageOf, systemCode, usageError } from './errors';
+import { messageOf, usageError } from './errors';
 import { readJson } from './input-file';
-import { makeFile } from './whole-file';
 
 /** Maximum size of a genesis file. A genesis with a thousand members is smaller than 1 MiB. */
 const GENESIS_BYTES_MAX = 16 * 1024 * 1024;
@@ -124,7 +124,7 @@ export function readGenesisFile(path: string): Genesis {
 export function writeGenesisFile(path: string, genesis: Genesis): void {
   let isNew: boolean;
   try {
-    isNew = makeFile(path, genesisText(genesis), 0o644);
+    isNew = makeFile(path, genesisText(genesis), { mode: 0o644 });
   } catch (thrown) {
     const reason = systemCode(thrown) ?? messageOf(thrown);
     throw usageError(`the genesis cannot be written to ${path} (${reason}).`, { cause: thrown });

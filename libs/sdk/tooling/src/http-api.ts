@@ -11,9 +11,10 @@ import {
 } from '@concordat/api';
 import { NotSentError, parseResponse, RefusedRequest } from '@concordat/client';
 import { errorIn, httpExchange, isInDoubt, isSuccess, isWrite, quickFetch } from '@concordat/client/internal';
+import { systemCode } from '@concordat/files';
 import type { z } from 'zod';
 import { commandLine } from './command-line';
-import { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError, type DocumentedCode } from './errors';
+import { CliError, EXIT, exitCodeOfStatus, messageOf, usageError, type DocumentedCode } from './errors';
 
 const RENEWAL_ADVICE = "renew the certificate in the server's HTTP_TLS_CERT_FILE, or that of its authority";
 

@@ -28,7 +28,6 @@ export {
   exitCodeOfStatus,
   isAbnormalExit,
   messageOf,
-  systemCode,
   usageError,
   type DocumentedCode,
   type ExitCode,
@@ -38,6 +37,7 @@ export { HttpApi, type ChangeState, type HttpCallOptions, type ProposalState } f
 export { hasFormat, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';
 export { aborted, FORCE_STOP_AFTER_MS, processLifetime, type Lifetime } from './lifetime';
 export { createMemberKeys, keyFileOf, localNodeId, makeKey, OPERATOR_KEY, readMemberKey } from './member-keys';
+export { writeOut, writing } from './output-file';
 export { isSamePath, isWithin, realPath } from './paths';
 export { offlineEnvironment } from './offline-environment';
 export { renderTable } from './render-table';
@@ -49,7 +49,7 @@ export { cellText, oneLine, renderFields, shortened } from './table';
 export { FollowedVoter } from './followed-voter';
 export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from '@concordat/crypto';
-export { makeFile, replaceFile, type FileOwner } from './whole-file';
+export { makeFile, replaceFile, systemCode, type FileOwner } from '@concordat/files';
 export { withArguments } from './ticket-arguments';
 export { withEqual } from './ticket-comparison';
 export { requestTicket } from './ticket-request';

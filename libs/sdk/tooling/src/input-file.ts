@@ -1,7 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { CertificateError, parseExactly } from '@concordat/client';
 import { fileJson, fileText } from '@concordat/crypto';
-import { CliError, messageOf, systemCode, usageError } from './errors';
+import { systemCode } from '@concordat/files';
+import { CliError, messageOf, usageError } from './errors';
 
 /** Maximum size of an epoch chain file. A larger file is rejected before it is parsed. */
 const CHAIN_BYTES_MAX = 256 * 1024 * 1024;

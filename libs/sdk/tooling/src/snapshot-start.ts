@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { replaceFile, systemCode } from '@concordat/files';
 import { type Genesis, type Predecessor, PREDECESSOR_SNAPSHOT } from '@concordat/protocol';
-import { messageOf, systemCode, usageError } from './errors';
-import { replaceFile } from './whole-file';
+import { messageOf, usageError } from './errors';
 
 /** The snapshot from which a new swarm starts. Both fields are absent for a swarm that starts empty. */
 export interface SnapshotStart {

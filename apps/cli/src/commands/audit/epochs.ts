@@ -1,15 +1,5 @@
-import { writeFileSync } from 'node:fs';
 import { type Epochs } from '@concordat/protocol';
-import {
-  epochsIn,
-  EXIT,
-  fetchChain,
-  messageOf,
-  readGenesisFile,
-  renderTable,
-  systemCode,
-  usageError,
-} from '@concordat/tooling';
+import { epochsIn, EXIT, fetchChain, readGenesisFile, renderTable, writeOut } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { maxEpochAgeOption } from '../../arguments/options';
@@ -40,19 +30,11 @@ export function registerEpochs(program: Command, session: Session): void {
         const genesis = readGenesisFile(options.genesis);
         const chain = await fetchChain(apiOf(options, session), genesis, options.maxEpochAge);
         const epochs = epochsIn(chain, genesis);
-        if (options.out !== undefined) write(options.out, chain);
+        if (options.out !== undefined) writeOut(options.out, `${JSON.stringify(chain, undefined, 2)}\n`);
         session.output.result(chain, () => describeEpochs(epochs));
         return EXIT.done;
       }),
     );
-}
-
-function write(path: string, chain: unknown): void {
-  try {
-    writeFileSync(path, `${JSON.stringify(chain, undefined, 2)}\n`);
-  } catch (thrown) {
-    throw usageError(`${path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-  }
 }
 
 const describeEpochs = ({ all }: Epochs): string =>

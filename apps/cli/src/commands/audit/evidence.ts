@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { type AnswerOf } from '@concordat/api';
 import { type AcrossEpochs, type EvidenceVerdict } from '@concordat/client';
 import { fileText } from '@concordat/crypto';
@@ -7,16 +6,15 @@ import {
   CliError,
   EXIT,
   fetchChain,
-  messageOf,
   readBytes,
   readChain,
   readGenesisFile,
   renderFields,
   renderTable,
-  systemCode,
   usageError,
   type ExitCode,
   type HttpApi,
+  writeOut,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
@@ -107,7 +105,7 @@ async function check(api: HttpApi, id: string, options: EvidenceOptions, session
   const verdict = checkEvidence(proof, genesis, across);
   const { out } = options;
   if (verdict.holds && out !== undefined)
-    write(out, out.endsWith('.json') ? readableEvidence(proof, genesis, across) : proof);
+    writeOut(out, out.endsWith('.json') ? readableEvidence(proof, genesis, across) : proof);
   return printEvidenceVerdict({ id, bytes: proof.length, ...verdict }, session);
 }
 
@@ -175,14 +173,6 @@ export async function newestProof(api: HttpApi, nodeId: string): Promise<Uint8Ar
   if (newest === undefined)
     throw new CliError(EXIT.no, 'NO_EVIDENCE', `${api.server} has no evidence against ${nodeId}.`);
   return fromBase64Url((await api.call('get_evidence', { id: newest.id })).proof);
-}
-
-function write(path: string, proof: Uint8Array | string): void {
-  try {
-    writeFileSync(path, proof);
-  } catch (thrown) {
-    throw usageError(`${path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-  }
 }
 
 const describeList = (entries: readonly EvidenceEntry[]): string =>

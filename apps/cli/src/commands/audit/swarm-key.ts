@@ -1,16 +1,6 @@
-import { writeFileSync } from 'node:fs';
 import { type SwarmKeyProof } from '@concordat/client';
 import { toBase64Url } from '@concordat/protocol';
-import {
-  CliError,
-  EXIT,
-  fetchChain,
-  messageOf,
-  readGenesisFile,
-  renderFields,
-  systemCode,
-  usageError,
-} from '@concordat/tooling';
+import { CliError, EXIT, fetchChain, readGenesisFile, renderFields, writeOut } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
@@ -45,20 +35,13 @@ export function registerSwarmKey(program: Command, session: Session): void {
         const proof = checkSwarmKeyOf(key, genesis, { chain: await fetchChain(api, genesis) });
         if (!proof.holds)
           throw new CliError(EXIT.no, 'SWARM_KEY_REFUSED', `the swarm key is invalid: ${proof.reason}.`);
-        if (options.out !== undefined) write(options.out, key);
-        if (options.checkpoint !== undefined) write(options.checkpoint, await api.call('get_checkpoint'));
+        if (options.out !== undefined) writeOut(options.out, `${JSON.stringify(key, undefined, 2)}\n`);
+        if (options.checkpoint !== undefined)
+          writeOut(options.checkpoint, `${JSON.stringify(await api.call('get_checkpoint'), undefined, 2)}\n`);
         session.output.result(key, () => describeKey(proof));
         return EXIT.done;
       }),
     );
-}
-
-function write(path: string, key: object): void {
-  try {
-    writeFileSync(path, `${JSON.stringify(key, undefined, 2)}\n`);
-  } catch (thrown) {
-    throw usageError(`${path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-  }
 }
 
 const describeKey = (proof: SwarmKeyProof): string =>

@@ -1,18 +1,16 @@
-import { writeFileSync } from 'node:fs';
 import { type AnswerOf } from '@concordat/api';
 import { oldestEpochOf } from '@concordat/client/internal';
 import { DAY_MS } from '@concordat/protocol';
 import {
   EXIT,
   fetchEpochs,
-  messageOf,
   readBallot,
   readChain,
   readGenesisFile,
   readMemberKey,
-  systemCode,
   usageError,
   type ExitCode,
+  writeOut,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
@@ -174,15 +172,7 @@ async function tally(
   const verdict = checkRecord(record, genesis, { epochs });
   if (!verdict.holds) throw refusedBallot(id, verdict.reason);
   if (verdict.ballot !== id) throw refusedBallot(id, `the member returned ballot ${verdict.ballot} instead`);
-  if (out !== undefined) write(out, record);
+  if (out !== undefined) writeOut(out, `${record}\n`);
   session.output.result(verdict, () => describeResult(verdict));
   return EXIT.done;
-}
-
-function write(path: string, record: string): void {
-  try {
-    writeFileSync(path, `${record}\n`);
-  } catch (thrown) {
-    throw usageError(`${path} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-  }
 }

@@ -26,16 +26,15 @@ import {
   EXIT,
   fetchChain,
   hasFormat,
-  messageOf,
   primitivesOf,
   readGenesisFile,
   readJson,
   readMemberKey,
   readText,
   replaceFile,
-  systemCode,
   usageError,
   type ExitCode,
+  writing,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { pinOf, pinOption } from '../../arguments/epoch-pin';
@@ -106,11 +105,7 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
   if (snapshot !== undefined) checkLastEpoch(snapshot, draft.epochs);
   const signed = sign(draft, before, { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) });
   const status = examineSuccession(signed, genesis, primitives, { maxEpochAge });
-  try {
-    replaceFile(out, `${JSON.stringify(signed, undefined, 2)}\n`, 0o644);
-  } catch (thrown) {
-    throw usageError(`${out} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-  }
+  writing(out, () => replaceFile(out, `${JSON.stringify(signed, undefined, 2)}\n`, { mode: 0o644 }));
   return printStatus(status, out, session);
 }
 

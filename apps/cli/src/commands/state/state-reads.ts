@@ -1,10 +1,10 @@
 import { type Change, type Entry } from '@concordat/shared-state';
-import { cellText, EXIT, usageError, withoutControls, type ExitCode } from '@concordat/tooling';
+import { cellText, EXIT, usageError, withoutControls, type ExitCode, writeOut } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
-import { check, count, writeOut } from '../../state/user-input';
+import { check, count } from '../../state/user-input';
 import { pagesOf } from '../../state/listing';
 
 interface ReadOptions<Level> extends StateOptions {

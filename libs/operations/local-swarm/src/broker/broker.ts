@@ -1,4 +1,5 @@
 import { existsSync, rmSync } from 'node:fs';
+import { renameFile } from '@concordat/files';
 import {
   connectBus,
   NatsServerError,
@@ -6,7 +7,6 @@ import {
   type NatsServer,
   type NatsServerOptions,
 } from '@concordat/nats';
-import { nodeFileSystem } from '@concordat/storage';
 import { CliError, EXIT, messageOf } from '@concordat/tooling';
 import { type Reaper } from '../processes/reaper';
 import { RestartPolicy } from '../processes/restart-policy';
@@ -111,7 +111,7 @@ async function startOnStore(
     const isRefused = thrown instanceof NatsServerError && thrown.code === 'exited';
     if (!isRefused || storeDir === undefined || !existsSync(storeDir)) throw thrown;
     const aside = freeAside(storeDir);
-    nodeFileSystem.rename(storeDir, aside);
+    renameFile(storeDir, aside);
     try {
       const server = await start();
       return {
@@ -121,7 +121,7 @@ async function startOnStore(
     } catch (again) {
       // This store was just created by the server that failed to start, so it contains no data.
       rmSync(storeDir, { recursive: true, force: true });
-      nodeFileSystem.rename(aside, storeDir);
+      renameFile(aside, storeDir);
       throw again;
     }
   }

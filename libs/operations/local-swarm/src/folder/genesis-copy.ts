@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
+import { renameFile } from '@concordat/files';
 import { swarmId } from '@concordat/protocol';
-import { nodeFileSystem } from '@concordat/storage';
 import { CliError, keyFileOf, readGenesisFile, replaceFile, usageError } from '@concordat/tooling';
 
 /**
@@ -26,7 +26,7 @@ export function restoreGenesis(folder: string, genesisFile: string): string[] {
   if (problemWith(copy, votedFor) === undefined) {
     const text = readFileSync(copy);
     keepDamaged(genesisFile);
-    replaceFile(genesisFile, text, 0o644);
+    replaceFile(genesisFile, text, { mode: 0o644 });
     return [`${genesisFile} was damaged or missing, and was restored from its copy`];
   }
   const way = 'restore it from a backup, or choose another --data to create a new swarm';
@@ -39,14 +39,14 @@ export function keepCopy(genesisFile: string): void {
   const text = readFileSync(genesisFile, 'utf8');
   if (textIn(copy) === text) return;
   keepDamaged(copy);
-  replaceFile(copy, text, 0o644);
+  replaceFile(copy, text, { mode: 0o644 });
 }
 
 /** Renames a file or directory to `<file>.damaged`. */
 function keepDamaged(file: string): void {
   if (!existsSync(file)) return;
   rmSync(`${file}.damaged`, { recursive: true, force: true });
-  nodeFileSystem.rename(file, `${file}.damaged`);
+  renameFile(file, `${file}.damaged`);
 }
 
 /** Returns a file's text, or undefined if the file is missing or unreadable. */

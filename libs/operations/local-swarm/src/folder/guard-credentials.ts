@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { KeyFileError, nativeHash, readKeyFile, signatureSuite, type StoredKey } from '@concordat/crypto';
+import { renameFile } from '@concordat/files';
 import {
   appoint,
   validateAppointment,
@@ -17,7 +18,6 @@ import {
   type SignatureScheme,
   type TableGuard,
 } from '@concordat/protocol';
-import { nodeFileSystem } from '@concordat/storage';
 import { makeKey, readMemberKey, replaceFile } from '@concordat/tooling';
 
 /** The duration of a guard's signed appointment, which equals that of a TLS certificate. */
@@ -96,7 +96,7 @@ function guardKey(file: string, scheme: SignatureScheme): Pick<StoredKey, 'publi
       return readKeyFile(file);
     } catch (thrown) {
       if (!(thrown instanceof KeyFileError)) throw thrown;
-      nodeFileSystem.rename(file, `${file}.damaged`);
+      renameFile(file, `${file}.damaged`);
     }
   }
   return makeKey(file, scheme);

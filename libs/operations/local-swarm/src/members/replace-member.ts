@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { nodeFileSystem } from '@concordat/storage';
+import { renameFile } from '@concordat/files';
 import { CliError, EXIT, makeKey, readMemberKey, usageError } from '@concordat/tooling';
 import { CLIENT_CHANGES, CLIENT_RECORDS } from '../folder/client-files';
 import { LocalOperators } from './local-operators';
@@ -70,5 +70,5 @@ function setAside(own: string, to: string): void {
   mkdirSync(to, { recursive: true, mode: 0o700 });
   for (const name of readdirSync(own))
     if (![OLD, 'member.log', CLIENT_CHANGES, CLIENT_RECORDS].some((kept) => name.startsWith(kept)))
-      nodeFileSystem.rename(join(own, name), join(to, name));
+      renameFile(join(own, name), join(to, name));
 }

@@ -1,10 +1,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
+import { renameFile, syncFolder } from '@concordat/files';
 import { CLIENT_CHANGES, GUARDS, isListening } from '@concordat/local-swarm';
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { GROUP_HEADER_BYTES } from '@concordat/records';
-import { measureFolder, nodeFileSystem } from '@concordat/storage';
+import { measureFolder } from '@concordat/storage';
 import {
   CONTEXT_FILE,
   genesisText,
@@ -60,17 +61,17 @@ function move(folder: PartyFolder, id: string, from: string, to: string): void {
   folder.files.write(folder.path(MOVING), jsonText({ swarm_id: id }));
   // Without a genesis, the member cannot start while its votes are missing.
   rmSync(folder.path('genesis.json'), { force: true });
-  nodeFileSystem.syncFolder(folder.dir);
+  syncFolder(folder.dir);
   for (const name of SWARM_FILES.filter((each) => existsSync(join(from, each)))) {
     folder.files.folder(dirname(join(to, name)));
     try {
-      nodeFileSystem.rename(join(from, name), join(to, name));
+      renameFile(join(from, name), join(to, name));
     } catch (thrown) {
       throw usageError(
         `${join(from, name)} cannot be moved to ${join(to, name)} (${systemCode(thrown) ?? messageOf(thrown)}): move it yourself, and repeat this command.`,
       );
     }
-    for (const dir of [from, to]) nodeFileSystem.syncFolder(dirname(join(dir, name)));
+    for (const dir of [from, to]) syncFolder(dirname(join(dir, name)));
   }
 }
 
@@ -96,7 +97,7 @@ export async function switchSwarm(folder: PartyFolder, genesis: Genesis, mayAban
   if (SWARM_FILES.some((name) => existsSync(join(archiveOf(next), name))))
     move(folder, next, archiveOf(next), folder.dir);
   rmSync(folder.path(MOVING), { force: true });
-  if (existsSync(folder.path('abandoned'))) nodeFileSystem.syncFolder(folder.path('abandoned'));
+  if (existsSync(folder.path('abandoned'))) syncFolder(folder.path('abandoned'));
   folder.files.keep(folder.path('genesis.json'), genesisText(genesis));
   return current === next && isComplete;
 }

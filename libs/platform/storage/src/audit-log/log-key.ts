@@ -1,11 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { nodeFileSystem } from '../node-file-system';
+import { isMissing, makeFile } from '@concordat/files';
 
 const KEY_BYTES = 32;
-
-const isMissing = (error: unknown): boolean => (error as { readonly code?: unknown }).code === 'ENOENT';
 
 /**
  * Reads a log's secret key. If the file is missing, generates a key and stores it in a file that only the owner can
@@ -21,15 +19,6 @@ export function readLogKey(path: string): Uint8Array {
   }
   const key = randomBytes(KEY_BYTES);
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  // Write to a temporary file first. A full disk or a power loss must not leave a partial key file, which the next
-  // start would reject.
-  const temporary = `${path}.${randomBytes(6).toString('hex')}.tmp`;
-  try {
-    writeFileSync(temporary, `${key.toString('hex')}\n`, { mode: 0o600, flag: 'wx', flush: true });
-    linkSync(temporary, path);
-  } finally {
-    rmSync(temporary, { force: true });
-  }
-  nodeFileSystem.syncFolder(dirname(path));
+  if (!makeFile(path, `${key.toString('hex')}\n`)) throw new Error(`${path} cannot be created (EEXIST)`);
   return key;
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KeptEntry, PruningReceipt } from '@concordat/audit-log';
+import { renameFile, syncFolder } from '@concordat/files';
 import type { Signed } from '@concordat/guards';
 import { FailureLatch } from '../failure-latch';
 import { nodeFileSystem } from '../node-file-system';
@@ -70,9 +71,9 @@ export class StagedLog {
     if (!this.hasArchive) return;
     const target = join(this.folder, ARCHIVE);
     this.latch.run(target, 'create', () => {
-      nodeFileSystem.rename(target, join(this.path, 'replaced'));
-      nodeFileSystem.rename(join(this.path, ARCHIVE), target);
-      nodeFileSystem.syncFolder(this.folder);
+      renameFile(target, join(this.path, 'replaced'));
+      renameFile(join(this.path, ARCHIVE), target);
+      syncFolder(this.folder);
     });
   }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type TicketStore } from '@concordat/client';
 import { writableStore } from '@concordat/client/internal';
-import { nodeFileSystem } from '@concordat/storage';
+import { syncFolder } from '@concordat/files';
 import { makeFile, replaceFile, systemCode } from '@concordat/tooling';
 import { KEEP_MS, type ProxyStore, type RecordId } from './proxy-store';
 
@@ -84,7 +84,7 @@ export class DirectoryStore implements ProxyStore {
     try {
       makeFile(join(draft, nonce), NOT_SENT);
       await unlessRaced(() => moveUnlessFilled(draft, join(this.calls, name)));
-      nodeFileSystem.syncFolder(this.calls);
+      syncFolder(this.calls);
     } finally {
       await rm(draft, { recursive: true, force: true });
     }
@@ -97,7 +97,7 @@ export class DirectoryStore implements ProxyStore {
   async remove({ name, nonce }: RecordId): Promise<void> {
     await unlessRaced(() => rm(join(this.calls, name, nonce), { force: true }));
     await unlessRaced(() => rmdir(join(this.calls, name)));
-    nodeFileSystem.syncFolder(this.calls);
+    syncFolder(this.calls);
   }
 
   async note(name: string): Promise<string> {

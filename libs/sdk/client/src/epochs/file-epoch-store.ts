@@ -1,16 +1,7 @@
-import { randomUUID } from 'node:crypto';
-import {
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  type Stats,
-  writeFileSync,
-} from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import { isOwnerWritableOnly, userCaches, writableUserCache } from '@concordat/crypto';
+import { replaceFile } from '@concordat/files';
 import { normalizeText } from '@concordat/protocol';
 import type { EpochStore } from './epoch-cache';
 
@@ -41,13 +32,7 @@ function writeRecord(folder: string, name: string, record: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   if (!isPrivateFolder(folder)) return;
   // There is no lock and no sync, because every record is valid, and a lost one only costs time.
-  const draft = join(folder, `${randomUUID()}.tmp`);
-  try {
-    writeFileSync(draft, record, { mode: 0o600, flag: 'wx' });
-    renameSync(draft, join(folder, name));
-  } finally {
-    rmSync(draft, { force: true });
-  }
+  replaceFile(join(folder, name), record, { isCache: true });
   const others = readdirSync(folder).flatMap((other) => (other === name ? [] : join(folder, other)));
   for (const file of newestFirst(others).slice(FILE_RECORDS_MAX - 1)) rmSync(file, { force: true });
 }

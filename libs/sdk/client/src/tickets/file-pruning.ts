@@ -1,10 +1,9 @@
 import { link, mkdir, opendir, readdir, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RecentCache } from '@concordat/crypto';
-import { discard, textOf, unlessMissing } from './durable-files';
+import { discardFile, hasSystemCode, readTrimmed, unlessMissing } from '@concordat/files';
 import { dueName, parseDue } from './due-records';
 import type { MarkerFiles } from './marker-files';
-import { hasCode } from './run-marker';
 import type { DueRecord, Marker, StorePruning } from './ticket-store';
 
 const HOUR_MS = 3_600_000;
@@ -40,7 +39,7 @@ export class FilePruning implements StorePruning {
     const hour = join(this.due, String(Math.floor(record.dueMs / HOUR_MS)));
     await mkdir(hour, { recursive: true, mode: 0o700 });
     await link(join(this.folder, `${record.ticket}.begun`), join(hour, dueName(record))).catch((thrown: unknown) => {
-      if (!hasCode(thrown, 'EEXIST', 'ENOENT')) throw thrown;
+      if (!hasSystemCode(thrown, 'EEXIST', 'ENOENT')) throw thrown;
     });
   }
 
@@ -53,10 +52,10 @@ export class FilePruning implements StorePruning {
         const record = parseDue(name);
         if (record === undefined || record.dueMs > nowMs) continue;
         if (left-- === 0) return;
-        await discard(join(this.folder, `${record.ticket}.json`));
-        if (!record.keepsBegun) await discard(join(this.folder, `${record.ticket}.begun`));
+        await discardFile(join(this.folder, `${record.ticket}.json`));
+        if (!record.keepsBegun) await discardFile(join(this.folder, `${record.ticket}.begun`));
         // The entry goes last, so that the next call finishes the work after a crash.
-        await discard(join(folder, name));
+        await discardFile(join(folder, name));
       }
       // This fails while the directory has entries.
       if ((Number(hour) + 1) * HOUR_MS <= nowMs) await rmdir(folder).catch(() => undefined);
@@ -77,7 +76,7 @@ export class FilePruning implements StorePruning {
   }
 
   note(name: string): Promise<string | undefined> {
-    return textOf(join(this.folder, name));
+    return readTrimmed(join(this.folder, name));
   }
 
   setNote(name: string, text: string): Promise<void> {

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { appendFile, readdir, readFile, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { discardFile, makeFileAsync, makeFolder, readTrimmed } from '@concordat/files';
 import { SwarmError } from '../swarm/errors';
 import { pause } from '../swarm/waiting';
-import { create, discard, makeFolder, textOf } from './durable-files';
 import { FilePruning } from './file-pruning';
 import { MarkerFiles } from './marker-files';
 import { withoutResult } from './outcomes';
@@ -22,9 +22,9 @@ const POLL_MS = 50;
 async function isStale(folder: string, { resource, value }: NonNullable<StoredGrant['fence']>): Promise<boolean> {
   const fences = join(folder, `fence-${resource}`);
   await makeFolder(fences);
-  await create(join(fences, String(value)), '');
+  await makeFileAsync(join(fences, String(value)), '');
   const seen = (await readdir(fences)).filter((name) => /^\d+$/.test(name)).map(Number);
-  for (const lower of seen.filter((each) => each < value)) await discard(join(fences, String(lower)));
+  for (const lower of seen.filter((each) => each < value)) await discardFile(join(fences, String(lower)));
   return seen.some((each) => each > value);
 }
 
@@ -58,7 +58,7 @@ class TicketFiles {
 
   async inspect(): Promise<StoredOutcome | 'begun' | 'running' | undefined> {
     for (;;) {
-      const [marker] = (await textOf(this.begun))?.split('\n') ?? [];
+      const [marker] = (await readTrimmed(this.begun))?.split('\n') ?? [];
       // An outcome forbids another run even if `<ticket>.begun` was lost.
       if (marker === undefined) return this.readEnd();
       // Check whether the other call is still running before reading its outcome. That call writes the outcome and then
@@ -67,7 +67,7 @@ class TicketFiles {
       const ended = await this.readEnd();
       if (ended !== undefined) return ended;
       if (isLive) return 'running';
-      if ((await textOf(this.begun))?.startsWith(marker) === true) return 'begun';
+      if ((await readTrimmed(this.begun))?.startsWith(marker) === true) return 'begun';
     }
   }
 
@@ -75,7 +75,7 @@ class TicketFiles {
   private async tryRun(work: () => Promise<StoredOutcome>): Promise<StoredOutcome | undefined> {
     const marker = await createRunMarker(this.folder);
     try {
-      if (!(await create(this.begun, `${marker.name}\n`))) return undefined;
+      if (!(await makeFileAsync(this.begun, `${marker.name}\n`))) return undefined;
       return await this.writeEnd((await this.refusal()) ?? (await work()));
     } finally {
       await marker.remove();
@@ -97,7 +97,7 @@ class TicketFiles {
 
   private async writeEnd(ended: StoredOutcome): Promise<StoredOutcome> {
     try {
-      await create(this.ended, JSON.stringify(ended));
+      await makeFileAsync(this.ended, JSON.stringify(ended));
       return ended;
     } catch (thrown) {
       // Append a short outcome to the existing file instead. It fits into the file's allocated block, so this works
@@ -111,7 +111,7 @@ class TicketFiles {
   private async readEnd(): Promise<StoredOutcome | 'begun' | undefined> {
     // If `<ticket>.json` is missing, look for an outcome on the second line of `<ticket>.begun`. `writeEnd` appends a
     // dot after that line, so a line without the dot was not written completely.
-    const text = (await textOf(this.ended)) ?? /\n(.+)\n\.$/s.exec((await textOf(this.begun)) ?? '')?.[1];
+    const text = (await readTrimmed(this.ended)) ?? /\n(.+)\n\.$/s.exec((await readTrimmed(this.begun)) ?? '')?.[1];
     return text === undefined ? undefined : parseRecord(text);
   }
 }
@@ -135,7 +135,7 @@ export async function fileStore(path: string): Promise<TicketStore> {
   await makeFolder(folder);
   const idFile = join(folder, 'store-id');
   // Open an existing store without writing, so that this also works on a full disk.
-  if ((await textOf(idFile)) === undefined) await create(idFile, randomUUID());
+  if ((await readTrimmed(idFile)) === undefined) await makeFileAsync(idFile, randomUUID());
   const id = (await readFile(idFile, 'utf8')).trim();
   const markers = new MarkerFiles(folder);
   return {
@@ -147,7 +147,7 @@ export async function fileStore(path: string): Promise<TicketStore> {
     async once(grant, work, signal) {
       // If the directory was emptied, its ticket records are lost. Continuing with the old store id could repeat an
       // effect, or wrongly report that an effect never happened.
-      if ((await textOf(idFile)) !== id)
+      if ((await readTrimmed(idFile)) !== id)
         throw new SwarmError(`${folder} is not the store that was opened: its store-id is missing or has changed`);
       return new TicketFiles(folder, grant).once(() => work(undefined), signal);
     },

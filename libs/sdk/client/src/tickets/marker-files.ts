@@ -1,6 +1,6 @@
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeFolder, syncFolder, unlessMissing } from './durable-files';
+import { makeFolder, syncFolderAsync, unlessMissing } from '@concordat/files';
 import { hashOf } from './record-check';
 import type { Marker, StoreMarkers } from './ticket-store';
 
@@ -42,7 +42,7 @@ export class MarkerFiles implements StoreMarkers {
     const handle = await open(this.fileOf(name), 'a', 0o600);
     try {
       // The directory is synced before the first line, so a process that finds a line need not sync it.
-      if ((await handle.stat()).size === 0) await syncFolder(this.folder);
+      if ((await handle.stat()).size === 0) await syncFolderAsync(this.folder);
       const { bytesWritten } = await handle.write(line);
       if (bytesWritten < line.length) throw Object.assign(new Error(`${this.folder} is full`), { code: 'ENOSPC' });
       if (isSynced) await handle.sync();

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { lstat, open, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { hasSystemCode } from '@concordat/files';
 
 /**
  * Marks an effect as running, for the other processes of a file store. The Python client uses the same files.
@@ -18,9 +19,6 @@ export interface RunMarker {
 }
 
 const NAME = /^\.run-([1-9]\d*)-[0-9a-f]{16}$/;
-
-export const hasCode = (thrown: unknown, ...codes: readonly string[]): boolean =>
-  codes.includes(String((thrown as { code?: unknown } | null)?.code));
 
 /** Returns a short path to the socket through a directory descriptor, because socket paths are limited to 107 bytes. */
 const socketPath = (folderDescriptor: number, name: string): string => `/proc/self/fd/${folderDescriptor}/${name}`;
@@ -71,7 +69,7 @@ async function isListening(folder: string, name: string): Promise<boolean> {
     await once(socket, 'connect');
     return true;
   } catch (thrown) {
-    return !hasCode(thrown, 'ECONNREFUSED');
+    return !hasSystemCode(thrown, 'ECONNREFUSED');
   } finally {
     socket.destroy();
     await directory.close();
@@ -82,7 +80,7 @@ function isAlive(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (thrown) {
-    return !hasCode(thrown, 'ESRCH');
+    return !hasSystemCode(thrown, 'ESRCH');
   }
 }
 
@@ -91,7 +89,7 @@ export async function isRunning(folder: string, name: string): Promise<boolean> 
   const pid = NAME.exec(name)?.[1];
   if (pid === undefined) return false;
   const marker = await lstat(join(folder, name)).catch((thrown: unknown) => {
-    if (!hasCode(thrown, 'ENOENT')) throw thrown;
+    if (!hasSystemCode(thrown, 'ENOENT')) throw thrown;
   });
   if (marker === undefined) return false;
   if (marker.isSocket() ? await isListening(folder, name) : isAlive(Number(pid))) return true;

@@ -1,6 +1,8 @@
+import { renameSync } from 'node:fs';
+import { hasSystemCode } from './system-error';
+
 /** The pauses between attempts, about two seconds in total. */
 const PAUSES_MS = [1, 2, 5, 10, 20, 50, ...Array<number>(20).fill(100)];
-const BUSY: readonly unknown[] = ['EPERM', 'EACCES', 'EBUSY'];
 
 /**
  * Runs a file operation. Windows refuses to replace or move a file that another process has open, such as a reader or a
@@ -11,9 +13,11 @@ export function retryWhileBusy<T>(operation: () => T): T {
     try {
       return operation();
     } catch (thrown) {
-      if (!BUSY.includes((thrown as NodeJS.ErrnoException).code)) throw thrown;
+      if (!hasSystemCode(thrown, 'EPERM', 'EACCES', 'EBUSY')) throw thrown;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)), 0, 0, pauseMs);
     }
   }
   return operation();
 }
+
+export const renameFile = (from: string, to: string): void => retryWhileBusy(() => renameSync(from, to));
