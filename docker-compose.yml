@@ -78,6 +78,7 @@ x-nats: &nats
 
 services:
   # Creates the keys, TLS certificates and broker permissions on the first run. Later runs keep the existing keys.
+  # CLI_IMAGE may be of an earlier release, so this service uses the command name that all releases know.
   provision:
     image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.5.0}
     pull_policy: never

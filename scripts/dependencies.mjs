@@ -45,7 +45,7 @@ In the services and the client library, only \`libs/platform/nats\` imports \`na
 - **Transport (internal).** \`lean-transport.ts\` extends \`NodeTransport\`, and \`client-connection.ts\` installs it with \`setTransportFactory\`. Both still exist as internals, but \`hostPort\` is not exported. The checks of the broker's TLS identity must stay; the faster reads and writes may be unnecessary.
 - **Protocol handler (internal).** \`client-internals.ts\` wraps \`processError\`, and uses \`flush\`, \`initMux\`, \`reconnect\` and the server pool of \`ProtocolHandler\`. These still exist, but the bus depends on the order in which they act, which is not documented.
 
-The two internal parts carry most of the risk. The tests of \`libs/platform/nats\` exercise both against a real server. After a migration, also compare \`concordat bench\`, because every vote passes through the transport.
+The two internal parts carry most of the risk. The tests of \`libs/platform/nats\` exercise both against a real server. After a migration, also compare \`concordat lab bench\`, because every vote passes through the transport.
 `;
 
 if (process.argv.includes('--write')) writeFileSync(join(ROOT, 'docs/dependencies.md'), text);

@@ -190,7 +190,7 @@ export function installWithApt(name) {
 }
 
 /**
- * Returns the path of a nats-server: `NATS_SERVER_BIN`, or the binary that `concordat fetch-broker` finds or downloads.
+ * Returns the path of a nats-server: `NATS_SERVER_BIN`, or the binary that `concordat setup fetch-broker` finds or downloads.
  * Throws a SetupError if none is available.
  *
  * @returns {string}
@@ -214,7 +214,7 @@ export function fetchNatsServer() {
     if (isExecutable(named)) return resolve(named);
     throw new SetupError(`NATS_SERVER_BIN is ${named}, which is not an executable file.`);
   }
-  const command = [join(ROOT, 'dist/apps/cli/main.cjs'), 'fetch-broker'];
+  const command = [join(ROOT, 'dist/apps/cli/main.cjs'), 'setup', 'fetch-broker'];
   const { status, stdout } = spawnSync(process.execPath, command, {
     stdio: ['ignore', 'pipe', 'inherit'],
     encoding: 'utf8',

@@ -1,5 +1,5 @@
 // `npm run soak [-- MINUTES [OPTION...]]` runs the simulator with fresh seeds, for 30 minutes by default. Without options
-// for `concordat simulate`, it divides the time among all workloads and both engines, and then runs all Twins scenarios
+// for `concordat lab simulate`, it divides the time among all workloads and both engines, and then runs all Twins scenarios
 // and the attacks on seven real members. It stops at the first failure.
 import { spawnSync } from 'node:child_process';
 import {
@@ -27,7 +27,7 @@ async function allRuns() {
   const singles = [[], ...WORKLOADS.map(({ flag }) => [flag])];
   return [{ flags: mix, share: 0.5 }, ...singles.map((flags) => ({ flags, share: 0.5 / singles.length }))].flatMap(
     ({ flags, share }) =>
-      ENGINES.map((engine) => ({ options: ['--protocol', engine, ...flags], share: share / ENGINES.length })),
+      ENGINES.map((engine) => ({ options: ['--engine', engine, ...flags], share: share / ENGINES.length })),
   );
 }
 
@@ -45,7 +45,7 @@ await withSetupErrors(async () => {
   ensureDependencies();
   ensureBuilt();
   for (const { options, share } of given.length > 0 ? [{ options: given, share: 1 }] : await allRuns()) {
-    const args = ['simulate', '--minutes', String(Number((Number(minutes) * share).toPrecision(4))), ...options];
+    const args = ['lab', 'simulate', '--duration', `${Number((Number(minutes) * share).toPrecision(4))}m`, ...options];
     console.log(`== concordat ${args.join(' ')}`);
     if (!passes('dist/apps/cli/main.cjs', args)) return;
   }

@@ -28,7 +28,7 @@ await swarm.close();
 let installed: EmptyFolder;
 const parties: Party[] = [];
 let alpha: Party, beta: Party, gamma: Party, delta: Party;
-/** Shells that have nothing but the context from `party grant`. */
+/** Shells that have nothing but the context from `client grant`. */
 let payer: Party, deployer: Party;
 
 async function shell(name: string): Promise<Party> {

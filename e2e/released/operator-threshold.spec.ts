@@ -102,7 +102,7 @@ describe.each(WITHOUT_THRESHOLD)('a cluster upgraded from release $version to th
   it('rejects ticket arguments above 16 KiB while it still runs the old release', async () => {
     const keyless = await connect({ servers: swarm.member(0).url });
     for (const { tickets } of [agent, keyless])
-      await expect(tickets.request(LARGE)).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
+      await expect(tickets.request(LARGE)).rejects.toThrow(/16 KiB.*`concordat member upgrade`/);
     await keyless.close();
   });
 

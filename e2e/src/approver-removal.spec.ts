@@ -80,7 +80,7 @@ describe('three of four operators', () => {
       const line = `concordat ticket policy ${words}`;
       expect(await byOperators(line)).toEqual([6, 1, 1]);
       await expectEnd(line, 6);
-      const [advice] = /concordat change approve \w+/.exec((await parties[1]!.attempt(line)).err)!;
+      const [advice] = /concordat operator change approve \w+/.exec((await parties[1]!.attempt(line)).err)!;
       expect(await byOperators(advice)).toEqual([6, 6, 0]);
     },
   );

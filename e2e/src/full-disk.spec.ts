@@ -63,7 +63,7 @@ describe('a member whose disk is full', () => {
       await swarm.member(0).decide('x'.repeat(5_000));
       return member.unexpectedExits.length > exits;
     });
-    expect(member.log().trim().split('\n').at(-1)).toContain(`concordat prune --data-dir ${disk.path}`);
+    expect(member.log().trim().split('\n').at(-1)).toContain(`concordat member prune --data ${disk.path}`);
     disk.fill();
   }
 

@@ -55,7 +55,7 @@ describe('the clients of four parties', () => {
     await until('the member responds', () => alpha.call('health'));
     await expect(alpha.run(FOUND)).rejects.toThrow('stop them');
     await alpha.stop();
-    expect((await alpha.attempt(FOUND)).err).toContain('party refresh');
+    expect((await alpha.attempt(FOUND)).err).toContain('client refresh');
     await alpha.run('concordat party refresh early');
     expect(alpha.read('early/genesis.json')).toBe(beta.read('genesis.json'));
   });

@@ -31,7 +31,7 @@ async function connectAs(party: Party, directory: string, keyFile?: string): Pro
 /** Runs a command that needs another operator's approval, and returns the id of its change. */
 async function propose(party: Party, line: string): Promise<string> {
   const { exitCode, err } = await party.attempt(`concordat ${line}`);
-  expect([exitCode, err]).toEqual([PENDING, expect.stringContaining('concordat change approve')]);
+  expect([exitCode, err]).toEqual([PENDING, expect.stringContaining('concordat operator change approve')]);
   return /change approve (\w+)/.exec(err)?.[1] ?? '';
 }
 
@@ -221,7 +221,7 @@ describe('a client with a token and an nkey', () => {
     const id = (await alpha.run('concordat state id --context ./planner-new')).trim();
     await alpha.run('concordat party revoke planner');
     const { err } = await alpha.attempt('concordat party grant planner --out stranger');
-    expect(err).toContain(`concordat party replace-key alpha/${id}`);
+    expect(err).toContain(`concordat client replace-key alpha/${id}`);
     await alpha.run(
       `concordat key own.json --replaces ${id}`,
       'concordat party request alpha/planner --genesis genesis.json --key own.json > request.json',

@@ -156,7 +156,7 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
  * In that case, `up` must explain how to replace node-3.
  */
 function unhelped({ missing }: UpReady): UpReady['missing'] {
-  const replace = 'concordat replace-node --node-id node-3';
+  const replace = 'concordat member replace-node --node-id node-3';
   return missing.filter((one) => one.node_id !== 'node-3' || one.help?.includes(replace) !== true);
 }
 

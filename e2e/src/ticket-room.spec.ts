@@ -71,7 +71,7 @@ it('shows how many days a quota lasts, and the command that raises it', async ()
   expect((await concordat(...inSwarm('client', 'show', 'node-0/payer'))).body).toMatchObject({ forecast });
   for (const { stdout } of [await text('status'), await text('client', 'show', 'node-0/payer')]) {
     expect(stdout).toMatch(/^ticket days left +4 at 4 per day, in the quota of node-0\/payer$/m);
-    expect(stdout).toMatch(/^for more room +`concordat party update node-0\/payer --quota bytes=SIZE`/m);
+    expect(stdout).toMatch(/^for more room +`concordat client update node-0\/payer --quota bytes=SIZE`/m);
   }
   expect((await text('state', 'quota')).stdout).toMatch(/ticket days left.*node-0 .* unlimited/s);
 });

@@ -26,7 +26,7 @@ podSecurityContext:
 
 identities:
   # If true, a Job generates the keys, TLS certificates and genesis, and stores them in one Secret per identity. If
-  # false, you create the Secrets yourself with `concordat provision`, and no key is generated in the cluster.
+  # false, you create the Secrets yourself with `concordat setup provision`, and no key is generated in the cluster.
   # The Job cannot change or delete Secrets. It does nothing if those of all pods exist, so Argo CD can run it at each sync.
   provision: true
   # Secrets are named <prefix>-<identity>. If empty, the prefix is the release's full name, such as prod-concordat.
@@ -35,7 +35,7 @@ identities:
   # threshold of 0 means a majority. After installation, change both with `concordat operator`.
   operators: 1
   operatorThreshold: 0
-  # Additional options for `concordat provision`, such as ['--protocol', 'hotstuff']. They apply only when the genesis
+  # Additional options for `concordat setup provision`, such as ['--engine', 'hotstuff']. They apply only when the genesis
   # is created.
   options: []
   # For a successor swarm: a volume that contains the file `predecessor.snapshot`, and that the Job and all members can
@@ -43,8 +43,8 @@ identities:
   snapshotVolume: {}
 
 members:
-  # The number of members in the genesis. It cannot change after installation; use `concordat join` and `concordat
-  # leave` to change the membership.
+  # The number of members in the genesis. It cannot change after installation; use `concordat member join` and `concordat
+  # member leave` to change the membership.
   founders: 4
   # The number of member pods, named node-0, node-1 and so on. Set it when members join or leave. 0 means the same as
   # `founders`.

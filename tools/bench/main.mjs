@@ -23,7 +23,7 @@ const usage = () =>
       ...(args === undefined ? [] : [`  ${''.padEnd(14)}${args}`]),
     ]),
     '',
-    'To measure the throughput and latency of a swarm, run `npx concordat bench`.',
+    'To measure the throughput and latency of a swarm, run `npx concordat lab bench`.',
   ].join('\n');
 
 /** Runs a Python script with this repository's client, and returns its exit code. */

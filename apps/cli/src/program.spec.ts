@@ -15,7 +15,11 @@ describe('the command line', () => {
     { name: 'a limit in exponent notation', args: ['history', '--limit', '1e1'], says: 'from 1 to 100' },
     { name: 'a NATS URL as --server', args: ['status', '--server', 'nats://a:1'], says: 'http://127.0.0.1:8002' },
     { name: 'an unknown engine', args: ['up', '--protocol', 'raft'], says: 'Allowed choices are pbft, hotstuff' },
-    { name: 'an unknown engine for `bench`', args: ['bench', '--protocol', 'raft'], says: 'Allowed choices are pbft' },
+    {
+      name: 'an unknown engine for `lab bench`',
+      args: ['bench', '--protocol', 'raft'],
+      says: 'Allowed choices are pbft',
+    },
     { name: 'a swarm without members', args: ['up', '--nodes', '0'], says: 'from 1 to 100' },
     { name: 'a swarm name with a dot', args: ['up', '--swarm', 'a.b'], says: 'A-Z a-z 0-9 _ -' },
     { name: 'a port above 65535', args: ['up', '--port', '65536'], says: 'from 1 to 65535' },
@@ -59,7 +63,7 @@ describe('the command line', () => {
     const { exitCode, out } = await run([command, '--help']);
     expect(exitCode).toBe(EXIT.done);
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
-      '--protocol <engine> consensus engine: pbft needs fewer steps, hotstuff fewer messages (choices: "pbft", "hotstuff"',
+      '--engine <engine> consensus engine: pbft needs fewer steps, hotstuff fewer messages (choices: "pbft", "hotstuff"',
     );
   });
 

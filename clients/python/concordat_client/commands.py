@@ -21,7 +21,7 @@ from .values import JsonText
 def _pin(text: str) -> EpochPin:
     pin = parse_pin(text)
     if pin is None:
-        raise argparse.ArgumentTypeError("must be EPOCH or EPOCH:TABLE_HASH, as `concordat epochs` shows them")
+        raise argparse.ArgumentTypeError("must be EPOCH or EPOCH:TABLE_HASH, as `concordat audit epochs` shows them")
     return pin
 
 

@@ -197,7 +197,7 @@ class EpochPin(NamedTuple):
     """The oldest epoch whose signatures are accepted.
 
     If members' signing keys were stolen, pin the first epoch that no longer uses those keys. Also set `table_hash`,
-    as printed by `concordat epochs`, so that an attacker with the old keys cannot substitute another member table
+    as printed by `concordat audit epochs`, so that an attacker with the old keys cannot substitute another member table
     for that epoch.
     """
 

@@ -22,5 +22,5 @@ def warn_of_expiry(client: str, header: str) -> None:
         return
     _warned_at[client] = time.monotonic()
     expiry = (EPOCH + datetime.timedelta(milliseconds=int(header))).isoformat(timespec="milliseconds")
-    advice = "ask its party to extend it with `concordat party update --expires`"
+    advice = "ask its party to extend it with `concordat client update --expires`"
     logging.getLogger("concordat_client").warning("the client %s expires at %sZ: %s", client, expiry, advice)

@@ -55,7 +55,7 @@ def read(path: str | os.PathLike[str]) -> Any:
 
 
 def read_key(path: str | os.PathLike[str]) -> Key:
-    """Reads the Ed25519 key from a file that `concordat key` created.
+    """Reads the Ed25519 key from a file that `concordat setup key` created.
 
     Raises ValueError if the file is invalid or other users can access it. The message never quotes the file's
     content.

@@ -5,7 +5,7 @@ import { CLI } from '../testing/command-line';
 type Counts = Readonly<Record<string, number>>;
 type EventField = (typeof WORKLOADS)[number]['field'] | 'mixed';
 
-/** The output of `concordat simulate --json`. */
+/** The output of `concordat lab simulate --json`. */
 export interface Report extends Partial<Record<EventField, Counts>> {
   readonly schedules: number;
   readonly trace_hash: string;
@@ -24,7 +24,7 @@ export const MIX: readonly string[] = MIXABLE_WORKLOADS.map(({ flag }) => flag);
 export const SEARCH_TIMEOUT_MS = 7_200_000;
 const EXTRA_ROUNDS_MAX = 60;
 
-/** Runs `concordat simulate` as a user would. Fails if it finds a violation or misses its planted defect. */
+/** Runs `concordat lab simulate` as a user would. Fails if it finds a violation or misses its planted defect. */
 export async function simulate(args: readonly (string | number)[], nodeFlags: readonly string[] = []): Promise<Report> {
   const command = [...nodeFlags, CLI, 'simulate', '--json', ...args.map(String)];
   const { error, stdout } = await new Promise<{ error: Error | null; stdout: string }>((resolve) => {

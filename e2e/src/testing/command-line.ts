@@ -36,7 +36,7 @@ export function concordatIn(
   });
 }
 
-/** Runs a `concordat log` command until enough of its witnesses have executed the same log head. */
+/** Runs a `concordat audit log` command until enough of its witnesses have executed the same log head. */
 export const onceWitnessesAgree = (run: () => Promise<CommandResult>): Promise<CommandResult> =>
   until('the witnesses agree on a log head', async () => {
     const result = await run();

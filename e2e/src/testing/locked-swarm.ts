@@ -17,7 +17,7 @@ export interface Asked {
 }
 
 /**
- * Four members and all guards, configured by `concordat provision`. The broker authenticates every process, and all
+ * Four members and all guards, configured by `concordat setup provision`. The broker authenticates every process, and all
  * connections use TLS.
  */
 export class LockedSwarm {

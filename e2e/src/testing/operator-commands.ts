@@ -15,7 +15,7 @@ export async function exitCodesWith(keyFiles: readonly string[], ...command: rea
   return codes;
 }
 
-/** Creates a key with `concordat key`, and returns the option that names its public key. */
+/** Creates a key with `concordat setup key`, and returns the option that names its public key. */
 export async function newKeyOption(file: string): Promise<string> {
   const { body } = await concordat('key', file);
   return `--public-key=${String(body['public_key'])}`;

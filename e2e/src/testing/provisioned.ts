@@ -17,7 +17,7 @@ import { natsServerBinary } from './swarm';
 export const SWARM = 'locked';
 const SERVER = 'broker';
 
-/** A swarm's identities, created by `concordat provision`, and a broker that authenticates them. */
+/** A swarm's identities, created by `concordat setup provision`, and a broker that authenticates them. */
 export class Provisioned {
   private constructor(
     readonly folder: string,
@@ -25,7 +25,7 @@ export class Provisioned {
     private readonly lines: string[],
   ) {}
 
-  /** Provisions the identities and starts the broker. `more` contains additional options for `provision`. */
+  /** Provisions the identities and starts the broker. `more` contains additional options for `setup provision`. */
   static async start(nodes: number, more: readonly string[] = []): Promise<Provisioned> {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-locked-'));
     const names = ['--swarm', SWARM, '--nodes', String(nodes), '--nats-server', SERVER, ...more];

@@ -73,6 +73,7 @@ spec:
       # Restart a failed container in the same pod, so that it reuses the keys that were already generated.
       restartPolicy: OnFailure
       initContainers:
+        {{- /* The image may be of an earlier release, so both containers use the names that all releases know. */}}
         - name: provision
           image: {{ include "concordat.image" (list $ "cli") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}

@@ -318,7 +318,7 @@ export const RECOVERY = [
     killers: [
       test(
         'cli/snapshot/recovery',
-        '`snapshot save` does not overwrite a newer snapshot or a snapshot of another swarm',
+        '`operator snapshot save` does not overwrite a newer snapshot or a snapshot of another swarm',
       ),
     ],
   },

@@ -72,7 +72,7 @@ export const SIGNATURES = [
   {
     name: 'attacks-any-swarm',
     section: '2.3',
-    rule: '`concordat attack` runs only against a local swarm.',
+    rule: '`concordat lab attack` runs only against a local swarm.',
     patches: [patch('lab/attack/local-attack', 'if (genesis.local !== true) {', 'if (genesis.swarm === undefined) {')],
     killers: [test('cli/commands/lab/attack', 'refuses to run when given a swarm that is not local')],
   },

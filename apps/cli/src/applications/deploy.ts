@@ -73,7 +73,7 @@ export async function deploy(name: string, file: string, options: DeployOptions,
   });
   const sandbox = options.sandbox ?? defaultSandbox(before, hasVersions);
   if (sandbox > 1 && !hasVersions)
-    throw new CliError(EXIT.no, 'CHANGE_REFUSED', '--sandbox 2 requires protocol 5: see `concordat upgrade`.');
+    throw new CliError(EXIT.no, 'CHANGE_REFUSED', '--sandbox 2 requires protocol 5: see `concordat member upgrade`.');
   const functions = functionChanges(before, checkModule(file, code, sandbox));
   const callers = sortedClients(givenCallers ?? before?.callers ?? firstCallers(name, session));
   const readers = sortedClients(givenReaders ?? before?.readers ?? []);

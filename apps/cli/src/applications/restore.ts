@@ -86,7 +86,7 @@ export async function restore(
       throw new CliError(
         EXIT.no,
         'CHANGE_REFUSED',
-        'restoring an application requires protocol 5: see `concordat upgrade`.',
+        'restoring an application requires protocol 5: see `concordat member upgrade`.',
       );
     if (app.restore?.digest !== digest) return false;
     if (app.status === 'restoring') return true;

@@ -5,7 +5,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { type Session } from '../session';
 
 const SETTING = 'CONCORDAT_PIN_EPOCH';
-const FORM = 'must be EPOCH or EPOCH:TABLE_HASH, as shown by `concordat epochs`';
+const FORM = 'must be EPOCH or EPOCH:TABLE_HASH, as shown by `concordat audit epochs`';
 
 /** The parsed value of `--pin-epoch`. */
 export interface PinOptions {

@@ -14,7 +14,7 @@ const newKey = (): string => toBase64Url(signatureSuite('ed25519').generate().pu
 const keyIn = (file: string): string => toBase64Url(readMemberKey(file).publicKey);
 const tableOf = (text: string): EpochTable => genesisFromJson(JSON.parse(text)).table;
 
-describe('operator options of `concordat genesis`', () => {
+describe('operator options of `concordat setup genesis`', () => {
   const genesis = (...more: string[]) => run(['genesis', '--member', `m=${newKey()}`, ...more]);
   const three = [1, 2, 3].map(() => `--operator=${newKey()}`);
 
@@ -55,7 +55,7 @@ describe('operator options of `concordat genesis`', () => {
   });
 });
 
-describe('operator options of `concordat provision`', () => {
+describe('operator options of `concordat setup provision`', () => {
   const provision = (out: string, ...more: string[]) =>
     run(['provision', '--out', out, '--nodes=1', '--json', ...more]);
 

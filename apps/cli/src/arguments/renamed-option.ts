@@ -55,3 +55,11 @@ export function addOldSpellings(command: Command): void {
   }
   for (const below of command.commands) addOldSpellings(below);
 }
+
+/** Returns the old and the current flags of each option of a command that has two spellings. */
+export const oldSpellingsOf = ({ options }: Command): [was: string, now: string][] =>
+  options.flatMap((option): [string, string][] => {
+    // This is no RenamedOption, because swarm discovery reads its value separately.
+    if (option.long === '--swarm-id') return [[option.flags, '--swarm <name>']];
+    return option instanceof RenamedOption ? [[option.old.was, option.flags]] : [];
+  });

@@ -11,7 +11,10 @@ import { time } from './time';
  */
 export const snapshotOptions = (command: Command, session: Session, { isJoint = false } = {}): Command =>
   command
-    .option('--from-snapshot <file>', 'create a successor that starts from this file of `concordat snapshot save`')
+    .option(
+      '--from-snapshot <file>',
+      'create a successor that starts from this file of `concordat operator snapshot save`',
+    )
     .option(
       '--stopped-at <time>',
       `with --from-snapshot: a time after the old swarm's last decision (${isJoint ? 'the same for all parties' : 'default: now'})`,

@@ -20,7 +20,7 @@ export async function waitForBallot(
     if (isReady(state)) return state;
     onState(state);
     if (performance.now() + STEP_MS > deadlineMs) {
-      const message = `ballot ${id} still has the status "${state.status.replaceAll('_', ' ')}": retry later, or wait longer with --timeout-ms.`;
+      const message = `ballot ${id} still has the status "${state.status.replaceAll('_', ' ')}": retry later, or wait longer with --timeout.`;
       throw new CliError(EXIT.no, 'BALLOT_NOT_READY', message);
     }
     await pause(STEP_MS);

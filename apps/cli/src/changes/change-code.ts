@@ -5,7 +5,7 @@ import { deployIn, deploymentFields, rollbackIn } from '../applications/app-text
 import { codeWarnings, printCode } from '../applications/code-text';
 import { type Output } from '../output/output';
 
-/** The callers or readers that the description of a change names. `concordat change show` also prints all ids. */
+/** The callers or readers that the description of a change names. `concordat operator change show` also prints all ids. */
 export const CLIENTS_SHOWN_MAX = 20;
 
 /** Describes the code and terms of a change, if it deploys an application. `codeCommand` prints that code. */
@@ -24,7 +24,7 @@ export function codeFields(
   ];
 }
 
-/** Runs `concordat change show --code`. */
+/** Runs `concordat operator change show --code`. */
 export function printCodeOf(change: OperatorChange | undefined, output: Output): ExitCode {
   const request = change && deployIn(change);
   if (request !== undefined) return printCode(request.code, output);

@@ -38,7 +38,7 @@ export function createChangeFile(path: string, genesisFile: string, request: Uns
   if (existsSync(path)) throw usageError(`${path} already exists: choose another file.`);
   writeChangeFile(path, swarmOf(genesisFile), { request, signatures: [] });
   const file = shellWord(path);
-  return `Wrote ${path}. Run \`concordat change sign ${file}\` where the key is, and then \`concordat change submit ${file}\`.`;
+  return `Wrote ${path}. Run \`concordat operator change sign ${file}\` where the key is, and then \`concordat operator change submit ${file}\`.`;
 }
 
 /** Reads and validates a change file of the given swarm. Throws a CliError on failure. */

@@ -7,6 +7,6 @@ export async function warnOfDepartingClients(api: HttpApi, party: string, output
   const page = await api.call('list_clients', { party }).catch(() => undefined);
   if (page === undefined || page.clients.length === 0) return;
   output.warning(
-    `once ${party} has left, the swarm refuses its clients and keeps their data. \`concordat client list\` shows them. Another member can admit their keys with \`concordat party grant\`, or the operators can revoke and free them with \`concordat client\`.`,
+    `once ${party} has left, the swarm refuses its clients and keeps their data. \`concordat client list\` shows them. Another member can admit their keys with \`concordat client grant\`, or the operators can revoke and free them with \`concordat client\`.`,
   );
 }

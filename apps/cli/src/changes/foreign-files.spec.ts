@@ -34,7 +34,7 @@ it.each<[string, object, (file: string) => unknown]>([
 );
 
 it.each(['--operator-key', '--member-key'])(
-  '`concordat change --out` does not read the key file passed with %s, because the saved administrative action is signed later',
+  '`concordat operator change --out` does not read the key file passed with %s, because the saved administrative action is signed later',
   async (option) => {
     const member = await FakeServer.listen({});
     const reach = ['--genesis', genesis, '--server', member.url, '--timeout-ms', '100'];

@@ -39,6 +39,6 @@ export async function refuseSecondVariant(
   throw new CliError(
     EXIT.no,
     'CHANGE_DIFFERS',
-    `nothing was approved, because this command would start a second change. The pending change of ${names} differs only in "me", which is another key for each operator, and the default of --requester and --executor. Read it with \`concordat change show ${first.id}\`, and run \`concordat change approve ${first.id}\`. Or let all operators name the clients, as party/name.`,
+    `nothing was approved, because this command would start a second change. The pending change of ${names} differs only in "me", which is another key for each operator, and the default of --requester and --executor. Read it with \`concordat operator change show ${first.id}\`, and run \`concordat operator change approve ${first.id}\`. Or let all operators name the clients, as party/name.`,
   );
 }

@@ -34,7 +34,7 @@ export async function setRules(
   return EXIT.done;
 }
 
-/** Runs `concordat state close`. */
+/** Runs `concordat client close`. */
 export async function close(options: CloseOptions, session: Session): Promise<ExitCode> {
   const { dryRun = false, out, timeoutMs } = options;
   const find = (swarm: StateClient): Promise<UnadmittedKey[]> => unadmittedKeys(swarm, { timeoutMs });
@@ -66,7 +66,7 @@ async function showShares(party: string | undefined, options: QuotaOptions, sess
   return EXIT.done;
 }
 
-/** Runs `concordat state quota`. */
+/** Runs `concordat client quota`. */
 export async function quota(named: string | undefined, options: QuotaOptions, session: Session): Promise<ExitCode> {
   const { pool = false, defaults, ownersByParty, timeoutMs } = options;
   if (pool && named !== undefined) throw usageError('pass either a party or --pool, not both.');

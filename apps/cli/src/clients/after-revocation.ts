@@ -85,7 +85,7 @@ export async function remainsOf(swarm: Reader, invitee: Invitee, limits: CallOpt
 }
 
 export const otherKeysWarning = ({ party, person }: Invitee, keys: readonly string[]): string =>
-  `${party}/${person} can still vote with ${keys.join(', ')}. To end all devices and invitations of this person, run \`concordat party remove-person ${party}/${person}\`.`;
+  `${party}/${person} can still vote with ${keys.join(', ')}. To end all devices and invitations of this person, run \`concordat client remove-person ${party}/${person}\`.`;
 
 /** Returns the warnings after the revocation of one key. It never rejects, because that revocation has succeeded. */
 export async function revocationWarnings(swarm: Reader, id: string, limits: CallOptions): Promise<readonly string[]> {

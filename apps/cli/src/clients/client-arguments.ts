@@ -89,7 +89,7 @@ export class ClientArguments {
       throw new CliError(
         EXIT.no,
         'NOT_ADMITTED',
-        `the client ${name} is revoked: its party must first run \`concordat party replace-key\`, or admit a new client.`,
+        `the client ${name} is revoked: its party must first run \`concordat client replace-key\`, or admit a new client.`,
       );
     return client;
   }

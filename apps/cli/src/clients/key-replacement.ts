@@ -25,9 +25,9 @@ export async function clientProblem(
   client: AdmittedClient,
   limits: CallOptions,
 ): Promise<string | undefined> {
-  if (client.passkey !== undefined) return 'it is a passkey, so invite its owner again with `concordat party invite`';
+  if (client.passkey !== undefined) return 'it is a passkey, so invite its owner again with `concordat client invite`';
   if (client.state === 'freed' || client.freeing === true)
-    return 'its items were freed, so admit a new client with `concordat party grant`';
+    return 'its items were freed, so admit a new client with `concordat client grant`';
   const named = await clients.get(fullName(client), limits);
   const isTaken = named?.state === 'admitted' && named.id !== client.id;
   return isTaken ? 'a newer client has its name, so revoke that one first with `concordat party revoke`' : undefined;
@@ -55,7 +55,7 @@ export async function keyProblem(swarm: Reader, key: string, limits: CallOptions
 /** Returns the warning for a client that its party must extend, because a new key does not change the expiry. */
 export const expiryProblem = (client: AdmittedClient): string | undefined =>
   (client.expires_at ?? Infinity) <= Date.now()
-    ? `${fullName(client)} has expired, also with a new key: its party extends it with \`concordat party update --expires\``
+    ? `${fullName(client)} has expired, also with a new key: its party extends it with \`concordat client update --expires\``
     : undefined;
 
 /** Returns a warning for each pending change that would admit a revoked client again. */
@@ -64,7 +64,7 @@ export const readmissionWarnings = (pending: readonly PendingChange[], client: s
     .filter(({ change }) => replacementIn(change)?.id === client)
     .map(
       ({ id }) =>
-        `a pending change would admit this client again, with a new key. If that key must not act either, run \`concordat change withdraw ${id}\`, and tell the other operators.`,
+        `a pending change would admit this client again, with a new key. If that key must not act either, run \`concordat operator change withdraw ${id}\`, and tell the other operators.`,
     );
 
 /** Describes a pending replacement for the operators who are asked to approve it. */

@@ -10,8 +10,8 @@ export const daysText = ({ days_left: days }: TicketForecast): string => String(
 export function remedyFor(holder: string | null): string {
   if (holder === null) return '`concordat state limits --bytes SIZE`';
   if (holder.includes('/'))
-    return `\`concordat party update ${cellText(holder)} --quota bytes=SIZE\`, up to the share that \`concordat state quota\` shows`;
-  return `\`concordat state quota ${holder === POOL ? '--pool' : cellText(holder)} --bytes SIZE\`, or \`concordat state limits --bytes SIZE\` for all default shares`;
+    return `\`concordat client update ${cellText(holder)} --quota bytes=SIZE\`, up to the share that \`concordat client quota\` shows`;
+  return `\`concordat client quota ${holder === POOL ? '--pool' : cellText(holder)} --bytes SIZE\`, or \`concordat state limits --bytes SIZE\` for all default shares`;
 }
 
 function placeOf(holder: string | null): string {

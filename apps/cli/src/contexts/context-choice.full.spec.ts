@@ -135,7 +135,7 @@ describe('the CLI with a saved connection profile selected', () => {
     ['status --context ', 'It must be a name'],
     ['CONCORDAT_CONTEXT=prd status', 'there is no context prd: choose local or prod or test'],
     ['CONCORDAT_CONTEXT=prod.json status', 'prod.json cannot be read (ENOENT)'],
-    ['key new.json --context prod', '`key` uses no context'],
+    ['setup key new.json --context prod', '`setup key` uses no context'],
   ])('rejects the conflicting or invalid cluster selection in `%s`, and contacts no server', async (line, message) => {
     const { exitCode, err } = await run(...parse(line));
     expect(err).toContain(message);
@@ -175,7 +175,7 @@ describe('the CLI with a saved connection profile selected', () => {
     },
   );
 
-  it('passes all member addresses in the profile to `snapshot save`', async () => {
+  it('passes all member addresses in the profile to `operator snapshot save`', async () => {
     const servers = [swarms.prod.server.url, `${swarms.prod.server.url}/second`];
     changeProd({ servers });
     const { session } = await resolved('snapshot save file');

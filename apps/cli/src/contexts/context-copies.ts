@@ -7,7 +7,7 @@ export type KeepFile = (name: string, text: string, mode?: number) => string;
 
 const OWNER_ONLY = 0o600;
 
-/** Returns true for a context like that of `party grant`, whose directory can be moved or stored as a Secret. */
+/** Returns true for a context like that of `client grant`, whose directory can be moved or stored as a Secret. */
 export const isPortable = (file: string, { genesis }: SwarmContext): boolean =>
   basename(file) === CONTEXT_FILE && dirname(genesis) === dirname(file);
 

@@ -80,7 +80,7 @@ function addressesOf(
   if (source !== undefined) {
     if (source.swarmId !== id) throw usageError(`the context ${source.name} is not one of swarm ${successor.swarm}.`);
     if (own !== undefined && source.members === undefined)
-      throw usageError(`the context ${source.name} lists no members: get one from \`concordat party refresh\`.`);
+      throw usageError(`the context ${source.name} lists no members: get one from \`concordat client refresh\`.`);
     return source;
   }
   if (parties.length === 0) {

@@ -3,6 +3,8 @@ import { type Command } from 'commander';
 import type { ContextChoice } from '../contexts/context-choice';
 import { contextFlagOf, selectionOf } from '../contexts/selection';
 import { type Session } from '../session';
+import { fullNameOf } from '../commands/old-names';
+import { PartOption } from './parts';
 
 /**
  * Returns a function that loads the context that is selected now. A later `concordat context use` therefore does not
@@ -34,12 +36,18 @@ export function acceptContext(command: Command): Command {
   return command;
 }
 
-/** Makes a command that uses no existing swarm reject `--context`, so that `bench` is not taken to measure that swarm. */
+/** Returns true if the command accepts `--context`, or has subcommands that may. */
+export const takesContext = (command: Command): boolean =>
+  command.commands.length > 0 ||
+  accepting.has(command) ||
+  command.options.some((option) => option instanceof PartOption);
+
+/** Makes a command that uses no existing swarm reject `--context`, so that `lab bench` is not taken to measure that swarm. */
 export function rejectContext(command: Command): void {
-  if (command.commands.length > 0 || accepting.has(command)) return;
+  if (takesContext(command)) return;
   command.hook('preAction', () => {
     if (contextFlagOf(command) !== undefined)
-      throw usageError(`\`${command.name()}\` uses no context: remove --context.`);
+      throw usageError(`\`${fullNameOf(command)}\` uses no context: remove --context.`);
   });
 }
 

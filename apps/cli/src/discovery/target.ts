@@ -120,7 +120,7 @@ export class Target {
       );
     if (swarm === undefined) return DEFAULTS[service];
     // A service may be running although no address file lists it. This applies to members that Docker Compose or an
-    // earlier release runs, and to guards that `concordat protect` starts.
+    // earlier release runs, and to guards that `concordat guard protect` starts.
     const isGuard = service !== 'member' && service !== 'broker';
     const mayBeUnlisted =
       swarm.addresses === undefined ||

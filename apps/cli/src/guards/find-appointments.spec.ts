@@ -9,7 +9,7 @@ import { findAppointments } from './find-appointments';
 const folder = temporaryFolder();
 afterAll(folder.remove);
 
-it("the CLI finds the authorization files that `concordat provision` wrote for all monitoring services, given only the operator's genesis path", async () => {
+it("the CLI finds the authorization files that `concordat setup provision` wrote for all monitoring services, given only the operator's genesis path", async () => {
   expect(await run(['provision', '--out', folder.path, '--protocol-version', '2'])).toMatchObject({ exitCode: 0 });
   const surroundings = new CapturedSurroundings({});
   const session = new Session(surroundings, new Output(surroundings, false));

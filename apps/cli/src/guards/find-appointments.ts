@@ -26,7 +26,7 @@ function orNone<T>(read: () => T[]): T[] {
   }
 }
 
-/** Reads the files that `up` and `provision` write. `provision` puts the genesis next to each identity's nkey. */
+/** Reads the files that `up` and `setup provision` write. `setup provision` puts the genesis next to each identity's nkey. */
 function inFiles(genesisFile: string): SignedAppointment[] {
   const folder = dirname(genesisFile);
   const parent = join(folder, '..');

@@ -60,7 +60,8 @@ export async function keepingGuards(
   const given = (options.appointment ?? []).map((file) => {
     const appointment = readAppointment(file);
     const problem = problemOf(appointment);
-    if (problem !== undefined) throw usageError(`${file} cannot be recorded: ${problem}. Use \`concordat appoint\`.`);
+    if (problem !== undefined)
+      throw usageError(`${file} cannot be recorded: ${problem}. Use \`concordat guard appoint\`.`);
     return appointment;
   });
   const found = await findAppointments(options.genesis, session);
@@ -74,7 +75,7 @@ export async function keepingGuards(
   const missing = GUARD_ROLES.filter((role) => !known.some((guard) => guard.role === role));
   if (missing.length > 0)
     session.output.warning(
-      `found no appointment for: ${missing.join(', ')}. If such a guard runs, appoint it again with \`concordat appoint\`.`,
+      `found no appointment for: ${missing.join(', ')}. If such a guard runs, appoint it again with \`concordat guard appoint\`.`,
     );
   if (steps.length === 0) return change;
   session.output.warning(

@@ -8,31 +8,31 @@ export const CLIENT_HELP: CommandHelp = {
       grant: {
         summary: 'Admit a client',
         examples: {
-          'Create the credentials of an agent.': 'concordat party grant planner --out planner',
-          'Admit an agent that sees only its own data.': 'concordat party grant payer --role restricted --expires 30d',
+          'Create the credentials of an agent.': 'concordat client grant planner --out planner',
+          'Admit an agent that sees only its own data.': 'concordat client grant payer --role restricted --expires 30d',
         },
       },
       request: {
         summary: 'Ask for admission without revealing your key',
         examples: {
           'Sign a request for the party alpha.':
-            'concordat party request alpha/payer --genesis genesis.json --key key.json',
+            'concordat client request alpha/payer --genesis genesis.json --key key.json',
         },
       },
       update: {
         summary: "Change a client's role, quota or expiry",
-        examples: { 'Limit the leases of an agent.': 'concordat party update payer --quota leases=100' },
+        examples: { 'Limit the leases of an agent.': 'concordat client update payer --quota leases=100' },
       },
       refresh: {
         summary: "Update the addresses in a client's directory",
-        examples: { 'Let an agent use a new party.': 'concordat party refresh planner --out planner' },
+        examples: { 'Let an agent use a new party.': 'concordat client refresh planner --out planner' },
       },
       'replace-key': {
         summary: "Replace a client's key, and keep its rights and tickets",
         examples: {
-          'Give an agent a new key, in the directory payer-new.': 'concordat party replace-key payer',
+          'Give an agent a new key, in the directory payer-new.': 'concordat client replace-key payer',
           'Prepare the change for an offline operator key.':
-            'concordat party replace-key payer --change-file change.json',
+            'concordat client replace-key payer --change-file change.json',
         },
       },
     },
@@ -40,17 +40,17 @@ export const CLIENT_HELP: CommandHelp = {
       invite: {
         summary: 'Invite an approver to create a passkey',
         examples: {
-          'Invite an approver to a local swarm.': 'concordat party invite alice',
-          'Invite an approver who uses a phone.': 'concordat party invite alice --url https://approve.example.com',
+          'Invite an approver to a local swarm.': 'concordat client invite alice',
+          'Invite an approver who uses a phone.': 'concordat client invite alice --url https://approve.example.com',
         },
       },
       uninvite: {
         summary: "Withdraw a person's open invitations",
-        examples: { 'End a link that went to the wrong address.': 'concordat party uninvite alice' },
+        examples: { 'End a link that went to the wrong address.': 'concordat client uninvite alice' },
       },
       'remove-person': {
         summary: 'End all devices and invitations of a person',
-        examples: { 'Remove an approver who has left.': 'concordat party remove-person alice' },
+        examples: { 'Remove an approver who has left.': 'concordat client remove-person alice' },
       },
     },
     'Manage the clients of all parties': {
@@ -61,17 +61,17 @@ export const CLIENT_HELP: CommandHelp = {
       quota: {
         summary: "Show or change the parties' shares",
         examples: {
-          'Show how much of its share each party uses.': 'concordat state quota',
-          "Limit one party's clients to 2000 leases.": 'concordat state quota acme --leases 2000',
+          'Show how much of its share each party uses.': 'concordat client quota',
+          "Limit one party's clients to 2000 leases.": 'concordat client quota acme --leases 2000',
         },
       },
       close: {
         summary: 'Refuse keys that no party admitted',
-        examples: { 'List the keys that would lose their rights.': 'concordat state close --dry-run' },
+        examples: { 'List the keys that would lose their rights.': 'concordat client close --dry-run' },
       },
       open: {
         summary: 'Accept keys that no party admitted',
-        examples: { 'Open the swarm again.': 'concordat state open' },
+        examples: { 'Open the swarm again.': 'concordat client open' },
       },
     },
   },

@@ -45,22 +45,24 @@ const PROPOSAL_HELP: CommandHelp = {
       submit: {
         summary: 'Submit a value without waiting for the decision',
         examples: {
-          'Submit a value, and print its proposal id.': `concordat propose '{"action":"deploy","version":2}'`,
+          'Submit a value, and print its proposal id.': `concordat proposal submit '{"action":"deploy","version":2}'`,
         },
       },
       get: {
         summary: 'Show the status of a proposal',
-        examples: { 'Show a proposal, and save its certificate.': 'concordat get node-0:0:1 --cert decision.json' },
+        examples: {
+          'Show a proposal, and save its certificate.': 'concordat proposal get node-0:0:1 --cert decision.json',
+        },
       },
       history: {
         summary: 'List recent decisions',
-        examples: { 'List the last 20 decided proposals.': 'concordat history --limit 20' },
+        examples: { 'List the last 20 decided proposals.': 'concordat proposal history --limit 20' },
       },
       why: {
         summary: 'Explain why a proposal or a lock is waiting',
         examples: {
-          'Show which votes a proposal still needs.': 'concordat why node-0:0:1',
-          'Show which client holds a lock.': 'concordat why --lock database',
+          'Show which votes a proposal still needs.': 'concordat proposal why node-0:0:1',
+          'Show which client holds a lock.': 'concordat proposal why --lock database',
         },
       },
     },
@@ -73,12 +75,14 @@ const LAB_HELP: CommandHelp = {
     [UNGROUPED]: {
       demo: {
         summary: 'See what tickets protect against',
-        examples: { 'Run the payment demo.': 'concordat demo pay' },
+        examples: { 'Run the payment demo.': 'concordat lab demo pay' },
         subcommands: {
           [UNGROUPED]: {
             pay: {
               summary: 'Compare payments with and without tickets',
-              examples: { 'Run the demo, and keep its ledgers and receipt.': 'concordat demo pay --keep demo-results' },
+              examples: {
+                'Run the demo, and keep its ledgers and receipt.': 'concordat lab demo pay --keep demo-results',
+              },
             },
           },
         },
@@ -87,26 +91,26 @@ const LAB_HELP: CommandHelp = {
         summary: 'Simulate an attack on a local swarm',
         examples: {
           'Make one member send conflicting votes until the swarm isolates it.':
-            'concordat attack equivocate --until-answered',
+            'concordat lab attack equivocate --until-answered',
         },
       },
       simulate: {
         summary: 'Test the consensus engine in a simulator',
         examples: {
-          'Run 100 random schedules.': 'concordat simulate --count 100',
-          'Repeat one schedule exactly.': 'concordat simulate --seed 42',
+          'Run 100 random schedules.': 'concordat lab simulate --count 100',
+          'Repeat one schedule exactly.': 'concordat lab simulate --seed 42',
         },
       },
       bench: {
         summary: 'Measure throughput and latency',
         examples: {
           'Measure the latency of single requests, in a short run.':
-            'concordat bench --scenario one-in-flight --runs 1 --no-baseline',
+            'concordat lab bench --scenario one-in-flight --runs 1 --no-baseline',
         },
       },
       req: {
         summary: 'Send a raw NATS request',
-        examples: { "Request the swarm's status over NATS.": "concordat req bft.local.api.cluster.status '{}'" },
+        examples: { "Request the swarm's status over NATS.": "concordat lab req bft.local.api.cluster.status '{}'" },
       },
     },
   },

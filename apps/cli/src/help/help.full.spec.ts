@@ -7,13 +7,14 @@ import { type Register, Session } from '../session';
 import { CapturedSurroundings, run } from '../testing/captured';
 import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups } from './command-help';
+import { fullNameOf } from '../commands/old-names';
 
 let registers: Register[];
 /** The visible commands, by their full names. */
 let commands: ReadonlyMap<string, Command>;
 beforeAll(async () => {
   registers = await loadAllCommands();
-  commands = new Map(visibleBelow(inertProgram()).map((command) => [nameOf(command), command]));
+  commands = new Map(visibleBelow(inertProgram()).map((command) => [fullNameOf(command), command]));
 });
 
 /** Creates the real program, but with actions that fail instead of running. */
@@ -23,9 +24,6 @@ function inertProgram(): Command {
   jest.spyOn(session, 'action').mockReturnValue(() => Promise.reject(new Error('the action must not run')));
   return createProgram(session, registers);
 }
-
-const nameOf = (command: Command): string =>
-  command.parent?.parent ? `${nameOf(command.parent)} ${command.name()}` : command.name();
 
 const visibleBelow = (parent: Command): Command[] =>
   parent
@@ -57,7 +55,7 @@ async function commandOf(commandLine: string): Promise<string> {
   // This hook runs after Commander has validated the command line, and before swarm discovery. It throws to stop the
   // program there.
   const program = inertProgram().hook('preAction', (_, command) => {
-    selected = nameOf(command);
+    selected = fullNameOf(command);
     throw parsed;
   });
   await program.parseAsync(args, { from: 'user' }).catch((thrown: unknown) => {
@@ -84,16 +82,16 @@ describe('the CLI help', () => {
 
   it('starts with the five commands that a new user needs', async () => {
     const { out } = await run(['--help']);
-    const [heading, ...lines] = out.split('\n\n')[3]!.split('\n');
+    const [heading, ...lines] = out.split('\n\n')[2]!.split('\n');
     expect(heading).toBe('Get started:');
-    expect(lines.map((line) => line.trim().split(' ')[0])).toEqual(['up', 'demo', 'decide', 'ticket', 'status']);
+    expect(lines.map((line) => line.trim().split(' ')[0])).toEqual(['up', 'down', 'status', 'decide', 'verify']);
   });
 
   it("shows a command's own help when its subcommand is missing", async () => {
-    const { exitCode, out, err } = await run(['demo']);
+    const { exitCode, out, err } = await run(['lab', 'demo']);
     expect({ exitCode, out }).toEqual({ exitCode: EXIT.usage, out: '' });
-    expect(err).toMatch(/^Usage: concordat demo [^]*\n {2}concordat demo pay\n[^]*specify a command/);
-    expect(JSON.parse((await run(['demo', '--json'])).err)).toMatchObject({ error: { code: 'USAGE' } });
+    expect(err).toMatch(/^Usage: concordat lab demo [^]*\n {2}concordat lab demo pay\n[^]*specify a command/);
+    expect(JSON.parse((await run(['lab', 'demo', '--json'])).err)).toMatchObject({ error: { code: 'USAGE' } });
   });
 
   it.each(names)('has a group heading, a one-line summary and a description for the command `%s`', (name) => {
@@ -118,19 +116,4 @@ describe('the CLI help', () => {
   ])('is tested with an example checker that detects invalid command lines, such as `%s`', (example, message) =>
     expect(commandOf(example)).rejects.toThrow(message),
   );
-});
-
-describe.each([
-  { alias: 'ticket ask', name: 'ticket request', options: '--kind pay --once invoice-17' },
-  { alias: 'succeed', name: 'sign-succession', options: '--successor a.json --operator-key b.json --out c.json' },
-])('the alias $alias', ({ alias, name, options }) => {
-  it(`resolves to the command "${name}"`, async () => {
-    expect(await commandOf(`concordat ${alias} ${options}`)).toBe(name);
-  });
-
-  it(`has the help of ${name}`, async () => {
-    const [ofAlias, ofName] = await Promise.all([alias, name].map((words) => run([...words.split(' '), '--help'])));
-    expect(ofAlias).toEqual(ofName);
-    expect(ofAlias?.exitCode).toBe(EXIT.done);
-  });
 });

@@ -4,6 +4,7 @@ import { COMMAND_GROUPS } from './command-groups';
 import { OTHER, UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
 import { fullNameOf, OLD_NAMES } from '../commands/old-names';
 import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './shared-options';
+import { takesContext } from '../discovery/context-option';
 
 /** The exit codes that all commands share, each with its meaning. */
 export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
@@ -19,12 +20,14 @@ export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] =
 /** Removes the note that commander appends for an empty default, such as the initial list of a repeatable option. */
 const withoutEmptyDefault = (description: string): string => description.replace(/ \(default: (\[\]|""|false)\)$/, '');
 
-const POINTER = 'Run `concordat help options` for the shared options and the exit codes.';
-
-/** Returns the lines that replace the descriptions of the shared options in a command's help. */
+/** Returns the part of a command's help that names the shared options which it takes. */
 function pointerOf(command: Command): string {
-  const flags = connectionFlagsOf(command);
-  return flags.length === 0 ? POINTER : `Connection options (see \`concordat help options\`):\n  ${flags.join(', ')}`;
+  const lines = [
+    '--version --help',
+    takesContext(command) ? '--json --context' : '--json',
+    connectionFlagsOf(command).join(' '),
+  ];
+  return ['Shared options (see `concordat help options`):', ...lines].join('\n  ').trimEnd();
 }
 
 /** The layout of all help output. Set it before adding commands, because they inherit it when they are created. */
@@ -54,7 +57,10 @@ export const examplesSection = (help: CommandHelp): string =>
 /** Adds the groups, summaries, examples and `help` commands to the program. */
 export function addHelp(program: Command): void {
   addGroups(program, COMMAND_GROUPS);
-  program.addHelpText('after', "Run `concordat <command> --help` for a command's options and examples.");
+  program.addHelpText(
+    'after',
+    "\nRun `concordat <command> --help` for a command's options and examples.\n`concordat help options` also lists the exit codes.",
+  );
 }
 
 /** Returns the help of the command with this full name. */

@@ -14,7 +14,11 @@ export const OPERATOR_HELP: CommandHelp = {
     'Share control': {
       list: help('List the operators', 'Show names, keys and the threshold.', 'operator list'),
       add: help('Add an operator', 'Add an operator named acme.', `operator add acme \\\n  --public-key ${KEY}`),
-      remove: help('Remove an operator', 'Remove acme, and lower the threshold.', 'operator remove acme --threshold 2'),
+      remove: help(
+        'Remove an operator',
+        'Remove acme, and lower the threshold.',
+        'operator remove acme --operator-threshold 2',
+      ),
       rotate: help(
         "Replace an operator's key",
         'Give acme a new key.',
@@ -22,26 +26,26 @@ export const OPERATOR_HELP: CommandHelp = {
       ),
       threshold: help('Set how many operators must approve', 'Require three operators.', 'operator threshold 3'),
       change: {
-        ...help('Review and approve pending changes', 'See what waits for approval.', 'change list'),
+        ...help('Review and approve pending changes', 'See what waits for approval.', 'operator change list'),
         subcommands: {
           [UNGROUPED]: {
-            list: help('List the pending changes', 'See who has approved, and who is missing.', 'change list'),
-            show: help('Print a change in full', 'Read a file before you sign it.', 'change show change.json'),
+            list: help('List the pending changes', 'See who has approved, and who is missing.', 'operator change list'),
+            show: help('Print a change in full', 'Read a file before you sign it.', 'operator change show change.json'),
             approve: help(
               'Approve a pending change',
               'Approve a change that you have read.',
-              `change approve \\\n  ${ID}`,
+              `operator change approve \\\n  ${ID}`,
             ),
-            withdraw: help('Withdraw your approval', 'Take back an approval.', `change withdraw \\\n  ${ID}`),
+            withdraw: help('Withdraw your approval', 'Take back an approval.', `operator change withdraw \\\n  ${ID}`),
             sign: help(
               'Sign a change file with an offline key',
               'Sign with operator.json next to the genesis.',
-              'change sign change.json --genesis genesis.json',
+              'operator change sign change.json --genesis genesis.json',
             ),
             submit: help(
               'Submit a signed change file',
               'Submit the signatures in change.json.',
-              'change submit change.json',
+              'operator change submit change.json',
             ),
           },
         },
@@ -50,19 +54,19 @@ export const OPERATOR_HELP: CommandHelp = {
     'Back up and recover': {
       snapshot: {
         summary: 'Back up the whole shared state, with its proof',
-        examples: { 'Save a snapshot.': 'concordat snapshot save swarm.snapshot' },
+        examples: { 'Save a snapshot.': 'concordat operator snapshot save swarm.snapshot' },
         subcommands: {
           [UNGROUPED]: {
             save: {
               summary: 'Save a snapshot, also without a quorum',
               examples: {
                 'Save the data of one surviving member.':
-                  'concordat snapshot save last.snapshot --server http://127.0.0.1:8003',
+                  'concordat operator snapshot save last.snapshot --server http://127.0.0.1:8003',
               },
             },
             verify: {
               summary: 'Verify a snapshot offline',
-              examples: { 'Verify a saved snapshot.': 'concordat snapshot verify swarm.snapshot' },
+              examples: { 'Verify a saved snapshot.': 'concordat operator snapshot verify swarm.snapshot' },
             },
           },
         },
@@ -71,7 +75,7 @@ export const OPERATOR_HELP: CommandHelp = {
         summary: 'Hand over to a new swarm after the quorum is lost',
         examples: {
           'Sign that the swarm in new-genesis.json continues the old swarm.':
-            'concordat sign-succession --genesis old-genesis.json --successor new-genesis.json \\\n' +
+            'concordat operator sign-succession --genesis old-genesis.json --successor new-genesis.json \\\n' +
             '  --snapshot last.snapshot --operator-key operator.json --out succession.json',
         },
       },
@@ -88,7 +92,7 @@ export const GUARD_HELP: CommandHelp = {
         summary: 'Authorize a key to act as a guard',
         examples: {
           'Appoint a security monitor.':
-            'concordat appoint --role security-monitor --key-file monitor.json --until 2031-12-31 \\\n' +
+            'concordat guard appoint --role security-monitor --key-file monitor.json --until 2031-12-31 \\\n' +
             '  --genesis genesis.json --operator-key operator.json --out appointment.json',
         },
       },
@@ -103,30 +107,31 @@ export const GUARD_HELP: CommandHelp = {
     'Respond to threats': {
       protect: {
         summary: 'Monitor a swarm, and write a security report',
-        examples: { 'Monitor the local swarm for one minute.': 'concordat protect --monitor-duration 60' },
+        examples: { 'Monitor the local swarm for one minute.': 'concordat guard protect --duration 1m' },
       },
       override: {
         summary: 'Trigger a threat response manually',
-        examples: { 'Replace the current leader.': 'concordat override view-change' },
+        examples: { 'Replace the current leader.': 'concordat guard override view-change' },
         subcommands: {
           [UNGROUPED]: {
             isolate: {
               summary: 'Stop counting the votes of a Byzantine member',
               examples: {
-                'Isolate node-3, using the newest evidence against it.': 'concordat override isolate --node-id node-3',
+                'Isolate node-3, using the newest evidence against it.':
+                  'concordat guard override isolate --node-id node-3',
               },
             },
             release: {
               summary: 'Let an isolated member vote again',
-              examples: { 'End the isolation of node-3.': 'concordat override release --node-id node-3' },
+              examples: { 'End the isolation of node-3.': 'concordat guard override release --node-id node-3' },
             },
             'view-change': {
               summary: 'Replace the current leader',
-              examples: { 'Ask the members to choose the next leader.': 'concordat override view-change' },
+              examples: { 'Ask the members to choose the next leader.': 'concordat guard override view-change' },
             },
             level: {
               summary: 'Set the protection level',
-              examples: { 'Select the strongest responses to threats.': 'concordat override level maximum' },
+              examples: { 'Select the strongest responses to threats.': 'concordat guard override level maximum' },
             },
           },
         },

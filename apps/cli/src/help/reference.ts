@@ -6,12 +6,12 @@ import { Session } from '../session';
 import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups, type CommandHelp } from './command-help';
 import { EXIT_CODES, examplesScript, examplesSection } from './help';
+import { oldSpellingsOf } from '../arguments/renamed-option';
+import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './shared-options';
+import { commandAt, fullNameOf, OLD_NAMES } from '../commands/old-names';
 
-/**
- * An option that at least this many commands share is described under "Common options". Any other shared option is
- * described under the first command that has it.
- */
-const COMMON_OPTION_USES = 8;
+/** The table of old options names the commands of an option, unless there are more than this. */
+const NAMED_USES_MAX = 8;
 const REQUIRED = '**required**: ';
 
 interface Entry {
@@ -19,11 +19,6 @@ interface Entry {
   readonly name: string;
   readonly command: Command;
   readonly help: CommandHelp;
-}
-
-interface SharedOptions {
-  readonly common: ReturnType<typeof commonOptions>;
-  readonly firstUse: ReturnType<typeof firstUses>;
 }
 
 type Row = readonly [term: string, description: string];
@@ -47,12 +42,7 @@ const anchorOf = (heading: string): string => `#${heading.toLowerCase().replaceA
 function entriesOf(parent: Command, parentName: string, groups: CommandGroups = {}): Entry[] {
   return Object.values(groups)
     .flatMap((group) => Object.entries(group))
-    .map(([word, help]) => {
-      const name = `${parentName} ${word}`;
-      const command = parent.commands.find((each) => each.name() === word);
-      if (command === undefined) throw new Error(`the help lists ${name}, which is not a command`);
-      return { name, command, help };
-    });
+    .map(([word, help]) => ({ name: `${parentName} ${word}`, command: commandAt(parent, word), help }));
 }
 
 const childrenOf = ({ command, name, help }: Entry): Entry[] => entriesOf(command, name, help.subcommands);
@@ -75,19 +65,9 @@ const keyOf = (row: Row): string => row.join(' ');
 const flagsOf = (rows: readonly Row[]): string => rows.map(([term]) => term.replace(/ .*/, '`')).join(', ');
 
 const optionRows = (command: Command): Row[] =>
-  command.options.filter(({ hidden }) => !hidden).map((option) => optionRow(command, option));
-
-/**
- * Returns the descriptions of the options that many commands share, keyed by flag. If commands describe a flag
- * differently, the most frequent description is used.
- */
-function commonOptions(entries: readonly Entry[]): ReadonlyMap<string, string> {
-  const rows = entries.flatMap(({ command }) => optionRows(command)).filter((row) => !isRequired(row));
-  const usesOf = ([term, description]: Row): number =>
-    rows.filter((row) => row[0] === term && row[1] === description).length;
-  const shared = rows.filter((row) => usesOf(row) >= COMMON_OPTION_USES);
-  return new Map(shared.toSorted((a, b) => usesOf(a) - usesOf(b)));
-}
+  command.options
+    .filter((option) => !option.hidden && !isConnectionOption(option))
+    .map((option) => optionRow(command, option));
 
 /** Returns the first command that has each option, keyed by the option's row. Omits required options. */
 function firstUses(entries: readonly Entry[]): ReadonlyMap<string, string> {
@@ -107,22 +87,20 @@ function notesOf({ command, help }: Entry): string {
 }
 
 /** Returns a table of the options that this command's section describes, and links to its other options. */
-function optionBlocks({ name, command }: Entry, { common, firstUse }: SharedOptions): string[] {
-  const isCommon = ([term, description]: Row): boolean => common.get(term) === description;
+function optionBlocks({ name, command }: Entry, firstUse: ReadonlyMap<string, string>): string[] {
   const sectionOf = (row: Row): string => firstUse.get(keyOf(row)) ?? name;
   const options = optionRows(command);
-  const commonRows = options.filter(isCommon);
-  const otherRows = options.filter((row) => !isCommon(row));
-  const rowsIn = (heading: string): Row[] => otherRows.filter((row) => sectionOf(row) === heading);
-  const earlier = [...new Set(otherRows.map(sectionOf))].filter((heading) => heading !== name);
+  const shared = connectionFlagsOf(command).map((flag) => `\`${flag}\``);
+  const rowsIn = (heading: string): Row[] => options.filter((row) => sectionOf(row) === heading);
+  const earlier = [...new Set(options.map(sectionOf))].filter((heading) => heading !== name);
   return [
     ...table(['Option', 'Description'], rowsIn(name)),
     ...earlier.map((heading) => `Options as for [\`${heading}\`](${anchorOf(heading)}): ${flagsOf(rowsIn(heading))}.`),
-    ...(commonRows.length === 0 ? [] : [`[Common options](#common-options): ${flagsOf(commonRows)}.`]),
+    ...(shared.length === 0 ? [] : [`[Connection options](#connection-options): ${shared.join(', ')}.`]),
   ];
 }
 
-function section(entry: Entry, shared: SharedOptions): string[] {
+function section(entry: Entry, firstUse: ReadonlyMap<string, string>): string[] {
   const { name, command, help } = entry;
   const layout = command.createHelp();
   const notes = notesOf(entry);
@@ -130,16 +108,35 @@ function section(entry: Entry, shared: SharedOptions): string[] {
     `### ${name}`,
     prose(command.description()),
     `\`\`\`text\n${name} ${command.usage()}\n\`\`\``,
-    ...command.aliases().map((alias) => `Alias: \`${name.replace(/\S+$/, alias)}\`.`),
     ...commandTable(childrenOf(entry)),
     ...table(
       ['Argument', 'Description'],
       command.registeredArguments.map((each) => [`\`${each.name()}\``, prose(layout.argumentDescription(each))]),
     ),
-    ...optionBlocks(entry, shared),
+    ...optionBlocks(entry, firstUse),
     ...(notes === '' ? [] : [`\`\`\`text\n${notes}\n\`\`\``]),
     Object.keys(help.examples).length === 1 ? 'Example:' : 'Examples:',
     `\`\`\`sh\n${examplesScript(help)}\n\`\`\``,
+  ];
+}
+
+/** Returns the section on the names and spellings that no help lists. */
+function oldNameBlocks(entries: readonly Entry[]): string[] {
+  const uses = entries.flatMap(({ command }) =>
+    oldSpellingsOf(command).map(([was, now]) => ({ was, now, name: `\`${fullNameOf(command)}\`` })),
+  );
+  const spellings = [...new Map(uses.map(({ was, now }) => [was, now]))].map(([was, now]): Row => {
+    const names = uses.filter((use) => use.was === was).map(({ name }) => name);
+    return [`\`${was}\`${names.length > NAMED_USES_MAX ? '' : ` of ${names.join(', ')}`}`, `\`${now}\``];
+  });
+  return [
+    '## Old names',
+    'These names and spellings keep working as before, without a warning. Releases up to 0.4.0 do not know the current ones. Unlike `client grant`, `party grant` also issues a token and an nkey by default.',
+    ...table(
+      ['Old command', 'Current command'],
+      [...OLD_NAMES].toSorted().map(([was, now]) => [`\`${was}\``, `[\`${now}\`](${anchorOf(`concordat ${now}`)})`]),
+    ),
+    ...table(['Old option', 'Current option'], spellings.toSorted()),
   ];
 }
 
@@ -152,14 +149,13 @@ export async function commandReference(): Promise<string> {
     entries: entriesOf(program, program.name(), { [heading]: group }),
   }));
   const all = groups.flatMap(({ entries }) => entries.flatMap(withDescendants));
-  const common = commonOptions(all);
   const firstUse = firstUses(all);
   const links = (entries: readonly Entry[]): string =>
     entries.map(({ name, command }) => `[\`${command.name()}\`](${anchorOf(name)})`).join(', ');
   const blocks = [
     '<!-- Generated by `npm run generate` from apps/cli/src. Do not edit. -->',
     '# Command reference',
-    'This page lists every `concordat` command. `concordat COMMAND --help` prints the same information. The [glossary](glossary.md) defines the terms.',
+    'This page lists every `concordat` command. `concordat COMMAND --help` and `concordat help options` print the same information. The [glossary](glossary.md) defines the terms.',
     ...table(
       ['Task', 'Commands'],
       groups.map(({ heading, entries }) => [`[${heading}](${anchorOf(heading)})`, links(entries)]),
@@ -170,18 +166,20 @@ export async function commandReference(): Promise<string> {
       EXIT_CODES.map(([code, meaning]) => [String(code), meaning]),
     ),
     '`lock`, `ticket run` and `ticket wait` have additional exit codes, which their sections list.',
-    '## Common options',
+    '## Global options',
     'Every command accepts `--help` and these options, except that `--context` is only for commands that use an existing swarm. A [context](operating/contexts.md) also supplies the defaults for keys and other credentials.',
     ...table(['Option', 'Description'], optionRows(program)),
-    'Many commands share the following options. The section of each command lists those that it accepts. Other shared options are described under the first command that has them, and later commands link there.',
+    '## Connection options',
+    'The section of each command names the connection options that it accepts. Other shared options are described under the first command that has them, and later commands link there.',
     ...table(
       ['Option', 'Description'],
-      [...common].toSorted(([a], [b]) => (a < b ? -1 : 1)),
+      CONNECTION_OPTIONS.map((option) => optionRow(program, option)),
     ),
     ...groups.flatMap(({ heading, entries }) => [
       `## ${heading}`,
-      ...entries.flatMap(withDescendants).flatMap((entry) => section(entry, { common, firstUse })),
+      ...entries.flatMap(withDescendants).flatMap((entry) => section(entry, firstUse)),
     ]),
+    ...oldNameBlocks(all),
   ];
   return `${blocks.join('\n\n')}\n`;
 }

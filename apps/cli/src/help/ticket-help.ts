@@ -56,7 +56,7 @@ const BUDGET_HELP: CommandHelp = {
 export const TICKET_HELP: CommandHelp = {
   summary: 'Request, approve and manage single-use approvals',
   examples: {
-    'Create a key for the approver.': 'concordat key alice.json',
+    'Create a key for the approver.': 'concordat setup key alice.json',
     "Require Alice's approval for deployments.": 'concordat ticket policy set deploy --approver alice.json',
     'Wait for approval, then deploy at most once.': 'concordat ticket run --kind deploy --once v1.2 -- ./deploy.sh',
     'As Alice, approve the ticket with id 7.': 'concordat ticket vote 7 approve --key alice.json',

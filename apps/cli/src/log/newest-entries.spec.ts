@@ -21,7 +21,7 @@ const decision = (sequence: number): object => ({
   time: 0,
 });
 
-describe('`concordat log tail` (shows the newest audit log entries)', () => {
+describe('`concordat audit log tail` (shows the newest audit log entries)', () => {
   let server: FakeServer;
   let log: readonly object[];
   /** The index of the oldest entry that is still stored. */

@@ -30,7 +30,7 @@ export interface ProxyPlan {
   readonly http?: { readonly url: URL; readonly headers: Readonly<Record<string, string>>; readonly authFile?: string };
 }
 
-/** With the default of `--timeout-ms`, a call ends before the timeout of the official MCP clients, which is 60 s. */
+/** With the default of `--timeout`, a call ends before the timeout of the official MCP clients, which is 60 s. */
 const WAIT_MS = 45_000;
 const WAIT_MS_MAX = 24 * 3_600_000;
 const NAME_LENGTH_MAX = 100;

@@ -36,7 +36,7 @@ import { waitForMember, noMemberReachable } from './reachability';
 import { OperatorSigner } from './operator-signer';
 import { OrchestratorApi } from './orchestrator-api';
 
-/** The options of `concordat protect`. */
+/** The options of `concordat guard protect`. */
 export interface ProtectOptions {
   readonly swarmId?: string;
   /** The orchestrator's name, if this command starts one. */
@@ -75,9 +75,7 @@ export class Protection {
     if (swarmId !== undefined && swarm !== swarmId)
       throw usageError(`${this.genesisFile} belongs to swarm ${swarm}, not ${swarmId}.`);
     if (totalNodes !== undefined && totalNodes !== table.members.length)
-      throw usageError(
-        `--total-nodes is ${totalNodes}, but the swarm was created with ${table.members.length} members.`,
-      );
+      throw usageError(`--nodes is ${totalNodes}, but the swarm was created with ${table.members.length} members.`);
   }
 
   async run(): Promise<ExitCode> {
@@ -175,7 +173,7 @@ export class Protection {
     if ((await orchestrator.call('get_security_status')).protection_level === level) return;
     if (await needsSeveralOperators({ genesis: this.genesisFile }, this.session)) {
       this.session.output.warning(
-        `the protection level is unchanged: several operators must run \`concordat override level ${level}\`.`,
+        `the protection level is unchanged: several operators must run \`concordat guard override level ${level}\`.`,
       );
       return;
     }

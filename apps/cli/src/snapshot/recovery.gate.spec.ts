@@ -173,7 +173,7 @@ describe('creating a swarm from a snapshot', () => {
     expect([north, north?.predecessor?.sequence]).toEqual([south, 6]);
   });
 
-  it('`provision` warns that the new cluster may repeat actions that the old cluster executed after the snapshot was taken', async () => {
+  it('`setup provision` warns that the new cluster may repeat actions that the old cluster executed after the snapshot was taken', async () => {
     const { swarm, snapshot } = await disaster(1);
     const out = fresh();
     const provision = (file: string) => run(['provision', '--out', out, '--nodes', '1', '--from-snapshot', file]);
@@ -209,7 +209,7 @@ function memberOf(swarm: RecordedSwarm, claimed: number): Promise<FakeServer> {
   });
 }
 
-it('`snapshot save` does not overwrite a newer snapshot or a snapshot of another swarm', async () => {
+it('`operator snapshot save` does not overwrite a newer snapshot or a snapshot of another swarm', async () => {
   const swarm = new RecordedSwarm().put(2);
   const member = await memberOf(swarm, 2);
   const save = (file: string): Promise<Captured> =>

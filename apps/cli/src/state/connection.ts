@@ -56,7 +56,7 @@ export const operatorKeyOption = (command: Command): Command =>
 export const offlineOption = (command: Command): Command =>
   command.option(
     '--out <file>',
-    'change nothing, and write a file that an offline key can sign with `concordat change sign`',
+    'change nothing, and write a file that an offline key can sign with `concordat operator change sign`',
   );
 
 /** Adds the connection options, `--operator-key` and `--out`, for commands that sign as an operator. */
@@ -102,7 +102,7 @@ export const pendingError = (progress: string, id: string): CliError =>
   new CliError(
     EXIT.pending,
     'APPROVALS_PENDING',
-    `${cellText(progress)}. The others read it with \`concordat change show\`, and run \`concordat change approve ${id}\`.`,
+    `${cellText(progress)}. The others read it with \`concordat operator change show\`, and run \`concordat operator change approve ${id}\`.`,
   );
 
 /** Converts an error of the client library to a CliError with the matching exit code. */

@@ -59,6 +59,6 @@ describe('updating single settings of a policy', () => {
   it('says that a swarm of protocol 3 must be upgraded', async () => {
     ({ tickets } = new LoneMember(3).operator);
     await tickets.setPolicy(TERMS);
-    await expect(update({ settings: { rule: 2 } })).rejects.toThrow('concordat upgrade');
+    await expect(update({ settings: { rule: 2 } })).rejects.toThrow('concordat member upgrade');
   });
 });

@@ -60,7 +60,9 @@ const keyPeriodMs = (policy: Policy): number => Math.max(rememberMsOf(policy), p
 function rememberedText(policy: Policy, hasRecords: boolean): string {
   if (rememberMsOf(policy) === 0) return 'only as long as their tickets';
   const period = durationText(keyPeriodMs(policy));
-  return hasRecords ? `for ${period}` : `only as long as their tickets; for ${period} after \`concordat upgrade\``;
+  return hasRecords
+    ? `for ${period}`
+    : `only as long as their tickets; for ${period} after \`concordat member upgrade\``;
 }
 
 /** `hasRecords` is false if the swarm's protocol is older than 5. */

@@ -145,8 +145,8 @@ export class MemberAccess implements Access {
     if (!this.catchUp.isComplete() || (behind > 0 && hasAdmittedClients(member.committee.table)))
       return pending(`${member.nodeId} cannot check the key until it has caught up`);
     const advice = hasAdmittedClients(member.committee.table)
-      ? 'see `concordat party grant`, or `concordat change list` if it is to replace a key'
-      : 'that requires protocol 4, see `concordat upgrade`';
+      ? 'see `concordat client grant`, or `concordat operator change list` if it is to replace a key'
+      : 'that requires protocol 4, see `concordat member upgrade`';
     return new ApiError(401, 'UNAUTHENTICATED', `no party has admitted the key ${id}: ${advice}`);
   }
 }

@@ -18,7 +18,7 @@ export class KeepAliveApi {
       throw new ApiError(
         400,
         'NOT_SUPPORTED',
-        `keep-alives require protocol 4, but this swarm uses protocol ${protocolOf(table)}: see \`concordat upgrade\``,
+        `keep-alives require protocol 4, but this swarm uses protocol ${protocolOf(table)}: see \`concordat member upgrade\``,
       );
     checkCapacity(this.member, false);
     const { load, keepAlives } = this.member;

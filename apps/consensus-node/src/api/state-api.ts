@@ -123,7 +123,7 @@ export class StateApi {
     throw new ApiError(
       400,
       'NOT_SUPPORTED',
-      'call_id requires protocol 3, but this swarm uses protocol 2: pass a lease, or see `concordat upgrade`',
+      'call_id requires protocol 3, but this swarm uses protocol 2: pass a lease, or see `concordat member upgrade`',
     );
   }
 

@@ -17,7 +17,7 @@ export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): voi
   throw new ApiError(
     400,
     'NOT_SUPPORTED',
-    'keys, leases, locks and tickets require protocol 2, but this swarm uses protocol 1: see `concordat upgrade`',
+    'keys, leases, locks and tickets require protocol 2, but this swarm uses protocol 1: see `concordat member upgrade`',
   );
 }
 
@@ -28,7 +28,7 @@ export function requireProtocol({ committee }: Pick<MemberPort, 'committee'>, ne
   throw new ApiError(
     400,
     'NOT_SUPPORTED',
-    `${features} require protocol ${needed}, but this swarm uses protocol ${protocol}: see \`concordat upgrade\``,
+    `${features} require protocol ${needed}, but this swarm uses protocol ${protocol}: see \`concordat member upgrade\``,
   );
 }
 

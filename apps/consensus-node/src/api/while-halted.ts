@@ -1,7 +1,7 @@
 import { ApiError, type OperationName } from '@concordat/api';
 import { type MemberPort } from '../member/member-port';
 
-/** The operations that diagnosis and `snapshot save` need. None of them signs anything. */
+/** The operations that diagnosis and `operator snapshot save` need. None of them signs anything. */
 const SERVED: ReadonlySet<OperationName | undefined> = new Set([
   'get_health',
   'get_cluster_status',

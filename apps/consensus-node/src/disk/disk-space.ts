@@ -39,5 +39,5 @@ export class DiskReserve {
 /** Adds the remedy to the message of an error that a full disk caused. Returns any other message unchanged. */
 export const withFullDiskAdvice = (message: string, dataDir: string): string =>
   DISK_FULL.test(message)
-    ? `${message}. The disk is full. Enlarge it, or delete old decisions with RETAIN_MEBIBYTES or \`concordat prune --data-dir ${dataDir} --keep N\`. Do not delete files from that directory yourself`
+    ? `${message}. The disk is full. Enlarge it, or delete old decisions with RETAIN_MEBIBYTES or \`concordat member prune --data ${dataDir} --keep N\`. Do not delete files from that directory yourself`
     : message;

@@ -101,7 +101,7 @@ function readCopy(file: string, nodeId: string, dataDir: string, inFolder: Label
   // would let the member start and contradict its earlier votes.
   const advice = holdsVotes(dataDir)
     ? `. If only ${join(dataDir, LABEL_FILE)} is lost, replace it with a copy of ${twinOf(file)}`
-    : '; in a local swarm, run `concordat replace-node`';
+    : '; in a local swarm, run `concordat member replace-node`';
   throw new VotingStateError(
     `the key of ${nodeId} has run before, but ${dataDir} does not contain its voting state: use the key's original data directory, not an older copy, or give the member a new key and an empty data directory${advice}`,
   );

@@ -83,7 +83,7 @@ export class QuotaWatch {
   problems(): readonly Problem[] {
     const ofShares = nearlyFullIn(this.shares).map(({ holder, resource }): Problem => ({
       code: 'share_nearly_full',
-      message: `${holder === POOL ? 'the pool of keys that no party admitted' : `the party ${holder}`} uses more than ${NEARLY_FULL_PERCENT} % of its share of ${resource}: see \`concordat state quota\``,
+      message: `${holder === POOL ? 'the pool of keys that no party admitted' : `the party ${holder}`} uses more than ${NEARLY_FULL_PERCENT} % of its share of ${resource}: see \`concordat client quota\``,
     }));
     if (this.count === 0) return ofShares;
     const message = `a client of the party ${this.member.nodeId} uses more than ${NEARLY_FULL_PERCENT} % of its quota of bytes or keys: see "quotas are nearly full" in this member's log`;

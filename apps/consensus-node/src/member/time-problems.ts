@@ -22,7 +22,8 @@ export function timeProblems(member: Member): Problem[] {
   if (isOverdue(member.oldestWait()))
     problems.push({
       code: 'slow_progress',
-      message: 'the oldest request has waited too long for a decision: see `concordat status` and `concordat why`',
+      message:
+        'the oldest request has waited too long for a decision: see `concordat status` and `concordat proposal why`',
     });
   if (logTimeAheadMs(member) > 0)
     problems.push({

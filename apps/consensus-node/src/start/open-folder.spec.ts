@@ -39,7 +39,7 @@ describe("a member's data directory", () => {
   const restoreLabel = (): void => copyFileSync(join(home, 'key.json.voting-state'), join(dataDir, 'member.json'));
   const votes = (): string[] => readdirSync(dataDir).filter((name) => name.startsWith('votes-'));
   const WAY_OUT =
-    /[Gg]ive the member a new key and an empty data directory; in a local swarm, run `concordat replace-node`/;
+    /[Gg]ive the member a new key and an empty data directory; in a local swarm, run `concordat member replace-node`/;
 
   it('can be reopened, even after its identity file is restored from a backup', async () => {
     expect([await start(), await start()]).toEqual(['started', 'started']);

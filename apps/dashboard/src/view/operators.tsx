@@ -102,8 +102,9 @@ function Pending({ answer: { changes, more, names = {} }, place, onPlace, now }:
         onPlace={onPlace}
       />
       <p class="hint">
-        This data comes from one member and is not verified. Read a change with <code>concordat change show ID</code>{' '}
-        before you approve it with <code>concordat change approve ID</code>.
+        This data comes from one member and is not verified. Read a change with{' '}
+        <code>concordat operator change show ID</code> before you approve it with{' '}
+        <code>concordat operator change approve ID</code>.
       </p>
     </section>
   );
@@ -132,7 +133,7 @@ function NoThreshold() {
       <h2>Each operator of this swarm acts alone</h2>
       <p>
         An operator threshold and pending changes need protocol 3, but this swarm uses an older protocol. An operator
-        can upgrade it with <code>concordat upgrade</code>.
+        can upgrade it with <code>concordat member upgrade</code>.
       </p>
     </section>
   );

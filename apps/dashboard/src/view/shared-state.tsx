@@ -31,7 +31,7 @@ function NoState() {
       <h2>This swarm has no shared state</h2>
       <p>
         Keys, leases and locks need protocol 2, but this swarm uses protocol 1. An operator can upgrade it with{' '}
-        <code>concordat upgrade</code>.
+        <code>concordat member upgrade</code>.
       </p>
     </section>
   );

@@ -125,7 +125,7 @@ function NoTickets() {
       <h2>This swarm has no tickets</h2>
       <p>
         Tickets need protocol 2, but this swarm uses protocol 1. An operator can upgrade it with{' '}
-        <code>concordat upgrade</code>.
+        <code>concordat member upgrade</code>.
       </p>
     </section>
   );

@@ -66,7 +66,7 @@ export class Restores {
     if (restores > RESTORES_MAX || !isId(name))
       return `the imported log cannot continue as ${name}: the limits are ${RESTORES_MAX} restores and 63 characters. Appoint a logger with another name`;
     if (!hasOperatorThreshold(table()) && this.appointmentFor(name) === undefined)
-      return `the imported log lacks witnessed entries. To continue it with a gap, run: concordat appoint --role memory-logger --node-id ${name} --public-key=${toBase64Url(identity.signer.publicKey)} --until DATE --out ${join(folder, APPOINTMENT)}`;
+      return `the imported log lacks witnessed entries. To continue it with a gap, run: concordat guard appoint --role memory-logger --node-id ${name} --public-key=${toBase64Url(identity.signer.publicKey)} --until DATE --out ${join(folder, APPOINTMENT)}`;
     for (const head of lost) files.append(restoreEvent(head), now(), true);
     await files.flush();
     this.restores = restores;

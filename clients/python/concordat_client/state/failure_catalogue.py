@@ -493,22 +493,22 @@ FAILURE_MESSAGES = {
         ),
         "pool_share_reached": (
             "the callers that no party admitted may hold at most {max} {limit}: free some, or ask the "
-            "operators to raise the share with `concordat state quota`. If ended tickets fill the "
+            "operators to raise the share with `concordat client quota`. If ended tickets fill the "
             "bytes, the policy option --shrink-early makes room"
         ),
         "keyless_share_reached": (
             "the callers without a key at {holder} may hold at most {max} {limit}: free some, or ask "
-            "the operators to raise the share with `concordat state quota`. If ended tickets fill the "
+            "the operators to raise the share with `concordat client quota`. If ended tickets fill the "
             "bytes, the policy option --shrink-early makes room"
         ),
         "party_share_reached": (
             "the party {holder} may hold at most {max} {limit}: free some, or ask the operators to "
-            "raise the share with `concordat state quota`. If ended tickets fill the bytes, the policy "
+            "raise the share with `concordat client quota`. If ended tickets fill the bytes, the policy "
             "option --shrink-early makes room"
         ),
         "client_quota_reached": (
             "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's "
-            "quota with `concordat party update`. If ended tickets fill the bytes, the policy option "
+            "quota with `concordat client update`. If ended tickets fill the bytes, the policy option "
             "--shrink-early makes room"
         ),
     },

@@ -48,7 +48,7 @@ class KeyCheck:
             raise refusal(
                 "NOT_ADMITTED",
                 f"the key {self._key_id} is meant for the client {self._id}, but the operators have not applied that "
-                "change yet: see `concordat change list`",
+                "change yet: see `concordat operator change list`",
             )
         if client is not None and client["id"] != self._id:
             raise refusal(

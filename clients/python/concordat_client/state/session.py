@@ -150,7 +150,7 @@ class Session:
         self.run(SMALLEST_READ, timeout)
         if self.protocol < needed:
             message = f"{feature} require protocol {needed}, but this swarm uses protocol {self.protocol}"
-            raise refusal("CHANGE_REFUSED", f"{message}: see `concordat upgrade`")
+            raise refusal("CHANGE_REFUSED", f"{message}: see `concordat member upgrade`")
 
     def read_any(self, name: str, fields: Json, at_least: int, timeout: float) -> Any:
         """Reads from one member, without verifying the response."""

@@ -47,7 +47,7 @@ def ask_with_arguments(session: Session, fields: dict[str, object], text: str, d
             return ask(digest=digest, parts=hashes)
         except StateError as error:
             if error.code == "INVALID_FIELD" and re.search(r"\bparts\b", error.message):
-                advice = "(16 KiB) until the swarm uses protocol 3: see `concordat upgrade`"
+                advice = "(16 KiB) until the swarm uses protocol 3: see `concordat member upgrade`"
                 raise _too_large(data, INLINE_BYTES_MAX, advice) from None
             if error.code != "PARTS_MISSING":
                 raise

@@ -50,7 +50,7 @@ export class OperatorShell {
       const plain = await withoutTls(port, readFileSync(swarm.authority));
       forwarders.push(plain);
       ports[`https://${name}:${usual}`] = port;
-      // `party grant` first tests whether the port accepts a TCP connection.
+      // `client grant` first tests whether the port accepts a TCP connection.
       ports[`http://${name}:${usual}`] = port;
       // On 127.0.0.1, node-1 has the port after that of node-0, and so on.
       const forwarded = usual + Number(/\d*$/.exec(name)?.[0]);

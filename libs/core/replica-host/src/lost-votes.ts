@@ -30,6 +30,6 @@ export function lostVotesError(
   );
   if (lost === undefined) return undefined;
   return new Error(
-    `the vote log has lost its end: the stored decision ${String(lost.sequence)} contains a vote of this member that the files votes-*.log lack. If the complete log still exists, put it back. Otherwise give the member a new key and an empty data directory; in a local swarm, run \`concordat replace-node\``,
+    `the vote log has lost its end: the stored decision ${String(lost.sequence)} contains a vote of this member that the files votes-*.log lack. If the complete log still exists, put it back. Otherwise give the member a new key and an empty data directory; in a local swarm, run \`concordat member replace-node\``,
   );
 }

@@ -15,7 +15,7 @@ import { identitiesOf } from './identities';
 import { ServiceNames } from './kubernetes/service-names';
 import { nkeyIn } from './nkeys';
 
-/** The options of `concordat provision`. */
+/** The options of `concordat setup provision`. */
 export interface ProvisionOptions extends Founding {
   readonly out: string;
   /** Host names of the broker's servers. */
@@ -88,7 +88,7 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
     if (!isListed && operatorThresholdOf(table) === 1) appointGuard(files, out, genesis, role);
     else if (!existsSync(keyFileOf(out, role)))
       throw usageError(
-        `${keyFileOf(out, role)} is missing: restore the file, or create a key with \`concordat key\` and have the operators run \`concordat appoint\`.`,
+        `${keyFileOf(out, role)} is missing: restore the file, or create a key with \`concordat setup key\` and have the operators run \`concordat guard appoint\`.`,
       );
   }
   const system = nkeyIn(files, join(out, 'operator', 'nats-system.nk'));

@@ -177,7 +177,7 @@ async function openVotes(options: VoteLogOptions, mustExist: boolean): Promise<V
     if (!(error instanceof StorageCorruption)) throw error;
     const { path, offset, reason } = error;
     const advice =
-      'The vote log is the only record of how this member has voted. Give the member a new key and an empty data directory; in a local swarm, run `concordat replace-node`';
+      'The vote log is the only record of how this member has voted. Give the member a new key and an empty data directory; in a local swarm, run `concordat member replace-node`';
     throw new StorageCorruption(path, offset, `${reason}. ${advice}`);
   }
 }

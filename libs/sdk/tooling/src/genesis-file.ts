@@ -49,7 +49,7 @@ export function createGenesis(options: {
   readonly thresholdKey?: boolean;
   readonly batchRequestsMax?: number;
   readonly batchBytesMax?: number;
-  /** Whether `concordat attack` may be used against this swarm. */
+  /** Whether `concordat lab attack` may be used against this swarm. */
   readonly local?: boolean;
   /** Set for a successor that starts from a snapshot. */
   readonly predecessor?: Predecessor | undefined;

@@ -71,8 +71,8 @@ function exactJson(bytes: Uint8Array): unknown {
 export const readJson = (file: string, what: string, bytesMax?: number): unknown =>
   readWith(exactJson, file, what, bytesMax);
 
-/** Reads an epoch chain that `concordat epochs --out` wrote, without verifying it. Throws a CliError on failure. */
+/** Reads an epoch chain that `concordat audit epochs --out` wrote, without verifying it. Throws a CliError on failure. */
 export const readChain = (file: string): unknown => readJson(file, 'epoch chain', CHAIN_BYTES_MAX);
 
-/** Reads a swarm key that `concordat swarm-key --out` wrote, without verifying it. Throws a CliError on failure. */
+/** Reads a swarm key that `concordat audit swarm-key --out` wrote, without verifying it. Throws a CliError on failure. */
 export const readSwarmKey = (file: string): unknown => readJson(file, 'swarm key', SWARM_KEY_BYTES_MAX);

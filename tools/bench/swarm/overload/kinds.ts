@@ -93,12 +93,12 @@ const peerRound: Kind['prepare'] = (client) => () => {
   return client.call('attest_reads', { epoch: 0, questions: [{ nonce: randomBytes(32).toString('hex'), reads }] });
 };
 
-/** Runs a scenario of `concordat bench`. Each call in flight has its own key. */
+/** Runs a scenario of `concordat lab bench`. Each call in flight has its own key. */
 const benchScenario =
   (name: string): Kind['prepare'] =>
   (_client, _url, genesis, connection) => {
     const scenario = SCENARIOS.find((each) => each.name === name);
-    if (scenario === undefined) throw new Error(`\`concordat bench\` has no scenario "${name}".`);
+    if (scenario === undefined) throw new Error(`\`concordat lab bench\` has no scenario "${name}".`);
     const idle: ReturnType<typeof createLoadClients> = [];
     return async () => {
       const [client] =

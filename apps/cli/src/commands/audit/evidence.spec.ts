@@ -25,7 +25,7 @@ import { proofIn } from './evidence';
 const suite = signatureSuite('ed25519');
 const PROVEN = { node_id: 'node-3', kind: 'equivocation', message: 'commit', epoch: 0, view: 0, sequence: 7 };
 
-describe("`concordat evidence` (proofs of a member's misbehaviour)", () => {
+describe("`concordat audit evidence` (proofs of a member's misbehaviour)", () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   const proofs = new Map<string, { proof: Uint8Array; node: string }>();

@@ -49,7 +49,7 @@ interface EvidenceOptions extends ServerOptions {
 const PROOF_BYTES_MAX = 256 * 1024 * 1024;
 
 /**
- * Registers `concordat evidence [ID]`, which lists, fetches and verifies evidence of misbehaviour. Exits with 1 if the
+ * Registers `concordat audit evidence [ID]`, which lists, fetches and verifies evidence of misbehaviour. Exits with 1 if the
  * evidence is invalid.
  */
 export function registerEvidence(program: Command, session: Session): void {
@@ -62,10 +62,10 @@ export function registerEvidence(program: Command, session: Session): void {
     .option('--node-id <id>', 'list only the evidence against this member', subjectToken)
     .option(
       '--out <file>',
-      'save the evidence here, for `concordat isolate --evidence`; as JSON if the name ends with .json',
+      'save the evidence here, for `concordat member isolate --evidence`; as JSON if the name ends with .json',
     )
     .option('--file <file>', 'verify the evidence in this file offline, instead of fetching it from a member')
-    .option('--epochs <file>', 'with --file: the epoch chain, as written by `concordat epochs --out`')
+    .option('--epochs <file>', 'with --file: the epoch chain, as written by `concordat audit epochs --out`')
     .addOption(genesisOption())
     .addOption(maxEpochAgeOption())
     .addOption(serverOption())

@@ -30,7 +30,7 @@ export const verifyingCommand = (parent: Command, name: string, description: str
     .addOption(genesisOption())
     .option(
       '--epochs <file>',
-      'current epoch chain, as written by `concordat epochs --out` (default: that of the witnesses)',
+      'current epoch chain, as written by `concordat audit epochs --out` (default: that of the witnesses)',
     )
     .addOption(
       new Option(

@@ -37,7 +37,7 @@ interface Listing {
   readonly take: (ticket: ListedTicket) => void;
 }
 
-/** Registers `concordat log tickets`. */
+/** Registers `concordat audit log tickets`. */
 export function registerLogTickets(log: Command, session: Session): void {
   verifyingCommand(
     log,
@@ -52,7 +52,7 @@ export function registerLogTickets(log: Command, session: Session): void {
     .option('--approver <client>', 'only tickets on which this name or client id voted')
     .option('--agent <client>', 'only tickets that this name or client id requested or executed')
     .option('--csv', 'print CSV for a spreadsheet')
-    .option('--export <file>', 'also write the list with its proofs, which `concordat log verify` checks offline')
+    .option('--export <file>', 'also write the list with its proofs, which `concordat audit log verify` checks offline')
     .action(session.action((file: string | undefined, options: TicketsOptions) => list(file, options, session)));
 }
 
@@ -138,7 +138,7 @@ async function list(file: string | undefined, options: TicketsOptions, session: 
   return EXIT.done;
 }
 
-/** Verifies an exported list and prints the verdict, for `concordat log verify`. */
+/** Verifies an exported list and prints the verdict, for `concordat audit log verify`. */
 export async function verifyTicketList(
   values: ListValues,
   trust: LogTrust,

@@ -41,7 +41,7 @@ async function exported(...args: string[]): Promise<string[]> {
   return [...(read.archive ?? []).map(({ entry }) => entry), ...read.entries];
 }
 
-describe('`concordat log export`', () => {
+describe('`concordat audit log export`', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8])('has every entry once if the logger prunes after request %i', async (before) => {
     logger.onRequest = (count) => {
       if (count === before) logger.prune(5);
@@ -111,7 +111,7 @@ describe('`concordat log export`', () => {
   });
 });
 
-describe('`concordat log import`', () => {
+describe('`concordat audit log import`', () => {
   const imported = (): Promise<Captured> => log('import', file(), '--data', file('data'));
 
   async function expectRestored(): Promise<void> {
@@ -156,7 +156,7 @@ describe('`concordat log import`', () => {
   });
 });
 
-it.each([0, 2, 3_000])('`concordat log tail --archive` downloads only the end of %i entries', async (count) => {
+it.each([0, 2, 3_000])('`concordat audit log tail --archive` downloads only the end of %i entries', async (count) => {
   logger.append(4_000).prune(4_000);
   logger.pageLength = 256;
   logger.isArchived = (index) => index < count;

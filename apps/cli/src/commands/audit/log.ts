@@ -19,7 +19,7 @@ import { reportedNamesIn } from '../../clients/shown-names';
 import { registerLogTickets, verifyTicketList } from './log-tickets';
 import { loggerCommand, loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
 
-/** Registers `concordat log`, which reads and verifies the memory logger's audit log. */
+/** Registers `concordat audit log`, which reads and verifies the memory logger's audit log. */
 export function registerLog(program: Command, session: Session): void {
   const log = program
     .command('log')
@@ -174,7 +174,7 @@ async function prove(index: string, options: LogOptions, session: Session): Prom
       ['witnessed', known === undefined ? 'not checked: specify members with --witness' : 'by f + 1 members'],
       ...(parseLogName(log).restores === 0
         ? []
-        : [['gap', 'the log was restored with a gap: see `concordat log verify`'] as const]),
+        : [['gap', 'the log was restored with a gap: see `concordat audit log verify`'] as const]),
       ['content', JSON.stringify(entry.event)],
     ]),
   );

@@ -17,7 +17,7 @@ interface SnapshotOptions extends ServerOptions, PinOptions {
 const trustOptions = (command: Command): Command =>
   command.addOption(genesisOption()).addOption(maxEpochAgeOption()).addOption(pinOption());
 
-/** Registers `concordat snapshot save` and `verify`. */
+/** Registers `concordat operator snapshot save` and `verify`. */
 export function registerSnapshot(program: Command, session: Session): void {
   const snapshot = program
     .command('snapshot')
@@ -31,7 +31,7 @@ export function registerSnapshot(program: Command, session: Session): void {
     .action(session.action((file: string, options: SnapshotOptions) => save(file, options, session)));
   trustOptions(snapshot.command('verify'))
     .description('Verify a snapshot offline, and show what it contains.')
-    .argument('<file>', 'file written by `concordat snapshot save`')
+    .argument('<file>', 'file written by `concordat operator snapshot save`')
     .action(
       session.action((file: string, options: SnapshotOptions) =>
         printSnapshot(checkSnapshot(file, requestOf(options, session).trust), session),

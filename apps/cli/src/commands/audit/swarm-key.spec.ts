@@ -19,7 +19,7 @@ import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
 import { decisionOf } from '../../testing/decision';
 
-describe('concordat swarm-key (threshold key)', () => {
+describe('concordat audit swarm-key (threshold key)', () => {
   const folder = temporaryFolder();
   const [keyFile, file] = [join(folder.path, 'key.json'), join(folder.path, 'signed.json')];
   const state = openSwarmState({ folder: join(folder.path, 'swarm'), swarm: 'local' });

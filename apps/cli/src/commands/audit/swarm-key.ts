@@ -14,7 +14,7 @@ interface SwarmKeyOptions extends ServerOptions {
 }
 
 /**
- * Registers `concordat swarm-key`, which verifies the swarm key from the genesis. Exits with 1 if the key is missing or
+ * Registers `concordat audit swarm-key`, which verifies the swarm key from the genesis. Exits with 1 if the key is missing or
  * invalid.
  */
 export function registerSwarmKey(program: Command, session: Session): void {

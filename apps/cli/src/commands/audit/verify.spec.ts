@@ -134,7 +134,7 @@ describe('concordat verify', () => {
       expect(out).toMatch(
         /^The certificate cannot be verified without the epoch chain: epoch 1 is unknown to the verifier/,
       );
-      expect(out).toContain('`concordat epochs --out epochs.json`');
+      expect(out).toContain('`concordat audit epochs --out epochs.json`');
       const told = JSON.parse((await verify('--json')).out) as object;
       expect(told).toMatchObject({ holds: false, missing: 'epochs' });
     });

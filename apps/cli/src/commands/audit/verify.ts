@@ -57,16 +57,16 @@ export function registerVerify(program: Command, session: Session): void {
     )
     .argument(
       '<file>',
-      'file written by `decide --cert`, `ticket receipt`, `state get --proof`, `evidence --out FILE.json`, `ballot tally --out`, `snapshot save` or `sign-succession`',
+      'file written by `decide --cert`, `ticket receipt`, `state get --proof`, `audit evidence --out FILE.json`, `ballot tally --out`, `operator snapshot save` or `operator sign-succession`',
     )
     .addOption(genesisOption())
     .option(
       '--epochs <file>',
-      'epoch chain, as written by `concordat epochs --out`; needed for a file signed after epoch 0',
+      'epoch chain, as written by `concordat audit epochs --out`; needed for a file signed after epoch 0',
     )
     .option(
       '--swarm-key <file>',
-      'swarm key, as written by `concordat swarm-key --out`; needed for a compact certificate',
+      'swarm key, as written by `concordat audit swarm-key --out`; needed for a compact certificate',
     )
     .option(
       '--arguments-file <file>',

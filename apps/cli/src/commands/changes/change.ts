@@ -26,7 +26,9 @@ const isId = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 /** A prefix is not accepted, because an operator could construct a different change whose id has the same prefix. */
 function fullId(text: string): string {
   if (!isId(text))
-    throw new InvalidArgumentError('It must be the complete id of 64 hexadecimal digits from `concordat change list`.');
+    throw new InvalidArgumentError(
+      'It must be the complete id of 64 hexadecimal digits from `concordat operator change list`.',
+    );
   return text;
 }
 
@@ -37,7 +39,7 @@ const unknownChange = (id: string): CliError =>
     `change ${id} is not pending: it may have expired, been withdrawn, or been replaced by another change.`,
   );
 
-/** Registers `concordat change`, which manages the changes that several operators must approve. */
+/** Registers `concordat operator change`, which manages the changes that several operators must approve. */
 export function registerChange(program: Command, session: Session): void {
   const change = program.command('change').description('Review and approve the changes that need several operators.');
   stateOptions(change.command('list'))

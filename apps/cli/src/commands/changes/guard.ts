@@ -57,7 +57,8 @@ async function renew(name: string, options: RenewOptions, session: Session): Pro
   const build = async (swarm: StateClient): Promise<AppointChange> => {
     const { table } = (await currentEpochs(swarm, options.genesis)).newest;
     const guard = table.guards?.find(({ nodeId }) => nodeId === name);
-    if (guard === undefined) throw usageError(`${name} is not a guard in the member table: use \`concordat appoint\`.`);
+    if (guard === undefined)
+      throw usageError(`${name} is not a guard in the member table: use \`concordat guard appoint\`.`);
     return { kind: 'appoint', node_id: name, role: guard.role, public_key: toBase64Url(guard.publicKey), until };
   };
   return printApplied(await approveChange(build, options, session), options, session);

@@ -45,7 +45,7 @@ interface SignOptions extends Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 
   readonly logTime?: number;
 }
 
-/** The options of `concordat change show`. */
+/** The options of `concordat operator change show`. */
 export interface ShowOptions extends StateOptions {
   readonly code?: boolean;
 }
@@ -59,7 +59,7 @@ export const memberKeyOption = (command: Command): Command =>
     ).conflicts('operatorKey'),
   );
 
-/** Registers `concordat change sign` and `submit`, which let a key stay offline. */
+/** Registers `concordat operator change sign` and `submit`, which let a key stay offline. */
 export function registerOffline(change: Command, session: Session): void {
   memberKeyOption(operatorKeyOption(change.command('sign')))
     .description(
@@ -175,7 +175,8 @@ async function submitAll(
 function submit(file: string, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
   const { request, signatures } = readChangeFile(file, swarmOf(options.genesis));
-  if (signatures.length === 0) throw usageError(`${file} has no signature: run \`concordat change sign\` first.`);
+  if (signatures.length === 0)
+    throw usageError(`${file} has no signature: run \`concordat operator change sign\` first.`);
   return withSwarm(options, session, async (swarm) => {
     if (request.op === 'withdraw_change') {
       const counted = await Promise.all(

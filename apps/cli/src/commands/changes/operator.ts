@@ -37,7 +37,7 @@ const appointmentOption = (): Option =>
   ).argParser((file: string, all: readonly string[] | undefined) => [...(all ?? []), file]);
 
 const publicKeyOption = (): Option =>
-  new Option('--public-key <key>', 'the new public key, as printed by `concordat key`')
+  new Option('--public-key <key>', 'the new public key, as printed by `concordat setup key`')
     .makeOptionMandatory()
     .argParser((text) => {
       if (text === '' || !isBase64Url(text))

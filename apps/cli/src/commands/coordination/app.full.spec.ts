@@ -133,7 +133,7 @@ describe('`concordat app deploy`', () => {
 
   it('names the upgrade step in protocol 3', async () => {
     useProtocol(3);
-    expect(await deploy()).toEqual(failure(EXIT.no, 'uses protocol 3: see `concordat upgrade`'));
+    expect(await deploy()).toEqual(failure(EXIT.no, 'uses protocol 3: see `concordat member upgrade`'));
   });
 });
 
@@ -218,7 +218,7 @@ describe('in protocol 4', () => {
       `restore a ${file}`,
       `deploy a ${saved(CODE)} --lone-pause`,
     ])
-      expect(await run(`app ${line}`)).toEqual(failure(EXIT.no, 'see `concordat upgrade`'));
+      expect(await run(`app ${line}`)).toEqual(failure(EXIT.no, 'see `concordat member upgrade`'));
   });
 });
 

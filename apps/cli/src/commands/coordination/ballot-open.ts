@@ -62,7 +62,7 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
     )
     .option(
       '--voter <key>',
-      'party/name of a voter, or its public key as printed by `concordat key`; repeat for each voter',
+      'party/name of a voter, or its public key as printed by `concordat setup key`; repeat for each voter',
       several,
       [],
     )

@@ -99,7 +99,10 @@ export function registerBallot(program: Command, session: Session): void {
     .description('Verify a ballot record offline, against a trusted genesis.')
     .argument('<file>', 'ballot record, as written by `concordat ballot tally --out`')
     .addOption(genesisOption())
-    .option('--epochs <file>', 'epoch chain, as written by `concordat epochs --out`; needed for a ballot after epoch 0')
+    .option(
+      '--epochs <file>',
+      'epoch chain, as written by `concordat audit epochs --out`; needed for a ballot after epoch 0',
+    )
     .addOption(maxEpochAgeOption())
     .addOption(serverOption('member from which to fetch the epoch chain, if it is needed and --epochs is omitted'))
     .action(

@@ -18,7 +18,7 @@ const PORT = 8790;
 const WAIT_MS = 20_000;
 const WAIT_MS_MAX = 3_600_000;
 
-const HELP = `\nPoint the agent's PreToolUse, PostToolUse, PostToolUseFailure and PermissionDenied hooks at this server. Configure the\nagent to block a tool call if the hook fails, and set the hook's timeout above the sum of --wait and --timeout-ms.\nThe server denies a call that matches no rule, and a call that needs a ticket while the swarm is unreachable.\nThe ticket policy must list this key as both a requester and an executor.`;
+const HELP = `\nPoint the agent's PreToolUse, PostToolUse, PostToolUseFailure and PermissionDenied hooks at this server. Configure the\nagent to block a tool call if the hook fails, and set the hook's timeout above the sum of --wait and --timeout.\nThe server denies a call that matches no rule, and a call that needs a ticket while the swarm is unreachable.\nThe ticket policy must list this key as both a requester and an executor.`;
 
 /** Registers `concordat hook --rules FILE`, which serves the hook until the process receives a stop signal. */
 export function registerHook(program: Command, session: Session): void {

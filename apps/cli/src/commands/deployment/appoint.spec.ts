@@ -7,7 +7,7 @@ import { run, type Captured } from '../../testing/captured';
 
 const ADDRESSES = { NATS_URL: 'nats://127.0.0.1:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
 
-describe('`concordat appoint` (an operator authorizes a monitoring service)', () => {
+describe('`concordat guard appoint` (an operator authorizes a monitoring service)', () => {
   const folder = temporaryFolder();
   afterAll(folder.remove);
   const file = (name: string): string => join(folder.path, name);

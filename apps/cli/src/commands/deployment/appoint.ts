@@ -29,7 +29,7 @@ interface AppointOptions extends ApprovalOptions {
 }
 
 /**
- * Registers `concordat appoint`, with which an operator authorizes a key to act as a guard. For a local swarm, `up`
+ * Registers `concordat guard appoint`, with which an operator authorizes a key to act as a guard. For a local swarm, `up`
  * does this automatically.
  */
 export function registerAppoint(program: Command, session: Session): void {
@@ -39,7 +39,7 @@ export function registerAppoint(program: Command, session: Session): void {
     )
     .addOption(new Option('--role <role>', 'role of the guard').choices(GUARD_ROLES).makeOptionMandatory())
     .option('--node-id <id>', 'name of the guard (default: its role)', subjectToken)
-    .option('--public-key <key>', "the guard's public key, as printed by `concordat key`", publicKeyArgument)
+    .option('--public-key <key>', "the guard's public key, as printed by `concordat setup key`", publicKeyArgument)
     .option('--key-file <file>', "the guard's private key file, as an alternative to --public-key")
     .addOption(untilOption())
     .action(session.action((options: AppointOptions) => appoint(options, session)));

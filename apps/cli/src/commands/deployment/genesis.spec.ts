@@ -9,7 +9,7 @@ import { run } from '../../testing/captured';
 
 const parsed = (text: string): Genesis => genesisFromJson(JSON.parse(text));
 
-describe('concordat genesis', () => {
+describe('concordat setup genesis', () => {
   const folder = temporaryFolder();
   afterAll(folder.remove);
 
@@ -108,7 +108,7 @@ describe('concordat genesis', () => {
     ['pbft', ['--protocol', 'pbft']],
     ['hotstuff', ['--protocol', 'hotstuff']],
   ] as const)(
-    'records the consensus engine chosen with --protocol, or PBFT by default (engine %s, options %j)',
+    'records the consensus engine chosen with --engine, or PBFT by default (engine %s, options %j)',
     async (engine, more) => {
       const { exitCode, out } = await run(['genesis', ...memberArgs(4), ...more]);
       expect(exitCode).toBe(EXIT.done);

@@ -61,7 +61,7 @@ interface GenesisOptions extends SwarmForm, OperatorForm {
 }
 
 /**
- * Registers `concordat genesis`, which creates a swarm's genesis file. Members' private keys are written only to the
+ * Registers `concordat setup genesis`, which creates a swarm's genesis file. Members' private keys are written only to the
  * `--keys` directory.
  */
 export function registerGenesis(program: Command, session: Session): void {
@@ -72,7 +72,7 @@ export function registerGenesis(program: Command, session: Session): void {
     .option('--keys <dir>', 'directory for the keys that --nodes generates, as DIR/<node>/key.json')
     .option(
       '--member <id=key>',
-      'a member id and its public key, as printed by `concordat key`; repeat for each member',
+      'a member id and its public key, as printed by `concordat setup key`; repeat for each member',
       memberArgument,
       [],
     )
@@ -118,7 +118,7 @@ export function registerGenesis(program: Command, session: Session): void {
       choice(reputationOf),
       [],
     )
-    .option('--local', 'mark the swarm as local to this machine, which allows `concordat attack`')
+    .option('--local', 'mark the swarm as local to this machine, which allows `concordat lab attack`')
     .option('--out <file>', 'write the genesis to this file instead of standard output')
     .action(session.action((options: GenesisOptions) => makeGenesis(options, session)));
 }

@@ -20,7 +20,7 @@ function checkedClientId(text: string): string {
 }
 
 /**
- * Registers `concordat key FILE`, which generates a private key for a member, an operator or a client. It never
+ * Registers `concordat setup key FILE`, which generates a private key for a member, an operator or a client. It never
  * overwrites a file.
  */
 export function registerKey(program: Command, session: Session): void {
@@ -38,7 +38,7 @@ export function registerKey(program: Command, session: Session): void {
     .addOption(
       new Option(
         '--replaces <client-id>',
-        'id of the client whose key this one is to replace, for `concordat party request`',
+        'id of the client whose key this one is to replace, for `concordat client request`',
       )
         .argParser(checkedClientId)
         .conflicts(['bls', 'nkey']),

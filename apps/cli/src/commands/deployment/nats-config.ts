@@ -36,7 +36,7 @@ interface NatsConfigOptions {
 }
 
 /**
- * Registers `concordat nats-config`, which generates a broker's publish and subscribe permissions from public keys
+ * Registers `concordat setup nats-config`, which generates a broker's publish and subscribe permissions from public keys
  * only.
  */
 export function registerNatsConfig(program: Command, session: Session): void {

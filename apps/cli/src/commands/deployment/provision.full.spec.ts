@@ -30,7 +30,7 @@ const contents = (folder: string): Readonly<Record<string, string>> =>
 const COMMON = ['ca.pem', 'genesis.json', 'nats.nk'];
 const SERVER = ['tls-key.pem', 'tls.pem'];
 
-describe("`concordat provision` (generates a cluster's credentials)", () => {
+describe("`concordat setup provision` (generates a cluster's credentials)", () => {
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
   const provision = (name: string, ...more: string[]) =>
@@ -141,7 +141,7 @@ describe("`concordat provision` (generates a cluster's credentials)", () => {
     const { guards } = readGenesisFile(own('genesis.json')).table;
     expect(guards?.map(({ nodeId }) => nodeId).sort()).toEqual(['memory-logger', 'orchestrator', 'security-monitor']);
     rmSync(own('key.json'));
-    expect((await provision('listed')).err).toContain('concordat appoint');
+    expect((await provision('listed')).err).toContain('concordat guard appoint');
     makeKey(own('key.json'), 'ed25519');
     expect((await provision('listed')).exitCode).toBe(EXIT.done);
     // The image sets APPOINTMENT_FILE also for a guard whose new key only a later member table lists.
@@ -263,7 +263,7 @@ describe("`concordat provision` (generates a cluster's credentials)", () => {
     expect(readdirSync(join(folder, 'late')).sort()).toEqual([...COMMON, ...SERVER, 'key.json'].sort());
     const config = (): string => readFileSync(join(folder, 'broker', 'nats-server.conf'), 'utf8');
     expect(config()).toContain('bft.local.consensus.late.*');
-    // Run `provision` again without `--join`. The command must remember the joining node, and so write no files.
+    // Run `setup provision` again without `--join`. The command must remember the joining node, and so write no files.
     expect(JSON.parse((await provision('joining', ...options)).out)).toMatchObject({ written: [] });
   });
 });

@@ -14,7 +14,7 @@ import { RenamedOption } from '../../arguments/renamed-option';
 const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
 
 /**
- * Registers `concordat provision`, which generates all identities of a swarm. Each identity gets a directory to copy to
+ * Registers `concordat setup provision`, which generates all identities of a swarm. Each identity gets a directory to copy to
  * the machine where it runs.
  */
 export function registerProvision(program: Command, session: Session): void {

@@ -19,7 +19,7 @@ interface PruneOptions {
   readonly dryRun?: boolean;
 }
 
-/** Registers `concordat prune`. */
+/** Registers `concordat member prune`. */
 export function registerPrune(program: Command, session: Session): void {
   program
     .command('prune')
@@ -45,7 +45,7 @@ async function run({ dataDir, keep, dryRun = false }: PruneOptions, session: Ses
     if (error instanceof FolderInUse) throw usageError(`${error.message}: stop the member first.`);
     if (!(error instanceof StorageCorruption || error instanceof StorageFailure)) throw error;
     const cause = error instanceof StorageCorruption ? `${error.path}: ${error.reason}` : error.message;
-    throw usageError(`cannot prune ${dataDir}: ${cause}. Check that --data-dir is the member's DATA_DIR.`);
+    throw usageError(`cannot prune ${dataDir}: ${cause}. Check that --data is the member's DATA_DIR.`);
   };
   const pruned = await pruneDecisions(dataDir, { keep, dryRun }).catch(explain);
   const pageBytes = await prunePages(dataDir, nativeHash, { dryRun }).catch(explain);

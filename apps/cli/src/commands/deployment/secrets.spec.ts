@@ -37,7 +37,7 @@ class FakeKubernetes {
   }
 }
 
-describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
+describe('`concordat setup secrets` (credentials as Kubernetes Secrets)', () => {
   const folder = temporaryFolder();
   const path = (...names: string[]): string => join(folder.path, ...names);
   const files = { 'node-0/key.json': '{"secret":0}', 'node-0/nats.nk': 'SU0', 'client/ca.pem': 'authority' };

@@ -28,13 +28,15 @@ interface CreateOptions extends FromOptions {
 }
 
 /**
- * Registers `concordat secrets`, which converts between the identities that `concordat provision` generates and
+ * Registers `concordat setup secrets`, which converts between the identities that `concordat setup provision` generates and
  * Kubernetes Secrets.
  */
 export function registerSecrets(program: Command, session: Session): void {
   const secrets = program
     .command('secrets')
-    .description('Convert the identities that `concordat provision` generates into Kubernetes Secrets, and back.');
+    .description(
+      'Convert the identities that `concordat setup provision` generates into Kubernetes Secrets, and back.',
+    );
   fromOptions(secrets.command('print'))
     .description(
       'Print the identities as Kubernetes Secrets, for `kubectl create -f -`. The output contains private keys.',
@@ -67,7 +69,7 @@ export function registerSecrets(program: Command, session: Session): void {
 
 const fromOptions = (command: Command): Command =>
   command
-    .requiredOption('--from <dir>', 'directory that `concordat provision` wrote')
+    .requiredOption('--from <dir>', 'directory that `concordat setup provision` wrote')
     .requiredOption('--prefix <name>', 'name prefix; each Secret is named PREFIX-IDENTITY', prefixArgument)
     .option('--only <identity...>', 'include only these identities');
 

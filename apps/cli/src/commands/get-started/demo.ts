@@ -20,7 +20,7 @@ interface PayOptions {
 }
 
 /**
- * Registers `concordat demo pay`, which compares payments with and without tickets while faults occur. Exits with 0 if
+ * Registers `concordat lab demo pay`, which compares payments with and without tickets while faults occur. Exits with 0 if
  * every step had the expected result.
  */
 export function registerDemo(program: Command, session: Session): void {

@@ -182,7 +182,7 @@ describe('`concordat up` (runs a local cluster)', () => {
         nats --server nats://127.0.0.1:1 req bft.local.api.propose '{"value":{"action":"update_strategy","parameters":{"algorithm":"advanced_planning"}},"wait":true}'
         concordat decide '{"action":"update_strategy","parameters":{"algorithm":"advanced_planning"}}' --swarm TMP/people
       HTTP API reference: http://127.0.0.1:PORT/api/docs
-      Add a member: concordat add-node --detach --swarm TMP/people
+      Add a member: concordat member add-node --detach --swarm TMP/people
       Logs are in TMP/people/node-0/member.log, and in the other members' directories. Ctrl-C (or kill N) stops everything.
       Members of a new swarm limit their disk use by deleting old decisions. Show the limit: concordat status --swarm TMP/people
       Stop it from another terminal: concordat down --swarm TMP/people
@@ -230,7 +230,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     const { system, said, ended } = up(['--data', data, '--protocol', 'pbft']);
     expect(await ended).toBe(EXIT.usage);
     expect(said.errText).toBe(
-      `concordat: ${data} contains a swarm that uses "hotstuff", but --protocol is "pbft": omit the option to start this swarm, or choose another --data or --swarm to create a new one.\n`,
+      `concordat: ${data} contains a swarm that uses "hotstuff", but --engine is "pbft": omit the option to start this swarm, or choose another --data or --swarm to create a new one.\n`,
     );
     expect(system.children).toEqual([]);
   });
@@ -306,7 +306,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     await says('"ready"');
     const control = await ControlClient.connect(data);
     await expect(control.replace('node-0')).rejects.toThrow(
-      'node-0 is participating: use `concordat rotate` to change',
+      'node-0 is participating: use `concordat member rotate` to change',
     );
     await expect(control.replace('node-7')).rejects.toThrow('this swarm has no member node-7');
     control.close();
@@ -368,7 +368,7 @@ describe('`concordat up` (runs a local cluster)', () => {
     const dies = { nodeIds: ['node-2'], words: 'consensus-node: the log is damaged', times: Infinity };
     const { system, said, ended, says } = up(['--data', data, '--no-guards', '--json'], { dies });
     await says('"ready"');
-    const help = `if its key or its data are lost or damaged, replace it: concordat replace-node --node-id node-2 --data ${data}`;
+    const help = `if its key or its data are lost or damaged, replace it: concordat member replace-node --node-id node-2 --data ${data}`;
     expect(JSON.parse(said.outText)).toMatchObject({
       nodes: [{ takes_part: true }, { takes_part: true }, { takes_part: false }, { takes_part: true }],
       missing: [{ node_id: 'node-2', reason: 'the log is damaged', help }],

@@ -4,7 +4,7 @@ import { createGenesis, createMemberKeys, EXIT, writeGenesisFile } from '@concor
 import { startTestBroker, temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
 
-describe('`concordat attack` (fault injection into a local cluster)', () => {
+describe('`concordat lab attack` (fault injection into a local cluster)', () => {
   const folder = temporaryFolder();
   const local = join(folder.path, 'local');
   const foreign = join(folder.path, 'foreign');

@@ -14,7 +14,7 @@ import { RenamedOption } from '../../arguments/renamed-option';
  */
 const WARM_UP_S = 20;
 
-/** Registers `concordat bench`, which measures the throughput and latency of a temporary swarm. */
+/** Registers `concordat lab bench`, which measures the throughput and latency of a temporary swarm. */
 export function registerBench(program: Command, session: Session): void {
   swarmFormOptions(program.command('bench'))
     .description(

@@ -4,7 +4,7 @@ import { startTestBroker } from '@concordat/tooling/testing';
 import { connect, headers, type NatsConnection } from 'nats';
 import { run } from '../../testing/captured';
 
-describe('`concordat req` (sends a raw NATS request)', () => {
+describe('`concordat lab req` (sends a raw NATS request)', () => {
   let broker: NatsServer;
   let connection: NatsConnection;
 

@@ -3,7 +3,7 @@ import { describeSimulation, type MessagesReport, type SimulateReport } from '@c
 import { EXIT } from '@concordat/tooling';
 import { run } from '../../testing/captured';
 
-describe('concordat simulate', () => {
+describe('concordat lab simulate', () => {
   it('produces the same report for the same seed, apart from timings', async () => {
     const [first, second] = [
       await run(['simulate', '--seed', '11', '--json']),
@@ -67,7 +67,7 @@ describe('concordat simulate', () => {
   });
 });
 
-describe('concordat simulate --protocol hotstuff', () => {
+describe('concordat lab simulate --engine hotstuff', () => {
   it('reports coverage of the phases and attack strategies specific to HotStuff', async () => {
     const { exitCode, out } = await run(['simulate', '--protocol', 'hotstuff', '--seed', '3', '--json']);
     const { protocol, coverage, violations } = JSON.parse(out) as SimulateReport;
@@ -84,7 +84,7 @@ describe('concordat simulate --protocol hotstuff', () => {
   });
 });
 
-describe('concordat simulate --messages', () => {
+describe('concordat lab simulate --messages', () => {
   const SIZES = ['--members', '4', '7', '10'];
 
   it('reports quadratic message growth for PBFT and linear growth for HotStuff', async () => {

@@ -30,7 +30,7 @@ const SEED_MAX = 2 ** 52;
 const MEMBERS_MEASURED_MAX = 200;
 
 /**
- * Registers `concordat simulate`, which runs the production engine on seeded schedules with faults and Byzantine
+ * Registers `concordat lab simulate`, which runs the production engine on seeded schedules with faults and Byzantine
  * members.
  */
 export function registerSimulate(program: Command, session: Session): void {

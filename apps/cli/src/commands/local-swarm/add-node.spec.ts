@@ -2,7 +2,7 @@ import { ControlServer } from '@concordat/local-swarm';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
 
-describe('concordat add-node --detach', () => {
+describe('concordat member add-node --detach', () => {
   const folder = temporaryFolder();
   let server: ControlServer;
 

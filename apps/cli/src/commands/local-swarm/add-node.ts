@@ -39,7 +39,7 @@ interface AddOptions extends ServerOptions {
 const HOST = '127.0.0.1';
 
 /**
- * Registers `concordat add-node`, which adds a member to the local swarm that `up` runs. The next `up` starts the new
+ * Registers `concordat member add-node`, which adds a member to the local swarm that `up` runs. The next `up` starts the new
  * member with the others.
  */
 export function registerAddNode(program: Command, session: Session): void {

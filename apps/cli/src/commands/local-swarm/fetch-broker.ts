@@ -4,14 +4,14 @@ import { type Command } from 'commander';
 import { type Session } from '../../session';
 
 /**
- * Registers `concordat fetch-broker`. It performs the download that `up` and `bench` do on first use, to prepare a
+ * Registers `concordat setup fetch-broker`. It performs the download that `up` and `lab bench` do on first use, to prepare a
  * machine that will be offline.
  */
 export function registerFetchBroker(program: Command, session: Session): void {
   program
     .command('fetch-broker')
     .description(
-      'Print the path of the nats-server binary that `up` and `bench` use, and download it if none is installed. Use this to prepare a machine for offline use.',
+      'Print the path of the nats-server binary that `up` and `lab bench` use, and download it if none is installed. Use this to prepare a machine for offline use.',
     )
     .action(
       session.action(async () => {

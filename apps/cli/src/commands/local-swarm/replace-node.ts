@@ -5,7 +5,7 @@ import { folderOption } from '../../discovery/parts';
 import { subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
 
-/** Registers `concordat replace-node`, which gives a member of a local swarm a new key and an empty data directory. */
+/** Registers `concordat member replace-node`, which gives a member of a local swarm a new key and an empty data directory. */
 export function registerReplaceNode(program: Command, session: Session): void {
   program
     .command('replace-node')

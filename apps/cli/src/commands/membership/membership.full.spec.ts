@@ -283,7 +283,7 @@ describe("the CLI's membership commands", () => {
     expect((await ask(...args, '--no-wait')).exitCode).toBe(EXIT.no);
   });
 
-  it('`what-if` shows the fault tolerance before and after a membership change, without submitting it', async () => {
+  it('`member what-if` shows the fault tolerance before and after a membership change, without submitting it', async () => {
     const { exitCode, out } = await what('join', '--node-id', 'node-4');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatchInlineSnapshot(`
@@ -311,7 +311,7 @@ describe("the CLI's membership commands", () => {
     expect(membership.next).toBeUndefined();
   });
 
-  it('`what-if` previews a join in a swarm whose members have BLS keys', async () => {
+  it('`member what-if` previews a join in a swarm whose members have BLS keys', async () => {
     const members = genesis.table.members.map((member) => ({ ...member, bls: blsKeyOf(suite.generate().privateKey) }));
     jest
       .spyOn(membership, 'next', 'get')
@@ -321,7 +321,7 @@ describe("the CLI's membership commands", () => {
     expect(JSON.parse(out)).toMatchObject({ before: { n: 4 }, after: { n: 5 } });
   });
 
-  it('`what-if` (a dry run) takes already decided membership changes into account, and explains an invalid one', async () => {
+  it('`member what-if` (a dry run) takes already decided membership changes into account, and explains an invalid one', async () => {
     await ask('join', '--node-id', 'node-4', '--key', file('new.json'));
     const { out } = await what('leave', '--node-id', 'node-4', '--json');
     expect(JSON.parse(out)).toMatchObject({ pending: true, before: { n: 5, quorum: 4 }, after: { n: 4, quorum: 3 } });

@@ -32,7 +32,7 @@ interface ChangeOptions extends ChangeRequestOptions {
 const several = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text];
 const F_OPTION = ['--f <n>', 'number of faulty members to tolerate after this change', integer(0, 341)] as const;
 
-const PROOF_OPTION = ['--proof <file>', 'the file from `concordat prove-key`, in place of --key'] as const;
+const PROOF_OPTION = ['--proof <file>', 'the file from `concordat member prove-key`, in place of --key'] as const;
 
 /** Returns the new key of a `join` or `rotate`, with its proof of possession. */
 async function newKey(
@@ -47,7 +47,7 @@ async function newKey(
   return isPending ? proveMemberKey(readGenesisFile(genesis), nodeId, stored) : await requester.proven(nodeId, stored);
 }
 
-/** Registers `concordat join`, `leave`, `rotate`, `reputation`, `isolate` and `release`. */
+/** Registers `concordat member join`, `leave`, `rotate`, `reputation`, `isolate` and `release`. */
 export function registerMembership(program: Command, session: Session): void {
   const command = (name: string, description: string): Command =>
     changeRequestOptions(program.command(name).description(description)).requiredOption(
@@ -65,7 +65,7 @@ export function registerMembership(program: Command, session: Session): void {
 
   command(
     'join',
-    'Add a node that you run yourself to the member table. The node must already have a key. For a local swarm, `concordat add-node` also creates and starts the node.',
+    'Add a node that you run yourself to the member table. The node must already have a key. For a local swarm, `concordat member add-node` also creates and starts the node.',
   )
     .option(...PROOF_OPTION)
     .option('--key <file>', "the new node's private key file, used to prove possession of the key")

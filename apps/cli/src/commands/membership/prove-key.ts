@@ -22,14 +22,14 @@ const PROOF_BYTES_MAX = 64 * 1024;
 
 type ProveOptions = Readonly<Record<'key' | 'nodeId' | 'genesis' | 'out', string>>;
 
-/** Reads the file of `prove-key`. Throws a CliError unless the file is for this swarm and this node. */
+/** Reads the file of `member prove-key`. Throws a CliError unless the file is for this swarm and this node. */
 export function readKeyProof(path: string, { genesis, nodeId }: Pick<ProveOptions, 'genesis' | 'nodeId'>): ProvenKey {
   const {
     format,
     swarm_id: id,
     ...proof
   } = Object(readJson(path, 'proof', PROOF_BYTES_MAX)) as Readonly<Record<string, unknown>>;
-  if (format !== FORMAT) throw usageError(`${path} is not a file that \`concordat prove-key\` wrote.`);
+  if (format !== FORMAT) throw usageError(`${path} is not a file that \`concordat member prove-key\` wrote.`);
   if (id !== swarmOf(genesis).swarmId)
     throw usageError(`${path} is for another swarm: create it again with this swarm's genesis.`);
   if (proof['node_id'] !== nodeId) throw usageError(`${path} is for ${cellText(proof['node_id'])}, not for ${nodeId}.`);
@@ -39,12 +39,12 @@ export function readKeyProof(path: string, { genesis, nodeId }: Pick<ProveOption
   return proof as ProvenKey;
 }
 
-/** Registers `concordat prove-key`, which lets operators admit a member's key that they do not hold. */
+/** Registers `concordat member prove-key`, which lets operators admit a member's key that they do not hold. */
 export function registerProveKey(program: Command, session: Session): void {
   program
     .command('prove-key')
     .description(
-      'Write a public file that proves possession of a new member key. Operators pass it to `join` or `rotate` with --proof. Needs no connection to the swarm.',
+      'Write a public file that proves possession of a new member key. Operators pass it to `member join` or `member rotate` with --proof. Needs no connection to the swarm.',
     )
     .requiredOption('--key <file>', 'the new private key file')
     .requiredOption('--node-id <id>', 'id of the member', subjectToken)

@@ -55,7 +55,7 @@ interface SucceedOptions extends KnownEpochOptions {
 }
 
 /**
- * Registers `concordat sign-succession`, with which operators declare that a new swarm continues a swarm that has
+ * Registers `concordat operator sign-succession`, with which operators declare that a new swarm continues a swarm that has
  * permanently lost its quorum.
  */
 export function registerSignSuccession(program: Command, session: Session): void {

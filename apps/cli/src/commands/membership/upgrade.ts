@@ -16,7 +16,7 @@ const KEYS_NOTE =
   'After a day of normal use, `concordat status` shows how many days the room lasts, and how to make more.';
 
 /**
- * Registers `concordat upgrade`. The command asks a member for the newest protocol version that it supports, and
+ * Registers `concordat member upgrade`. The command asks a member for the newest protocol version that it supports, and
  * records that version in the swarm. Exits with 0 once the version is recorded.
  */
 export function registerUpgrade(program: Command, session: Session): void {

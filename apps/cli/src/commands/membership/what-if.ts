@@ -41,7 +41,7 @@ interface WhatIfOptions extends ServerOptions {
 const F_OPTION = ['--f <n>', 'number of faulty members to tolerate after the change', integer(0, 341)] as const;
 
 /**
- * Registers `concordat what-if` and its subcommands, which preview the fault tolerance after a membership change. They
+ * Registers `concordat member what-if` and its subcommands, which preview the fault tolerance after a membership change. They
  * change nothing, and exit with 1 if the rules forbid the change.
  */
 export function registerWhatIf(program: Command, session: Session): void {

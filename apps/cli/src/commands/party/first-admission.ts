@@ -10,6 +10,6 @@ export async function announcePoolCut(sponsor: Sponsor, cause: string, output: O
     const text = resource === 'bytes' ? roundedSizeText : String;
     return `${resource} from ${text(before)} to ${text(after)} (${text(used)} in use)`;
   });
-  const message = `${cause} is the swarm's first, and turns on the default shares. They cut the pool of the keys that no party admitted to a quarter: ${figures.join(', ')}. No data is removed. To change that, run \`concordat state quota --pool --bytes SIZE\` or \`concordat state quota --defaults off\`.`;
+  const message = `${cause} is the swarm's first, and turns on the default shares. They cut the pool of the keys that no party admitted to a quarter: ${figures.join(', ')}. No data is removed. To change that, run \`concordat client quota --pool --bytes SIZE\` or \`concordat client quota --defaults off\`.`;
   output.event({ event: 'pool_cut', cuts, message }, `note: ${message}`);
 }

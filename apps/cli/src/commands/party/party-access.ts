@@ -32,7 +32,7 @@ export function registerAccess(party: Command, session: Session): void {
       return printParty(
         changed,
         output,
-        "Your context is up to date. Update a client's with `concordat party refresh`.",
+        "Your context is up to date. Update a client's with `concordat client refresh`.",
       );
     });
 

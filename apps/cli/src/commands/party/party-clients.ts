@@ -67,16 +67,16 @@ export function registerClients(parent: Command, session: Session): void {
     .option('--out <dir>', "new directory for the client's files (default: its name)")
     .option('--key <file>', 'existing private key to admit and copy (default: a new key)')
     .addOption(
-      new Option('--request <file>', 'output of `concordat party request`, in place of a key').conflicts('key'),
+      new Option('--request <file>', 'output of `concordat client request`, in place of a key').conflicts('key'),
     );
   parent
     .command('request')
     .description(
-      'As a client, print a signed request for the option --request of `concordat party grant` or `replace-key`. It contains no secret.',
+      'As a client, print a signed request for the option --request of `concordat client grant` or `replace-key`. It contains no secret.',
     )
     .argument('<name>', 'your name in the swarm, as PARTY/NAME')
     .requiredOption('--genesis <file>', 'genesis of the swarm')
-    .requiredOption('--key <file>', 'your private key, from `concordat key`')
+    .requiredOption('--key <file>', 'your private key, from `concordat setup key`')
     .action(session.action((text: string, options: RequestOptions) => request(text, options, session.output)));
   termOptions(
     command(
@@ -128,7 +128,7 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
   const result = await grantClient(sponsor, { ...options, name, out, terms });
   if (revoked !== undefined)
     output.warning(
-      `this is a new client, without the policies, tickets and data of the revoked ${fullName}. To continue that client with a new key, revoke this one, and run \`concordat party replace-key ${sponsor.party}/${revoked}\`.`,
+      `this is a new client, without the policies, tickets and data of the revoked ${fullName}. To continue that client with a new key, revoke this one, and run \`concordat client replace-key ${sponsor.party}/${revoked}\`.`,
     );
   const isDeferred = result.deferred !== undefined;
   const warning = isDeferred ? undefined : await poolWarning(sponsor);
@@ -162,7 +162,7 @@ async function update(client: NamedClient, options: ClientOptions, output: Outpu
   await warnIfOpen(client, options, output);
   if (hasLostToken)
     output.warning(
-      `the token and nkey of ${client.fullName} were revoked, because they would bypass its limits: remove them from its context with \`concordat party refresh\`.`,
+      `the token and nkey of ${client.fullName} were revoked, because they would bypass its limits: remove them from its context with \`concordat client refresh\`.`,
     );
   return { id, lines: [`Updated ${client.fullName}.`] };
 }
@@ -214,7 +214,7 @@ async function revoke(
       ? []
       : [
           `Its data stays until you run \`concordat party free ${fullName}${selector}\`.`,
-          `To let it continue with a new key, run \`concordat party replace-key ${fullName}${selector}\`. A passkey needs a new invitation instead.`,
+          `To let it continue with a new key, run \`concordat client replace-key ${fullName}${selector}\`. A passkey needs a new invitation instead.`,
         ]),
   ];
   return { ...result, lines };

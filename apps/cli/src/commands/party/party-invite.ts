@@ -28,7 +28,7 @@ function pageOrigin(text: string): string {
   );
 }
 
-/** Registers `concordat party invite`. */
+/** Registers `concordat client invite`. */
 export function registerInvite(parent: Command, session: Session): void {
   sponsorOptions(parent.command('invite'))
     .description(

@@ -13,11 +13,11 @@ interface PersonReport extends Report {
   readonly remaining_keys?: readonly string[];
 }
 
-/** Registers `concordat party uninvite` and `remove-person`. */
+/** Registers `concordat client uninvite` and `remove-person`. */
 export function registerPeople(parent: Command, session: Session): void {
   const command = (name: string, action: typeof remove, description: string): Command =>
     sponsorOptions(parent.command(name).description(description))
-      .argument('<name>', 'name of the person, as you gave it to `concordat party invite`')
+      .argument('<name>', 'name of the person, as you gave it to `concordat client invite`')
       .action(
         session.action((text: string, _options: SponsorOptions, parsed: Command) =>
           runForClient(text, parsed, session, (person) => action(person, session.output)),
@@ -58,7 +58,7 @@ async function remove({ sponsor, name, fullName }: NamedClient, output: Output):
   for (const warning of warnings) output.warning(warning);
   if (!hasWithdrawn)
     output.warning(
-      'open invitations stay valid until they expire, because withdrawing them requires protocol 5: see `concordat upgrade`.',
+      'open invitations stay valid until they expire, because withdrawing them requires protocol 5: see `concordat member upgrade`.',
     );
   const lines = [
     revoked.length === 0 ? `${fullName} has no key left to revoke.` : `Revoked ${revoked.join(', ')}.`,

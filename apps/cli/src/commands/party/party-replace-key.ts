@@ -33,23 +33,23 @@ interface ReplaceOptions extends SponsorOptions {
   readonly changeFile?: string;
 }
 
-/** Registers `concordat party replace-key`. */
+/** Registers `concordat client replace-key`. */
 export function registerReplaceKey(parent: Command, session: Session): void {
   sponsorOptions(parent.command('replace-key'))
     .description(
-      "Write a new key and directory for a client, and approve the change that gives it the client's rights, tickets and data. That change revokes the old key, and admits a revoked client again. Exits with 6 until enough operators have run `concordat change approve`. A repeated command keeps the new key.",
+      "Write a new key and directory for a client, and approve the change that gives it the client's rights, tickets and data. That change revokes the old key, and admits a revoked client again. Exits with 6 until enough operators have run `concordat operator change approve`. A repeated command keeps the new key.",
     )
     .argument(
       '<name>',
       "name or id of the client, after MEMBER/ in one organisation's swarm (default: the first member)",
     )
     .option('--out <dir>', "new directory for the client's files (default: NAME-new)")
-    .option('--request <file>', 'output of `concordat party request`, for a key that stays with the client')
+    .option('--request <file>', 'output of `concordat client request`, for a key that stays with the client')
     .option('--operator-key <file>', `the operator's private key file (default: ${OPERATOR_KEY} next to the genesis)`)
     .addOption(
       new Option(
         '--change-file <file>',
-        'approve nothing, and write a file that an offline key can sign with `concordat change sign`',
+        'approve nothing, and write a file that an offline key can sign with `concordat operator change sign`',
       ).conflicts('operatorKey'),
     )
     .action(

@@ -88,7 +88,7 @@ function print(folder: PartyFolder, value: Summary, output: Output, lines: reado
   warnOfMissingPorts(folder, output);
   if (value.outdated_clients.length > 0)
     output.warning(
-      `these clients have the genesis of another swarm: ${value.outdated_clients.join(', ')}. Run \`concordat party refresh\` with the directory of each.`,
+      `these clients have the genesis of another swarm: ${value.outdated_clients.join(', ')}. Run \`concordat client refresh\` with the directory of each.`,
     );
   const labelled = (name: string): string => (value.passkeys.includes(name) ? `${name} (passkey)` : name);
   output.result(value, () =>

@@ -18,7 +18,7 @@ export class SponsorContext {
     private readonly session: Session,
   ) {}
 
-  /** Returns the directory of `concordat provision` that contains the context's genesis. */
+  /** Returns the directory of `concordat setup provision` that contains the context's genesis. */
   provisionedDir(): string | undefined {
     const context = this.read();
     const dir = context && dirname(dirname(context.genesis));

@@ -139,7 +139,7 @@ describe('proposal and status commands', () => {
     { text: 'plain words', value: 'plain words' },
     { text: '{"action":', value: '{"action":' },
   ];
-  it('`propose --unanimous` waits for the outcome and, if the proposal is rejected, names the member that did not approve', async () => {
+  it('`proposal submit --unanimous` waits for the outcome and, if the proposal is rejected, names the member that did not approve', async () => {
     const rejected = { ...active, status: 'rejected', reason: 'not approved by node-2', missing: ['node-2'] };
     proposeAnswer = { body: { ...accepted, ...rejected } };
     const { exitCode, out } = await ask('propose', 'x', '--unanimous');
@@ -166,7 +166,7 @@ describe('proposal and status commands', () => {
     expect(server.requests.map(({ body }) => body)).toEqual([expected]);
   });
 
-  it('`propose --wait` prints the decision', async () => {
+  it('`proposal submit --wait` prints the decision', async () => {
     proposeAnswer = { body: { ...accepted, ...decided } };
     const { exitCode, out } = await ask('propose', 'x', '--wait');
     expect(server.requests[0]?.url).toBe('/api/v1/propose?wait=true');
@@ -189,7 +189,7 @@ describe('proposal and status commands', () => {
     { status: 'decided', options: ['--wait', '--json', '--priority', 'high'], exitCode: EXIT.done },
     { status: 'expired', options: ['--timeout-ms', '2000'], exitCode: EXIT.no },
   ])(
-    '`decide` behaves exactly like `propose --wait` (proposal outcome: $status, options: $options)',
+    '`decide` behaves exactly like `proposal submit --wait` (proposal outcome: $status, options: $options)',
     async ({ status, options, exitCode }) => {
       proposeAnswer = { body: { ...accepted, ...decided, status } };
       const ofDecide = await ask('decide', 'x', ...options);
@@ -200,28 +200,28 @@ describe('proposal and status commands', () => {
     },
   );
 
-  it("`propose --cert` writes the decision's certificate to a file", async () => {
+  it("`proposal submit --cert` writes the decision's certificate to a file", async () => {
     proposeAnswer = { body: decided };
     const file = join(folder.path, 'decided.json');
     expect((await ask('propose', 'x', '--cert', file)).exitCode).toBe(EXIT.done);
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(decided.certificate, null, 2)}\n`);
   });
 
-  it('`get --cert` writes the certificate of an earlier decision to a file', async () => {
+  it('`proposal get --cert` writes the certificate of an earlier decision to a file', async () => {
     const file = join(folder.path, 'earlier.json');
     const { out } = await ask('get', 'node-1:0:7', '--cert', file);
     expect(out).toContain(`certificate       ${file}`);
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(decided.certificate, null, 2)}\n`);
   });
 
-  it('`propose --cert` reports the decision even when the file cannot be written', async () => {
+  it('`proposal submit --cert` reports the decision even when the file cannot be written', async () => {
     proposeAnswer = { body: decided };
     const { exitCode, err } = await ask('propose', 'x', '--cert', join(folder.path, 'missing', 'c.json'));
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('node-1:0:7 is decided, but its certificate cannot be written');
   });
 
-  it('`propose --cert` exits with code 1 and writes no file when the proposal is not decided', async () => {
+  it('`proposal submit --cert` exits with code 1 and writes no file when the proposal is not decided', async () => {
     proposeAnswer = { body: { ...decided, status: 'expired' } };
     const file = join(folder.path, 'expired.json');
     expect((await ask('propose', 'x', '--cert', file)).exitCode).toBe(EXIT.no);

@@ -10,7 +10,7 @@ interface GetOptions extends ServerOptions {
   readonly compact?: boolean;
 }
 
-/** Registers `concordat get ID`. Exits with 0 if the proposal is decided. */
+/** Registers `concordat proposal get ID`. Exits with 0 if the proposal is decided. */
 export function registerGet(program: Command, session: Session): void {
   program
     .command('get')
@@ -21,7 +21,7 @@ export function registerGet(program: Command, session: Session): void {
     .option('--cert <file>', "write the decision's certificate to this file")
     .option(
       '--compact',
-      "with --cert: use one swarm signature instead of the members' signatures (see `concordat swarm-key`)",
+      "with --cert: use one swarm signature instead of the members' signatures (see `concordat audit swarm-key`)",
     )
     .addOption(serverOption())
     .action(

@@ -7,7 +7,7 @@ const decision = (id: number, category = 'general'): object => ({
   timestamp: '2026-01-01T00:00:00.000Z',
 });
 
-describe('concordat history', () => {
+describe('concordat proposal history', () => {
   let server: FakeServer;
   let answer: (query: URLSearchParams) => FakeAnswer;
   beforeAll(async () => {

@@ -27,7 +27,7 @@ interface HistoryOptions extends ServerOptions {
  */
 const SEARCH_MS = 5_000;
 
-/** Registers `concordat history`, which lists the most recently decided proposals. */
+/** Registers `concordat proposal history`, which lists the most recently decided proposals. */
 export function registerHistory(program: Command, session: Session): void {
   program
     .command('history')

@@ -35,9 +35,9 @@ export function registerSubmit(proposal: Command, session: Session): void {
 export function registerDecide(program: Command, session: Session): void {
   proposalOptions(program.command('decide'))
     .description(
-      'Submit a value, and wait until the members have decided its position in the log. Exits with 0 if the value was decided. This is the same as `concordat propose --wait`.',
+      'Submit a value, and wait until the members have decided its position in the log. Exits with 0 if the value was decided. This is the same as `concordat proposal submit --wait`.',
     )
-    // The flag is redundant here, but accepting it lets any `propose` command line work with `decide`.
+    // The flag is redundant here, but accepting it lets any `proposal submit` command line work with `decide`.
     .addOption(waitOption().hideHelp())
     .action(
       session.action((value: string, options: ProposeOptions) => propose(value, { ...options, wait: true }, session)),
@@ -105,7 +105,7 @@ async function proposeThroughMember(value: string, options: ProposeOptions, sess
     return EXIT.done;
   }
   const progress = session.output.progress('waiting for the decision');
-  // Without `--timeout-ms`, the member applies its default proposal timeout, but the CLI waits for the longest timeout
+  // Without `--timeout`, the member applies its default proposal timeout, but the CLI waits for the longest timeout
   // that the API allows. Waiting only for the default timeout would not be enough: members reject a proposal that lacks
   // unanimous approval some seconds after its timeout, and later still in larger swarms.
   const timeoutMs = (options.timeoutMs ?? TIMEOUT_MS.max) + ANSWER_MS;

@@ -45,7 +45,7 @@ export function registerClient(client: Command, session: Session): void {
   operatorOptions(
     client
       .command('free')
-      .option('--after <cursor>', 'continue at the position that `concordat change submit` printed'),
+      .option('--after <cursor>', 'continue at the position that `concordat operator change submit` printed'),
   )
     .description("Remove what a revoked client holds, except tickets that may have run. Requires an operator's key.")
     .argument('<client>', CLIENT_FORMS)
@@ -141,7 +141,7 @@ async function revoke(text: string, options: StateOptions, session: Session): Pr
     client,
     () =>
       `${fullName(client)} is revoked. \`concordat client free\` removes what it holds.\n` +
-      `If \`concordat party grant\` gave it a token and an nkey, \`concordat run\` at ${client.party} withdraws them within seconds, or when that member is back.`,
+      `If \`concordat client grant\` gave it a token and an nkey, \`concordat run\` at ${client.party} withdraws them within seconds, or when that member is back.`,
   );
   return EXIT.done;
 }

@@ -23,7 +23,7 @@ const limitOf =
   (text: string): number | 'default' =>
     text === 'default' ? text : (name === 'bytes' ? size : count)(text);
 
-/** Registers `concordat state quota`, `close` and `open`. */
+/** Registers `concordat client quota`, `close` and `open`. */
 export function registerStateAccess(client: Command, session: Session): void {
   const quota = client
     .command('quota')

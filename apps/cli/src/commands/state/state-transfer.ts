@@ -34,7 +34,7 @@ export function registerStateTransfer(state: Command, session: Session): void {
     )
     .argument('[prefix]', 'key prefix; empty for all keys', '')
     .option('--out <file>', 'write to this file instead of standard output')
-    .option('--snapshot <file>', 'read the keys offline, from this file of `concordat snapshot save`')
+    .option('--snapshot <file>', 'read the keys offline, from this file of `concordat operator snapshot save`')
     .addOption(
       new Option('--require-quorum', 'fail unless a quorum confirms that the keys are current').conflicts('snapshot'),
     )

@@ -8,7 +8,7 @@ import { run, type Captured } from '../../testing/captured';
 
 const suite = signatureSuite('ed25519');
 
-describe("`concordat override` (an operator's manual command to the threat response service)", () => {
+describe("`concordat guard override` (an operator's manual command to the threat response service)", () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   let genesis: Genesis;
@@ -86,7 +86,7 @@ describe("`concordat override` (an operator's manual command to the threat respo
       refusal = `nonce 7 is not above ${highest}, operator 0's last`;
       return (await override('release', '--node-id', 'node-2')).out;
     };
-    expect(await told(Date.now() + 3_600_000)).toMatch(/a clock that was ahead.*`concordat release`/);
+    expect(await told(Date.now() + 3_600_000)).toMatch(/a clock that was ahead.*`concordat member release`/);
     expect(await told(7)).toBe("nonce 7 is not above 7, operator 0's last\n");
   });
 

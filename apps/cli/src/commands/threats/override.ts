@@ -30,7 +30,7 @@ type Write = (signer: OperatorSigner) => SignedNote<'override'>;
  */
 function explained(detail: string): string {
   if ((highestNonceIn(detail) ?? 0) <= Date.now()) return detail;
-  return `${detail}: the earlier nonce was taken from a clock that was ahead of this machine's clock. Use \`concordat isolate\` or \`concordat release\` instead, which contact a member and can use a higher nonce`;
+  return `${detail}: the earlier nonce was taken from a clock that was ahead of this machine's clock. Use \`concordat member isolate\` or \`concordat member release\` instead, which contact a member and can use a higher nonce`;
 }
 
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
@@ -77,7 +77,7 @@ async function instruct(command: OperatorCommand, options: OverrideOptions, sess
 }
 
 /**
- * Registers `concordat override` and its subcommands. With an operator threshold of 1, each sends a signed note to the
+ * Registers `concordat guard override` and its subcommands. With an operator threshold of 1, each sends a signed note to the
  * orchestrator. With a higher threshold, each approves a change.
  */
 export function registerOverride(program: Command, session: Session): void {

@@ -8,7 +8,7 @@ import { RenamedOption } from '../../arguments/renamed-option';
 import { Protection, type ProtectOptions } from '../../protect/protection';
 import { type Session } from '../../session';
 
-/** Registers `concordat protect`, which runs guards next to a running swarm and reports what they observed. */
+/** Registers `concordat guard protect`, which runs guards next to a running swarm and reports what they observed. */
 export function registerProtect(program: Command, session: Session): void {
   program
     .command('protect')

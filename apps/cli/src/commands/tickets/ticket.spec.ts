@@ -113,7 +113,7 @@ describe('concordat ticket whoami', () => {
     expect((await run(['state', 'id', ...genesis], HOME)).out).toBe(out);
   });
 
-  it('prints for --key the client id that `concordat key` reported', async () => {
+  it('prints for --key the client id that `concordat setup key` reported', async () => {
     const made = JSON.parse((await run(['key', at('alice.json'), '--json'])).out) as { readonly client_id: string };
     expect((await run(['ticket', 'whoami', '--key', at('alice.json')])).out).toBe(`${made.client_id}\n`);
   });

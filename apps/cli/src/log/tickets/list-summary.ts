@@ -30,7 +30,7 @@ export function listWarnings({ gaps, unsigned, oldest, behind, upgraded_at: upgr
     );
   if (oldest !== undefined)
     warnings.push(
-      `nothing proves that the file has all tickets before entry ${oldest}: only a list from \`concordat log tickets --export\` shows a removal.`,
+      `nothing proves that the file has all tickets before entry ${oldest}: only a list from \`concordat audit log tickets --export\` shows a removal.`,
     );
   if (behind === true)
     warnings.push('the list may lack the newest tickets, because the logger had not caught up with the members.');

@@ -16,7 +16,7 @@ export interface RowVote {
   readonly reason: string;
 }
 
-/** A finished ticket as `concordat log tickets --json` prints it. Null marks what is private or was not logged. */
+/** A finished ticket as `concordat audit log tickets --json` prints it. Null marks what is private or was not logged. */
 export interface TicketRow {
   readonly id: number;
   readonly time: string;

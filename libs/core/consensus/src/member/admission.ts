@@ -89,7 +89,7 @@ export class Admission {
     if (isAboutState(envelope) && !hasSharedState(committee.table))
       return reject(
         'malformed',
-        'requests on keys, locks and tickets need protocol 2, but the swarm runs protocol 1: see `concordat upgrade`',
+        'requests on keys, locks and tickets need protocol 2, but the swarm runs protocol 1: see `concordat member upgrade`',
       );
     const { requestLifetimeMaxMs, logTimeBoundMs, batchRequestsMax, batchBytesMax } = committee.table;
     const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.batch + BATCH_OVERHEAD_BYTES.envelope;

@@ -40,7 +40,7 @@ export interface Genesis {
   /** 32 random bytes in hexadecimal, which make the swarm id unique. */
   readonly random: Digest;
   readonly table: EpochTable;
-  /** Set for a demonstration swarm on one machine. `concordat attack` may use the keys of such a swarm's members. */
+  /** Set for a demonstration swarm on one machine. `concordat lab attack` may use the keys of such a swarm's members. */
   readonly local?: true;
   /** Set for a successor that starts from a snapshot. */
   readonly predecessor?: Predecessor;

@@ -314,13 +314,13 @@ export const FAILURE_MESSAGES = {
     open_arguments_full:
       "the large arguments of all open tickets and uploads would exceed {max} bytes: wait until tickets end, or ask an operator to raise the limit 'bytes'",
     pool_share_reached:
-      'the callers that no party admitted may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat state quota`. If ended tickets fill the bytes, the policy option --shrink-early makes room',
+      'the callers that no party admitted may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat client quota`. If ended tickets fill the bytes, the policy option --shrink-early makes room',
     keyless_share_reached:
-      'the callers without a key at {holder} may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat state quota`. If ended tickets fill the bytes, the policy option --shrink-early makes room',
+      'the callers without a key at {holder} may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat client quota`. If ended tickets fill the bytes, the policy option --shrink-early makes room',
     party_share_reached:
-      'the party {holder} may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat state quota`. If ended tickets fill the bytes, the policy option --shrink-early makes room',
+      'the party {holder} may hold at most {max} {limit}: free some, or ask the operators to raise the share with `concordat client quota`. If ended tickets fill the bytes, the policy option --shrink-early makes room',
     client_quota_reached:
-      "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's quota with `concordat party update`. If ended tickets fill the bytes, the policy option --shrink-early makes room",
+      "{holder} may hold at most {max} {limit}: free some, or ask its party to raise the client's quota with `concordat client update`. If ended tickets fill the bytes, the policy option --shrink-early makes room",
   },
   THRESHOLD_REQUIRED: {
     no_lone_pause:

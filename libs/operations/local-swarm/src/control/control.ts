@@ -16,8 +16,8 @@ const HANDOVER_TIMEOUT_MS = 20_000;
 const ASKED_BYTES_MAX = 16 * 1024;
 
 /**
- * A request from `concordat attack` to route members' broker connections through proxies (detours). A detour ends when
- * the control connection closes, so the members connect directly again even if `concordat attack` crashes.
+ * A request from `concordat lab attack` to route members' broker connections through proxies (detours). A detour ends when
+ * the control connection closes, so the members connect directly again even if `concordat lab attack` crashes.
  */
 const detourRequest = z.strictObject({
   /** The broker URL for each member. Null restores the direct connection. */
@@ -29,9 +29,9 @@ const detourRequest = z.strictObject({
       .nullable(),
   ),
 });
-/** The request that `concordat replace-node` sends. */
+/** The request that `concordat member replace-node` sends. */
 const replacement = z.strictObject({ replace: z.string() });
-/** The request that `concordat add-node --detach` sends. Null selects the next free name. */
+/** The request that `concordat member add-node --detach` sends. Null selects the next free name. */
 const addition = z.strictObject({ add: z.string().nullable() });
 /** Alternative broker URLs by member. */
 export type Detours = z.input<typeof detourRequest>['detours'];

@@ -32,14 +32,14 @@ export interface LivePageHandlerOptions {
   readonly swarm: Pick<LocalSwarm, 'members'>;
   /** The attacks that the page offers, by kind. */
   readonly attacks: Readonly<Record<string, { readonly description: string }>>;
-  /** Runs `concordat attack KIND` against this swarm. */
+  /** Runs `concordat lab attack KIND` against this swarm. */
   readonly startAttack: (kind: string) => ChildProcess;
   readonly reaper: Pick<Reaper, 'watch' | 'forget'>;
   /** Called for each executed request, so that it can be shown in the terminal. */
   readonly onOrder: (order: LivePageRequest) => void;
 }
 
-/** Returns a function that runs `concordat attack` as a child process. */
+/** Returns a function that runs `concordat lab attack` as a child process. */
 export const attackFrom =
   (cliMain: string, folder: string, env: NodeJS.ProcessEnv) =>
   (kind: string): ChildProcess =>

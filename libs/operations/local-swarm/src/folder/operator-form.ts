@@ -1,7 +1,7 @@
 import { operatorThresholdOf, PROTOCOL_VERSION, type EpochTable } from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
 
-/** The operators of a new swarm, as `up`, `genesis` and `provision` take them. */
+/** The operators of a new swarm, as `up`, `setup genesis` and `setup provision` take them. */
 export interface OperatorForm {
   /** The number of operator keys to generate. */
   readonly operators?: number;

@@ -120,7 +120,7 @@ describe('the data directory of a local swarm (cluster)', () => {
       name: 'another engine',
       spoil: () => undefined,
       form: { protocol: 'hotstuff' },
-      says: 'contains a swarm that uses "pbft", but --protocol is "hotstuff": omit the option to start this swarm',
+      says: 'contains a swarm that uses "pbft", but --engine is "hotstuff": omit the option to start this swarm',
     },
     {
       name: 'another certificate format',

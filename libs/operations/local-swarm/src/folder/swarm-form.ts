@@ -8,7 +8,7 @@ import {
 } from '@concordat/protocol';
 import { type SnapshotStart, usageError } from '@concordat/tooling';
 
-/** The protocol options of a new swarm, shared by `up`, `genesis` and `bench`. */
+/** The protocol options of a new swarm, shared by `up`, `setup genesis` and `lab bench`. */
 export interface SwarmForm extends SnapshotStart {
   readonly protocol?: EngineName;
   readonly protocolVersion?: number;
@@ -54,7 +54,7 @@ export const memberEnvironment = ({ profile }: SwarmForm, env: NodeJS.ProcessEnv
 export function checkForm(folder: string, asked: SwarmForm, table: EpochTable, way: string): void {
   const certificates = asked.certificates === 'auto' ? undefined : asked.certificates;
   const rows = [
-    ['--protocol', asked.protocol, table.engine],
+    ['--engine', asked.protocol, table.engine],
     ['--certificates', certificates, table.certificateForm],
   ] as const;
   for (const [option, wanted, has] of rows)

@@ -67,8 +67,8 @@ describe('the status of the members of a local swarm', () => {
     const ready = { ready: true };
     const isolated = { ready: false, votes: false, isolated: true };
     expect(await said([ready, ready, ready, ready, ready, isolated, { deaths: 2 }])).toEqual([
-      'node-5 is not participating: it is isolated, because evidence proved it Byzantine; give it a new key so that it can vote again: concordat replace-node --node-id node-5 --data here',
-      'node-6 is not participating: its log is damaged; if its key or its data are lost or damaged, replace it: concordat replace-node --node-id node-6 --data here',
+      'node-5 is not participating: it is isolated, because evidence proved it Byzantine; give it a new key so that it can vote again: concordat member replace-node --node-id node-5 --data here',
+      'node-6 is not participating: its log is damaged; if its key or its data are lost or damaged, replace it: concordat member replace-node --node-id node-6 --data here',
     ]);
   });
 

@@ -30,7 +30,9 @@ export async function replaceMember(nodeId: string, { swarm, state, token }: Cha
   const paths = swarm.places.find((member) => member.nodeId === nodeId);
   if (own === undefined || paths === undefined) throw usageError(`this swarm has no member ${nodeId}.`);
   if (own.state === 'ready')
-    throw usageError(`${nodeId} is participating: use \`concordat rotate\` to change the key of a working member.`);
+    throw usageError(
+      `${nodeId} is participating: use \`concordat member rotate\` to change the key of a working member.`,
+    );
   if (own.state === 'coming')
     throw new CliError(
       EXIT.no,

@@ -197,7 +197,7 @@ export class Supervisor {
     return EXIT.done;
   }
 
-  /** If a member has halted, keeps the swarm running for `snapshot save` until `signal` aborts, and returns true. */
+  /** If a member has halted, keeps the swarm running for `operator snapshot save` until `signal` aborts, and returns true. */
   private async keepHalted(signal: AbortSignal): Promise<boolean> {
     const statuses = this.swarm === undefined ? [] : await statusesOf(this.swarm);
     if (!statuses.some(isHalted)) return false;

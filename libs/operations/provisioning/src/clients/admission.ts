@@ -57,7 +57,7 @@ export function isSignedReplacement(genesis: Genesis, { id, key, proof }: Replac
   return suite.verify(Buffer.from(key, 'base64url'), signed, Buffer.from(proof, 'base64url'));
 }
 
-/** Returns the output of `concordat party request`. A key that names a client also asks to replace that client's key. */
+/** Returns the output of `concordat client request`. A key that names a client also asks to replace that client's key. */
 export function signRequest(
   genesis: Genesis,
   party: string,
@@ -73,17 +73,17 @@ export function signRequest(
   };
 }
 
-/** Reads the output of `concordat party request`. Throws a CliError unless it asks to replace this client's key. */
+/** Reads the output of `concordat client request`. Throws a CliError unless it asks to replace this client's key. */
 export function readReplacement(genesis: Genesis, client: AdmittedClient, file: string): ReplaceClientKey {
   const { key, replacement_proof: proof } = readRequest(file);
   const request = { op: 'replace_client_key', id: client.id, key, proof: proof ?? '' } as const;
   if (proof !== undefined && isSignedReplacement(genesis, request)) return request;
   throw usageError(
-    `${file} does not ask to replace the key of ${fullName(client)} in this swarm: the client must create its key with \`concordat key FILE --replaces ${client.id}\`, and run \`concordat party request\` with your genesis.`,
+    `${file} does not ask to replace the key of ${fullName(client)} in this swarm: the client must create its key with \`concordat setup key FILE --replaces ${client.id}\`, and run \`concordat client request\` with your genesis.`,
   );
 }
 
-/** Reads the output of `concordat party request`. Throws a CliError unless it is signed for this swarm and name. */
+/** Reads the output of `concordat client request`. Throws a CliError unless it is signed for this swarm and name. */
 export function readAdmissionRequest(
   genesis: Genesis,
   party: string,
@@ -96,7 +96,7 @@ export function readAdmissionRequest(
   const isSigned = suite.verify(fromBase64Url(key), signed, fromBase64Url(proof));
   if (isSigned) return { party, name, key, proof, clientId: client };
   throw usageError(
-    `${file} is not signed for ${party}/${name} in this swarm: the client must run \`concordat party request ${party}/${name}\` with your genesis.`,
+    `${file} is not signed for ${party}/${name} in this swarm: the client must run \`concordat client request ${party}/${name}\` with your genesis.`,
   );
 }
 

@@ -16,7 +16,7 @@ import { canWait, order, orderQueued } from './order-change';
 import { endCredentials, followReplacement, replacementOf } from './replaced-keys';
 import { type ClientResult, type Sponsor } from './sponsor';
 
-/** The options of `concordat party update`. An absent field keeps its value, and null removes a limit. */
+/** The options of `concordat client update`. An absent field keeps its value, and null removes a limit. */
 export interface ClientUpdate {
   readonly role?: ClientRole | undefined;
   readonly quota?: Readonly<Partial<Record<keyof Quota, number | null>>> | undefined;
@@ -27,7 +27,7 @@ export const CLIENT_ID = /^[\w-]{43}$/;
 
 export const unknownClient = ({ party }: Sponsor, name: string): CliError =>
   usageError(
-    `${name} is not a client of ${party}: \`concordat client list\` lists the admitted clients, and \`concordat party uninvite\` withdraws an invitation.`,
+    `${name} is not a client of ${party}: \`concordat client list\` lists the admitted clients, and \`concordat client uninvite\` withdraws an invitation.`,
   );
 
 /** Returns true if a token or an nkey would let a client bypass its terms. */
@@ -80,7 +80,7 @@ export async function revokeClient(sponsor: Sponsor, name: string): Promise<Clie
   const { store, folder, genesis } = sponsor;
   if (isAdmin(folder, checkName(name)))
     throw usageError(
-      `${name} is the party's own client: run \`concordat party replace-key ${name}\`. To revoke its key at once, delete admin/key.json and run \`concordat party renew\`.`,
+      `${name} is the party's own client: run \`concordat client replace-key ${name}\`. To revoke its key at once, delete admin/key.json and run \`concordat party renew\`.`,
     );
   const hadCredentials = hasCredentials(folder, name);
   const id = await revokeLocally(sponsor, name);
@@ -113,7 +113,7 @@ export async function updateClient(
   const { party, store, folder, genesis } = sponsor;
   const client = await currentClient(sponsor, name);
   if (client === null && hasCredentials(folder, name))
-    throw usageError(`${name} has a token, but no admitted key: run \`concordat party refresh ${name}\` first.`);
+    throw usageError(`${name} has a token, but no admitted key: run \`concordat client refresh ${name}\` first.`);
   if (client === null) throw unknownClient(sponsor, name);
   const { id, key, passkey, revision } = client;
   if (passkey !== undefined && (update.role ?? update.quota) !== undefined)

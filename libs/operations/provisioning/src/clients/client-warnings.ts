@@ -74,5 +74,5 @@ export async function poolWarning({ swarm }: Sponsor): Promise<string | undefine
     return used > max ? `${used} of ${max} ${name}` : [];
   });
   if (exceeded.length === 0) return undefined;
-  return `keys that nobody admitted now hold more than their share (${exceeded.join(', ')}), and cannot add more: admit them with \`concordat party grant --key\`, or change the shares with \`concordat state quota\`.`;
+  return `keys that nobody admitted now hold more than their share (${exceeded.join(', ')}), and cannot add more: admit them with \`concordat client grant --key\`, or change the shares with \`concordat client quota\`.`;
 }

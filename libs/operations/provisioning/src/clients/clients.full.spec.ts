@@ -449,7 +449,7 @@ describe("a party that replaces a client's key", () => {
     expect(await prepare(NEW, request)).toMatchObject({ id: first.id });
     expect(existsSync(at(NEW, 'key.json'))).toBe(false);
     clients.get.mockResolvedValue(null);
-    await expect(grant('other', { request })).rejects.toThrow('party replace-key');
+    await expect(grant('other', { request })).rejects.toThrow('client replace-key');
   });
 
   it("does not revoke the party's own client when its directory has the old key or the new one", async () => {

@@ -16,7 +16,7 @@ import { replacementOf } from './replaced-keys';
 import { type ClientResult, type Sponsor } from './sponsor';
 import { isUndecided, needsUpgrade } from './swarm-access';
 
-/** The options of `concordat party grant`. */
+/** The options of `concordat client grant`. */
 export interface Grant {
   readonly name: string;
   readonly out: string;
@@ -24,7 +24,7 @@ export interface Grant {
   readonly terms?: ClientTerms | undefined;
   /** The file of an existing private key. */
   readonly key?: string | undefined;
-  /** The file that `concordat party request` printed. */
+  /** The file that `concordat client request` printed. */
   readonly request?: string | undefined;
 }
 
@@ -66,10 +66,10 @@ function checkGrant({ store, folder }: Sponsor, { name, out }: Grant): void {
   const isTaken = folder !== undefined && (name === ADMIN || hasCredentials(folder, name));
   if (isTaken || (record !== undefined && record.revoked !== true))
     throw usageError(
-      `${name} already has access: choose another name, or give it a new key with \`concordat party replace-key\`.`,
+      `${name} already has access: choose another name, or give it a new key with \`concordat client replace-key\`.`,
     );
   if (isProvisionedDir(dirname(out)))
-    throw usageError(`\`concordat provision\` would take ${out} for a member's directory: choose another --out.`);
+    throw usageError(`\`concordat setup provision\` would take ${out} for a member's directory: choose another --out.`);
 }
 
 /** The swarm would refuse a key that it knows. Without a quorum, that refusal would come after the command has ended. */
@@ -90,7 +90,7 @@ async function admitExisting(
   const known = await (clientId === undefined ? lookUp.catch(() => null) : lookUp);
   if (clientId !== undefined && known?.id !== clientId)
     throw usageError(
-      `this key is meant to replace that of the client ${clientId}: use \`concordat party replace-key\`, or a new key.`,
+      `this key is meant to replace that of the client ${clientId}: use \`concordat client replace-key\`, or a new key.`,
     );
   if (known === null || known.party === sponsor.party) return admit(sponsor, admission, how);
   return admit(sponsor, { ...admission, if_revision: known.revision }, how, replacementOf(known));

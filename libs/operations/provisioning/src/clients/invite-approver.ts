@@ -9,7 +9,7 @@ import { refuseDeviceName } from './person-keys';
 import { type Sponsor } from './sponsor';
 import { memberKeyFiles, needsUpgrade } from './swarm-access';
 
-/** The options of `concordat party invite`. */
+/** The options of `concordat client invite`. */
 export interface Invite {
   readonly name: string;
   /** The origin of the approvers' page. Only a local swarm has a default. */

@@ -19,7 +19,7 @@ import { type ContextRoute, isAnyListening, MemberKeyAccess } from './swarm-acce
 
 /** The options that select the admitting member. */
 export interface SponsorOptions {
-  /** The directory of a party, of a swarm that `concordat up` runs, or of `concordat provision`. */
+  /** The directory of a party, of a swarm that `concordat up` runs, or of `concordat setup provision`. */
   readonly dir: string;
   /** The member's node id. Defaults to the first member whose key is in the directory. */
   readonly party?: string | undefined;

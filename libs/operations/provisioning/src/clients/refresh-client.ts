@@ -18,7 +18,7 @@ async function checkNoPasskey({ party, swarm }: Sponsor, name: string): Promise<
   const client = (await swarm.ownView()).find((each) => each.name === name && each.state === 'admitted');
   if (client?.passkey !== undefined)
     throw usageError(
-      `${party}/${name} is a passkey, which has no directory: for another device or address, run \`concordat party invite\`.`,
+      `${party}/${name} is a passkey, which has no directory: for another device or address, run \`concordat client invite\`.`,
     );
 }
 
@@ -36,7 +36,7 @@ async function checkNotRevoked(sponsor: Sponsor, name: string): Promise<void> {
   const client = await currentClient(sponsor, name).catch(() => null);
   if (client !== null && client.state !== 'admitted')
     throw usageError(
-      `${sponsor.party}/${name} is ${client.state}: give it a new key with \`concordat party replace-key\`.`,
+      `${sponsor.party}/${name} is ${client.state}: give it a new key with \`concordat client replace-key\`.`,
     );
 }
 
@@ -86,7 +86,7 @@ async function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDir
   const found = needsLookup ? await lookUp(sponsor, name) : undefined;
   if (!isKnown && found === undefined)
     throw usageError(
-      `${party} has no record of an active client ${name}: pass the client's directory for this swarm with --out, or use \`concordat party grant\`.`,
+      `${party} has no record of an active client ${name}: pass the client's directory for this swarm with --out, or use \`concordat client grant\`.`,
     );
   const key = (record?.admission ?? found)?.key;
   // The party may have left the swarm before it learnt that the operators had replaced the key there.

@@ -23,7 +23,7 @@ const admittedNames = (keys: readonly AdmittedClient[]): string[] =>
 
 const unknownPerson = ({ party }: Sponsor, person: string): CliError =>
   usageError(
-    `${party} has no key and no recorded invitation of ${person}: pass the name that you gave to \`concordat party invite\`, without a device's number.`,
+    `${party} has no key and no recorded invitation of ${person}: pass the name that you gave to \`concordat client invite\`, without a device's number.`,
   );
 
 /** Reads a party's clients, the policies, and the records of their approvers. */
@@ -96,7 +96,7 @@ export async function removePerson(
 ): Promise<Removal & { readonly deferred?: string }> {
   const { party, folder, swarm } = sponsor;
   if (isAdmin(folder, checkName(person)))
-    throw usageError(`${person} is the party's own client: run \`concordat party replace-key ${person}\`.`);
+    throw usageError(`${person} is the party's own client: run \`concordat client replace-key ${person}\`.`);
   try {
     return await removeInSwarm(sponsor, person);
   } catch (thrown) {

@@ -15,10 +15,10 @@ import { refreshClient } from './refresh-client';
 import { followReplacement } from './replaced-keys';
 import { type Sponsor } from './sponsor';
 
-/** The options of `concordat party replace-key`. */
+/** The options of `concordat client replace-key`. */
 export interface NewKey {
   readonly out: string;
-  /** The file that `concordat party request` printed. Without it, the key is generated. */
+  /** The file that `concordat client request` printed. Without it, the key is generated. */
   readonly request?: string | undefined;
 }
 
@@ -34,7 +34,7 @@ export async function clientToReplace(sponsor: Sponsor, nameOrId: string): Promi
     throw usageError(`${nameOrId} is the client ${fullName(client)}: only ${client.party} can make its new key.`);
   if (store?.record(client.name)?.access_only === true)
     throw usageError(
-      `${fullName(client)} signs with another key than its admitted one: revoke it, and admit its signing key with \`concordat party grant --key\`.`,
+      `${fullName(client)} signs with another key than its admitted one: revoke it, and admit its signing key with \`concordat client grant --key\`.`,
     );
   return client;
 }
@@ -43,7 +43,7 @@ export async function clientToReplace(sponsor: Sponsor, nameOrId: string): Promi
 function checkDirectory({ genesis }: Sponsor, client: AdmittedClient, directory: ClientDirectory, key?: string): void {
   const { dir, keyFile } = directory;
   if (isProvisionedDir(dirname(dir)))
-    throw usageError(`\`concordat provision\` would take ${dir} for a member's directory: choose another --out.`);
+    throw usageError(`\`concordat setup provision\` would take ${dir} for a member's directory: choose another --out.`);
   if (!existsSync(dir) || (statSync(dir).isDirectory() && readdirSync(dir).length === 0)) return;
   const stored = existsSync(keyFile) ? readMemberKey(keyFile) : undefined;
   const isSame =

@@ -32,12 +32,13 @@ export interface IdentitySecret {
 export const parseSecret = (value: unknown): Pick<IdentitySecret, 'metadata' | 'data'> => secretShape.parse(value);
 
 /**
- * Builds a Secret named `<prefix>-<directory>` for each identity directory that `concordat provision` created in
+ * Builds a Secret named `<prefix>-<directory>` for each identity directory that `concordat setup provision` created in
  * `from`. `only` restricts the identities. Throws a CliError on invalid input.
  */
 export function identitySecrets(from: string, prefix: string, only?: readonly string[]): readonly IdentitySecret[] {
   const all = entriesOf(from).filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'));
-  if (all.length === 0) throw usageError(`${from} contains no identities: create them with \`concordat provision\`.`);
+  if (all.length === 0)
+    throw usageError(`${from} contains no identities: create them with \`concordat setup provision\`.`);
   const unknown = only?.find((name) => !all.some((entry) => entry.name === name));
   if (unknown !== undefined) throw usageError(`${from} contains no identity ${unknown}.`);
   const folders = all.filter(({ name }) => only?.includes(name) ?? true);

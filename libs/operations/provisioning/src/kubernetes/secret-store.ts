@@ -39,7 +39,7 @@ export class SecretStore {
       api ?? (host && `https://${host.includes(':') ? `[${host}]` : host}:${env['KUBERNETES_SERVICE_PORT'] ?? 443}`);
     if (!base)
       throw usageError(
-        'this command is not running in a Kubernetes pod: use `concordat secrets print` with `kubectl create -f -`.',
+        'this command is not running in a Kubernetes pod: use `concordat setup secrets print` with `kubectl create -f -`.',
       );
     try {
       const [token, ca, namespace] = ['token', 'ca.crt', 'namespace'].map((file) =>

@@ -22,7 +22,7 @@ function isValidFor(host: string, certificate: PeerCertificate): boolean {
 }
 
 /**
- * Returns whether `concordat provision` issued this TLS certificate to a member or a guard, not to the broker. The host
+ * Returns whether `concordat setup provision` issued this TLS certificate to a member or a guard, not to the broker. The host
  * names cannot show this, because all provisioned certificates list `localhost`, 127.0.0.1 and every `--host`. The key
  * usage does: only the broker's certificates also allow client authentication.
  */
@@ -41,7 +41,7 @@ export function checkBrokerIdentity(hosts: readonly string[], certificate: PeerC
   if (!hosts.some((host) => isValidFor(host, certificate)))
     return new Error(
       `the server's certificate is not valid for ${hosts.join(' or ')}: it lists ${listed}. ` +
-        'Connect by one of these, or add the address to the certificate (concordat provision --host)',
+        'Connect by one of these, or add the address to the certificate (concordat setup provision --host)',
     );
   if (isOfMemberOrGuard(certificate))
     return new Error(`the server's certificate belongs to a member or guard, not to the broker: it lists ${listed}`);

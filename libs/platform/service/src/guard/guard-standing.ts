@@ -36,7 +36,7 @@ export class GuardStanding {
     const { identity, role, logger } = this.options;
     const cause = typeof term === 'string' ? term : `the appointment expired at ${new Date(term).toISOString()}`;
     const key = toBase64Url(identity.signer.publicKey);
-    const reason = `${cause}. The operators must run: concordat appoint --role ${role} --node-id ${identity.nodeId} --public-key=${key} --until DATE`;
+    const reason = `${cause}. The operators must run: concordat guard appoint --role ${role} --node-id ${identity.nodeId} --public-key=${key} --until DATE`;
     if (reason !== this.logged) logger.error({ reason }, 'this guard is not appointed');
     this.logged = reason;
     return reason;

@@ -14,7 +14,7 @@ const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
 /** Only literal local names match, so that a foreign name that resolves to this machine (DNS rebinding) is rejected. */
 const LOCAL_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/;
 
-/** A module is unreadable as one JSON string, so the page shows its hash. `concordat change show` prints the code. */
+/** A module is unreadable as one JSON string, so the page shows its hash. `concordat operator change show` prints the code. */
 const withoutCode = (page: AnswerOf<'list_changes'>): AnswerOf<'list_changes'> => ({
   ...page,
   changes: page.changes.map((pending) => ({

@@ -113,7 +113,7 @@ export class PageStore {
     } catch (error) {
       if (!(error instanceof LayoutError)) throw error;
       const advice =
-        'The other members have copies of the state. Give this member a new key and an empty data directory; in a local swarm, run `concordat replace-node`';
+        'The other members have copies of the state. Give this member a new key and an empty data directory; in a local swarm, run `concordat member replace-node`';
       throw new StorageCorruption(join(folder, `${PAGES_PREFIX}-*.log`), 0, `${error.message}. ${advice}`);
     }
     // On a nearly full disk, the member needs the space before it fetches the decisions that it has missed.

@@ -419,7 +419,9 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
   it('rejects a tool input whose preview for approvers would exceed 16 KiB, if the cluster runs protocol version 2', async () => {
     await found(2);
     const fields = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`a${at}`, 'x'.repeat(1100)]));
-    await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
+    await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow(
+      /16 KiB.*`concordat member upgrade`/,
+    );
   });
 
   it('shows approvers a shortened large input under protocol version 2, but needs a new approval if the omitted part changes', async () => {

@@ -76,7 +76,7 @@ export class KeyCheck {
     if (client === null && id !== keyId)
       throw new StateError(
         'NOT_ADMITTED',
-        `the key ${keyId} is meant for the client ${id}, but the operators have not applied that change yet: see \`concordat change list\``,
+        `the key ${keyId} is meant for the client ${id}, but the operators have not applied that change yet: see \`concordat operator change list\``,
       );
     if (client !== null && client.id !== id)
       throw new StateError(

@@ -9,7 +9,7 @@ export interface EpochPin {
   /** The number of the oldest accepted epoch. */
   readonly epoch: number;
   /**
-   * The hash of the pinned epoch's member table in hex, as `concordat epochs` prints it. If the hash is set, an
+   * The hash of the pinned epoch's member table in hex, as `concordat audit epochs` prints it. If the hash is set, an
    * attacker cannot substitute another member table, even with the signing keys of a quorum of an older epoch.
    */
   readonly tableHash?: string | undefined;

@@ -32,6 +32,6 @@ export async function checkProtocol(
   if (isIn(checks.proofs.epochs.newest.table)) return;
   throw new StateError(
     'CHANGE_REFUSED',
-    `${requirement}, but this swarm uses protocol ${protocolOf(table)}: see \`concordat upgrade\``,
+    `${requirement}, but this swarm uses protocol ${protocolOf(table)}: see \`concordat member upgrade\``,
   );
 }

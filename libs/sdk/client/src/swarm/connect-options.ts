@@ -40,7 +40,7 @@ export interface ConnectOptions {
   readonly privateKey?: Uint8Array;
   /** The client's id, if `privateKey` has replaced the client's first key. It is the `client_id` of the key's file. */
   readonly clientId?: string | undefined;
-  /** The path of a key file from `concordat key`, as an alternative to `privateKey`. Requires `genesis`. */
+  /** The path of a key file from `concordat setup key`, as an alternative to `privateKey`. Requires `genesis`. */
   readonly keyFile?: string;
   /** The bearer token, if the `servers` require one. */
   readonly token?: string;

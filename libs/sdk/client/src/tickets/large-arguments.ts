@@ -80,7 +80,7 @@ export async function askWithArguments(sender: ArgumentsSender, request: Ask, te
         throw tooLarge(
           bytes,
           TICKET_BOUNDS.argumentBytes,
-          '(16 KiB) until the swarm uses protocol 3: see `concordat upgrade`',
+          '(16 KiB) until the swarm uses protocol 3: see `concordat member upgrade`',
         );
       const missing = thrown instanceof StateError ? thrown.missing : undefined;
       if (missing === undefined || round === UPLOAD_ROUNDS_MAX) throw thrown;

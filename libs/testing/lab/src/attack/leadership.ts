@@ -24,7 +24,7 @@ export async function makeLeader(
     if (leader === nodeId || signal.aborted) return;
     await (leader === undefined ? pause(STEP_MS) : restart(leader));
   }
-  throw new CliError(EXIT.no, 'NOT_HEALTHY', `${nodeId} did not become the leader. Choose another with --member.`);
+  throw new CliError(EXIT.no, 'NOT_HEALTHY', `${nodeId} did not become the leader. Choose another with --node-id.`);
 }
 
 /** Resolves with the next PBFT leader after `nodeId`, or with undefined when the signal aborts. */

@@ -4,7 +4,7 @@ import { type AttackedSwarm } from './attacked-swarm';
 import { type Attack } from './attacks';
 import { type AttackPlan } from './run-attack';
 
-/** The target, strength and duration of an attack. Each field is an option of `concordat attack`. */
+/** The target, strength and duration of an attack. Each field is an option of `concordat lab attack`. */
 export interface AttackOptions {
   /** The data directory of the local swarm. */
   readonly data: string;
@@ -34,7 +34,7 @@ export function planAttack(
     );
   if (attack.together === true && member !== undefined)
     throw usageError(
-      '--member cannot be used with the attack "collude", which always uses the last f members of the member table.',
+      '--node-id cannot be used with the attack "collude", which always uses the last f members of the member table.',
     );
   const chosen =
     member === undefined

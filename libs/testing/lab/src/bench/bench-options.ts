@@ -1,6 +1,6 @@
 import { type SwarmForm } from '@concordat/local-swarm';
 
-/** What to measure, and for how long. Each field is an option of `concordat bench`. */
+/** What to measure, and for how long. Each field is an option of `concordat lab bench`. */
 export interface BenchOptions extends SwarmForm {
   readonly nodes: number;
   readonly scenario?: readonly string[];

@@ -26,7 +26,7 @@ export interface BenchHost {
 }
 
 /**
- * Measures a temporary swarm, reports the results, and returns the exit code of `concordat bench`. A signal ends the
+ * Measures a temporary swarm, reports the results, and returns the exit code of `concordat lab bench`. A signal ends the
  * measurement. Rejects with a CliError on failure.
  */
 export async function runBench(options: BenchOptions, host: BenchHost): Promise<ExitCode> {

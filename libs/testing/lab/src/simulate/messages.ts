@@ -21,7 +21,7 @@ interface CostEntry {
   readonly by_kind: MessageCost['byKind'];
 }
 
-/** What `concordat simulate --messages --json` prints. */
+/** What `concordat lab simulate --messages --json` prints. */
 export interface MessagesReport {
   readonly decisions: number;
   readonly costs: readonly CostEntry[];

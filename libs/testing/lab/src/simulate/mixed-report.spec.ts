@@ -28,7 +28,7 @@ describe('the report of simulations that combine several workloads', () => {
   it('gives a command that replays a violation with the same engine and workloads', () => {
     const report = reportWith(ALL);
     const replay =
-      'concordat simulate --protocol hotstuff --shared-state --tickets --operators --unordered-reads --seed 7';
+      'concordat lab simulate --engine hotstuff --shared-state --tickets --operators --unordered-reads --seed 7';
     expect(report.violations).toMatchObject([{ replay }]);
     expect(describeSimulation(report)).toContain(replay);
   });

@@ -34,7 +34,7 @@ interface ViolationEntry {
   readonly shrunk?: { readonly options: ScheduleResult['options']; readonly report: string };
 }
 
-/** What `concordat simulate --json` prints. The counts of a workload are only present with its flag. */
+/** What `concordat lab simulate --json` prints. The counts of a workload are only present with its flag. */
 export interface SimulateReport extends Partial<WorkloadCounts<'field'>> {
   readonly protocol: EngineName;
   readonly first_seed: number;
@@ -98,7 +98,7 @@ function violationOf(
   shrunk: ScheduleResult | undefined,
 ): ViolationEntry {
   const { seed, rule, member, atMs, text, traceHash, report } = failure;
-  const replay = `concordat simulate ${flags.join(' ')} --seed ${seed}`;
+  const replay = `concordat lab simulate ${flags.join(' ')} --seed ${seed}`;
   const entry = { seed, rule, member, at_ms: rounded(atMs, 2), text, trace_hash: traceHash, report, replay };
   if (shrunk?.seed !== seed) return entry;
   return { ...entry, shrunk: { options: shrunk.options, report: shrunk.report } };
@@ -117,7 +117,7 @@ export function reportOf({
 }: SimulateOutcome): SimulateReport {
   const coverage = new FaultCoverage(swept.coverage);
   const workloads = workloadsOf(clients);
-  const flags = ['--protocol', engine, ...workloads.map(({ flag }) => flag)];
+  const flags = ['--engine', engine, ...workloads.map(({ flag }) => flag)];
   const seconds = elapsedMs / 1000;
   const steps: readonly ProtocolStep[] = STEPS_OF[engine];
   const faults = COUNTED_FAULTS.filter((fault) =>

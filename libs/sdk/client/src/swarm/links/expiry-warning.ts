@@ -18,7 +18,7 @@ export const withExpiryWarning =
       return response;
     warnedAtMs.set(client, performance.now());
     process.emitWarning(
-      `the client ${client} expires at ${new Date(Number(expiry)).toISOString()}: ask its party to extend it with \`concordat party update --expires\``,
+      `the client ${client} expires at ${new Date(Number(expiry)).toISOString()}: ask its party to extend it with \`concordat client update --expires\``,
       'ConcordatWarning',
     );
     return response;
