@@ -39,6 +39,8 @@ export class Session {
    * value is invalid.
    */
   setting(name: string): string | undefined {
+    // An option that names the swarm ranks above the addresses in the environment.
+    if (this.target.isNamed && ['CONCORDAT_URL', 'NATS_URL'].includes(name)) return undefined;
     const { text, error } = normalizeSetting(name, this.env[name]);
     if (error !== undefined) throw usageError(`${name} ${error}.`);
     return text || this.target.setting(name);
@@ -79,7 +81,7 @@ export function memberUrlOf({ server }: ServerOptions, session: Session): string
     return server ?? checked;
   }
   if (server !== undefined) return server;
-  const set = session.target.isNamed ? undefined : session.setting('CONCORDAT_URL');
+  const set = session.setting('CONCORDAT_URL');
   if (set === undefined) return session.target.address('member');
   try {
     return httpUrl(set);

@@ -28,14 +28,14 @@ export const CONTEXTS = [
     name: 'context-token-for-any-address',
     section: '13',
     rule: "A context's token goes only to the addresses that the context lists.",
-    patches: [patch(TARGET, 'if (!lists(this.context, url)) return { token: given };', '')],
+    patches: [patch(TARGET, 'if (!listsAddress(this.context, url)) return { token: given };', '')],
     killers: [test(CHOICE, 'sends no credentials to an address that the profile does not list')],
   },
   {
     name: 'context-with-another-address',
     section: '13',
     rule: 'A context does not apply to a command that names an address outside it.',
-    patches: [patch(CHOICE, '!lists(context, url)', 'false')],
+    patches: [patch('client/contexts/select-context', '!listsAddress(context, url)', 'false')],
     killers: [test(CHOICE, "presents the profile's NATS credential only to the broker that the profile lists")],
   },
   {

@@ -1,4 +1,5 @@
-import { EPOCH_AGE_MAX, memberAddress } from '@concordat/client';
+import { EPOCH_AGE_MAX } from '@concordat/client';
+import { httpAddress } from '@concordat/client/internal';
 import { brokerAddresses } from '@concordat/nats';
 import { isId, JsonText, parseProposalId } from '@concordat/protocol';
 import { InvalidArgumentError, Option } from 'commander';
@@ -46,12 +47,8 @@ export function proposalIdText(text: string): string {
 
 /** Parses an HTTP address. */
 export function httpUrl(text: string): string {
-  try {
-    const address = memberAddress(text);
-    if (/^http/.test(address)) return address;
-  } catch (thrown) {
-    if (!(thrown instanceof TypeError)) throw thrown;
-  }
+  const address = httpAddress(text);
+  if (address !== undefined) return address;
   throw new InvalidArgumentError('It must be an address such as http://127.0.0.1:8002.');
 }
 
@@ -60,15 +57,6 @@ export function natsUrl(text: string): string {
   const broker = brokerAddresses(text);
   if ('fault' in broker) throw new InvalidArgumentError(`It ${broker.fault}.`);
   return broker.url;
-}
-
-/** Normalizes an address. Returns an invalid one unchanged, because only a command that uses it must fail. */
-export function normalizedOrGiven(url: string, parse = httpUrl): string {
-  try {
-    return parse(url);
-  } catch {
-    return url;
-  }
 }
 
 /** Interprets a command-line value. Valid JSON is kept exactly as written; any other text becomes a string. */

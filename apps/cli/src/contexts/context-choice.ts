@@ -1,29 +1,28 @@
 import {
   type AccessProver,
   accessProver,
+  addressVariables,
   checkGenesis,
+  type NamedAddress,
   type NamedContext,
   provableMembers,
   readContext,
+  type Selection,
+  whyOverridden,
 } from '@concordat/client/internal';
 import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
 import { type Genesis, swarmId } from '@concordat/protocol';
-import { normalizeText } from '@concordat/service/given';
-import { CliError, EXIT, readBytes, readGenesisFile, resolving, shellWord, usageError } from '@concordat/tooling';
+import { CliError, EXIT, readBytes, readGenesisFile, resolving, shellWord } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { httpUrl, natsUrl, normalizedOrGiven } from '../arguments/options';
 import { selectorOf } from '../discovery/choose-swarm';
-import { type NamedAddress } from '../discovery/find-swarm';
+import { type SwarmQuery } from '../discovery/find-swarm';
 import { identityIn, knownSwarms } from '../discovery/known-swarms';
 import { type Session, tokenOf } from '../session';
 import { clientKeyFile, KEY_SETTING, readKeyFor } from '../state/client-key';
-import { ContextTarget, lists } from './context-target';
-import { type Selection } from './selection';
+import { ContextTarget } from './context-target';
 
 /** What a command's options say about its swarm. */
-export interface ContextQuery {
-  readonly addresses: readonly NamedAddress[];
-  readonly genesis?: string | undefined;
+export interface ContextQuery extends Pick<SwarmQuery, 'addresses' | 'genesis'> {
   /** The member that `--server` names. */
   readonly member?: string | undefined;
   /** True if the command will contact a member over HTTP. */
@@ -44,6 +43,7 @@ export function swarmIdIn(genesis: string): string {
 export class ContextChoice {
   /** The context is read once, so that a running server stays with its swarm. */
   private readonly context: NamedContext;
+  private readonly variables: readonly NamedAddress[];
   private hasApplied = false;
 
   constructor(
@@ -55,6 +55,7 @@ export class ContextChoice {
     const context = resolving(() => readContext(selection.name, session.env));
     const hasKey = (ownKey ?? session.setting(KEY_SETTING)) !== undefined;
     this.context = { ...context, members: provableMembers(context, hasKey) };
+    this.variables = addressVariables(session.env, selection);
   }
 
   /** True if the user has selected the directory of a local swarm. */
@@ -66,14 +67,14 @@ export class ContextChoice {
   async apply(command: Command, query: ContextQuery): Promise<boolean> {
     const { context, session } = this;
     if (!this.hasApplied && !this.fits(query)) return false;
-    const isIdentified = query.genesis !== undefined || [...query.addresses, ...this.variables()].length > 0;
+    const isIdentified = query.genesis !== undefined || [...query.addresses, ...this.variables].length > 0;
     if (!this.hasApplied && !isIdentified) await this.checkLocalSwarms();
     this.hasApplied = true;
     const genesis = query.genesis ?? context.genesis;
     const checked = resolving(() => checkGenesis(context, genesis));
     command.setOptionValue('genesis', genesis);
     if (takesOperatorKey(command)) command.setOptionValue('operatorKey', context.operatorKey);
-    const member = query.member ?? this.variables().find(({ isMember }) => isMember)?.url;
+    const member = query.member ?? this.variables.find(({ isMember }) => isMember)?.url;
     const again = ['--context', context.name, ...(query.member === undefined ? [] : ['--server', query.member])];
     const choice = { isNamed: this.selection.source === '--context', again };
     session.target = new ContextTarget(context, choice, () => this.proverFor(checked), member);
@@ -98,33 +99,13 @@ export class ContextChoice {
     );
   }
 
-  /**
-   * Returns false if a source of higher precedence names something outside the context. Options rank above variables,
-   * and variables above the current context. A conflict between sources of equal rank is an error.
-   */
   private fits({ addresses, genesis }: ContextQuery): boolean {
-    const { context, selection } = this;
-    const unlisted = (all: readonly NamedAddress[]): string | undefined =>
-      all.find(({ url }) => !lists(context, url))?.source;
+    const { context, selection, variables } = this;
     const isOtherGenesis = genesis !== undefined && identityIn(genesis)?.id !== context.swarmId;
-    const option = isOtherGenesis ? '--genesis' : unlisted(addresses);
-    const source = option ?? unlisted(this.variables());
-    if (source === undefined) return true;
-    // The address is not printed, because it may contain a password.
-    const conflict = `${source} names ${isOtherGenesis ? 'a genesis' : 'an address'} that is not in the context ${context.name}`;
-    if (selection.source === (option === undefined ? 'CONCORDAT_CONTEXT' : '--context'))
-      throw usageError(`${conflict}: remove ${source} or ${selection.source}, or change the context.`);
-    this.notify('context_not_used', `${conflict}, so the context and its credentials are not used`);
+    const reason = resolving(() => whyOverridden(selection, context, variables, { addresses, isOtherGenesis }));
+    if (reason === undefined) return true;
+    this.notify('context_not_used', `${reason}, so the context and its credentials are not used`);
     return false;
-  }
-
-  /** Returns the addresses in the environment. Like `--swarm`, `--context` overrides them. */
-  private variables(): NamedAddress[] {
-    if (this.selection.source === '--context') return [];
-    return Object.entries({ CONCORDAT_URL: httpUrl, NATS_URL: natsUrl }).flatMap(([source, parse]) => {
-      const text = normalizeText(this.session.env[source] ?? '');
-      return text === '' ? [] : { source, url: normalizedOrGiven(text, parse), isMember: parse === httpUrl };
-    });
   }
 
   /** The user may have chosen the current context weeks ago, and now mean the swarm of the working directory. */

@@ -1,24 +1,15 @@
 import type { ConnectOptions } from '@concordat/client';
-import { type AccessProver, contextAccess, memberUrls, type NamedContext } from '@concordat/client/internal';
+import {
+  type AccessProver,
+  contextAccess,
+  listsAddress,
+  memberUrls,
+  type NamedContext,
+} from '@concordat/client/internal';
 import { CliError, commandLine, EXIT, resolving, usageError } from '@concordat/tooling';
 import { type Service } from '../discovery/parts';
-import { type Choice, type Credentials, Target } from '../discovery/target';
+import { type Choice, type Credentials, OPTION_OF, Target } from '../discovery/target';
 import { type RankedMember, RANKING_TIMEOUT_MS, rankMembers } from './member-ranking';
-
-/** The option of `concordat context add` that sets a service's address. */
-const OPTION_OF: Readonly<Record<Service, string>> = {
-  member: '--server',
-  broker: '--nats',
-  orchestrator: '--orchestrator',
-  'memory-logger': '--memory-logger',
-};
-
-/** Returns true if the context has this normalized address, or each address of a comma-separated list. */
-export function lists(context: NamedContext, address: string): boolean {
-  const { orchestrator, memoryLogger, nats } = context;
-  const own = [...memberUrls(context), orchestrator, memoryLogger, ...(nats?.split(',') ?? [])];
-  return own.includes(address) || address.split(',').every((each) => own.includes(each));
-}
 
 /** The swarm of a context. It never falls back to a default address or to a local swarm. */
 export class ContextTarget extends Target {
@@ -48,7 +39,7 @@ export class ContextTarget extends Target {
   }
 
   override credentialsFor(url: string, given: string | undefined): Credentials {
-    if (!lists(this.context, url)) return { token: given };
+    if (!listsAddress(this.context, url)) return { token: given };
     const { members = [], token, ca } = this.accessTo([url], given);
     const [member] = members;
     if (member === undefined) return { token, ca };
@@ -74,7 +65,8 @@ export class ContextTarget extends Target {
     if (service === 'member') this.checkBestMember();
     const [url] = this.urlsOf(service);
     if (url !== undefined) return url;
-    const add = commandLine('context', 'add', 'NAME', '--from', name, OPTION_OF[service], 'URL');
+    const option = service === 'memory-logger' ? '--memory-logger' : OPTION_OF[service];
+    const add = commandLine('context', 'add', 'NAME', '--from', name, option, 'URL');
     throw usageError(`the context ${name} has no ${service} address: create one that has it with \`${add}\`.`);
   }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { selectContext, type Selection } from '@concordat/client/internal';
 import { configFolder } from '@concordat/crypto';
-import { normalizeText } from '@concordat/service/given';
 import { readText } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type Surroundings } from '../output/output';
@@ -10,13 +10,6 @@ import { type Surroundings } from '../output/output';
 
 /** The file in the configuration directory that has the name of the current context. */
 export const CURRENT_FILE = 'current-context';
-
-/** The user's choice of a context. */
-export interface Selection {
-  /** The name of a saved context, or the path of a context file. */
-  readonly name: string;
-  readonly source: '--context' | 'CONCORDAT_CONTEXT' | 'concordat context use';
-}
 
 /** Creates the program's `--context` option. */
 export const contextOption = (): Option =>
@@ -39,12 +32,6 @@ export function currentContext(env: Surroundings['env']): string | undefined {
   return readText(join(folder, CURRENT_FILE), 'current context').trim() || undefined;
 }
 
-/** Returns the context that the option, the environment or `concordat context use` selects, in that order. */
-export function selectionOf(command: Command, env: Surroundings['env']): Selection | undefined {
-  const flag = contextFlagOf(command);
-  if (flag !== undefined) return { name: flag, source: '--context' };
-  const variable = normalizeText(env['CONCORDAT_CONTEXT'] ?? '');
-  if (variable !== '') return { name: variable, source: 'CONCORDAT_CONTEXT' };
-  const current = currentContext(env);
-  return current === undefined ? undefined : { name: current, source: 'concordat context use' };
-}
+/** Returns the context that a command line selects. */
+export const selectionOf = (command: Command, env: Surroundings['env']): Selection | undefined =>
+  selectContext(contextFlagOf(command), env, () => currentContext(env));

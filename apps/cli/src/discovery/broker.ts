@@ -25,8 +25,7 @@ export async function brokerOf(
   options: BrokerOptions,
   session: Pick<Session, 'setting' | 'target'>,
 ): Promise<Pick<NatsBusOptions, 'url' | 'credentials' | 'tls'>> {
-  const set = session.target.isNamed ? undefined : session.setting('NATS_URL');
-  const broker = brokerAddresses(options.nats ?? set ?? (await brokerUrlOf(session.target)));
+  const broker = brokerAddresses(options.nats ?? session.setting('NATS_URL') ?? (await brokerUrlOf(session.target)));
   if ('fault' in broker) throw usageError(`NATS_URL ${broker.fault}.`);
   return { url: broker.url, ...accessOf(options, session) };
 }

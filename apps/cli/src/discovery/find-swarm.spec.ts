@@ -6,7 +6,7 @@ import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../testing/captured';
 import { findSwarm, type SwarmQuery } from './find-swarm';
 import { identityIn, knownSwarms, rememberSwarm } from './known-swarms';
-import { DEFAULTS, type Part } from './parts';
+import { DEFAULTS } from './parts';
 
 const top = temporaryFolder();
 const before = process.cwd();
@@ -56,14 +56,11 @@ async function lay({ name, state, from, data = `.concordat/${name}`, members }: 
 describe("the CLI's discovery of local clusters (swarms)", () => {
   const find = async (wish: Partial<SwarmQuery>, isDefaultTaken = false): Promise<string | undefined> =>
     (
-      await findSwarm({ given: new Map(), main: 'member', ...wish }, await knownSwarms(env), () =>
+      await findSwarm({ addresses: [], main: 'member', ...wish }, await knownSwarms(env), () =>
         Promise.resolve(isDefaultTaken),
       )
     )?.name;
-  const given = (part: Part, value: string): Partial<SwarmQuery> => ({
-    given: new Map([[part, value]]),
-    addresses: part === 'member' ? [{ source: '--server', url: value, isMember: false }] : [],
-  });
+  const at = (url: string): Partial<SwarmQuery> => ({ addresses: [{ source: '--server', url, isMember: false }] });
   const [a, b] = [{ name: 'a' }, { name: 'b', members: () => ['http://127.0.0.1:7'] }];
   const usual = { name: 'usual', members: () => [DEFAULTS.member] };
 
@@ -91,9 +88,9 @@ describe("the CLI's discovery of local clusters (swarms)", () => {
     ],
     ['a swarm in another directory by name', [{ ...a, from: 'there' }, b], { selector: 'a' }, 'a'],
     ['a swarm by its path', [a, b], { selector: '.concordat/b' }, 'b'],
-    ["a swarm by a member's address", [a, b], given('member', 'http://localhost:7'), 'b'],
-    ['a swarm by its genesis file', [a, b], given('genesis', '.concordat/b/genesis.json'), 'b'],
-    ['no swarm for an unknown address', [a, b], given('member', 'http://127.0.0.1:8'), undefined],
+    ["a swarm by a member's address", [a, b], at('http://localhost:7'), 'b'],
+    ['a swarm by its genesis file', [a, b], { genesis: '.concordat/b/genesis.json' }, 'b'],
+    ['no swarm for an unknown address', [a, b], at('http://127.0.0.1:8'), undefined],
     ['the swarm on the default port if several run', [a, usual], {}, 'usual'],
     ['the swarm in the default directory if several run', [{ name: 'local' }, usual], { main: 'folder' }, 'local'],
     ['the first of several swarms that share the default broker', [a, b], { main: 'broker' }, 'a'],
@@ -114,7 +111,7 @@ describe("the CLI's discovery of local clusters (swarms)", () => {
       { selector: 'a' },
       /--swarm \S+\/x or --swarm '\S+\/y z'/,
     ],
-    [[a, b], { selector: 'a', ...given('folder', '.concordat/b') }, 'contains swarm b, not a'],
+    [[a, b], { selector: 'a', data: '.concordat/b' }, 'contains swarm b, not a'],
     [[], { selector: './x' }, './x contains no swarm'],
   ])('fails for an ambiguous or unknown swarm (case %#)', async (plans, wish, says) => {
     for (const plan of plans) await lay(plan);

@@ -1,4 +1,5 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
+import type { NamedAddress } from '@concordat/client/internal';
 import { isListening } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
 import { CliError, EXIT, isSamePath, usageError } from '@concordat/tooling';
@@ -13,25 +14,17 @@ import { DEFAULTS, isService, type Part } from './parts';
  */
 const HEAD_BYTES = 64 * 1024;
 
-/** An address with which the user has identified a swarm. */
-export interface NamedAddress {
-  /** The option or environment variable that supplied the address. */
-  readonly source: string;
-  readonly url: string;
-  readonly isMember: boolean;
-}
-
 /** The parts of a command line and its environment that select a swarm. */
 export interface SwarmQuery {
   /** The value of `--swarm`: a name or a directory. */
   readonly selector?: string | undefined;
-  /** The addresses and paths that options and settings specify, in the order of PARTS. */
-  readonly given: ReadonlyMap<Part, string>;
+  readonly data?: string | undefined;
+  readonly genesis?: string | undefined;
   /**
    * The addresses that the user gave in options. If no option has an address, this contains the address from the
    * environment, even if the command will not connect to it.
    */
-  readonly addresses?: readonly NamedAddress[];
+  readonly addresses: readonly NamedAddress[];
   /** The API token for the member addresses in `addresses`. */
   readonly token?: string | undefined;
   /**
@@ -82,7 +75,7 @@ async function selected(selector: string, data: string | undefined, known: reado
  * returned swarm is marked as stopped and has no addresses, so that the command uses only its files.
  */
 async function behindUnlisted(query: SwarmQuery, known: readonly KnownSwarm[]): Promise<KnownSwarm | undefined> {
-  const { addresses = [], token, file, needsFiles = true } = query;
+  const { addresses, token, file, needsFiles = true } = query;
   const own = swarmOfDirectory(known);
   if (own === undefined || !needsFiles) return undefined;
   if (known.some((swarm) => swarm !== own && addresses.some(({ url }) => listensAt(swarm, url)))) return undefined;
@@ -96,8 +89,7 @@ async function behindUnlisted(query: SwarmQuery, known: readonly KnownSwarm[]): 
 
 /** Returns the swarm that matches all given addresses and the given genesis. */
 async function byAddresses(query: SwarmQuery, known: readonly KnownSwarm[]): Promise<KnownSwarm | undefined> {
-  const { addresses = [], given, main } = query;
-  const genesis = given.get('genesis');
+  const { addresses, genesis, main } = query;
   const id = genesis === undefined ? undefined : identityIn(genesis)?.id;
   const owners = known.filter(
     (swarm) => addresses.every(({ url }) => listensAt(swarm, url)) && (id === undefined || swarm.id === id),
@@ -138,12 +130,10 @@ export async function findSwarm(
   known: readonly KnownSwarm[],
   listens = isListening,
 ): Promise<KnownSwarm | undefined> {
-  const { selector, given, addresses = [], main, file } = query;
-  const data = given.get('folder');
+  const { selector, data, genesis, addresses, main, file } = query;
   if (selector !== undefined) return selected(selector, data, known);
   if (data !== undefined) return swarmIn(data);
   if (addresses.length > 0) return byAddresses(query, known);
-  const genesis = given.get('genesis');
   if (genesis !== undefined) return ownerOf(known, 'genesis', genesis);
   const swarm = await implied(query, known, listens);
   if (main !== 'genesis' || !existsSync(DEFAULTS.genesis)) return swarm;

@@ -1,14 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { normalizeText } from '@concordat/service/given';
+import { addressVariables, type NamedAddress } from '@concordat/client/internal';
 import { UNNAMED_GENESIS } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { normalizedOrGiven } from '../arguments/options';
 import { type Session, tokenOf } from '../session';
 import { selectorOf } from './choose-swarm';
 import { contextChooser, rejectContext, relaxOperatorKey } from './context-option';
 import { swarmIdAt } from './member-probe';
-import { findSwarm, type NamedAddress, notLocal, sourcesOf, type SwarmQuery } from './find-swarm';
+import { findSwarm, notLocal, sourcesOf, type SwarmQuery } from './find-swarm';
 import { identityIn, type KnownSwarm, knownSwarms } from './known-swarms';
 import { DEFAULTS, isService, type Part, PartOption, PARTS, SWARMS_FOLDER } from './parts';
 import { Target } from './target';
@@ -31,15 +30,9 @@ const checkedFile = (command: Command): string | undefined =>
     ? (command.processedArgs[0] as string | undefined)
     : textOf(command, 'file');
 
-/**
- * Returns the swarm address from the environment, in the same way for every command. CONCORDAT_URL takes precedence
- * over NATS_URL, because a member identifies a swarm more precisely than a broker.
- */
-export function addressesInEnvironment({ env }: Pick<Session, 'env'>): NamedAddress[] {
-  const member = normalizeText(env['CONCORDAT_URL'] ?? '');
-  if (member !== '') return [{ source: 'CONCORDAT_URL', url: normalizedOrGiven(member), isMember: true }];
-  const broker = normalizeText(env['NATS_URL'] ?? '');
-  return broker === '' ? [] : [{ source: 'NATS_URL', url: broker, isMember: false }];
+function valueOf(command: Command, options: readonly PartOption[], wanted: Part): string | undefined {
+  const option = options.find(({ part }) => part === wanted);
+  return option && textOf(command, option.attributeName());
 }
 
 function addressesInOptions(command: Command, options: readonly PartOption[]): NamedAddress[] {
@@ -53,32 +46,23 @@ function addressesInOptions(command: Command, options: readonly PartOption[]): N
   ];
 }
 
-function addressesOf(command: Command, options: readonly PartOption[], session: Session): NamedAddress[] {
-  const inOptions = addressesInOptions(command, options);
-  return inOptions.length > 0 ? inOptions : addressesInEnvironment(session);
-}
-
 function queryOf(command: Command, options: readonly PartOption[], session: Session): SwarmQuery {
-  const given = new Map<Part, string>();
   let selector = textOf(command, 'swarm');
-  for (const option of options) {
-    // Flags take precedence over the environment, so ignore the environment if `--swarm` is given.
-    const set =
-      option.setting === undefined || selector !== undefined ? '' : normalizeText(session.env[option.setting] ?? '');
-    const value = textOf(command, option.attributeName()) ?? (set || undefined);
-    if (value !== undefined) given.set(option.part, value);
-  }
+  let data = valueOf(command, options, 'folder');
   // If the value of `protect --swarm-id` names a directory under `.concordat`, treat it like `--data`. The members of
   // that swarm may have been started manually at the default addresses.
   const id = textOf(command, 'swarmId');
-  if (id !== undefined && selector === undefined && !given.has('folder')) {
-    if (existsSync(join(SWARMS_FOLDER, id))) given.set('folder', join(SWARMS_FOLDER, id));
+  if (id !== undefined && selector === undefined && data === undefined) {
+    if (existsSync(join(SWARMS_FOLDER, id))) data = join(SWARMS_FOLDER, id);
     else selector = id;
   }
   const file = checkedFile(command);
-  const addresses = selector === undefined ? addressesOf(command, options, session) : [];
+  const inOptions = addressesInOptions(command, options);
+  const named = inOptions.length > 0 ? inOptions : addressVariables(session.env).slice(0, 1);
+  const addresses = selector === undefined ? named : [];
   return {
-    ...{ selector, given, addresses, file, main: file === undefined ? options[0]?.part : 'genesis' },
+    ...{ selector, data, addresses, file, main: file === undefined ? options[0]?.part : 'genesis' },
+    genesis: valueOf(command, options, 'genesis'),
     token: addresses.some(({ isMember }) => isMember) ? tokenOf(session) : undefined,
     needsFiles: options.some(({ part }) => !isService(part)),
   };
@@ -99,17 +83,16 @@ async function namingOf(
   swarm: KnownSwarm | undefined,
   needsService: boolean,
 ): Promise<string | undefined> {
-  const { selector, given, addresses = [] } = query;
+  const { selector, data, genesis, addresses } = query;
   if (selector !== undefined) return '--swarm';
   if (addresses.length > 0) return sourcesOf(addresses);
-  const genesis = given.get('genesis');
-  if (genesis === undefined && !given.has('folder')) return undefined;
+  if (genesis === undefined && data === undefined) return undefined;
   const id = swarm?.id ?? identityIn(genesis ?? '')?.id;
   // The swarm may run on the default port under Docker Compose, or have been started manually. Probe without the API
   // token, because the listener is not yet known to be the intended swarm.
   const mayBeThere = needsService && id !== undefined && swarm?.addresses === undefined;
   if (mayBeThere && (await swarmIdAt(DEFAULTS.member)) === id) return undefined;
-  return given.has('folder') ? '--data' : '--genesis';
+  return data === undefined ? '--genesis' : '--data';
 }
 
 /**
@@ -119,8 +102,8 @@ async function resolveLocalSwarm(command: Command, options: readonly PartOption[
   const query = queryOf(command, options, session);
   const known = await knownSwarms(session.env);
   const swarm = await findSwarm(query, known);
-  const { addresses = [] } = query;
-  const isNamed = query.selector !== undefined || (query.given.has('folder') && swarm?.state === 'running');
+  const { data, addresses } = query;
+  const isNamed = query.selector !== undefined || (data !== undefined && swarm?.state === 'running');
   const needsService = options.some(({ part }) => isService(part));
   const server = textOf(command, 'server');
   session.target = new Target({
@@ -136,12 +119,12 @@ async function resolveLocalSwarm(command: Command, options: readonly PartOption[
   const folder = swarm === undefined ? DEFAULTS.folder : nearPath(swarm.folder);
   const isElsewhere = swarm === undefined && addresses.length > 0;
   const genesis = isElsewhere && known.some(({ isHere }) => isHere) ? UNNAMED_GENESIS : join(folder, 'genesis.json');
+  const member = server ?? session.setting('CONCORDAT_URL');
   for (const { part } of options) {
-    const given = query.given.get(part);
-    if (part === 'folder' && given === undefined && isElsewhere) throw notLocal(addresses);
-    if (part === 'folder') command.setOptionValue('data', given ?? folder);
-    if (part === 'genesis') command.setOptionValue('genesis', given ?? genesis);
-    if (part === 'member' && (given === undefined || isNamed) && swarm?.state === 'running')
+    if (part === 'folder' && data === undefined && isElsewhere) throw notLocal(addresses);
+    if (part === 'folder') command.setOptionValue('data', data ?? folder);
+    if (part === 'genesis') command.setOptionValue('genesis', query.genesis ?? genesis);
+    if (part === 'member' && (member === undefined || isNamed) && swarm?.state === 'running')
       await session.target.chooseMember(tokenOf(session));
   }
 }
@@ -154,19 +137,18 @@ const partOptionsOf = (command: Command): PartOption[] =>
 /** Returns a function that points a parsed command at the selected context, or otherwise at a local swarm. */
 function swarmResolver(command: Command, session: Session): () => Promise<void> {
   const options = partOptionsOf(command);
-  const optionOf = (wanted: Part): PartOption | undefined => options.find(({ part }) => part === wanted);
-  const valueOf = (part: Part): string | undefined => textOf(command, optionOf(part)?.attributeName() ?? '');
-  const chooseContext = contextChooser(command, session, valueOf('folder'));
+  const takes = (wanted: Part): boolean => options.some(({ part }) => part === wanted);
+  const chooseContext = contextChooser(command, session, valueOf(command, options, 'folder'));
   return async () => {
     const context = await chooseContext();
     const isOffline = (checkedFile(command) ?? textOf(command, 'snapshot')) !== undefined;
     const query = {
       addresses: addressesInOptions(command, options),
       genesis: textOf(command, 'genesis'),
-      member: valueOf('member'),
-      needsMember: optionOf('member') !== undefined && valueOf('broker') === undefined && !isOffline,
+      member: valueOf(command, options, 'member'),
+      needsMember: takes('member') && valueOf(command, options, 'broker') === undefined && !isOffline,
     };
-    if (context !== undefined && (context.isLocal || optionOf('folder') !== undefined))
+    if (context !== undefined && (context.isLocal || takes('folder')))
       command.setOptionValue('swarm', await context.localFolder(query));
     else if (await context?.apply(command, query)) return;
     await resolveLocalSwarm(command, options, session);

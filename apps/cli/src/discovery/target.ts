@@ -6,7 +6,8 @@ import { type KnownSwarm } from './known-swarms';
 import { isReadyAt, swarmIdAt } from './member-probe';
 import { DEFAULTS, type Service } from './parts';
 
-const OPTION_OF: Readonly<Record<Service, string>> = {
+/** The option with which a command takes a service's address. */
+export const OPTION_OF: Readonly<Record<Service, string>> = {
   member: '--server',
   broker: '--nats',
   orchestrator: '--orchestrator',

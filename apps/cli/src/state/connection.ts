@@ -74,7 +74,7 @@ export async function reachOf(
 ): Promise<ConnectOptions> {
   const { target } = session;
   const pin = pinOf(options, session);
-  const isSet = (name: string): boolean => !target.isNamed && session.setting(name) !== undefined;
+  const isSet = (name: string): boolean => session.setting(name) !== undefined;
   const isMemberNamed = options.server !== undefined || isSet('CONCORDAT_URL');
   const hasOnlyBroker =
     target.context?.nats !== undefined && target.context.servers.length === 0 && !target.context.members?.length;

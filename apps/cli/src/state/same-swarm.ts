@@ -16,12 +16,10 @@ const withoutCredentials = (urls: string): string =>
 
 /** Returns the options that select the same swarm and servers as `reachOf`, in any directory and environment. */
 export function swarmOptions(options: StateOptions, session: Session): string[] {
-  const { context, isNamed } = session.target;
-  const setting = (name: string): string | undefined =>
-    isNamed || session.env[name] === undefined ? undefined : session.setting(name);
+  const { context } = session.target;
   const swarm = context === undefined ? ['--genesis', resolve(options.genesis)] : ['--context', context.file];
-  const server = options.server ?? setting('CONCORDAT_URL');
-  const broker = options.nats ?? (server === undefined ? setting('NATS_URL') : undefined);
+  const server = options.server ?? session.setting('CONCORDAT_URL');
+  const broker = options.nats ?? (server === undefined ? session.setting('NATS_URL') : undefined);
   if (broker === undefined) return [...swarm, ...flag('--server', server && withoutCredentials(server))];
   const { nkeyFile, caFile } = brokerFilesOf(options, session);
   const address = withoutCredentials(broker);

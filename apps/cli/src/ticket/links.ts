@@ -1,8 +1,7 @@
 import { ticketLink } from '@concordat/client';
-import { type VoteLink } from '@concordat/client/internal';
+import { httpAddress, type VoteLink } from '@concordat/client/internal';
 import { usageError } from '@concordat/tooling';
 import { type BrokerOptions } from '../arguments/broker-options';
-import { normalizedOrGiven } from '../arguments/options';
 import { DEFAULTS } from '../discovery/parts';
 import { type ServerOptions, type Session } from '../session';
 
@@ -26,8 +25,8 @@ function memberAddress({ server, nats }: LinkOptions, session: LinkSession): str
   if (server !== undefined) return server;
   // A browser has a separate voting key for each address, so do not use whichever member responded first.
   if (target.context !== undefined) return target.context.servers[0] ?? target.context.members?.[0]?.url;
-  const named = target.isNamed ? undefined : session.setting('CONCORDAT_URL');
-  if (named !== undefined) return normalizedOrGiven(named);
+  const named = session.setting('CONCORDAT_URL');
+  if (named !== undefined) return httpAddress(named) ?? named;
   const usesBroker = (nats ?? session.setting('NATS_URL')) !== undefined;
   return target.urlsOf('member')[0] ?? (usesBroker ? undefined : DEFAULTS.member);
 }

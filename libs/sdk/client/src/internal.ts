@@ -56,6 +56,15 @@ export {
   savedContextNames,
   settingsFolder,
 } from './contexts/resolve-context';
+export {
+  addressVariables,
+  listsAddress,
+  type NamedAddress,
+  selectContext,
+  type Selection,
+  whyOverridden,
+} from './contexts/select-context';
+export { httpAddress } from './swarm/links/member-address';
 export { parsePin } from './epochs/epoch-pin';
 export { type ArgumentsSender, askWithArguments, checkedArgumentsSize } from './tickets/large-arguments';
 export { rechecked } from './tickets/record-check';

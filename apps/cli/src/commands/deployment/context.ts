@@ -1,4 +1,4 @@
-import { type NamedContext } from '@concordat/client/internal';
+import { type NamedContext, type Selection } from '@concordat/client/internal';
 import {
   CliError,
   commandLine,
@@ -14,7 +14,7 @@ import { pinOption } from '../../arguments/epoch-pin';
 import { maxEpochAgeOption, subjectToken } from '../../arguments/options';
 import { ContextStore } from '../../contexts/context-store';
 import type { FollowOptions } from '../../contexts/follow-successor';
-import { currentContext, type Selection, selectionOf } from '../../contexts/selection';
+import { currentContext, selectionOf } from '../../contexts/selection';
 import { acceptContext } from '../../discovery/context-option';
 import { type Session } from '../../session';
 import { contextFieldOptions, type ContextFields, contextFrom } from './context-fields';

@@ -1,11 +1,11 @@
+import { addressVariables } from '@concordat/client/internal';
 import { isUp, removeAddresses, requestStop, untilMembersAreGone } from '@concordat/local-swarm';
 import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { acceptContext, contextChooser } from '../../discovery/context-option';
 import { findSwarm, notLocal } from '../../discovery/find-swarm';
 import { type KnownSwarm, knownSwarms, swarmIn } from '../../discovery/known-swarms';
-import { type Part } from '../../discovery/parts';
-import { addressesInEnvironment, swarmOption } from '../../discovery/swarm-option';
+import { swarmOption } from '../../discovery/swarm-option';
 import { timeoutOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
@@ -33,9 +33,8 @@ async function down(options: DownOptions, command: Command, session: Session): P
   const { data, timeoutMs } = options;
   const context = await contextChooser(command, session, data)();
   const selector = options.swarm ?? (await context?.localFolder({ addresses: [] }));
-  const explicitParts = new Map<Part, string>(data === undefined ? [] : [['folder', data]]);
-  const addresses = addressesInEnvironment({ env });
-  const swarm = await findSwarm({ selector, given: explicitParts, addresses }, await knownSwarms(env));
+  const addresses = addressVariables(env).slice(0, 1);
+  const swarm = await findSwarm({ selector, data, addresses }, await knownSwarms(env));
   if (swarm === undefined) {
     if (data !== undefined) throw new CliError(EXIT.usage, 'NO_SWARM', `${data} contains no swarm.`);
     if (addresses.length > 0) throw notLocal(addresses);

@@ -42,7 +42,7 @@ async function dirOf(
   if (selector === undefined && (isPartyDir('.') || isProvisionedDir('.'))) return '.';
   // A revocation that is typed in the wrong directory must not succeed in an unrelated swarm.
   const known = (await knownSwarms(session.env)).filter(({ isHere }) => isHere || selector !== undefined);
-  const swarm = await findSwarm({ selector, given: new Map(), main: 'folder' }, known);
+  const swarm = await findSwarm({ selector, addresses: [], main: 'folder' }, known);
   const found = swarm?.folder ?? context.provisionedDir();
   if (found !== undefined) return found;
   throw usageError('this directory contains no party and no swarm: pass --dir, or --swarm for a local swarm.');

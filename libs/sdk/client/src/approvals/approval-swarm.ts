@@ -5,13 +5,8 @@ import type { Ticket } from '@concordat/shared-state';
 import type { CommandOf } from '../actions/action-call';
 import { memberUrls } from '../contexts/context-format';
 import { contextOptions } from '../contexts/context-options';
-import {
-  contextVariable,
-  localContext,
-  type NamedContext,
-  readContext,
-  resolveContext,
-} from '../contexts/resolve-context';
+import { localContext, type NamedContext, readContext, resolveContext } from '../contexts/resolve-context';
+import { selectContext } from '../contexts/select-context';
 import { connect, type ConnectOptions } from '../swarm/connect';
 import { SwarmError } from '../swarm/errors';
 import type { SwarmClient } from '../swarm/swarm-client';
@@ -166,11 +161,7 @@ export async function withApprovalSwarm<T>(
 ): Promise<T> {
   if (typeof swarm === 'string') return withContext(localContext(swarm), true, use);
   if (swarm === undefined)
-    return withContext(
-      resolveContext(context, process.env),
-      (context ?? contextVariable(process.env)) !== undefined,
-      use,
-    );
+    return withContext(resolveContext(context, process.env), selectContext(context, process.env) !== undefined, use);
   return use({
     tickets: swarm.tickets,
     storeFolder: userStoreFolder,

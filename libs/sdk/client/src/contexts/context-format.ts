@@ -1,7 +1,7 @@
 import { brokerAddresses } from '@concordat/nats';
 import { isId } from '@concordat/protocol';
 import { parsePin } from '../epochs/epoch-pin';
-import { memberAddress, withTlsFor } from '../swarm/links/member-address';
+import { httpAddress, withTlsFor } from '../swarm/links/member-address';
 
 export const CONTEXT_FORMAT = 'concordat.context.v1';
 
@@ -120,16 +120,6 @@ function faultIn({
   if (unknown !== undefined) return `${JSON.stringify(unknown)} is not one of the fields ${known.join(', ')}`;
   const invalid = ['swarm_id', 'genesis', ...Object.keys(texts)].find((name) => !isText(texts[name]));
   return invalid && `"${invalid}" must be a non-empty string`;
-}
-
-/** Normalizes an absolute HTTP address, so that addresses can be compared. Returns undefined for any other text. */
-export function httpAddress(text: string): string | undefined {
-  try {
-    const address = memberAddress(text);
-    return address.startsWith('http') ? address : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 function addressIn(field: string, text: string): string {

@@ -1,16 +1,14 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { configFolder, expandHome, nativeHash } from '@concordat/crypto';
-import { genesisFromJson, isId, normalizeText, swarmId } from '@concordat/protocol';
+import { genesisFromJson, isId, swarmId } from '@concordat/protocol';
 import { ContextError } from './context-error';
 import { exactJson, readParsed } from './context-files';
-import { CONTEXT_FILE, contextFromJson, httpAddress, memberUrls, type SwarmContext, withPaths } from './context-format';
+import { CONTEXT_FILE, contextFromJson, type SwarmContext, withPaths } from './context-format';
 import { defaultSwarmFolder, readLocalSwarm } from './local-swarm';
+import { addressVariables, type Environment, selectContext, whyOverridden } from './select-context';
 
-// The Python client follows the same rules. The tests of both run the cases in resolver-cases.json.
 // Every function of this file throws a ContextError on failure.
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 const CONTEXT_BYTES_MAX = 1024 * 1024;
 const CONTEXTS = 'contexts';
@@ -103,26 +101,21 @@ export function readContext(selector: string, env: Environment): NamedContext {
   return isLocal ? localContext(path) : contextIn(join(path, CONTEXT_FILE), env);
 }
 
-/** Returns the value of CONCORDAT_CONTEXT, unless it is empty. */
-export const contextVariable = (env: Environment): string | undefined =>
-  normalizeText(env['CONCORDAT_CONTEXT'] ?? '') || undefined;
-
 /**
  * Returns a program's context: the one that it names, or CONCORDAT_CONTEXT, or the swarm that runs in the working
  * directory. It ignores the current context, so that `concordat context use` never redirects a program.
  */
 export function resolveContext(selector: string | undefined, env: Environment): NamedContext {
-  if (selector !== undefined) return readContext(selector, env);
-  const variable = contextVariable(env);
-  const url = normalizeText(env['CONCORDAT_URL'] ?? '');
-  if (variable === undefined) {
-    if (url === '') return localContext(defaultSwarmFolder());
+  const selection = selectContext(selector, env);
+  // NATS_URL may name a broker that the program uses for something else.
+  const variables = addressVariables(env, selection).filter(({ isMember }) => isMember);
+  if (selection === undefined) {
+    if (variables.length === 0) return localContext(defaultSwarmFolder());
     const advice = 'set CONCORDAT_CONTEXT or the option `context`';
     throw new ContextError(`CONCORDAT_URL is set, but selects a swarm only for commands: ${advice}`, 'NO_CONTEXT');
   }
-  const context = readContext(variable, env);
-  if (url === '' || memberUrls(context).includes(httpAddress(url) ?? '')) return context;
-  throw new ContextError(
-    `CONCORDAT_URL names an address that is not in the context ${context.name}: remove CONCORDAT_URL or CONCORDAT_CONTEXT`,
-  );
+  const context = readContext(selection.name, env);
+  // A program uses only members. No address outranks its context, so each conflict throws.
+  whyOverridden(selection, { name: context.name, servers: context.servers, members: context.members }, variables);
+  return context;
 }

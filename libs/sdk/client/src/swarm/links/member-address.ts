@@ -27,3 +27,13 @@ export const withTlsFor = (ca: string | undefined, text: string): string =>
 
 /** Returns true if the URL is the address of a broker. */
 export const isBrokerUrl = (url: string): boolean => /^\s*(nats|tls):\/\//i.test(url);
+
+/** Normalizes an absolute HTTP address, so that addresses can be compared. Returns undefined for any other text. */
+export function httpAddress(text: string): string | undefined {
+  try {
+    const address = memberAddress(text);
+    return address.startsWith('http') ? address : undefined;
+  } catch {
+    return undefined;
+  }
+}
