@@ -220,7 +220,11 @@ function forCommand(app, name) {
 const forApp = (app) =>
   Object.keys(BUNDLES[app]).map((name) => (app === 'apps/cli' ? forCommand : forService)(app, name));
 
-const NODE_CLIENT = forNode({ index: 'libs/sdk/client/src/index.ts' }, 'libs/sdk/client/tsconfig.json', 'dist/client');
+const NODE_CLIENT = forNode(
+  { index: 'libs/sdk/client/src/package-entry.ts' },
+  'libs/sdk/client/tsconfig.json',
+  'dist/client',
+);
 // Without strict mode, a protected function that is called without a receiver would get the global object as `this`.
 NODE_CLIENT.output.strict = true;
 NODE_CLIENT.output.plugins.push(BUILTIN_FALLBACK);

@@ -20,7 +20,7 @@ const SOURCES = [
   ['memberSettings', 'apps/consensus-node/src/config/settings.ts'],
   ['cli', 'apps/cli/src/program.ts'],
   ['loadAllCommands', 'apps/cli/src/commands/command-table.ts', 'loadAllCommands'],
-  ['client', 'libs/sdk/client/src/index.ts'],
+  ['client', 'libs/sdk/client/src/package-entry.ts'],
   ...GUARDS.map((name, index) => [`settings${index}`, `apps/${name}/src/config.ts`, 'SCHEMAS']),
 ];
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
-import { verifyReceipt } from '@concordat/client';
+import { verifyReceipt } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisFromJson } from '@concordat/protocol';
 import { until } from '@concordat/until';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LogChain, type LogEvent, signHead, ticketEvent } from '@concordat/audit-log';
-import { LOG_FORMAT, logText } from '@concordat/client';
+import { LOG_FORMAT, logText } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, type KeySigner } from '@concordat/guards';
 import { createEpochTable, digest, genesisToJson, nodeId, swarmId, toHex } from '@concordat/protocol';

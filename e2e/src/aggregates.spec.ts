@@ -1,4 +1,5 @@
-import { verifyDecision, type CommittedDecision, type NamedAggregate } from '@concordat/client';
+import type { CommittedDecision, NamedAggregate } from '@concordat/client/internal';
+import { verifyDecision } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { Swarm } from './testing/swarm';
 import { wholeSwarm } from './testing/swarm-checks';

@@ -1,4 +1,4 @@
-import { verifyBallotText } from '@concordat/client';
+import { verifyBallotText } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { digest } from '@concordat/protocol';

@@ -1,4 +1,5 @@
-import { connect, verifyDecision } from '@concordat/client';
+import { connect } from '@concordat/client';
+import { verifyDecision } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
 import { Swarm } from './testing/swarm';

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { verifyBallotPaper, verifyBallotText, voteFor } from '@concordat/client';
+import { voteFor } from '@concordat/client/internal';
+import { verifyBallotPaper, verifyBallotText } from '@concordat/client/verify';
 import { signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { ballotCastBytes, toBase64Url } from '@concordat/protocol';
 import { until } from '@concordat/until';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { verifySuccessionText } from '@concordat/client';
+import { verifySuccessionText } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';

@@ -1,12 +1,6 @@
 import { join } from 'node:path';
-import {
-  connect,
-  type ConnectOptions,
-  fileStore,
-  withTicket,
-  type SwarmClient,
-  verifyReceipt,
-} from '@concordat/client';
+import { connect, type ConnectOptions, fileStore, withTicket, type SwarmClient } from '@concordat/client';
+import { verifyReceipt } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
 import { sharedSwarm, type SwarmAccess } from './testing/shared-swarm';

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { ADAPTERS, CLIENT_NATIVE } from '../../rolldown.config.mjs';
 import { ROOT } from '../ensure.mjs';
 import { declarationsOf } from './declarations.mjs';
+import { commonJsExports, moduleExports, rootTypes, typeExports } from './entry-files.mjs';
 import { MANIFEST, readText, VERSION } from './manifest.mjs';
 import { LICENSES, SBOM } from './third-party.mjs';
 
@@ -31,9 +32,15 @@ const CLIENT_MANIFEST = {
   sideEffects: false,
   main: './index.cjs',
   types: './index.d.cts',
+  // TypeScript ignores `exports` with the module resolution `node10`.
+  typesVersions: { '*': { verify: ['./verify.d.cts'] } },
   exports: {
     '.': { browser: BROWSER, ...nodeExports('index') },
     ...Object.fromEntries(SUBPATHS.map((name) => [`./${name}`, nodeExports(name)])),
+    './verify': {
+      browser: { types: './browser-verify.d.mts', default: './browser-verify.mjs' },
+      ...nodeExports('verify'),
+    },
     './browser': BROWSER,
     './package.json': './package.json',
   },
@@ -58,16 +65,29 @@ const nodeFiles = (name, declarations) => ({
 
 /** Writes the package `@concordat/client` from the last build into an empty directory. */
 export async function stageClient(folder) {
-  const [node, browser, ...subpaths] = await declarationsOf(
-    ['libs/sdk/client/src/index.ts', 'libs/sdk/client/src/browser-client.ts'],
-    SUBPATHS.map((name) => `libs/sdk/client/src/${ENTRIES[name]}`),
+  const source = (name) => `libs/sdk/client/src/${name}`;
+  const { texts, exportsOf } = await declarationsOf(
+    ['package-entry.ts', 'browser-client.ts'].map(source),
+    Object.values(ENTRIES).map(source),
   );
+  const [node, browser, ...subpaths] = texts;
+  const verifiers = exportsOf(source('verify.ts'));
+  const portableVerifiers = exportsOf(source('portable-verifiers.ts'));
+  const current = { root: exportsOf(source('index.ts')), verifiers };
   const files = {
     'package.json': `${JSON.stringify(CLIENT_MANIFEST, null, 2)}\n`,
     ...Object.fromEntries([SBOM, LICENSES].map((name) => [name, built(name)])),
-    ...nodeFiles('index', node),
+    'types.d.cts': node,
+    ...nodeFiles('index', rootTypes(exportsOf(source('package-entry.ts')), './types.cjs', current)),
+    'verify.cjs': commonJsExports(verifiers, './index.cjs'),
+    'verify.mjs': moduleExports(verifiers, './index.mjs'),
+    'verify.d.cts': typeExports(verifiers, './types.cjs'),
+    'verify.d.mts': typeExports(verifiers, './types.cjs'),
     'browser.mjs': built('concordat-client.mjs'),
-    'browser.d.mts': browser,
+    'browser-types.d.mts': browser,
+    'browser.d.mts': rootTypes(exportsOf(source('browser-client.ts')), './browser-types.mjs', current),
+    'browser-verify.mjs': moduleExports(portableVerifiers, './browser.mjs'),
+    'browser-verify.d.mts': typeExports(portableVerifiers, './browser-types.mjs'),
   };
   for (const [at, name] of SUBPATHS.entries()) Object.assign(files, nodeFiles(name, subpaths[at]));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);

@@ -113,13 +113,32 @@ function flatten(program, entry, main) {
 }
 
 /**
- * Returns the text of a declaration file for each entry.
+ * @typedef {object} Exported
+ * @property {string} name
+ * @property {'type' | 'class' | 'value'} kind
+ * @property {boolean} isDeprecated whether its declaration has the tag
+ */
+
+/** @returns {Exported[]} */
+function listExports(program, file) {
+  const checker = program.getTypeChecker();
+  return checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file))).map((symbol) => {
+    const target = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+    const isValue = target.flags & ts.SymbolFlags.Value && !symbol.declarations.some(ts.isTypeOnlyExportDeclaration);
+    const valueKind = target.flags & ts.SymbolFlags.Class ? 'class' : 'value';
+    const isDeprecated = target.getJsDocTags().some(({ name }) => name === 'deprecated');
+    return { name: symbol.name, kind: isValue ? valueKind : 'type', isDeprecated };
+  });
+}
+
+/**
+ * Returns the text of a declaration file for each entry, and a function that lists the exports of a file that they use.
  *
  * @param {readonly string[]} paths the entry files, relative to the repository root
  * @param {readonly string[]} [subpaths] further entries, which import the types that the first of `paths` exports
- * @returns {Promise<string[]>}
+ * @returns {Promise<{ texts: string[], exportsOf: (path: string) => Exported[] }>}
  */
-export function declarationsOf(paths, subpaths = []) {
+export async function declarationsOf(paths, subpaths = []) {
   const entries = [...paths, ...subpaths].map(absolute);
   const sources = programOf([...entries, CALLS.probe], ['node'], (file) => (file === CALLS.probe ? PROBE : undefined));
   const declared = programOf(entries, [], (file) => {
@@ -129,5 +148,8 @@ export function declarationsOf(paths, subpaths = []) {
   });
   const style = { parser: 'typescript', printWidth: 120, singleQuote: true };
   const texts = entries.map((entry, at) => flatten(declared, entry, at < paths.length ? undefined : entries[0]));
-  return Promise.all(texts.map((text) => format(text, style)));
+  return {
+    texts: await Promise.all(texts.map((text) => format(text, style))),
+    exportsOf: (path) => listExports(declared, absolute(path)),
+  };
 }

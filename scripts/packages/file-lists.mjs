@@ -45,10 +45,14 @@ const EXPECTED = {
   client: below('package', [
     ...NPM,
     ...NOTICES,
+    'browser-types.d.mts',
+    'browser-verify.d.mts',
+    'browser-verify.mjs',
+    'types.d.cts',
     'browser.d.mts',
     'browser.mjs',
     'quickjs.wasm',
-    ...['index', 'ai-sdk', 'langchain', 'openai-agents', 'testing'].flatMap((name) =>
+    ...['index', 'ai-sdk', 'langchain', 'openai-agents', 'testing', 'verify'].flatMap((name) =>
       ['cjs', 'd.cts', 'd.mts', 'mjs'].map((extension) => `${name}.${extension}`),
     ),
   ]),

@@ -1,4 +1,4 @@
-import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
+import { JSON_DEPTH_MAX, readJson } from '@concordat/client/internal';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,

@@ -1,6 +1,7 @@
 import { classOf, type LogEvent, ticketEvent, type ChainError } from '@concordat/audit-log';
-import { askMembers, EpochFollower, type SwarmClient, type VerifierPrimitives } from '@concordat/client';
-import { clientOnBus } from '@concordat/client/internal';
+import { askMembers, type SwarmClient } from '@concordat/client';
+import { EpochFollower, clientOnBus } from '@concordat/client/internal';
+import type { VerifierPrimitives } from '@concordat/client/verify';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
 import { subjectsOf, type Epochs, hasOperatorThreshold } from '@concordat/protocol';

@@ -1,4 +1,5 @@
-import { askMembers, parseResponse, readJson } from '@concordat/client';
+import { askMembers } from '@concordat/client';
+import { parseResponse, readJson } from '@concordat/client/internal';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Ask, askMembers, EpochFollower, type SwarmSecurityStatus, type SwarmClient } from '@concordat/client';
-import { AttestedPages, clientOnBus } from '@concordat/client/internal';
+import { type Ask, askMembers, type SwarmSecurityStatus, type SwarmClient } from '@concordat/client';
+import { EpochFollower, AttestedPages, clientOnBus } from '@concordat/client/internal';
 import { isBlsSignature, nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { encodeEvidence, evidenceId, evaluateForIsolation } from '@concordat/evidence';
 import { NoteReader, NoteWriter, type ProtectionLevel, type Response, type GuardAuthority } from '@concordat/guards';

@@ -1,4 +1,4 @@
-import { readJson } from '@concordat/client';
+import { readJson } from '@concordat/client/internal';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,

@@ -1,4 +1,5 @@
-import { askMembers, EpochFollower } from '@concordat/client';
+import { askMembers } from '@concordat/client';
+import { EpochFollower } from '@concordat/client/internal';
 import { nativeHash, MessageVerifiers, verifierPrimitives } from '@concordat/crypto';
 import { evidenceId, evaluateForIsolation, type EvidenceBasis } from '@concordat/evidence';
 import { isNoteRefusal, NoteReader, NoteWriter, type ProtectionLevel, type Threat } from '@concordat/guards';

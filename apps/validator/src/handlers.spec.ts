@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { readJson } from '@concordat/client';
+import { readJson } from '@concordat/client/internal';
 import { fromHex, toBase64Url } from '@concordat/protocol';
 import { controllersModule, createTestApp } from '@concordat/service/testing';
 import { until } from '@concordat/until';

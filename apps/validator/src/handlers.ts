@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, OPERATIONS } from '@concordat/api';
-import { epochChainToJson, EVIDENCE_FORMAT, readJson } from '@concordat/client';
+import { epochChainToJson, EVIDENCE_FORMAT, readJson } from '@concordat/client/internal';
 import { type Epoch, type ValidationKind } from '@concordat/protocol';
 import { evidenceHandlers, type HandlersOf, healthHandler, parsed } from '@concordat/service';
 import { type Verdict } from './checks/verdict';

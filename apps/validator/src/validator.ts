@@ -1,4 +1,6 @@
-import { askMembers, EpochFollower, type SwarmPart, type SwarmPrimitives, verifySwarmKey } from '@concordat/client';
+import { askMembers } from '@concordat/client';
+import { EpochFollower } from '@concordat/client/internal';
+import { type SwarmPart, type SwarmPrimitives, verifySwarmKey } from '@concordat/client/verify';
 import { isBlsSignature, nativeHash, MessageVerifiers, verifierPrimitives } from '@concordat/crypto';
 import { accusedStatement, type Evidence, evaluateProof, type EvidenceBasis } from '@concordat/evidence';
 import { announce, type Bus } from '@concordat/nats';

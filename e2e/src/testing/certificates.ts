@@ -1,4 +1,4 @@
-import type { NamedSignatures } from '@concordat/client';
+import type { NamedSignatures } from '@concordat/client/internal';
 
 /**
  * Returns the members that signed a decision's certificate. Handles COMMITs and PREPAREs of PBFT and votes of HotStuff,

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { VOTE_SEED_BYTES, type BallotTerms } from '@concordat/ballots';
-import { verifyBallotPaper, voteFor, type OpenedPaper } from '@concordat/client';
+import { voteFor } from '@concordat/client/internal';
+import { verifyBallotPaper, type OpenedPaper } from '@concordat/client/verify';
 import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives, type KeyPair } from '@concordat/crypto';
 import { encodeBallotRequest } from '@concordat/modules';
 import type { NatsBus } from '@concordat/nats';

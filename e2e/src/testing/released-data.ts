@@ -1,15 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  connect,
-  fetchEpochChain,
-  fileStore,
-  withTicket,
-  verifyDecision,
-  verifyReceipt,
-  type EpochChainJson,
-  type Ticket,
-} from '@concordat/client';
+import { connect, fileStore, withTicket, type Ticket } from '@concordat/client';
+import type { EpochChainJson } from '@concordat/client/internal';
+import { fetchEpochChain, verifyDecision, verifyReceipt } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisFromJson, genesisToJson, type Genesis } from '@concordat/protocol';
 import { until } from '@concordat/until';

@@ -1,13 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  fetchEpochChain,
-  verifyDecision,
-  verifyEpochChain,
-  type DecisionCertificate,
-  type EpochChainJson,
-  type VerifierPrimitives,
-} from '@concordat/client';
+import type { DecisionCertificate } from '@concordat/client';
+import type { EpochChainJson } from '@concordat/client/internal';
+import { fetchEpochChain, verifyDecision, verifyEpochChain, type VerifierPrimitives } from '@concordat/client/verify';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type Epochs } from '@concordat/protocol';
 import { DataFolder } from '@concordat/storage';

@@ -1,4 +1,4 @@
-import { verifyBallotText } from '@concordat/client';
+import { verifyBallotText } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { Electorate } from '../../../e2e/src/testing/electorate';
 import { Swarm } from '../../../e2e/src/testing/swarm';

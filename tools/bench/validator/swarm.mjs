@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { buildDecisionCertificate } from '@concordat/client';
+import { buildDecisionCertificate } from '@concordat/client/internal';
 import { createClientSigner, createSigner, nativeHash, signatureSuite } from '@concordat/crypto';
 import { Committee, createBatch, createEpochTable, encodeMessage, signMessage, swarmId } from '@concordat/protocol';
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { CertificateError, parseExactly, StateError } from '@concordat/client';
+import { StateError } from '@concordat/client';
+import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { roundedNumberProblem } from '@concordat/shared-state';
 import { userKeyFile } from '@concordat/crypto';
 import { cellText, EXIT, type ExitCode, readGenesisFile, usageError } from '@concordat/tooling';

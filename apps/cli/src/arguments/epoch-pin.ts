@@ -1,5 +1,5 @@
-import { type EpochPin } from '@concordat/client';
 import { parsePin } from '@concordat/client/internal';
+import type { EpochPin } from '@concordat/client/verify';
 import { usageError } from '@concordat/tooling';
 import { InvalidArgumentError, Option } from 'commander';
 import { type Session } from '../session';

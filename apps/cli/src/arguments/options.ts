@@ -1,5 +1,4 @@
-import { EPOCH_AGE_MAX } from '@concordat/client';
-import { httpAddress } from '@concordat/client/internal';
+import { EPOCH_AGE_MAX, httpAddress } from '@concordat/client/internal';
 import { brokerAddresses } from '@concordat/nats';
 import { isId, JsonText, parseProposalId } from '@concordat/protocol';
 import { InvalidArgumentError, Option } from 'commander';

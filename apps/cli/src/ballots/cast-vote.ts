@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { type AnswerOf } from '@concordat/api';
 import { VOTE_SEED_BYTES } from '@concordat/ballots';
-import { verifyBallotPaper, voteFor } from '@concordat/client';
-import { oldestEpochOf } from '@concordat/client/internal';
+import { voteFor, oldestEpochOf } from '@concordat/client/internal';
+import { verifyBallotPaper } from '@concordat/client/verify';
 import { signatureSuite, type StoredKey } from '@concordat/crypto';
 import { ballotCastBytes, equalBytes, toBase64Url, type Genesis } from '@concordat/protocol';
 import { CliError, EXIT, fetchEpochs, primitivesOf, usageError, type HttpApi } from '@concordat/tooling';

@@ -1,10 +1,5 @@
-import {
-  BALLOT_FORMAT,
-  verifyBallotText,
-  type AcrossEpochs,
-  type BallotProof,
-  type DecisionRefusal,
-} from '@concordat/client';
+import { BALLOT_FORMAT } from '@concordat/client/internal';
+import { verifyBallotText, type AcrossEpochs, type BallotProof, type DecisionRefusal } from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
 import { CliError, EXIT, hasFormat, primitivesOf } from '@concordat/tooling';
 

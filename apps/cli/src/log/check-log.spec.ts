@@ -1,5 +1,5 @@
 import { LogChain, type LogEvent, type LogHead, pruningReceipt, restoreEvent, signHead } from '@concordat/audit-log';
-import { LOG_FORMAT } from '@concordat/client';
+import { LOG_FORMAT } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint } from '@concordat/guards';
 import { type Epoch, nodeId, swarmId, toHex } from '@concordat/protocol';

@@ -1,6 +1,6 @@
 import { type LogHead } from '@concordat/audit-log';
-import { type AcrossEpochs, CertificateError, type DecisionRefusal, type LogProof } from '@concordat/client';
 import { type LogHeader, type LogItem, LogVerifier, verdictOf } from '@concordat/client/internal';
+import { type AcrossEpochs, CertificateError, type DecisionRefusal, type LogProof } from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
 import { primitivesOf, renderFields } from '@concordat/tooling';
 import { type OpenLog } from './open-log';

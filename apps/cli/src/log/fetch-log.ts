@@ -1,7 +1,14 @@
 import { type AnswerOf, type RequestOf } from '@concordat/api';
 import { signedReceipt } from '@concordat/audit-log';
-import { type DecisionRefusal, LOG_FORMAT } from '@concordat/client';
-import { archivedLine, type LogHeader, logHeaderIn, type LogVerifier, must } from '@concordat/client/internal';
+import {
+  LOG_FORMAT,
+  archivedLine,
+  type LogHeader,
+  logHeaderIn,
+  type LogVerifier,
+  must,
+} from '@concordat/client/internal';
+import type { DecisionRefusal } from '@concordat/client/verify';
 import { canonicalJson } from '@concordat/protocol';
 import { CliError, EXIT, type HttpApi } from '@concordat/tooling';
 import {

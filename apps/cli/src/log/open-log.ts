@@ -1,6 +1,6 @@
 import { type LogHead } from '@concordat/audit-log';
-import { CertificateError } from '@concordat/client';
 import { type LogHeader, logHeaderIn, type LogItem, logItemIn } from '@concordat/client/internal';
+import { CertificateError } from '@concordat/client/verify';
 import { ShapeError } from '@concordat/guards';
 import { jsonValuesIn, notAnExport } from './json-values';
 

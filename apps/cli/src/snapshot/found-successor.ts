@@ -1,4 +1,4 @@
-import { CertificateError } from '@concordat/client';
+import { CertificateError } from '@concordat/client/verify';
 import { type Predecessor, PREDECESSOR_SNAPSHOT, PROTOCOL_VERSION, type SignatureScheme } from '@concordat/protocol';
 import { checkSuccessorProtocol, predecessorOf, readSnapshot, type Snapshot } from '@concordat/recovery';
 import { commandLine, type SnapshotStart, usageError } from '@concordat/tooling';

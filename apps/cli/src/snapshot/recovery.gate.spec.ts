@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { signSuccession, verifySuccession } from '@concordat/client';
+import { signSuccession } from '@concordat/client';
 import { draftSuccession, type JointSuccession } from '@concordat/client/internal';
+import { verifySuccession } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { swarmId, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
 import { RecordedSwarm, writeSnapshot } from '@concordat/recovery/testing';

@@ -1,5 +1,5 @@
-import { CertificateError, type DecisionRefusal } from '@concordat/client';
 import { verdictOf } from '@concordat/client/internal';
+import { CertificateError, type DecisionRefusal } from '@concordat/client/verify';
 import { nativeHash } from '@concordat/crypto';
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { readSnapshot, type Snapshot, type SnapshotTrust } from '@concordat/recovery';

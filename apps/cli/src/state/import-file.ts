@@ -1,4 +1,4 @@
-import { CertificateError, parseExactly } from '@concordat/client';
+import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { findJsonSyntaxError } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { cellText, usageError } from '@concordat/tooling';

@@ -1,13 +1,13 @@
+import { KEY_PROOF_FORMAT } from '@concordat/client/internal';
 import {
   type AcrossEpochs,
   CertificateError,
   type DecisionRefusal,
-  KEY_PROOF_FORMAT,
   parseExactly,
   type ProvenKey,
   verifyEpochChain,
   verifyKeyProof,
-} from '@concordat/client';
+} from '@concordat/client/verify';
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { hasFormat, primitivesOf, renderFields, type ExitCode } from '@concordat/tooling';
 import { describeRefusal, exitCodeFor } from '../verification/verification';

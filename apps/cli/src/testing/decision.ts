@@ -1,9 +1,5 @@
-import {
-  buildDecisionCertificate,
-  epochChainToJson,
-  type DecisionCertificate,
-  type EpochChainJson,
-} from '@concordat/client';
+import type { DecisionCertificate } from '@concordat/client';
+import { buildDecisionCertificate, epochChainToJson, type EpochChainJson } from '@concordat/client/internal';
 import { createSigner, nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import {
   asciiBytes,

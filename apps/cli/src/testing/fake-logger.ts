@@ -1,5 +1,5 @@
 import { LogChain, type LogHead, pruningReceipt, signHead } from '@concordat/audit-log';
-import { LOG_FORMAT } from '@concordat/client';
+import { LOG_FORMAT } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint } from '@concordat/guards';
 import { nodeId, swarmId, toHex } from '@concordat/protocol';

@@ -1,5 +1,5 @@
 import { appendFileSync } from 'node:fs';
-import { epochChainToJson } from '@concordat/client';
+import { epochChainToJson } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { type MemberSpec, type SupervisorSystem } from '@concordat/local-swarm';
 import { FakeChild } from '@concordat/local-swarm/testing';

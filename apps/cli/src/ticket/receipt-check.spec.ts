@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TicketReceipt, ticketReceipt } from '@concordat/client';
+import { ticketReceipt } from '@concordat/client/internal';
+import type { TicketReceipt } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { openSwarmState } from '@concordat/local-swarm';
 import { Committee, type EpochTable, swarmId, toBase64Url } from '@concordat/protocol';

@@ -1,12 +1,12 @@
+import { TICKET_RECEIPT_FORMAT } from '@concordat/client/internal';
 import {
   type AcrossEpochs,
   CertificateError,
   type DecisionRefusal,
   parseExactly,
   type ProvenTicket,
-  TICKET_RECEIPT_FORMAT,
   verifyReceipt,
-} from '@concordat/client';
+} from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
 import { canonicalArguments } from '@concordat/shared-state';
 import { hasFormat, primitivesOf, type ExitCode } from '@concordat/tooling';

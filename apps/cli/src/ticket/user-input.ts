@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { CertificateError, actionDigest, parseExactly, type TicketRequest, type TicketAction } from '@concordat/client';
+import { actionDigest, type TicketRequest, type TicketAction } from '@concordat/client';
 import { checkedArgumentsSize } from '@concordat/client/internal';
+import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { canonicalArguments, COST_RULE, TICKET_BOUNDS } from '@concordat/shared-state';
 import { cellText, makeFile, messageOf, readText, systemCode, usageError } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';

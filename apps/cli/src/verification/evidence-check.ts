@@ -1,15 +1,12 @@
+import { EVIDENCE_FORMAT, evidenceAsBytes, evidenceAsJson, evidenceText } from '@concordat/client/internal';
 import {
   CertificateError,
-  EVIDENCE_FORMAT,
-  evidenceAsBytes,
-  evidenceAsJson,
-  evidenceText,
   parseExactly,
   verifyEvidenceBytes,
   verifyEvidenceText,
   type AcrossEpochs,
   type EvidenceVerdict,
-} from '@concordat/client';
+} from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
 import { CliError, EXIT, hasFormat, primitivesOf } from '@concordat/tooling';
 

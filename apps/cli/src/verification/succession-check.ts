@@ -1,13 +1,6 @@
-import {
-  SUCCESSION_FORMAT,
-  verifySuccessionText,
-  type DecisionRefusal,
-  type EpochChainJson,
-  type EpochPin,
-  type SuccessionProof,
-  verifyEpochChain,
-} from '@concordat/client';
-import { JOINT_SUCCESSION_FORMAT } from '@concordat/client/internal';
+import type { SuccessionProof } from '@concordat/client';
+import { SUCCESSION_FORMAT, type EpochChainJson, JOINT_SUCCESSION_FORMAT } from '@concordat/client/internal';
+import { verifySuccessionText, type DecisionRefusal, type EpochPin, verifyEpochChain } from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
 import {
   CliError,

@@ -7,7 +7,7 @@ import {
   type StableProof,
   type SwarmKeyProof,
   type SwarmPrimitives,
-} from '@concordat/client';
+} from '@concordat/client/verify';
 import { isBlsSignature } from '@concordat/crypto';
 import { type Genesis } from '@concordat/protocol';
 import { primitivesOf } from '@concordat/tooling';

@@ -1,4 +1,4 @@
-import { type AcrossEpochs, type MissingPart } from '@concordat/client';
+import type { AcrossEpochs, MissingPart } from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
 import { cellText, CliError, commandLine, EXIT, fetchChain, type ExitCode, type HttpApi } from '@concordat/tooling';
 

@@ -1,4 +1,5 @@
-import { epochChainToJson, verifyDecision } from '@concordat/client';
+import { epochChainToJson } from '@concordat/client/internal';
+import { verifyDecision } from '@concordat/client/verify';
 import { createClientSigner, createSigner, nativeHash, signatureSuite } from '@concordat/crypto';
 import {
   asciiBytes,

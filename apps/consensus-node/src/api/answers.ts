@@ -1,5 +1,5 @@
 import { type AnswerOf } from '@concordat/api';
-import { buildDecisionCertificate, serializeValue } from '@concordat/client';
+import { buildDecisionCertificate, serializeValue } from '@concordat/client/internal';
 import { type EnvelopeProgress } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { type Digest, type EngineName, type Epochs, signersOf } from '@concordat/protocol';

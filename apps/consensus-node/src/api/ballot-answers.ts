@@ -8,7 +8,7 @@ import {
   secretSums,
   serializeValue,
   serializeVotes,
-} from '@concordat/client';
+} from '@concordat/client/internal';
 import type { BallotView } from '@concordat/modules';
 import { type Digest, type Millis } from '@concordat/protocol';
 import { type FieldProblem, invalidFields } from '@concordat/service';

@@ -1,6 +1,6 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { type BallotQuestion, encodeQuestion, isBallotRefusal, VOTER_TAGS } from '@concordat/ballots';
-import { ballotRecord, openBallotRecord } from '@concordat/client';
+import { ballotRecord, openBallotRecord } from '@concordat/client/internal';
 import { encodeBallotRequest, type BallotsView, type BallotView } from '@concordat/modules';
 import { type Millis, VALUE_BYTES_MAX } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';

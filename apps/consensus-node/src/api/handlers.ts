@@ -1,4 +1,4 @@
-import { epochChainToJson } from '@concordat/client';
+import { epochChainToJson } from '@concordat/client/internal';
 import { type Digest, type Epoch } from '@concordat/protocol';
 import { evidenceHandlers, type HandlersOf } from '@concordat/service';
 import { DemoRunner } from '../demo/demo-runner';

@@ -1,5 +1,5 @@
 import { OPERATIONS } from '@concordat/api';
-import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
+import { JSON_DEPTH_MAX, readJson } from '@concordat/client/internal';
 import { METADATA_BYTES_MAX, VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type HttpOptions } from '@concordat/service';
 import { TICKET_BOUNDS } from '@concordat/shared-state';

@@ -1,7 +1,12 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { encodeGrowth, growthIn } from '@concordat/audit-log';
-import { batchCertificate, type BatchCertificate } from '@concordat/client';
-import { type OperatorEnvelope, OperatorEnvelopes, UNWATCHED_OPERATIONS } from '@concordat/client/internal';
+import {
+  batchCertificate,
+  type OperatorEnvelope,
+  OperatorEnvelopes,
+  UNWATCHED_OPERATIONS,
+} from '@concordat/client/internal';
+import type { BatchCertificate } from '@concordat/client/verify';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import type { WitnessedHead } from '@concordat/modules';
 import { type Batch, type Sequence } from '@concordat/protocol';

@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { encodeGrowth, LogChain, type LogGrowth, signHead } from '@concordat/audit-log';
-import { verifyBatch } from '@concordat/client';
+import { verifyBatch } from '@concordat/client/verify';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { appoint } from '@concordat/guards';
 import { OUTCOMES, sequence, toHex, utf8Text } from '@concordat/protocol';

@@ -1,5 +1,6 @@
 import { type AnswerOf, ApiError, type InputOf, SIGNATURE_HEADER } from '@concordat/api';
-import { certifiedState, type CertifiedState } from '@concordat/client';
+import type { CertifiedState } from '@concordat/client';
+import { certifiedState } from '@concordat/client/internal';
 import { highestNonceIn, type RequestedChange } from '@concordat/consensus';
 import {
   type Approval,

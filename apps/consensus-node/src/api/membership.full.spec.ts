@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { EPOCH_CHAIN_FORMAT, epochChainToJson } from '@concordat/client';
+import { EPOCH_CHAIN_FORMAT, epochChainToJson } from '@concordat/client/internal';
 import { nativeHash, signatureSuite, type KeyPair } from '@concordat/crypto';
 import {
   canonicalJson,

@@ -2,7 +2,7 @@ import type { KeyProgress } from '@concordat/modules';
 import 'reflect-metadata';
 import { type OpenApiDocument, openApiDocument, operationsOf } from '@concordat/api';
 import { encodeGrowth, LogChain, signHead } from '@concordat/audit-log';
-import { SIGNATURE_HEADER } from '@concordat/client';
+import { SIGNATURE_HEADER } from '@concordat/client/internal';
 import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, NoteWriter } from '@concordat/guards';
 import {

@@ -1,5 +1,6 @@
 import { type ApiEndpoint, OPERATIONS } from '@concordat/api';
-import { askMembers, parseResponse } from '@concordat/client';
+import { askMembers } from '@concordat/client';
+import { parseResponse } from '@concordat/client/internal';
 import { type Bus } from '@concordat/nats';
 import { type PageAsk, parsed } from '@concordat/service';
 import { createJob } from '../load/member-load';

@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { verifyDecision } from '@concordat/client';
+import { verifyDecision } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type Category, InvariantError, PROTOCOL_VERSION, reject } from '@concordat/protocol';
 import { HostStoppedError } from '@concordat/replica-host';

@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { certifiedState } from '@concordat/client';
+import { certifiedState } from '@concordat/client/internal';
 import { dropOldest } from '@concordat/protocol';
 import { encodeDecision } from '@concordat/records';
 import { type SnapshotBase } from '../member/initial-state';

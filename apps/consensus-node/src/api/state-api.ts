@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { keyProof } from '@concordat/client';
+import { keyProof } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { hasLockRequest, invariant } from '@concordat/protocol';
 import { type Call, invalidFields } from '@concordat/service';

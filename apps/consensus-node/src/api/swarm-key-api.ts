@@ -9,7 +9,7 @@ import {
   swarmKeyToJson,
   type SwarmSharesJson,
   swarmSharesToJson,
-} from '@concordat/client';
+} from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { type Sequence, toBase64Url } from '@concordat/protocol';
 import { type MemberPort } from '../member/member-port';

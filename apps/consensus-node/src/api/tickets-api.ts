@@ -1,5 +1,5 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
-import { ticketReceipt } from '@concordat/client';
+import { ticketReceipt } from '@concordat/client/internal';
 import { invalidFields } from '@concordat/service';
 import { canonicalArguments, type Ticket } from '@concordat/shared-state';
 import { resultCost, SIGNATURES_COST } from '../load/costs';

@@ -7,7 +7,7 @@ import {
   isBallotRefusal,
   parseQuestion,
 } from '@concordat/ballots';
-import { openVotes, type SerializedVote, serializeVotes } from '@concordat/client';
+import { openVotes, type SerializedVote, serializeVotes } from '@concordat/client/internal';
 import type { BallotView } from '@concordat/modules';
 import { type Millis } from '@concordat/protocol';
 import { proposerOf, type SettledRequest } from '@concordat/gateway';

@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { ANSWER_HEADER, type AnswerOf, ApiError, CERTIFICATE_HEADER, endpointsOf } from '@concordat/api';
-import { EPOCH_CHAIN_FORMAT, SIGNATURE_HEADER } from '@concordat/client';
+import { EPOCH_CHAIN_FORMAT, SIGNATURE_HEADER } from '@concordat/client/internal';
 import { controllersModule } from '@concordat/service/testing';
 import { NestFactory } from '@nestjs/core';
 import { type CustomTransportStrategy, type MessageHandler, Server } from '@nestjs/microservices';

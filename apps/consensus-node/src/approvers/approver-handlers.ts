@@ -1,4 +1,4 @@
-import { epochChainToJson } from '@concordat/client';
+import { epochChainToJson } from '@concordat/client/internal';
 import { type Epoch, genesisToJson, invariant } from '@concordat/protocol';
 import { type ApproverPage, type Call } from '@concordat/service';
 import { type MemberAccess } from '../access/member-access';

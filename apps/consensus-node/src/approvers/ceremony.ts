@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { ApiError } from '@concordat/api';
-import { readJson } from '@concordat/client';
+import { readJson } from '@concordat/client/internal';
 import { type Digest, digestBytes } from '@concordat/protocol';
 
 // The parts of WebAuthn that enrolment and sign-in share (Spec §13.7).

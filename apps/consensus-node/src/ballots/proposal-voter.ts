@@ -1,5 +1,5 @@
 import { APPROVAL_CHOICES, encodeOpenVote } from '@concordat/ballots';
-import { readJson } from '@concordat/client';
+import { readJson } from '@concordat/client/internal';
 import { signatureSuite } from '@concordat/crypto';
 import { encodeBallotRequest, type BallotsView, type BallotView } from '@concordat/modules';
 import { ballotCastBytes, equalBytes, type Millis } from '@concordat/protocol';

@@ -1,5 +1,5 @@
 import { type AnswerOf } from '@concordat/api';
-import { serializeValue } from '@concordat/client';
+import { serializeValue } from '@concordat/client/internal';
 import { type Category, MEMBER_CATEGORIES, OUTCOMES, proposalId, writeJson } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
 import { statusOf } from '@concordat/gateway';

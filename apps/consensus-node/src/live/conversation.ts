@@ -1,5 +1,5 @@
 import { ApiError, errorReply, integer, OPERATIONS } from '@concordat/api';
-import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
+import { JSON_DEPTH_MAX, readJson } from '@concordat/client/internal';
 import { type Caller, type CallSource, checkPermission, parsed, withTexts } from '@concordat/service';
 import { z } from 'zod';
 import { type NodeApi } from '../api/node-api';

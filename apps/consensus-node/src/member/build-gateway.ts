@@ -1,4 +1,4 @@
-import { readJson } from '@concordat/client';
+import { readJson } from '@concordat/client/internal';
 import { type ReplicaHost } from '@concordat/replica-host';
 import { OBSERVER, wireLimits } from '@concordat/protocol';
 import { Gateway, type GatewayPorts, packLimits, type ProposalLookup, type Proposals } from '@concordat/gateway';

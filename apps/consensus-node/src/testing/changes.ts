@@ -1,4 +1,5 @@
-import { changeRequest, SIGNATURE_HEADER } from '@concordat/client';
+import { changeRequest } from '@concordat/client';
+import { SIGNATURE_HEADER } from '@concordat/client/internal';
 import { signatureSuite, type KeyPair } from '@concordat/crypto';
 import {
   approve,

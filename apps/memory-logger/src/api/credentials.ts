@@ -1,4 +1,4 @@
-import { type EpochChainJson, epochChainToJson } from '@concordat/client';
+import { type EpochChainJson, epochChainToJson } from '@concordat/client/internal';
 import { listedAppointment, type SignedAppointment, appoint } from '@concordat/guards';
 import { type Epochs, type EpochTable, operatorThresholdOf, toBase64Url } from '@concordat/protocol';
 import { type GuardIdentity } from '@concordat/service';

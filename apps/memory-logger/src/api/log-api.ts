@@ -1,6 +1,6 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { type KeptEntry, type LogEntry, type LogHead, signHead, type TicketQuery } from '@concordat/audit-log';
-import { ENTRY_PROOF_FORMAT, epochChainToJson, LOG_FORMAT } from '@concordat/client';
+import { ENTRY_PROOF_FORMAT, epochChainToJson, LOG_FORMAT } from '@concordat/client/internal';
 import { type Signed, signValue } from '@concordat/guards';
 import { DAY_MS, toHex, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type HandlersOf, healthHandler, type GuardStanding } from '@concordat/service';

@@ -1,6 +1,5 @@
 import { type LogEvent } from '@concordat/audit-log';
-import { batchCertificate } from '@concordat/client';
-import { OperatorEnvelopes } from '@concordat/client/internal';
+import { batchCertificate, OperatorEnvelopes } from '@concordat/client/internal';
 import { createSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import {
   type Batch,

@@ -1,12 +1,11 @@
+import type { Ask } from '@concordat/client';
+import { type EpochFollower, OperatorEnvelopes } from '@concordat/client/internal';
 import {
-  type Ask,
   type BatchCertificate,
   type DecidedBatch,
-  type EpochFollower,
   verifyBatch,
   type VerifierPrimitives,
-} from '@concordat/client';
-import { OperatorEnvelopes } from '@concordat/client/internal';
+} from '@concordat/client/verify';
 import { type LogEvent, ticketEvent } from '@concordat/audit-log';
 import { errorMessage, type Digest, type Sequence } from '@concordat/protocol';
 import { recordedRequest } from '@concordat/shared-state';

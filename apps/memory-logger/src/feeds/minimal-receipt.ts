@@ -1,4 +1,4 @@
-import { type TicketReceipt } from '@concordat/client';
+import type { TicketReceipt } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { type Digest, type Epoch, type Epochs } from '@concordat/protocol';
 import { attestedBytes, attesterOf } from '@concordat/shared-state';

@@ -1,5 +1,6 @@
 import { type TicketNote } from '@concordat/audit-log';
-import { type EpochFollower, StateError, type SwarmClient, ticketReceipt } from '@concordat/client';
+import { StateError, type SwarmClient } from '@concordat/client';
+import { type EpochFollower, ticketReceipt } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import {
   clientId,

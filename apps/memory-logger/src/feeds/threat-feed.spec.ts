@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LogEvent } from '@concordat/audit-log';
-import { verifyEpochChain } from '@concordat/client';
+import { verifyEpochChain } from '@concordat/client/verify';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { evidenceId } from '@concordat/evidence';
 import { appoint, NoteWriter, type KeySigner, SenderRateLimit, type Threat } from '@concordat/guards';

@@ -1,5 +1,5 @@
 import { classOf, type LogEvent, Repetitions } from '@concordat/audit-log';
-import { type EpochFollower } from '@concordat/client';
+import type { EpochFollower } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import {
   accusedStatement,

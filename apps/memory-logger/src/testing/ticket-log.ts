@@ -2,13 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ticketEvent, type TicketNote, type TicketQuery } from '@concordat/audit-log';
-import { ticketReceipt, type TicketReceipt } from '@concordat/client';
 import {
+  ticketReceipt,
   type ListedTicket,
   TICKET_LIST_FORMAT,
   TicketListCheck,
   type TicketListProof,
 } from '@concordat/client/internal';
+import type { TicketReceipt } from '@concordat/client/verify';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { appoint, type KeySigner } from '@concordat/guards';
 import {

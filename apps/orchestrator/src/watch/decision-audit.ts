@@ -1,4 +1,5 @@
-import { type Ask, verifyDecision, type VerifierPrimitives } from '@concordat/client';
+import type { Ask } from '@concordat/client';
+import { verifyDecision, type VerifierPrimitives } from '@concordat/client/verify';
 import { type Epochs, type Genesis } from '@concordat/protocol';
 import { z } from 'zod';
 

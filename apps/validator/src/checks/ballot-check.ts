@@ -1,13 +1,11 @@
 import { decodeOpenVote, isBallotRefusal, validateVotes } from '@concordat/ballots';
+import { BALLOT_FORMAT, BALLOT_PAPER_FORMAT, type EpochFollower } from '@concordat/client/internal';
 import {
-  BALLOT_FORMAT,
-  BALLOT_PAPER_FORMAT,
   type DecisionRefusal,
-  type EpochFollower,
   type VerifierPrimitives,
   verifyBallot,
   verifyBallotPaper,
-} from '@concordat/client';
+} from '@concordat/client/verify';
 import { type Epoch, type Genesis } from '@concordat/protocol';
 import { type LongWork } from '@concordat/service';
 import { invalid, UNKNOWN_EPOCH_CONFIDENCE, valid, type Verdict } from './verdict';

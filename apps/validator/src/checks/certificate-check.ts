@@ -3,17 +3,19 @@ import {
   CHECKPOINT_FORMAT,
   COMPACT_DECISION_FORMAT,
   DECISION_FORMAT,
-  type DecisionRefusal,
   EPOCH_CHAIN_FORMAT,
   type EpochFollower,
   SWARM_KEY_FORMAT,
+} from '@concordat/client/internal';
+import {
+  type DecisionRefusal,
   type SwarmPrimitives,
   verifyCheckpointProof,
   verifyCompactDecision,
   verifyDecision,
   verifyEpochChain,
   verifySwarmKey,
-} from '@concordat/client';
+} from '@concordat/client/verify';
 import { type Epoch, type Genesis, toBase64Url } from '@concordat/protocol';
 import { type SwarmKeyRegistry } from './swarm-key-registry';
 import { invalid, UNKNOWN_EPOCH_CONFIDENCE, valid, type Verdict } from './verdict';

@@ -1,10 +1,5 @@
-import {
-  CertificateError,
-  type EpochFollower,
-  EVIDENCE_FORMAT,
-  evidenceAsBytes,
-  type VerifierPrimitives,
-} from '@concordat/client';
+import { type EpochFollower, EVIDENCE_FORMAT, evidenceAsBytes } from '@concordat/client/internal';
+import { CertificateError, type VerifierPrimitives } from '@concordat/client/verify';
 import { accusedStatement, type Evidence, evidenceId, evaluateProof, type EvidenceBasis } from '@concordat/evidence';
 import { type Epoch, type Genesis } from '@concordat/protocol';
 import { invalid, valid, type Verdict } from './verdict';

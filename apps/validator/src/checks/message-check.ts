@@ -1,4 +1,4 @@
-import { type EpochFollower } from '@concordat/client';
+import type { EpochFollower } from '@concordat/client/internal';
 import { type MessageVerifiers } from '@concordat/crypto';
 import { type Irregularity } from '@concordat/evidence';
 import {

@@ -1,4 +1,4 @@
-import { type SwarmKeyProof } from '@concordat/client';
+import type { SwarmKeyProof } from '@concordat/client/verify';
 import { dropOldest } from '@concordat/protocol';
 
 /** A swarm key with the certificate that proves it. */

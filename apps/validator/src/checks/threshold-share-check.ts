@@ -1,12 +1,12 @@
 import { ApiError } from '@concordat/api';
+import type { EpochFollower } from '@concordat/client/internal';
 import {
-  type EpochFollower,
   type SharesProof,
   type SwarmPart,
   type SwarmPrimitives,
   verifySwarmPart,
   verifySwarmShares,
-} from '@concordat/client';
+} from '@concordat/client/verify';
 import { type Epoch, type Genesis, dropOldest } from '@concordat/protocol';
 import { type SwarmKeyRegistry } from './swarm-key-registry';
 import { invalid, UNKNOWN_EPOCH_CONFIDENCE, valid, type Verdict } from './verdict';

@@ -1,4 +1,4 @@
-import { type EpochFollower } from '@concordat/client';
+import type { EpochFollower } from '@concordat/client/internal';
 import { nativeHash, type MessageVerifiers } from '@concordat/crypto';
 import { type Finding, type Irregularity, signedStatement, type SignedStatement, Witness } from '@concordat/evidence';
 import { type Bus } from '@concordat/nats';

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
-import { parseExactly } from '@concordat/client';
 import { must } from '@concordat/client/internal';
+import { parseExactly } from '@concordat/client/verify';
 import { DraftFile } from '@concordat/files';
 import { asciiBytes, Writer } from '@concordat/protocol';
 import {

@@ -1,11 +1,6 @@
+import type { CertifiedState } from '@concordat/client';
 import {
-  type AcrossEpochs,
-  CertificateError,
-  type CertifiedState,
   type EpochChainJson,
-  type VerifierPrimitives,
-} from '@concordat/client';
-import {
   certificateVerifier,
   Fields,
   genesisIn,
@@ -13,6 +8,7 @@ import {
   provenCheckpoint,
   provenEpochs,
 } from '@concordat/client/internal';
+import { type AcrossEpochs, CertificateError, type VerifierPrimitives } from '@concordat/client/verify';
 import { ExecutionFailure, type Ledger, sharedRootOf, stateTreeOf } from '@concordat/consensus';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { sharedStateModule } from '@concordat/modules';

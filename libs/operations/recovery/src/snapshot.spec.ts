@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CertificateError } from '@concordat/client';
 import { verdictOf } from '@concordat/client/internal';
+import { CertificateError } from '@concordat/client/verify';
 import { nativeHash } from '@concordat/crypto';
 import { genesisFromJson, genesisToJson, swarmId, ZERO_DIGEST } from '@concordat/protocol';
 import { temporaryFolder } from '@concordat/tooling/testing';

@@ -2,34 +2,5 @@
  * The entry point of the offline verifiers, which needs no Node.js API. `npm run build` bundles it into
  * dist/verifier/concordat-verifier.mjs.
  */
-export { portablePrimitives, type PortablePrimitives } from '@concordat/crypto/portable';
-export { epochTableFromJson, genesisFromJson, type EpochTable, type Genesis } from '@concordat/protocol';
-export { fetchEpochChain, verifyEpochChain, type AcrossEpochs, type EpochChainVerdict } from './epochs/epoch-chain';
-export { type EpochPin } from './epochs/epoch-pin';
-export { parseExactly } from './json/exact-json';
-export { verifyKeyProof, type KeyProof, type KnownSwarm, type ProvenKey } from './state/key-proof';
-export {
-  verifyGrant,
-  verifyReceipt,
-  type IntendedAction,
-  type ProvenTicket,
-  type TicketReceipt,
-} from './tickets/ticket-receipt';
-export { type DecisionRefusal } from './verdict';
-export { verifyBallot, verifyBallotText, type BallotProof } from './ballots/verify-ballot';
-export {
-  verifyDecision,
-  verifyDecisionText,
-  type DecisionProof,
-  type DecisionVerdict,
-} from './decisions/verify-decision';
-export {
-  verifyCheckpointProof,
-  verifyCompactDecision,
-  verifySwarmKey,
-  verifySwarmSignedText,
-  type CompactProof,
-  type StableProof,
-  type SwarmKeyProof,
-} from './decisions/verify-compact';
+export * from './portable-verifiers';
 export * from './deprecated/verifier';

@@ -1,5 +1,6 @@
 /* The exports that the client has both in Node.js (index.ts) and in browsers (browser-client.ts). */
-export { JsonText } from '@concordat/protocol';
+
+// Errors
 export { RefusedRequest } from './ask-members';
 export {
   NotDecidedError,
@@ -9,11 +10,16 @@ export {
   UnprovenError,
   UnreachableError,
 } from './swarm/errors';
+export { StateError, type StateErrorCode } from './state/state-error';
+
+// Decisions and ballots
+export { JsonText } from '@concordat/protocol';
 export { type BallotOptions, type SwarmBallots } from './swarm/ballots';
 export { type LiveFrame } from './swarm/live-frames';
 export { SwarmClient, type Decision, type ProposeOptions, type WatchedBatch } from './swarm/swarm-client';
+
+// Keys and locks
 export type { Change, Claim, Comparison, Entry, Limits, LockState, Step, StepResult } from '@concordat/shared-state';
-export { StateError, type StateErrorCode } from './state/state-error';
 export { type SwarmState } from './state/swarm-state';
 export type {
   CallOptions,
@@ -29,6 +35,8 @@ export type {
   TransactionAnswer,
   WatchOptions,
 } from './state/types';
+
+// Tickets
 export type {
   Approver,
   CostTerms,
@@ -61,6 +69,8 @@ export type {
   TicketWatchOptions,
 } from './tickets/types';
 export { type TicketId, ticketLink } from './tickets/ticket-id';
+
+// Administration
 export type {
   AppliedChange,
   ChangeApproval,
@@ -76,8 +86,9 @@ export type { ApprovalOptions, ChangeList, SwarmChanges, WatchedChange } from '.
 export type { AccessRules, AdmittedClient, ClientRole, Freed, Quota, QuotaReport } from '@concordat/shared-state';
 export { admissionBytes, POOL } from '@concordat/shared-state';
 export type { NewClientKey, SwarmClients } from './clients/swarm-clients';
+
+// Applications
 export type { AppClients, AppDetails, AppSummary } from '@concordat/shared-state';
 export { MemoryAppStore } from './apps/memory-app-store';
 export type { SwarmApps } from './apps/swarm-apps';
 export type { AppChange, AppModule, AppStore, CallContext, DeployOptions, QueryContext, SwarmApp } from './apps/types';
-export * from './deprecated/client';

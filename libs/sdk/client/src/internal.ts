@@ -1,5 +1,5 @@
-// Helpers that the CLI and the guards share with the client. `@concordat/client` does not export them, so they are not
-// public API.
+// Helpers that the CLI and the guards share with the client. They are not public API.
+export * from './released-internals';
 export { type AccessProver, accessProver } from './swarm/links/access-prover';
 export { AccessRefusals, isAccessRefusal } from './swarm/links/access-refusals';
 export { readAnswer } from './ask-members';

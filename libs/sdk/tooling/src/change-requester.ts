@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CHANGE_CALLS, changeRequest } from '@concordat/client';
+import { changeRequest } from '@concordat/client';
+import { CHANGE_CALLS } from '@concordat/client/internal';
 import { highestNonceIn } from '@concordat/consensus';
 import { blsKeyOf, nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import {

@@ -1,16 +1,14 @@
+import { EPOCH_AGE_MAX, type EpochChainJson, fileEpochStore, KnownEpochs } from '@concordat/client/internal';
 import {
   CertificateError,
-  EPOCH_AGE_MAX,
   fetchEpochChain,
   verifyDecision,
   verifyDecisionText,
   verifyEpochChain,
   type AcrossEpochs,
   type DecisionVerdict,
-  type EpochChainJson,
   type VerifierPrimitives,
-} from '@concordat/client';
-import { fileEpochStore, KnownEpochs } from '@concordat/client/internal';
+} from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { type Epochs, type Genesis } from '@concordat/protocol';
 import { CliError, EXIT } from './errors';

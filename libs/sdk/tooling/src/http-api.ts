@@ -9,8 +9,16 @@ import {
   type RequestOf,
   routeOf,
 } from '@concordat/api';
-import { NotSentError, parseResponse, RefusedRequest } from '@concordat/client';
-import { errorIn, httpExchange, isInDoubt, isSuccess, isWrite, quickFetch } from '@concordat/client/internal';
+import { NotSentError, RefusedRequest } from '@concordat/client';
+import {
+  parseResponse,
+  errorIn,
+  httpExchange,
+  isInDoubt,
+  isSuccess,
+  isWrite,
+  quickFetch,
+} from '@concordat/client/internal';
 import { systemCode } from '@concordat/files';
 import type { z } from 'zod';
 import { commandLine } from './command-line';

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { CertificateError, parseExactly } from '@concordat/client';
+import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { fileJson, fileText } from '@concordat/crypto';
 import { systemCode } from '@concordat/files';
 import { CliError, messageOf, usageError } from './errors';

@@ -16,7 +16,7 @@ import {
   type Genesis,
   type Statement,
 } from '@concordat/protocol';
-import { epochChainToJson } from '@concordat/client';
+import { epochChainToJson } from '@concordat/client/internal';
 import { EXIT, HttpApi, readGenesisFile, readMemberKey } from '@concordat/tooling';
 import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
 import { run, type Captured } from '../../testing/captured';

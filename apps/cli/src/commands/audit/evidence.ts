@@ -1,5 +1,5 @@
 import { type AnswerOf } from '@concordat/api';
-import { type AcrossEpochs, type EvidenceVerdict } from '@concordat/client';
+import type { AcrossEpochs, EvidenceVerdict } from '@concordat/client/verify';
 import { fileText } from '@concordat/crypto';
 import { fromBase64Url, type Genesis } from '@concordat/protocol';
 import {

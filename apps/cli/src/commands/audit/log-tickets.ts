@@ -1,6 +1,6 @@
 import { isSelected, type TicketQuery } from '@concordat/audit-log';
-import { CertificateError } from '@concordat/client';
-import { type ListedTicket } from '@concordat/client/internal';
+import type { ListedTicket } from '@concordat/client/internal';
+import { CertificateError } from '@concordat/client/verify';
 import { ShapeError } from '@concordat/guards';
 import { DAY_MS } from '@concordat/protocol';
 import { cellText, CliError, EXIT, type ExitCode, usageError } from '@concordat/tooling';

@@ -2,7 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import timers from 'node:timers/promises';
-import { type LogFile, logText, readLogText } from '@concordat/client';
+import { logText } from '@concordat/client/internal';
+import { type LogFile, readLogText } from '@concordat/client/verify';
 import { nativeHash } from '@concordat/crypto';
 import { AuditLogFiles, isImported, readLogKey } from '@concordat/storage';
 import { genesisText } from '@concordat/tooling';

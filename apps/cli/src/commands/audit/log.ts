@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { parseLogName, ticketNoteIn } from '@concordat/audit-log';
-import { verifyEntry } from '@concordat/client';
+import { verifyEntry } from '@concordat/client/verify';
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
 import { CliError, EXIT, primitivesOf, renderFields, renderTable, shortened, type ExitCode } from '@concordat/tooling';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkpointProof, compactDecision, swarmKeyToJson } from '@concordat/client';
+import { checkpointProof, compactDecision, swarmKeyToJson } from '@concordat/client/internal';
 import { createBlsSigner, generateBlsKey, nativeHash, signatureSuite } from '@concordat/crypto';
 import { openSwarmState } from '@concordat/local-swarm';
 import {

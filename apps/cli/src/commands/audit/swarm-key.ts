@@ -1,4 +1,4 @@
-import { type SwarmKeyProof } from '@concordat/client';
+import type { SwarmKeyProof } from '@concordat/client/verify';
 import { toBase64Url } from '@concordat/protocol';
 import { CliError, EXIT, fetchChain, readGenesisFile, renderFields, writeOut } from '@concordat/tooling';
 import { type Command } from 'commander';

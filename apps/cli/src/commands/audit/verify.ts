@@ -1,4 +1,4 @@
-import { type CompactProof, type DecisionProof, type DecisionVerdict, type StableProof } from '@concordat/client';
+import type { CompactProof, DecisionProof, DecisionVerdict, StableProof } from '@concordat/client/verify';
 import { JsonText } from '@concordat/protocol';
 import { isSnapshotFile } from '@concordat/recovery';
 import {

@@ -1,6 +1,6 @@
 import { type AnswerOf } from '@concordat/api';
 import { PARTS_PER_VOTE } from '@concordat/ballots';
-import { type BallotProof, type DecisionRefusal } from '@concordat/client';
+import type { BallotProof, DecisionRefusal } from '@concordat/client/verify';
 import { cellText, oneLine, renderFields, renderTable, shortened } from '@concordat/tooling';
 import { type Target } from '../../discovery/target';
 import { describeRefusal } from '../../verification/verification';

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { isBallotRefusal, validateVotes } from '@concordat/ballots';
 import {
   BALLOT_PAPER_FORMAT,
-  verifyBallotPaper,
   type BallotPaper,
   type BallotRecord,
   type OpenBallotRecord,
-} from '@concordat/client';
+} from '@concordat/client/internal';
+import { verifyBallotPaper } from '@concordat/client/verify';
 import { signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { ballotCastBytes, fromBase64Url, genesisFromJson, toBase64Url } from '@concordat/protocol';
 import { EXIT } from '@concordat/tooling';

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EPOCH_CHAIN_FORMAT } from '@concordat/client';
+import { EPOCH_CHAIN_FORMAT } from '@concordat/client/internal';
 import { Membership } from '@concordat/consensus';
 import { blsKeyOf, nativeHash, signatureSuite } from '@concordat/crypto';
 import {

@@ -1,12 +1,7 @@
 import { existsSync } from 'node:fs';
+import { type CertifiedState, signSuccession, type Succession } from '@concordat/client';
 import {
-  CertificateError,
-  type CertifiedState,
   type EpochChainJson,
-  signSuccession,
-  type Succession,
-} from '@concordat/client';
-import {
   addSuccessionSignature,
   draftSuccession,
   examineSuccession,
@@ -15,6 +10,7 @@ import {
   must,
   type SuccessionStatus,
 } from '@concordat/client/internal';
+import { CertificateError } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type KeySigner } from '@concordat/guards';
 import { type Genesis, type Sequence, swarmId, protocolOf } from '@concordat/protocol';

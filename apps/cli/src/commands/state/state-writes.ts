@@ -1,4 +1,4 @@
-import { CertificateError, parseExactly } from '@concordat/client';
+import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { type StepResult, type Txn } from '@concordat/shared-state';
 import { cellText, EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';

@@ -1,5 +1,5 @@
 import { LogChain, type LogHead, signHead } from '@concordat/audit-log';
-import { EPOCH_CHAIN_FORMAT } from '@concordat/client';
+import { EPOCH_CHAIN_FORMAT } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, signValue } from '@concordat/guards';
 import { nodeId, swarmId, toHex } from '@concordat/protocol';

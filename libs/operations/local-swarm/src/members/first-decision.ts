@@ -1,6 +1,6 @@
 import { TIMEOUT_MS } from '@concordat/api';
-import { type DecisionProof } from '@concordat/client';
 import { oldestEpochOf } from '@concordat/client/internal';
+import type { DecisionProof } from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
 import {
   checkDecision,

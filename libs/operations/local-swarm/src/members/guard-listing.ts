@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { EpochFollower } from '@concordat/client';
+import { EpochFollower } from '@concordat/client/internal';
 import { GUARD_ROLES, type GuardRole } from '@concordat/guards';
 import { equalBytes, hasOperatorThreshold, toBase64Url, type EpochTable, type TableGuard } from '@concordat/protocol';
 import { messageOf, primitivesOf } from '@concordat/tooling';

@@ -1,4 +1,4 @@
-import { certifiedState, epochChainToJson } from '@concordat/client';
+import { certifiedState, epochChainToJson } from '@concordat/client/internal';
 import { type Ledger } from '@concordat/consensus';
 import { createClientSigner, createSigner, nativeHash as hash, signatureSuite } from '@concordat/crypto';
 import { type Version } from '@concordat/page-tree';

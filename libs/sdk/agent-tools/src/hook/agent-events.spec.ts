@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { localFetch, type SwarmClient, type Ticket } from '@concordat/client';
+import type { SwarmClient, Ticket } from '@concordat/client';
+import { localFetch } from '@concordat/client/internal';
 import { LoneMember } from '@concordat/tooling/testing';
 import { type Endpoint, openEndpoint } from './endpoint';
 import { Gate } from './gate';

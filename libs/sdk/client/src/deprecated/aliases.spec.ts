@@ -1,5 +1,5 @@
 import * as browser from '../browser-client';
-import * as node from '../index';
+import * as node from '../package-entry';
 
 const RENAMED = [
   ['verifyLeave', 'verifyGrant'],

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { SwarmClient, ticketReceipt, UnreachableError } from '@concordat/client';
+import { SwarmClient, UnreachableError } from '@concordat/client';
+import { ticketReceipt } from '@concordat/client/internal';
 import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import {
   Committee,

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import ts from 'typescript';
 
 const ROOT = join(__dirname, '../../../../..');
-const ENTRY_POINTS = ['index.ts', 'browser-client.ts', 'browser.ts'].map((file) =>
+const ENTRY_POINTS = ['package-entry.ts', 'browser-client.ts', 'browser.ts'].map((file) =>
   join(ROOT, 'libs/sdk/client/src', file),
 );
 

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { keyProof, verifyKeyProof } from '@concordat/client';
+import { keyProof } from '@concordat/client/internal';
+import { verifyKeyProof } from '@concordat/client/verify';
 import { Ledger, resultsOf } from '@concordat/consensus';
 import { createEd25519Suite, createExecutionVerifier, nativeHash as hash, verifierPrimitives } from '@concordat/crypto';
 import { sharedStateModule, STANDARD_MODULES } from '@concordat/modules';

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TicketReceipt, ticketReceipt, verifyGrant, verifyReceipt } from '@concordat/client';
+import { ticketReceipt } from '@concordat/client/internal';
+import { type TicketReceipt, verifyGrant, verifyReceipt } from '@concordat/client/verify';
 import { Ledger, resultsOf } from '@concordat/consensus';
 import { createEd25519Suite, createExecutionVerifier, nativeHash as hash, verifierPrimitives } from '@concordat/crypto';
 import { sharedStateModule, STANDARD_MODULES } from '@concordat/modules';

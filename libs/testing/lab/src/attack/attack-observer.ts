@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ApiEndpoint } from '@concordat/api';
-import { verifyEvidenceBytes } from '@concordat/client';
+import { verifyEvidenceBytes } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { evidenceId } from '@concordat/evidence';
 import { isNoteRefusal, NoteReader, type NoteContent, type NoteKind, type ThreatKind } from '@concordat/guards';

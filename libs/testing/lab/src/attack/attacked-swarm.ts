@@ -1,4 +1,5 @@
-import { askMembers, EpochFollower } from '@concordat/client';
+import { askMembers } from '@concordat/client';
+import { EpochFollower } from '@concordat/client/internal';
 import { MessageVerifiers, nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type Bus } from '@concordat/nats';
 import {

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { verifyReceipt } from '@concordat/client';
+import { verifyReceipt } from '@concordat/client/verify';
 import { CliError, EXIT, HttpApi, keyFileOf, primitivesOf, readMemberKey } from '@concordat/tooling';
 import { LyingMember } from './lying-member';
 import { FILES, type Participants } from './participants';
