@@ -53,7 +53,8 @@ describe('the installed @concordat/client', () => {
 
   it('runs the example agent of docs/agents.md unchanged', async () => {
     const [, agent = ''] = /^```js\n([^]*?)\n```/m.exec(readFileSync(join(ROOT, 'docs/agents.md'), 'utf8')) ?? [];
-    expect(agent.split('\n')).toHaveLength(15);
+    expect(agent.split('\n')).toHaveLength(14);
+    folder.env['CONCORDAT_CONTEXT'] = up!.folder;
     expect(await runIn(folder, 'agent.mjs', agent)).toMatch(/replicas: 7 \} decided by \[ 'node-\d'[^]*replicas: 7/);
     const verified = await command.run('concordat', 'verify', folder.file('decision.json'), '--json');
     expect(JSON.parse(verified)).toMatchObject({ holds: true });

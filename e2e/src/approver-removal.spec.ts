@@ -53,7 +53,7 @@ beforeAll(async () => {
   useBuiltCommand(shell);
   parties = await Party.found(shell, '--operator-threshold 3');
   alpha = parties[0]!;
-  await alpha.run(fromGuide('party grant'));
+  await alpha.run(fromGuide('client grant'));
   writeFileSync(alpha.file('agent.py'), AGENT);
   phone = await (await invite('alice')).enrol();
   namesake = await (await invite('alice-2')).enrol();
@@ -126,7 +126,7 @@ describe('a party', () => {
     );
     await until('the agent waits', () => existsSync(alpha.file('waits')));
     const unmet = 'pay can no longer be satisfied for costs above 50.00 EUR';
-    await expectEnd(fromGuide('party remove-person'), 0, 'Revoked alpha/alice, alpha/alice-3.', unmet, `, ${ticket}.`);
+    await expectEnd(fromGuide('client remove-person'), 0, 'Revoked alpha/alice, alpha/alice-3.', unmet, `, ${ticket}.`);
     for (const device of [laptop, tablet]) await expect(device.signIn()).rejects.toThrow('ACCESS_ENDED');
     await expect(unused.enrol()).rejects.toThrow('INVITATION_WITHDRAWN');
     await expect(laptop.enrol()).rejects.toThrow('INVITATION_USED');
@@ -137,7 +137,7 @@ describe('a party', () => {
     await until('the problem is reported', async () =>
       (await parties[1]!.run('concordat status')).includes('no longer be satisfied'),
     );
-    await expectEnd(fromGuide('party remove-person'), 0, 'no key left');
+    await expectEnd(fromGuide('client remove-person'), 0, 'no key left');
   });
 
   it('lets an agent continue after the operators add another approver', async () => {

@@ -19,7 +19,8 @@ const APPLICATIONS = 'docs/applications.md';
 const PROGRAMS = ['docs/state.md', 'docs/tickets.md'].flatMap((page) =>
   [...new Set(blocksOf(page).map(({ language }) => language))].map((language) => [page, language] as const),
 );
-PROGRAMS.push(['docs/agents.md', 'javascript'], ['docs/agents.md', 'python']);
+PROGRAMS.push(['docs/agents.md', 'javascript'], ['docs/agents.md', 'python'], ['docs/approvers.md', 'sh']);
+PROGRAMS.push(['libs/sdk/client/README.md', 'javascript'], ['clients/python/README.md', 'python']);
 for (const language of ['sh', 'ts', 'python']) PROGRAMS.push([APPLICATIONS, language]);
 const CLIENT = pathToFileURL(join(ROOT, 'dist/client/index.mjs')).href;
 
@@ -73,7 +74,6 @@ describe.each([
       ...process.env,
       HOME: folder,
       PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter),
-      CONCORDAT_URL: url,
       PYTHONPATH: join(ROOT, 'clients/python'),
       PYTHONDONTWRITEBYTECODE: '1',
     };

@@ -173,7 +173,7 @@ __all__ = [
     "verify_key",
     "verify_receipt",
     "with_ticket",
-    # Deprecated aliases. README.md lists their replacements.
+    # Deprecated aliases. docs/older-releases.md lists their replacements.
     "Guarded",
     "GuardedResult",
     "Refused",

@@ -1,4 +1,4 @@
-"""Finds a slow member by sending copies of a few calls to another member, and leaves it (docs/state.md).
+"""Finds a slow member by sending copies of a few calls to another member, and leaves it (Spec §20.11).
 
 A duration alone cannot distinguish a slow member from a slow swarm or an expensive call, but the same call at two
 members can. The first attempt runs in the caller's thread, so a call without a copy needs no other thread.

@@ -26,7 +26,10 @@ def draft_of(change: Json, revision: int, now: float, life: float = LIFE_SECONDS
 
 
 def sign_approval(genesis: Json, draft: ChangeDraft, key: Key) -> ChangeApproval:
-    """Signs the result of `swarm.changes.prepare`. This needs no connection to the swarm."""
+    """Signs the result of `swarm.changes.prepare`. This needs no connection to the swarm.
+
+    Sign only drafts that you prepared yourself, because an offline key cannot check a draft's `revision`.
+    """
     change_id = H("change", swarm_id_of(genesis) + canonical(draft["change"], "change"))
     signed_bytes = b"concordat/1 approve change\n" + change_id + u64(draft["revision"]) + u64(draft["expires_at"])
     return {

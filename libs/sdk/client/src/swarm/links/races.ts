@@ -142,7 +142,7 @@ class Race<T> {
 }
 
 /**
- * Finds a slow member by sending copies of a few calls to another member, and leaves it (docs/state.md). A duration
+ * Finds a slow member by sending copies of a few calls to another member, and leaves it (Spec §20.11). A duration
  * alone cannot distinguish a slow member from a slow swarm or an expensive call, but the same call at two members can.
  */
 export class Races {
