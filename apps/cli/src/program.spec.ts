@@ -74,6 +74,22 @@ describe('the command line', () => {
     expect(commands).toEqual([...Object.values(COMMAND_GROUPS).flatMap((group) => Object.keys(group)), 'help']);
   });
 
+  it('--help lists at most 24 commands, in at most 50 lines of 80 columns', async () => {
+    const lines = (await run(['--help'])).out.trimEnd().split('\n');
+    expect(lines.filter((line) => /^ {2}[a-z]/.test(line)).length).toBeLessThanOrEqual(24);
+    expect(lines.length).toBeLessThanOrEqual(50);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  });
+
+  it('describes a connection option only in `help options`, and names it in the commands that take it', async () => {
+    const helpOf = async (name: string): Promise<string> => (await run(['help', ...name.split(' ')])).out;
+    expect(await helpOf('options')).toContain('--server <url>');
+    expect(await helpOf('status')).toMatch(/--json --context\n {2}--swarm --server\n/);
+    expect(await helpOf('status')).not.toContain('--server <url>');
+    expect(await helpOf('setup key')).not.toMatch(/--server|--context/);
+    expect(await helpOf('audit log tail')).toMatch(/--server <url> +URL of the memory logger/);
+  });
+
   it('reports an unexpected exception as INTERNAL with exit code 1', async () => {
     const broken = (program: import('commander').Command): void => {
       program.command('break').action(() => {

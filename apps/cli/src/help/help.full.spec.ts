@@ -1,36 +1,19 @@
 import { EXIT } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { loadAllCommands } from '../commands/command-table';
-import { Output } from '../output/output';
-import { createProgram } from '../program';
-import { type Register, Session } from '../session';
-import { CapturedSurroundings, run } from '../testing/captured';
+import { run } from '../testing/captured';
 import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups } from './command-help';
 import { fullNameOf } from '../commands/old-names';
+import { inertProgram, parsed, visibleBelow } from '../testing/inert-program';
 
-let registers: Register[];
 /** The visible commands, by their full names. */
 let commands: ReadonlyMap<string, Command>;
 beforeAll(async () => {
-  registers = await loadAllCommands();
-  commands = new Map(visibleBelow(inertProgram()).map((command) => [fullNameOf(command), command]));
+  commands = new Map(
+    visibleBelow(inertProgram(await loadAllCommands())).map((command) => [fullNameOf(command), command]),
+  );
 });
-
-/** Creates the real program, but with actions that fail instead of running. */
-function inertProgram(): Command {
-  const surroundings = new CapturedSurroundings();
-  const session = new Session(surroundings, new Output(surroundings, false));
-  jest.spyOn(session, 'action').mockReturnValue(() => Promise.reject(new Error('the action must not run')));
-  return createProgram(session, registers);
-}
-
-const visibleBelow = (parent: Command): Command[] =>
-  parent
-    .createHelp()
-    .visibleCommands(parent)
-    .filter((command) => command.name() !== 'help')
-    .flatMap((command) => [command, ...visibleBelow(command)]);
 
 const listedIn = (groups: CommandGroups = {}, prefix = ''): string[] =>
   Object.values(groups)
@@ -50,18 +33,7 @@ function argumentsOf(commandLine: string): string[] {
 async function commandOf(commandLine: string): Promise<string> {
   const [executable, ...args] = argumentsOf(commandLine);
   expect(executable).toBe('concordat');
-  const parsed = new Error('parsed');
-  let selected = '';
-  // This hook runs after Commander has validated the command line, and before swarm discovery. It throws to stop the
-  // program there.
-  const program = inertProgram().hook('preAction', (_, command) => {
-    selected = fullNameOf(command);
-    throw parsed;
-  });
-  await program.parseAsync(args, { from: 'user' }).catch((thrown: unknown) => {
-    if (thrown !== parsed) throw thrown;
-  });
-  return selected;
+  return fullNameOf(await parsed(args));
 }
 
 async function examplesIn(name: string): Promise<string[]> {

@@ -80,6 +80,8 @@ function addGroups(parent: Command, groups: CommandGroups): void {
     if (help === undefined) continue;
     for (const [heading, group] of Object.entries(groups))
       if (command.name() in group) command.helpGroup(`${heading}:`);
+    if (currentName !== undefined)
+      command.addHelpText('after', `\nThis is an old name of \`concordat ${currentName}\`.`);
     if (command.description() === '') command.description(`${help.summary}.`);
     command.summary(help.summary).addHelpText('after', examplesSection(help));
     if (help.subcommands !== undefined) addGroups(command, help.subcommands);
