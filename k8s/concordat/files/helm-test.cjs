@@ -52,6 +52,7 @@ function run(...args) {
 decide()
   .then(() => {
     // The members may have changed since the genesis. The members of each epoch sign the next member table.
+    // The image may be of an earlier release, so this is the command name that all releases know.
     run('epochs', '--out=/tmp/epochs.json');
     process.stdout.write(run('verify', '/tmp/decision.json', '--epochs=/tmp/epochs.json'));
   })

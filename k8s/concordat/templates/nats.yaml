@@ -38,7 +38,7 @@ spec:
           {{- if include "concordat.hasOldImages" . }}
           command: [cp, -f, /etc/nats/nats-server.conf, /config/nats-server.conf]
           {{- else }}
-          args: [nats-config, --update=/etc/nats/nats-server.conf, --out=/config/nats-server.conf]
+          args: [setup, nats-config, --update=/etc/nats/nats-server.conf, --out=/config/nats-server.conf]
           {{- end }}
           {{- include "concordat.container" . | nindent 10 }}
           env: &pod-name

@@ -26,7 +26,7 @@ export interface Imported {
 
 /** The maximum size of an import file. A larger file would not fit into one JavaScript string. */
 const FILE_BYTES_MAX = 500 * 1024 * 1024;
-/** The accepted fields: those that `export`, `list --json` and `get --json` print. */
+/** The accepted fields: those that `export`, `list --json` and `state get --json` print. */
 const FIELDS = new Set(['key', 'value', 'revision', 'created', 'version', 'lease']);
 /** The maximum JSON size of one transaction, unless a single pair is larger. */
 const GROUP_BYTES_MAX = 64 * 1024;

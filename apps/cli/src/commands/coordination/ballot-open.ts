@@ -9,7 +9,7 @@ import { notJsonMessage } from '@concordat/protocol';
 import { EXIT, readText, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { orDuration, duration } from '../../arguments/duration';
-import { integer } from '../../arguments/options';
+import { integer, repeated } from '../../arguments/options';
 import { RenamedOption } from '../../arguments/renamed-option';
 import { ClientArguments, isFullName } from '../../clients/client-arguments';
 import { apiOf } from '../../member-api';
@@ -34,7 +34,6 @@ interface OpenOptions extends StateOptions {
   readonly cap: readonly Cap[];
 }
 
-const several = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text];
 const percent = integer(1, 100);
 
 /** Parses one `--cap` value, such as `provider=30`, and appends it to the earlier ones. */
@@ -57,13 +56,13 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
     .option(
       '--choice <text>',
       'an option that voters can choose; repeat for each option (default: approve, reject, abstain)',
-      several,
+      repeated,
       [],
     )
     .option(
       '--voter <key>',
       'party/name of a voter, or its public key as printed by `concordat setup key`; repeat for each voter',
-      several,
+      repeated,
       [],
     )
     .option(

@@ -17,7 +17,6 @@ import {
   needsBlsKeys,
   nodeId,
   REPUTATION_ONE,
-  SIGNATURE_SCHEMES,
   swarmId,
   type LeaderElection,
   type MemberOptions,
@@ -36,11 +35,10 @@ import {
   type ExitCode,
 } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { integer, subjectToken } from '../../arguments/options';
-import { snapshotOptions } from '../../arguments/snapshot-options';
+import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
-import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
-import { swarmFormOptions } from '../../arguments/swarm-form-options';
+import { warnOfThresholdOne } from '../../arguments/operator-form-options';
+import { foundingOptions } from '../../arguments/founding-options';
 
 interface GenesisOptions extends SwarmForm, OperatorForm {
   readonly swarm: string;
@@ -65,9 +63,8 @@ interface GenesisOptions extends SwarmForm, OperatorForm {
  * `--keys` directory.
  */
 export function registerGenesis(program: Command, session: Session): void {
-  operatorFormOptions(snapshotOptions(swarmFormOptions(program.command('genesis')), session))
+  foundingOptions(program.command('genesis'), session)
     .description("Create a genesis: the public file that lists a swarm's first members, operators and settings.")
-    .option('--swarm <id>', 'name of the swarm', subjectToken, 'local')
     .option('--nodes <n>', 'generate this many members, named node-0, node-1, ...; requires --keys', integer(1, 1024))
     .option('--keys <dir>', 'directory for the keys that --nodes generates, as DIR/<node>/key.json')
     .option(
@@ -91,14 +88,6 @@ export function registerGenesis(program: Command, session: Session): void {
       "a guard's role and public key; the guard then needs no appointment; repeatable",
       guardArgument,
       [],
-    )
-    .option(
-      '--f <n>',
-      'number of Byzantine members to tolerate (default: the maximum for this number of members)',
-      integer(0, 341),
-    )
-    .addOption(
-      new Option('--scheme <scheme>', 'signature scheme').choices(Object.keys(SIGNATURE_SCHEMES)).default('ed25519'),
     )
     .addOption(
       new Option('--leader-election <way>', 'how leaders are chosen: in equal turns, or according to reputation')

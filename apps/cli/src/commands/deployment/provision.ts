@@ -1,15 +1,14 @@
 import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
-import { SIGNATURE_SCHEMES, swarmId } from '@concordat/protocol';
+import { swarmId } from '@concordat/protocol';
 import { provision, type ProvisionOptions } from '@concordat/provisioning';
 import { commandLine, CONTEXT_FILE, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
-import { Option, type Command } from 'commander';
+import { type Command } from 'commander';
 import { hostName, integer, names, natsUrl, subjectToken } from '../../arguments/options';
-import { snapshotOptions } from '../../arguments/snapshot-options';
 import { type Session } from '../../session';
-import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
-import { swarmFormOptions } from '../../arguments/swarm-form-options';
+import { warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { RenamedOption } from '../../arguments/renamed-option';
+import { foundingOptions } from '../../arguments/founding-options';
 
 const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
 
@@ -18,21 +17,12 @@ const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
  * the machine where it runs.
  */
 export function registerProvision(program: Command, session: Session): void {
-  operatorFormOptions(snapshotOptions(swarmFormOptions(program.command('provision')), session))
+  foundingOptions(program.command('provision'), session)
     .description(
       'Generate the keys, TLS certificates and broker permissions for a whole swarm, with one directory for each identity.',
     )
     .requiredOption('--out <dir>', 'output directory; existing files are kept')
-    .option('--swarm <id>', 'name of the swarm', subjectToken, 'local')
     .option('--nodes <n>', 'number of members, named node-0, node-1, ... (default: 4)', integer(1, 1024))
-    .option(
-      '--f <n>',
-      'number of Byzantine members to tolerate (default: the maximum for this number of members)',
-      integer(0, 341),
-    )
-    .addOption(
-      new Option('--scheme <scheme>', 'signature scheme').choices(Object.keys(SIGNATURE_SCHEMES)).default('ed25519'),
-    )
     .option('--nats-server <name...>', 'host names of the NATS servers', names(hostName), DEFAULT_SERVERS)
     .option(
       '--nats-store <dir>',

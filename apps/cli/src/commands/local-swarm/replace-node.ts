@@ -2,7 +2,7 @@ import { ControlClient } from '@concordat/local-swarm';
 import { EXIT } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { folderOption } from '../../discovery/parts';
-import { subjectToken } from '../../arguments/options';
+import { NODE_ID_OPTION } from '../../arguments/member-options';
 import { type Session } from '../../session';
 
 /** Registers `concordat member replace-node`, which gives a member of a local swarm a new key and an empty data directory. */
@@ -12,7 +12,7 @@ export function registerReplaceNode(program: Command, session: Session): void {
     .description(
       'Replace a member of a running local swarm that lost its key or data. The member gets a new key and an empty data directory, catches up, and votes again.',
     )
-    .requiredOption('--node-id <id>', 'id of the member', subjectToken)
+    .requiredOption(...NODE_ID_OPTION)
     .addOption(folderOption())
     .action(
       session.action(async ({ nodeId, data }: { readonly nodeId: string; readonly data: string }) => {

@@ -1,6 +1,5 @@
 import {
   EXIT,
-  OPERATOR_KEY,
   renderFields,
   usageError,
   type ChangeRequester,
@@ -11,10 +10,10 @@ import {
 } from '@concordat/tooling';
 import { InvalidArgumentError, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
-import { integer } from '../../arguments/options';
+import { integer, repeated } from '../../arguments/options';
 import { timeoutOption } from '../../arguments/renamed-option';
 import { approveChange, expiryOption, printApplied } from '../../changes/approve-change';
-import { offlineOption } from '../../state/connection';
+import { offlineOption, operatorKeyOption } from '../../state/connection';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 
 /** The options of all commands that request a change of the member table. */
@@ -22,16 +21,13 @@ export type ChangeRequestOptions = ServerOptions & ChangeSettings & { readonly o
 
 const TIMEOUT_MS = 30_000;
 
-const several = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text];
-
 /** Adds the options that all membership commands share. */
 export const changeRequestOptions = (command: Command): Command =>
-  expiryOption(offlineOption(command))
-    .option('--operator-key <file>', `the operator's private key file (default: ${OPERATOR_KEY} next to the genesis)`)
+  operatorKeyOption(expiryOption(offlineOption(command)))
     .option(
       '--member-key <file>',
       "sign with a member's key instead; a quorum of members runs the same command, or you repeat the option",
-      several,
+      repeated,
       [],
     )
     .addOption(genesisOption())

@@ -9,7 +9,8 @@ import {
   type RequestedChange,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { integer, subjectToken } from '../../arguments/options';
+import { repeated } from '../../arguments/options';
+import { NODE_ID_OPTION, F_OPTION } from '../../arguments/member-options';
 import { warnOfDepartingClients } from '../../changes/departing-clients';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
@@ -29,9 +30,6 @@ interface ChangeOptions extends ChangeRequestOptions {
   readonly evidence?: string;
 }
 
-const several = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text];
-const F_OPTION = ['--f <n>', 'number of faulty members to tolerate after this change', integer(0, 341)] as const;
-
 const PROOF_OPTION = ['--proof <file>', 'the file from `concordat member prove-key`, in place of --key'] as const;
 
 /** Returns the new key of a `join` or `rotate`, with its proof of possession. */
@@ -50,11 +48,7 @@ async function newKey(
 /** Registers `concordat member join`, `leave`, `rotate`, `reputation`, `isolate` and `release`. */
 export function registerMembership(program: Command, session: Session): void {
   const command = (name: string, description: string): Command =>
-    changeRequestOptions(program.command(name).description(description)).requiredOption(
-      '--node-id <id>',
-      'id of the member',
-      subjectToken,
-    );
+    changeRequestOptions(program.command(name).description(description)).requiredOption(...NODE_ID_OPTION);
   const action = (
     run: (options: ChangeOptions, asking: ChangeRequester, isPending: boolean) => Promise<RequestedChange>,
   ) =>
@@ -69,7 +63,7 @@ export function registerMembership(program: Command, session: Session): void {
   )
     .option(...PROOF_OPTION)
     .option('--key <file>', "the new node's private key file, used to prove possession of the key")
-    .option('--capability <name>', 'a capability of the new member; repeatable', several, [])
+    .option('--capability <name>', 'a capability of the new member; repeatable', repeated, [])
     .option('--initial-reputation <number>', "the new member's reputation, from 0 to 1 (default: 1)", number)
     .option(...F_OPTION)
     .action(

@@ -11,7 +11,7 @@ import {
   type ProvenKey,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { subjectToken } from '../../arguments/options';
+import { NODE_ID_OPTION } from '../../arguments/member-options';
 import { swarmOf } from '../../changes/change-file';
 import { genesisOption } from '../../discovery/parts';
 import { type Session } from '../../session';
@@ -47,7 +47,7 @@ export function registerProveKey(program: Command, session: Session): void {
       'Write a public file that proves possession of a new member key. Operators pass it to `member join` or `member rotate` with --proof. Needs no connection to the swarm.',
     )
     .requiredOption('--key <file>', 'the new private key file')
-    .requiredOption('--node-id <id>', 'id of the member', subjectToken)
+    .requiredOption(...NODE_ID_OPTION)
     .requiredOption('--out <file>', 'file to write the proof to')
     .addOption(genesisOption())
     .action(

@@ -25,7 +25,8 @@ import {
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { number } from './change-request';
-import { integer, maxEpochAgeOption, subjectToken } from '../../arguments/options';
+import { maxEpochAgeOption } from '../../arguments/options';
+import { NODE_ID_OPTION, F_OPTION } from '../../arguments/member-options';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 
@@ -37,8 +38,6 @@ interface WhatIfOptions extends ServerOptions {
   readonly f?: number;
   readonly score: number;
 }
-
-const F_OPTION = ['--f <n>', 'number of faulty members to tolerate after the change', integer(0, 341)] as const;
 
 /**
  * Registers `concordat member what-if` and its subcommands, which preview the fault tolerance after a membership change. They
@@ -52,7 +51,7 @@ export function registerWhatIf(program: Command, session: Session): void {
     group
       .command(name)
       .description(description)
-      .requiredOption('--node-id <id>', 'id of the member', subjectToken)
+      .requiredOption(...NODE_ID_OPTION)
       .addOption(genesisOption())
       .addOption(maxEpochAgeOption())
       .addOption(serverOption());

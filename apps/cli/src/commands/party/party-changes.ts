@@ -4,6 +4,7 @@ import { checkQuorum, type PartyChange, partyChange, PartyFolder, tableAfter } f
 import { type ExitCode, fetchEpochs } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
+import { F_OPTION } from '../../arguments/member-options';
 import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
 import { warnOfDepartingClients } from '../../changes/departing-clients';
 import { apiOf } from '../../member-api';
@@ -19,7 +20,7 @@ export function registerChanges(party: Command, session: Session): void {
   const command = (name: string, description: string): Command =>
     approvalOptions(party.command(name))
       .description(`${description} Each operator runs the same command; it exits with 6 until enough have done so.`)
-      .option('--f <n>', 'number of faulty members to tolerate after this change', integer(0, 341))
+      .option(...F_OPTION)
       .option(
         '--operator-threshold <m>',
         'number of parties that must approve later changes',

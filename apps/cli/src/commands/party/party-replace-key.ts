@@ -22,7 +22,7 @@ import { clientProblem, expiryProblem, keyProblem, replacementIn } from '../../c
 import { type Output } from '../../output/output';
 import { type Session } from '../../session';
 import { readKeyFor } from '../../state/client-key';
-import { pendingError } from '../../state/connection';
+import { pendingError, operatorKeyOption } from '../../state/connection';
 import { type NamedClient, type Report, runForClient } from './client-command';
 import { type SponsorOptions, sponsorOptions } from './client-options';
 
@@ -35,7 +35,7 @@ interface ReplaceOptions extends SponsorOptions {
 
 /** Registers `concordat client replace-key`. */
 export function registerReplaceKey(parent: Command, session: Session): void {
-  sponsorOptions(parent.command('replace-key'))
+  operatorKeyOption(sponsorOptions(parent.command('replace-key')))
     .description(
       "Write a new key and directory for a client, and approve the change that gives it the client's rights, tickets and data. That change revokes the old key, and admits a revoked client again. Exits with 6 until enough operators have run `concordat operator change approve`. A repeated command keeps the new key.",
     )
@@ -45,7 +45,6 @@ export function registerReplaceKey(parent: Command, session: Session): void {
     )
     .option('--out <dir>', "new directory for the client's files (default: NAME-new)")
     .option('--request <file>', 'output of `concordat client request`, for a key that stays with the client')
-    .option('--operator-key <file>', `the operator's private key file (default: ${OPERATOR_KEY} next to the genesis)`)
     .addOption(
       new Option(
         '--change-file <file>',

@@ -5,7 +5,7 @@ import { EXIT, type ExitCode, CliError, type RequestedChange } from '@concordat/
 import { Argument, type Command, type Option } from 'commander';
 import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
 import { PartOption } from '../../discovery/parts';
-import { subjectToken } from '../../arguments/options';
+import { NODE_ID_OPTION } from '../../arguments/member-options';
 import { needsSeveralOperators } from '../../guards/current-table';
 import { OperatorSigner } from '../../protect/operator-signer';
 import { OrchestratorApi } from '../../protect/orchestrator-api';
@@ -90,7 +90,7 @@ export function registerOverride(program: Command, session: Session): void {
     approvalOptions(override.command(name)).description(description).addOption(orchestratorOption());
 
   command('isolate', 'Isolate a member that is proven to be Byzantine, so that its votes no longer count.')
-    .requiredOption('--node-id <id>', 'id of the member', subjectToken)
+    .requiredOption(...NODE_ID_OPTION)
     .option('--evidence <file>', 'evidence file (default: the newest evidence that the contacted member has stored)')
     .action(
       session.action(async (options: OverrideOptions & { readonly nodeId: string; readonly evidence?: string }) => {
@@ -101,7 +101,7 @@ export function registerOverride(program: Command, session: Session): void {
       }),
     );
   command('release', 'End the isolation of a member, so that its votes count again.')
-    .requiredOption('--node-id <id>', 'id of the member', subjectToken)
+    .requiredOption(...NODE_ID_OPTION)
     .action(
       session.action((options: OverrideOptions & { readonly nodeId: string }) =>
         changeMember({ kind: 'release', node_id: options.nodeId }, options, session),
