@@ -190,8 +190,8 @@ export function installWithApt(name) {
 }
 
 /**
- * Returns the path of a nats-server: `NATS_SERVER_BIN`, or the binary that `concordat setup fetch-broker` finds or downloads.
- * Throws a SetupError if none is available.
+ * Returns the path of a nats-server: `NATS_SERVER_BIN`, or the binary that `concordat setup fetch-broker` finds or
+ * downloads. Throws a SetupError if none is available.
  *
  * @returns {string}
  */

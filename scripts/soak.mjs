@@ -1,6 +1,6 @@
-// `npm run soak [-- MINUTES [OPTION...]]` runs the simulator with fresh seeds, for 30 minutes by default. Without options
-// for `concordat lab simulate`, it divides the time among all workloads and both engines, and then runs all Twins scenarios
-// and the attacks on seven real members. It stops at the first failure.
+// `npm run soak [-- MINUTES [OPTION...]]` runs the simulator with fresh seeds, for 30 minutes by default. Without
+// options for `concordat lab simulate`, it divides the time among all workloads and both engines, and then runs all
+// Twins scenarios and the attacks on seven real members. It stops at the first failure.
 import { spawnSync } from 'node:child_process';
 import {
   ROOT,

@@ -9,8 +9,8 @@ import { type MemberProcess, Swarm } from './testing/swarm';
 type Permissions = Readonly<Record<'publish' | 'subscribe', readonly string[]>>;
 
 /**
- * The broker permissions that `concordat setup provision` granted in release 0.2.0, with a shared inbox prefix. Never update
- * this file: newer releases must keep working without permissions for newer subjects.
+ * The broker permissions that `concordat setup provision` granted in release 0.2.0, with a shared inbox prefix. Never
+ * update this file: newer releases must keep working without permissions for newer subjects.
  */
 const RELEASED = JSON.parse(readFileSync(join(__dirname, 'testing/permissions-0.2.0.json'), 'utf8')) as Readonly<
   Record<string, Permissions>

@@ -35,16 +35,16 @@ identities:
   # threshold of 0 means a majority. After installation, change both with `concordat operator`.
   operators: 1
   operatorThreshold: 0
-  # Additional options for `concordat setup provision`, such as ['--engine', 'hotstuff']. They apply only when the genesis
-  # is created.
+  # Additional options for `concordat setup provision`, such as ['--engine', 'hotstuff']. They apply only when the
+  # genesis is created.
   options: []
   # For a successor swarm: a volume that contains the file `predecessor.snapshot`, and that the Job and all members can
   # mount read-only, such as { persistentVolumeClaim: { claimName: snapshot } }.
   snapshotVolume: {}
 
 members:
-  # The number of members in the genesis. It cannot change after installation; use `concordat member join` and `concordat
-  # member leave` to change the membership.
+  # The number of members in the genesis. It cannot change after installation; use `concordat member join` and
+  # `concordat member leave` to change the membership.
   founders: 4
   # The number of member pods, named node-0, node-1 and so on. Set it when members join or leave. 0 means the same as
   # `founders`.

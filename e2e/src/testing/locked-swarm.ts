@@ -17,8 +17,8 @@ export interface Asked {
 }
 
 /**
- * Four members and all guards, configured by `concordat setup provision`. The broker authenticates every process, and all
- * connections use TLS.
+ * Four members and all guards, configured by `concordat setup provision`. The broker authenticates every process, and
+ * all connections use TLS.
  */
 export class LockedSwarm {
   private readonly running = new Map<string, MemberProcess>();

@@ -49,8 +49,8 @@ function addressesInOptions(command: Command, options: readonly PartOption[]): N
 function queryOf(command: Command, options: readonly PartOption[], session: Session): SwarmQuery {
   let selector = textOf(command, 'swarm');
   let data = valueOf(command, options, 'folder');
-  // If the value of `guard protect --swarm-id` names a directory under `.concordat`, treat it like `--data`. The members of
-  // that swarm may have been started manually at the default addresses.
+  // If the value of `guard protect --swarm-id` names a directory under `.concordat`, treat it like `--data`. The
+  // members of that swarm may have been started manually at the default addresses.
   const id = textOf(command, 'swarmId');
   if (id !== undefined && selector === undefined && data === undefined) {
     if (existsSync(join(SWARMS_FOLDER, id))) data = join(SWARMS_FOLDER, id);

@@ -87,7 +87,8 @@ const sample = z.strictObject({
 export type Sample = z.output<typeof sample>;
 
 /**
- * The schema of the report that `concordat guard protect` writes. docs/security-assessment.schema.json is generated from it.
+ * The schema of the report that `concordat guard protect` writes. docs/security-assessment.schema.json is generated
+ * from it.
  */
 export const assessmentShape = z.strictObject({
   swarm_protection_status: status,

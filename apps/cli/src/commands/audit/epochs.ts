@@ -13,7 +13,8 @@ interface EpochsOptions extends ServerOptions {
 }
 
 /**
- * Registers `concordat audit epochs`, which verifies the epoch chain from the genesis. Exits with 1 if the chain is invalid.
+ * Registers `concordat audit epochs`, which verifies the epoch chain from the genesis. Exits with 1 if the chain is
+ * invalid.
  */
 export function registerEpochs(program: Command, session: Session): void {
   program

@@ -49,8 +49,8 @@ interface EvidenceOptions extends ServerOptions {
 const PROOF_BYTES_MAX = 256 * 1024 * 1024;
 
 /**
- * Registers `concordat audit evidence [ID]`, which lists, fetches and verifies evidence of misbehaviour. Exits with 1 if the
- * evidence is invalid.
+ * Registers `concordat audit evidence [ID]`, which lists, fetches and verifies evidence of misbehaviour. Exits with 1
+ * if the evidence is invalid.
  */
 export function registerEvidence(program: Command, session: Session): void {
   program

@@ -14,8 +14,8 @@ interface SwarmKeyOptions extends ServerOptions {
 }
 
 /**
- * Registers `concordat audit swarm-key`, which verifies the swarm key from the genesis. Exits with 1 if the key is missing or
- * invalid.
+ * Registers `concordat audit swarm-key`, which verifies the swarm key from the genesis. Exits with 1 if the key is
+ * missing or invalid.
  */
 export function registerSwarmKey(program: Command, session: Session): void {
   program

@@ -29,8 +29,8 @@ interface AppointOptions extends ApprovalOptions {
 }
 
 /**
- * Registers `concordat guard appoint`, with which an operator authorizes a key to act as a guard. For a local swarm, `up`
- * does this automatically.
+ * Registers `concordat guard appoint`, with which an operator authorizes a key to act as a guard. For a local swarm,
+ * `up` does this automatically.
  */
 export function registerAppoint(program: Command, session: Session): void {
   approvalOptions(program.command('appoint'))

@@ -59,8 +59,8 @@ interface GenesisOptions extends SwarmForm, OperatorForm {
 }
 
 /**
- * Registers `concordat setup genesis`, which creates a swarm's genesis file. Members' private keys are written only to the
- * `--keys` directory.
+ * Registers `concordat setup genesis`, which creates a swarm's genesis file. Members' private keys are written only to
+ * the `--keys` directory.
  */
 export function registerGenesis(program: Command, session: Session): void {
   foundingOptions(program.command('genesis'), session)

@@ -36,8 +36,8 @@ interface NatsConfigOptions {
 }
 
 /**
- * Registers `concordat setup nats-config`, which generates a broker's publish and subscribe permissions from public keys
- * only.
+ * Registers `concordat setup nats-config`, which generates a broker's publish and subscribe permissions from public
+ * keys only.
  */
 export function registerNatsConfig(program: Command, session: Session): void {
   program

@@ -13,8 +13,8 @@ import { foundingOptions } from '../../arguments/founding-options';
 const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
 
 /**
- * Registers `concordat setup provision`, which generates all identities of a swarm. Each identity gets a directory to copy to
- * the machine where it runs.
+ * Registers `concordat setup provision`, which generates all identities of a swarm. Each identity gets a directory to
+ * copy to the machine where it runs.
  */
 export function registerProvision(program: Command, session: Session): void {
   foundingOptions(program.command('provision'), session)

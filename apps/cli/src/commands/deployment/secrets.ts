@@ -28,8 +28,8 @@ interface CreateOptions extends FromOptions {
 }
 
 /**
- * Registers `concordat setup secrets`, which converts between the identities that `concordat setup provision` generates and
- * Kubernetes Secrets.
+ * Registers `concordat setup secrets`, which converts between the identities that `concordat setup provision` generates
+ * and Kubernetes Secrets.
  */
 export function registerSecrets(program: Command, session: Session): void {
   const secrets = program

@@ -20,8 +20,8 @@ interface PayOptions {
 }
 
 /**
- * Registers `concordat lab demo pay`, which compares payments with and without tickets while faults occur. Exits with 0 if
- * every step had the expected result.
+ * Registers `concordat lab demo pay`, which compares payments with and without tickets while faults occur. Exits with 0
+ * if every step had the expected result.
  */
 export function registerDemo(program: Command, session: Session): void {
   program

@@ -17,8 +17,8 @@ import { RenamedOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
 /**
- * Registers `concordat lab attack KIND`, which makes a member of a local swarm misbehave. Exits with 0 if the attack was
- * detected.
+ * Registers `concordat lab attack KIND`, which makes a member of a local swarm misbehave. Exits with 0 if the attack
+ * was detected.
  */
 export function registerAttack(program: Command, session: Session): void {
   program

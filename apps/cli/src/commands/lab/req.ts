@@ -20,8 +20,8 @@ interface ReqOptions extends BrokerOptions {
 }
 
 /**
- * Registers `concordat lab req SUBJECT JSON`, which sends a raw NATS request. Exits with 1 on a service error, and with 3
- * if there is no response.
+ * Registers `concordat lab req SUBJECT JSON`, which sends a raw NATS request. Exits with 1 on a service error, and with
+ * 3 if there is no response.
  */
 export function registerReq(program: Command, session: Session): void {
   brokerOptions(program.command('req'))

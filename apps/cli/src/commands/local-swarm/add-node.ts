@@ -39,8 +39,8 @@ interface AddOptions extends ServerOptions {
 const HOST = '127.0.0.1';
 
 /**
- * Registers `concordat member add-node`, which adds a member to the local swarm that `up` runs. The next `up` starts the new
- * member with the others.
+ * Registers `concordat member add-node`, which adds a member to the local swarm that `up` runs. The next `up` starts
+ * the new member with the others.
  */
 export function registerAddNode(program: Command, session: Session): void {
   program

@@ -4,8 +4,8 @@ import { type Command } from 'commander';
 import { type Session } from '../../session';
 
 /**
- * Registers `concordat setup fetch-broker`. It performs the download that `up` and `lab bench` do on first use, to prepare a
- * machine that will be offline.
+ * Registers `concordat setup fetch-broker`. It performs the download that `up` and `lab bench` do on first use, to
+ * prepare a machine that will be offline.
  */
 export function registerFetchBroker(program: Command, session: Session): void {
   program

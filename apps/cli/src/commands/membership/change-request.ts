@@ -61,7 +61,8 @@ export async function requestChange(
   if (isOffline && options.memberKey.length > 1)
     throw usageError('with --out or --proof, run the command once for each --member-key.');
   const approve = async (requested: RequestedChange): Promise<ExitCode> => {
-    // The `--key` of `member join` and `member rotate` is the new member's key, and must not become the key of the client.
+    // The `--key` of `member join` and `member rotate` is the new member's key, and must not become the key of the
+    // client.
     const approval = { ...options, key: undefined, memberKey: options.memberKey[0] };
     const applied = { ...(await approveChange(requested, approval, session)), node_id: requested.node_id };
     return printApplied(applied, options, session);

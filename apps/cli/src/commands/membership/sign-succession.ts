@@ -51,8 +51,8 @@ interface SucceedOptions extends KnownEpochOptions {
 }
 
 /**
- * Registers `concordat operator sign-succession`, with which operators declare that a new swarm continues a swarm that has
- * permanently lost its quorum.
+ * Registers `concordat operator sign-succession`, with which operators declare that a new swarm continues a swarm that
+ * has permanently lost its quorum.
  */
 export function registerSignSuccession(program: Command, session: Session): void {
   program

@@ -40,8 +40,8 @@ interface WhatIfOptions extends ServerOptions {
 }
 
 /**
- * Registers `concordat member what-if` and its subcommands, which preview the fault tolerance after a membership change. They
- * change nothing, and exit with 1 if the rules forbid the change.
+ * Registers `concordat member what-if` and its subcommands, which preview the fault tolerance after a membership
+ * change. They change nothing, and exit with 1 if the rules forbid the change.
  */
 export function registerWhatIf(program: Command, session: Session): void {
   const group = program

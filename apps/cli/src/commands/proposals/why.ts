@@ -7,8 +7,8 @@ import { serverOption, type ServerOptions, type Session } from '../../session';
 import { explainLock } from '../../state/views';
 
 /**
- * Registers `concordat proposal why ID`, which exits with 0 if the proposal is decided. `concordat proposal why --lock NAME` is the same
- * as `concordat state why NAME`.
+ * Registers `concordat proposal why ID`, which exits with 0 if the proposal is decided.
+ * `concordat proposal why --lock NAME` is the same as `concordat state why NAME`.
  */
 export function registerWhy(program: Command, session: Session): void {
   program

@@ -77,8 +77,8 @@ async function instruct(command: OperatorCommand, options: OverrideOptions, sess
 }
 
 /**
- * Registers `concordat guard override` and its subcommands. With an operator threshold of 1, each sends a signed note to the
- * orchestrator. With a higher threshold, each approves a change.
+ * Registers `concordat guard override` and its subcommands. With an operator threshold of 1, each sends a signed note
+ * to the orchestrator. With a higher threshold, each approves a change.
  */
 export function registerOverride(program: Command, session: Session): void {
   const override = program

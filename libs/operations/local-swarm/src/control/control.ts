@@ -16,8 +16,8 @@ const HANDOVER_TIMEOUT_MS = 20_000;
 const ASKED_BYTES_MAX = 16 * 1024;
 
 /**
- * A request from `concordat lab attack` to route members' broker connections through proxies (detours). A detour ends when
- * the control connection closes, so the members connect directly again even if `concordat lab attack` crashes.
+ * A request from `concordat lab attack` to route members' broker connections through proxies (detours). A detour ends
+ * when the control connection closes, so the members connect directly again even if `concordat lab attack` crashes.
  */
 const detourRequest = z.strictObject({
   /** The broker URL for each member. Null restores the direct connection. */

@@ -173,7 +173,8 @@ export function memberPathsIn(folder: string, { table }: Pick<Genesis, 'table'>,
 }
 
 /**
- * Returns the members that `concordat member add-node` created: they have run in this directory but are not in the genesis.
+ * Returns the members that `concordat member add-node` created: they have run in this directory but are not in the
+ * genesis.
  */
 function added(folder: string, genesis: Genesis): MemberPaths[] {
   const named = new Set<string>(genesis.table.members.map(({ nodeId }) => nodeId));

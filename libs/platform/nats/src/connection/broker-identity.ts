@@ -22,9 +22,9 @@ function isValidFor(host: string, certificate: PeerCertificate): boolean {
 }
 
 /**
- * Returns whether `concordat setup provision` issued this TLS certificate to a member or a guard, not to the broker. The host
- * names cannot show this, because all provisioned certificates list `localhost`, 127.0.0.1 and every `--host`. The key
- * usage does: only the broker's certificates also allow client authentication.
+ * Returns whether `concordat setup provision` issued this TLS certificate to a member or a guard, not to the broker.
+ * The host names cannot show this, because all provisioned certificates list `localhost`, 127.0.0.1 and every `--host`.
+ * The key usage does: only the broker's certificates also allow client authentication.
  */
 function isOfMemberOrGuard(certificate: PeerCertificate): boolean {
   const { issuer, serialNumber } = new X509Certificate(certificate.raw);

@@ -26,8 +26,8 @@ export interface BenchHost {
 }
 
 /**
- * Measures a temporary swarm, reports the results, and returns the exit code of `concordat lab bench`. A signal ends the
- * measurement. Rejects with a CliError on failure.
+ * Measures a temporary swarm, reports the results, and returns the exit code of `concordat lab bench`. A signal ends
+ * the measurement. Rejects with a CliError on failure.
  */
 export async function runBench(options: BenchOptions, host: BenchHost): Promise<ExitCode> {
   const lifetime = processLifetime(process);
