@@ -57,7 +57,7 @@ export class Parties extends Deployment {
   }
 
   async admitAgent(): Promise<void> {
-    await this.operator('client grant payer --role restricted');
+    await this.alpha.run(guideAt('docs/operating/clients.md')('Admit an agent'));
     await startAgentOnHost(this.terminal, 'alpha/payer');
   }
 

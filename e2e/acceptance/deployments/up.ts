@@ -29,7 +29,7 @@ export class Up extends Deployment {
   }
 
   async admitAgent(): Promise<void> {
-    await this.operator('client grant payer --role restricted');
+    await this.terminal.run(guideAt('docs/operating/clients.md')('Admit an agent'));
     await startAgentOnHost(this.terminal, 'payer');
   }
 
