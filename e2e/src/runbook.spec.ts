@@ -7,12 +7,14 @@ import { ROOT } from './testing/swarm';
 
 /** These lines need a Docker engine or a cluster. k8s/check/src/runbook.spec.ts checks each of them. */
 const FOR_CONTAINERS = /^(docker|kubectl) /;
+/** These lines replace a local swarm. e2e/acceptance/deployments/up.ts runs them. */
+const FOR_LOCAL_SWARM = /^concordat (up|down)\b/;
 
 const lines = ['alerts.md', 'backup.md']
   .flatMap((page) =>
     shellLinesIn(readFileSync(join(ROOT, 'docs/operating', page), 'utf8')).map((line) => ({ ...line, page })),
   )
-  .filter(({ text }) => !FOR_CONTAINERS.test(text));
+  .filter(({ text }) => !FOR_CONTAINERS.test(text) && !FOR_LOCAL_SWARM.test(text));
 
 describe('the shell commands in the runbook and the backup guide', () => {
   it('are extracted from code blocks, prose and tables', () => {
@@ -66,7 +68,7 @@ describe('a swarm set up as in the operations runbook, with TLS, NATS credential
   it('serves a CLI command over NATS if the connection profile has NATS credentials', async () => {
     const { shell, swarm } = incidents;
     await shell.json(`concordat context add broker --from client/context.json --nats ${swarm.provisioned.natsUrl}`);
-    expect(await shell.json("concordat req bft.locked.api.cluster.status '{}' --context broker")).toMatchObject({
+    expect(await shell.json("concordat lab req bft.locked.api.cluster.status '{}' --context broker")).toMatchObject({
       total_nodes: 4,
     });
   });

@@ -49,10 +49,10 @@ export class Up extends Deployment {
   }
 
   async restore(): Promise<void> {
-    const [stop = '', start = '', ...rest] = guide('Restore a backup').split('\n');
+    const [stop = '', start = ''] = guideAt('docs/operating/backup.md')('Restore a local swarm').split('\n');
     await this.terminal.run(stop);
     await this.start(start);
-    await this.terminal.run(...rest);
+    await this.operator('client refresh payer');
   }
 
   async remove(): Promise<void> {

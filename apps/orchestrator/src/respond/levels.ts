@@ -26,7 +26,7 @@ export interface Policy {
   readonly auditEveryMs: number;
 }
 
-/** The policy for each protection level. Keep it in sync with the table in docs/operating/guards.md. */
+/** The policy for each protection level. Keep it in sync with the table in the specification, 12.5. */
 export const POLICIES: Readonly<Record<ProtectionLevel, Policy>> = {
   minimal: {
     suspicionFrom: undefined,

@@ -97,7 +97,7 @@ export class Incidents {
 
   /** Admits the client `planner`, unless an earlier step has done so. */
   admittedClient(): Promise<unknown> {
-    return (this.admission ??= this.shell.json('concordat party grant planner --dir . --out ~/planner'));
+    return (this.admission ??= this.shell.json('concordat client grant planner --dir . --out ~/planner'));
   }
 
   /** Sends two contradictory votes with a member's key, as a second process with that key would. Requires epoch 0. */
@@ -126,7 +126,7 @@ export class Incidents {
   /** Stops the memory logger after it has logged more entries, and deletes its data. Returns its data directory. */
   async loseAuditLog(): Promise<string> {
     const witnessed = async (): Promise<number> => (await this.client.call('list_log_heads')).log_heads[0]?.size ?? 0;
-    const size = Number((await this.shell.json('concordat log verify'))['size']);
+    const size = Number((await this.shell.json('concordat audit log verify'))['size']);
     await this.proposal();
     await until('the members witness a longer log', async () => (await witnessed()) > size);
     await this.process('memory-logger').end('SIGKILL');

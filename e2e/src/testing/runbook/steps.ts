@@ -24,8 +24,8 @@ const TICKET = { ID: (incidents: Incidents) => incidents.unsureTicket() };
 const reachesGuards = (context: string): Step => ({
   prints: /is saved/,
   after: async ({ shell }) => {
-    await shell.json(`concordat log tail --context ${context}`);
-    await shell.json(`concordat override level minimal --context ${context}`);
+    await shell.json(`concordat audit log tail --context ${context}`);
+    await shell.json(`concordat guard override level minimal --context ${context}`);
   },
 });
 
@@ -45,8 +45,8 @@ export const STEPS: Readonly<Record<string, Step>> = {
   'curl -s --cacert operator/ca.pem https://127.0.0.1:8002/readyz': READY,
   'curl -s http://127.0.0.1:8002/readyz': READY,
   [`concordat decide '"probe"'`]: { prints: /decided/ },
-  'concordat why ID': { values: PROPOSAL, prints: /decided/ },
-  'concordat override view-change': { prints: /[34] of 4 members complied/ },
+  'concordat proposal why ID': { values: PROPOSAL, prints: /decided/ },
+  'concordat guard override view-change': { prints: /[34] of 4 members complied/ },
   'concordat state usage': { prints: /leases/ },
   'concordat state delete --prefix PREFIX': {
     before: ({ shell }) => shell.json('concordat state put old/a 1'),
@@ -57,13 +57,13 @@ export const STEPS: Readonly<Record<string, Step>> = {
     values: { BYTES: '70000000', KEYS: '123456' },
     prints: /123,?456/,
   },
-  'concordat state quota': { prints: /node-0[^]*pool/ },
+  'concordat client quota': { prints: /node-0[^]*pool/ },
   'concordat client list --party PARTY': {
     before: (incidents) => incidents.admittedClient(),
     values: { PARTY: 'node-0' },
     prints: /node-0\/planner\W+active/,
   },
-  'concordat party update NAME --expires 90d': { values: { NAME: 'planner' }, prints: /Updated node-0\/planner/ },
+  'concordat client update NAME --expires 90d': { values: { NAME: 'planner' }, prints: /Updated node-0\/planner/ },
   'concordat client show PARTY/NAME': { values: { PARTY: 'node-0', NAME: 'planner' }, prints: /leases/ },
   'concordat ticket policy update NAME --shrink-early': {
     before: (incidents) => incidents.unsureTicket(),
@@ -72,7 +72,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   },
   'concordat ticket policy list': { before: (incidents) => incidents.unsureTicket(), prints: /pay/ },
   'concordat ticket policy update NAME --rule RULE': { values: { NAME: 'pay', RULE: '0' }, prints: /pay/ },
-  'concordat state quota PARTY --keys N': { values: { PARTY: 'node-0', N: '4321' }, prints: /4,?321/ },
+  'concordat client quota PARTY --keys N': { values: { PARTY: 'node-0', N: '4321' }, prints: /4,?321/ },
   'concordat ticket show ID': { values: TICKET, prints: /unsure/ },
   'concordat ticket settle ID OUTCOME --as-operator': { values: { ...TICKET, OUTCOME: 'done' }, prints: /done/ },
   'concordat ticket budget list': {
@@ -80,7 +80,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     prints: /travel\W+100/,
   },
   'concordat ticket halt --agent ID': {
-    values: { ID: async ({ shell }) => (await shell.json('concordat key agent.json'))['client_id'] },
+    values: { ID: async ({ shell }) => (await shell.json('concordat setup key agent.json'))['client_id'] },
     prints: /the agent/,
   },
   'concordat ticket budget set NAME LIMIT': { values: { NAME: 'travel', LIMIT: '200' }, prints: /travel\W+200/ },
@@ -91,7 +91,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     harmlessError: /^(ls: .*\/fd\/\d+.: No such file or directory\n)+$/,
   },
   'ulimit -n': { prints: /^(\d+|unlimited)$/m },
-  'concordat evidence': {
+  'concordat audit evidence': {
     before: async (incidents) => {
       // A running orchestrator would isolate the member before the operator does.
       await incidents.process('orchestrator').end('SIGKILL');
@@ -99,8 +99,8 @@ export const STEPS: Readonly<Record<string, Step>> = {
     },
     prints: /node-3/,
   },
-  'concordat isolate --node-id NODE': { values: { NODE: 'node-3' }, prints: /status\W+effective/ },
-  'concordat release --node-id NODE': {
+  'concordat member isolate --node-id NODE': { values: { NODE: 'node-3' }, prints: /status\W+effective/ },
+  'concordat member release --node-id NODE': {
     values: { NODE: 'node-3' },
     prints: /status\W+effective/,
     after: (incidents) => incidents.restart('orchestrator'),
@@ -108,24 +108,30 @@ export const STEPS: Readonly<Record<string, Step>> = {
   'curl -s --cacert operator/ca.pem --oauth2-bearer "$(cat token.txt)" https://security-monitor:8101/api/v1/threats': {
     prints: /"proven":\[/,
   },
-  'concordat override level enhanced': { prints: /enhanced/ },
-  'concordat log verify': { prints: /matches the log head that the members witnessed/ },
-  'concordat epochs --out epochs.json': { prints: /epoch/ },
-  'concordat log export log.json': { prints: /The log is valid/ },
-  'concordat get ID --cert FILE': { values: { ...PROPOSAL, FILE: 'decision.json' }, prints: /decided/ },
-  'concordat snapshot save swarm.snapshot': {
+  'concordat guard override level enhanced': { prints: /enhanced/ },
+  'concordat audit log verify': { prints: /matches the log head that the members witnessed/ },
+  'concordat audit epochs --out epochs.json': { prints: /epoch/ },
+  'concordat audit log export log.json': { prints: /The log is valid/ },
+  'concordat proposal get ID --cert FILE': { values: { ...PROPOSAL, FILE: 'decision.json' }, prints: /decided/ },
+  'concordat operator snapshot save swarm.snapshot': {
     before: ({ shell }) => shell.json('concordat state put saved 1'),
     prints: /sequence/,
   },
-  'concordat log import log.json --data DATA_DIR': {
+  'concordat ticket list --state unsure': { before: (incidents) => incidents.unsureTicket(), prints: /unsure/ },
+  'concordat ticket resume --all': {
+    before: ({ shell }) => shell.json('concordat ticket halt --all'),
+    prints: /the halt of every ticket has ended/,
+  },
+  'concordat client refresh NAME': { values: { NAME: 'planner' }, prints: /planner/ },
+  'concordat audit log import log.json --data DATA_DIR': {
     values: { DATA_DIR: (incidents) => incidents.loseAuditLog() },
     prints: /[1-9]\d* entries were added/,
     after: (incidents) => incidents.restart('memory-logger'),
   },
-  'concordat log verify --earlier log.json': { prints: /is valid[^]*gap/ },
-  'concordat snapshot verify swarm.snapshot': { isOffline: true, prints: /is valid/ },
+  'concordat audit log verify --earlier log.json': { prints: /is valid[^]*gap/ },
+  'concordat operator snapshot verify swarm.snapshot': { isOffline: true, prints: /is valid/ },
   'concordat state export --snapshot swarm.snapshot --out keys.jsonl': { isOffline: true, prints: /^1 exported/ },
-  'concordat log verify log.json': { isOffline: true, prints: /The log is valid/ },
+  'concordat audit log verify log.json': { isOffline: true, prints: /The log is valid/ },
   'concordat verify FILE --epochs epochs.json': {
     values: { FILE: 'decision.json' },
     isOffline: true,
@@ -137,6 +143,5 @@ export const STEPS: Readonly<Record<string, Step>> = {
 export const NOT_COMMANDS: readonly string[] = [
   "this member's key has voted for ...",
   'quotas are nearly full',
-  'expires soon',
   'GET /api/v1/cluster/status',
 ];
