@@ -166,7 +166,13 @@ export const APPLICATION_RULES = [
     name: 'app-scope-held-before-deploy',
     section: '19.2',
     rule: 'A deployment changes the scope of restricted readers.',
-    patches: [patch('shared-state/dispatcher', "'set_policy', 'deploy_app',", "'set_policy',")],
+    patches: [
+      patch(
+        'shared-state/dispatcher',
+        '.changesReadRules === true',
+        ".changesReadRules === true && request.op !== 'deploy_app'",
+      ),
+    ],
     killers: [test('shared-state/applications/app-handler', 'has seen a key only since it became a reader')],
   },
   {

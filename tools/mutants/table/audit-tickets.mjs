@@ -15,8 +15,8 @@ export const AUDIT_TICKETS = [
     patches: [
       patch(
         'shared-state/operations/clients',
-        "audited: 'request',\n    inChangeSince: 4,\n    unmetered",
-        "audited: 'no',\n    inChangeSince: 4,\n    unmetered",
+        "audited: 'request',\n    inChangeSince: 4,\n    checkInChange: 'cheap',\n    unmetered",
+        "audited: 'no',\n    inChangeSince: 4,\n    checkInChange: 'cheap',\n    unmetered",
       ),
     ],
     killers: [test('shared-state/access-history', 'the history records every audited operation once, with its caller')],

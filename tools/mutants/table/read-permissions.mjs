@@ -96,8 +96,20 @@ export const READ_PERMISSIONS = [
   ]),
   ...killedBy(KEYS, 'is not dated before the last change of a namespace, a policy or the role', [
     ['since-ignores-role', '`since` covers the role.', SCOPES, 'client?.revision ?? 0', '0'],
-    ['since-ignores-namespace', '`since` covers namespaces.', DISPATCHER, "'set_namespace', ", ''],
-    ['since-ignores-policy', '`since` covers policies.', DISPATCHER, "'set_policy', ", ''],
+    [
+      'since-ignores-namespace',
+      '`since` covers namespaces.',
+      'shared-state/operations/maintenance',
+      'changesReadRules: true',
+      'changesReadRules: false',
+    ],
+    [
+      'since-ignores-policy',
+      '`since` covers policies.',
+      'shared-state/operations/tickets',
+      'changesReadRules: true',
+      'changesReadRules: false',
+    ],
   ]),
   ...killedBy(KEYS, 'is not dated before a namespace changed, if the member has restarted since', [
     ['since-forgotten', '`since` survives a restart.', STATE, 'state.scopes.lastRuleChange = revision;', ''],

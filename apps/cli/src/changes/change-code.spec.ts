@@ -23,3 +23,7 @@ describe('the description of the largest deployment', () => {
     );
   });
 });
+
+it('the summary of a change names an operation that only a newer member knows', () => {
+  expect(summaryOf({ kind: 'state', request: { op: 'set_newer' as never, name: 'a' } }, [])).toBe('set_newer a');
+});

@@ -1,5 +1,12 @@
 import type { NamedKey } from '@concordat/protocol';
-import type { AppliedChange, OperatorChange, PendingChange, SetShare, StateChange } from '@concordat/shared-state';
+import type {
+  AppliedChange,
+  OperatorChange,
+  PendingChange,
+  PlainOperation,
+  SetShare,
+  StateChange,
+} from '@concordat/shared-state';
 import { cellText, inSignedOrder, renderFields, shortened } from '@concordat/tooling';
 import type { ClientNames } from '@concordat/shared-state/display-names';
 import { deployIn } from '../applications/app-text';
@@ -46,6 +53,8 @@ function requestSummary(request: StateChange['request'], names: ClientNames): st
         ? [`turn ownership by party ${request['owners_by_party'] === true ? 'on' : 'off'} for callers without a key`]
         : []),
     ].join(', ');
+  // The compiler rejects a new operation here. At run time, a newer member may still send one.
+  op satisfies PlainOperation;
   if (scope === 'agent') return `${op} ${clientText(String(name), names)}`;
   const item = name ?? key ?? prefix ?? ticket ?? lease ?? scope;
   return item === undefined ? op : `${op} ${shortened(cellText(item), SUMMARY_LENGTH_MAX)}`;

@@ -1,4 +1,4 @@
-import { missingText, thresholdText } from './change-text';
+import { changeTitle, missingText, thresholdText } from './change-text';
 
 const signer = (name: string) =>
   ({ name, key: name, role: name.startsWith('node') ? 'member' : 'operator', expires_at: 0 }) as const;
@@ -17,4 +17,12 @@ it.each([
 
 it('the dashboard explains that each operator can act alone if only one approval is required', () => {
   expect(thresholdText(1, 3)).toContain('each of the 3 operators can act alone');
+});
+
+it.each([
+  [{ kind: 'state', request: { op: 'pause_app' } }, 'Pause an application'],
+  [{ kind: 'state', request: { op: 'of_a_newer_member' } }, 'Change the shared state'],
+  [{ kind: 'constructor' }, 'Change'],
+])('the dashboard has a heading for the change %j', (change, title) => {
+  expect(changeTitle(change)).toBe(title);
 });

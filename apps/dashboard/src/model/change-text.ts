@@ -1,37 +1,42 @@
+import type { OperatorChange, PlainOperation, StateChange } from '@concordat/shared-state';
 import type { PendingChange } from './answers';
 import { listed } from './format';
 
-const TITLES = new Map([
-  ['join', 'Add a member'],
-  ['leave', 'Remove a member'],
-  ['rotate', "Replace a member's key"],
-  ['isolate', 'Isolate a member'],
-  ['release', "End a member's isolation"],
-  ['reputation', "Change a member's reputation"],
-  ['upgrade', "Record a member's protocol"],
-  ['operators', 'Change the operators or their threshold'],
-  ['appoint', 'Appoint a guard'],
-  ['dismiss', 'Dismiss a guard'],
-  ['together', 'Make several changes of the member table at once'],
-  ['state', 'Change the shared state'],
-  ['override', 'Override the orchestrator'],
-]);
+const TITLES = new Map(
+  Object.entries({
+    join: 'Add a member',
+    leave: 'Remove a member',
+    rotate: "Replace a member's key",
+    isolate: 'Isolate a member',
+    release: "End a member's isolation",
+    reputation: "Change a member's reputation",
+    upgrade: "Record a member's protocol",
+    operators: 'Change the operators or their threshold',
+    appoint: 'Appoint a guard',
+    dismiss: 'Dismiss a guard',
+    together: 'Make several changes of the member table at once',
+    state: 'Change the shared state',
+    override: 'Override the orchestrator',
+  } satisfies Record<OperatorChange['kind'], string>),
+);
 
-const REQUEST_TITLES = new Map([
-  ['revoke_client', 'Revoke a client'],
-  ['replace_client_key', "Replace a client's key: the new key gets all its rights"],
-  ['free_client', 'Remove what a revoked client holds'],
-  ['set_share', 'Change a share of the shared state'],
-  ['set_access', 'Change the rules for clients'],
-  ['deploy_app', 'Deploy or upgrade an application'],
-  ['remove_app', 'Remove an application and its data'],
-  ['rollback_app', "Deploy an application's previous version"],
-  ['pause_app', 'Pause an application'],
-  ['resume_app', 'Resume an application'],
-  ['restore_app', "Replace an application's data with an export"],
-]);
+const REQUEST_TITLES = new Map(
+  Object.entries({
+    revoke_client: 'Revoke a client',
+    replace_client_key: "Replace a client's key: the new key gets all its rights",
+    free_client: 'Remove what a revoked client holds',
+    set_share: 'Change a share of the shared state',
+    set_access: 'Change the rules for clients',
+    deploy_app: 'Deploy or upgrade an application',
+    remove_app: 'Remove an application and its data',
+    rollback_app: "Deploy an application's previous version",
+    pause_app: 'Pause an application',
+    resume_app: 'Resume an application',
+    restore_app: "Replace an application's data with an export",
+  } satisfies Record<Exclude<StateChange['request']['op'], PlainOperation>, string>),
+);
 
-/** Returns the heading of a change. It contains no text that the change's author chose. */
+/** Returns the heading of a change, also of an unknown one. It contains no text that the change's author chose. */
 export const changeTitle = ({
   kind,
   request,

@@ -9,7 +9,7 @@ import { LIMIT_NAMES, type Limits } from './limits';
 import type { Locks } from './locks';
 import type { Caller } from './namespaces';
 import { permissionRefusal } from './operations/permission';
-import type { MemberOperation } from './operations/table';
+import { type MemberOperation, operationEntry } from './operations/table';
 import type { Parts } from './parts';
 import { passkeyVoter } from './passkeys/voter';
 import type { StateOperation } from './requests';
@@ -35,9 +35,6 @@ export interface DispatchParts extends Pick<Parts, 'store' | 'leases' | 'namespa
 
 type Request = Exclude<StateOperation, MemberOperation>;
 
-/** The operations that change what restricted clients may read. */
-const RULE_CHANGES: ReadonlySet<string> = new Set(['set_namespace', 'set_policy', 'deploy_app', 'remove_app']);
-
 /** Checks a caller's permission and scope, and passes its request to the component that executes it. */
 export class Dispatcher {
   constructor(private readonly parts: DispatchParts) {}
@@ -54,7 +51,7 @@ export class Dispatcher {
     const outcome = runsCode(request)
       ? applications.invocations.observed(request, scope, execute)
       : tickets.withRoom(caller, time, execute);
-    if (RULE_CHANGES.has(request.op)) scopes.lastRuleChange = store.revision;
+    if (operationEntry(request.op).changesReadRules === true) scopes.lastRuleChange = store.revision;
     if (store.revision > before) accessHistory.record(caller, request, outcome, time);
     return outcome;
   }

@@ -107,6 +107,7 @@ export {
   type ChangeWithdrawal,
   type OperatorChange,
   type PendingChange,
+  type PlainOperation,
   type StateChange,
 } from './changes/types';
 export { type ReadResponse, verifyReadResponse } from './reads/acceptance';

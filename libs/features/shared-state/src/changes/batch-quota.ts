@@ -1,8 +1,6 @@
+import { operationEntry } from '../operations/table';
 import { fail, type Failure } from '../results';
-import { CHANGE_BOUNDS, type OperationInChange, type OperatorChange } from './types';
-
-/** The requests whose check loads a module, or reads a page of keys or all open tickets. */
-const COSTLY: readonly OperationInChange[] = ['deploy_app', 'restore_app', 'delete_prefix', 'replace_client_key'];
+import { CHANGE_BOUNDS, type OperatorChange } from './types';
 
 /**
  * Limits the work that one signer causes in one batch (Spec §16.7). Approvals are exempt from the shared work limit, so
@@ -22,7 +20,7 @@ export class BatchQuota {
 
   /** Allows each key one costly check of a pending change. A change without that check can still fail later. */
   mayCheck(key: string, change: OperatorChange): boolean {
-    if (change.kind !== 'state' || !COSTLY.includes(change.request.op)) return true;
+    if (change.kind !== 'state' || operationEntry(change.request.op).checkInChange !== 'costly') return true;
     const isFirst = !this.hasChecked.has(key);
     this.hasChecked.add(key);
     return isFirst;

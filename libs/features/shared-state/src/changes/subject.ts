@@ -53,7 +53,10 @@ function subjectOfRequest(id: string, request: OperatorRequest): string | string
     case 'revoke_ticket':
     case 'finish':
       return `ticket/${request.ticket}`;
-    default:
+    case 'delete_prefix':
+    case 'revoke':
+    case 'revoke_client':
+    case 'free_client':
       return id;
   }
 }
@@ -79,7 +82,8 @@ function subjectOf(id: string, change: Exclude<OperatorChange, { kind: 'together
     case 'isolate':
     case 'release':
       return `isolation/${change.node_id}`;
-    default:
+    case 'reputation':
+    case 'upgrade':
       return `${change.kind}/${change.node_id}`;
   }
 }

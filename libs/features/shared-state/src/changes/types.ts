@@ -22,8 +22,8 @@ export const CHANGE_BOUNDS = {
   haltCooldownMs: DAY_MS,
 } as const;
 
-/** The state operations that a change can execute with operator rights. */
-export type OperationInChange =
+/** The operations in a change that the command and the live page show without a description of their own. */
+export type PlainOperation =
   | 'put'
   | 'delete'
   | 'delete_prefix'
@@ -37,7 +37,11 @@ export type OperationInChange =
   | 'halt'
   | 'resume'
   | 'revoke_ticket'
-  | 'finish'
+  | 'finish';
+
+/** The state operations that a change can execute with operator rights. */
+export type OperationInChange =
+  | PlainOperation
   | 'revoke_client'
   | 'free_client'
   | 'replace_client_key'

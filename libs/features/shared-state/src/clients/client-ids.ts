@@ -1,3 +1,4 @@
+import type { NameWith } from '../operations/table';
 import type { StateOperation } from '../requests';
 
 /** Returns the id of the client that has or had the key with this id, or else that id itself. */
@@ -33,7 +34,20 @@ function clientFields(request: StateOperation, idOf: IdOf): object | undefined {
       return { client: request.client && idOf(request.client) };
     case 'list_tickets':
       return { party: request.party && idOf(request.party), voter: request.voter && idOf(request.voter) };
+    case 'set_limits':
+    case 'set_budget':
+    case 'restart_budget':
+    case 'set_share':
+    case 'set_access':
+    case 'remove_app':
+    case 'rollback_app':
+    case 'pause_app':
+    case 'resume_app':
+    case 'restore_app':
+      return undefined;
     default:
+      // Operators' requests grant and remove rights, so each needs a case above.
+      request.op satisfies NameWith<{ permission: 'anybody' | 'party' | 'member' }>;
       return undefined;
   }
 }

@@ -16,11 +16,13 @@ const BY_PARTY = { since: 4, permission: 'party', affects: 'all', repeat: 'idemp
 const BY_OPERATORS = {
   since: 4,
   permission: 'operator',
+  changesReadRules: false,
   affects: 'other',
   repeat: 'never',
   onFullDisk: 'refuse',
   audited: 'request',
   inChangeSince: 4,
+  checkInChange: 'cheap',
 } as const;
 
 /** The operations on admitted clients and quotas (Spec §17). */
@@ -42,6 +44,7 @@ export const CLIENT_OPERATIONS = {
     onFullDisk: 'accept',
     audited: 'request',
     inChangeSince: 4,
+    checkInChange: 'cheap',
     unmetered: true,
     reserved: true,
   },
@@ -51,6 +54,7 @@ export const CLIENT_OPERATIONS = {
     onFullDisk: 'accept',
     audited: 'request',
     inChangeSince: 4,
+    checkInChange: 'cheap',
     bulk: true,
   },
   get_clients: {
@@ -96,6 +100,7 @@ export const CLIENT_OPERATIONS = {
     ...BY_OPERATORS,
     since: 5,
     inChangeSince: 5,
+    checkInChange: 'costly',
     shape: [{ id: clientIdText, key: base64Url, proof: base64Url }],
     affects: 'all',
     repeat: 'idempotent',

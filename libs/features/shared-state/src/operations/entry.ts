@@ -54,6 +54,10 @@ interface WriteColumns {
   readonly onFullDisk: 'accept' | 'refuse' | 'accept_without_puts';
   /** The first protocol in which an operators' change may contain the request. */
   readonly inChangeSince?: number;
+  /** Required with `inChangeSince`. A `costly` check loads a module, or reads a page of keys or all open tickets. */
+  readonly checkInChange?: 'cheap' | 'costly';
+  /** Required for operators' writes: whether the write can change the rules for what restricted clients may read. */
+  readonly changesReadRules?: boolean;
   /** The write is exempt from `WorkLimit`. */
   readonly unmetered?: true;
   /**
@@ -74,9 +78,12 @@ export type OperationEntry = CommonColumns &
 
 /** A gateway's signature has more rights than a caller without a key, so only operations for anybody have a route. */
 type RouteRule = { readonly permission: 'anybody' } | { readonly route?: never };
+type OperatorRule = { readonly permission: Exclude<Permission, 'operator'> } | { readonly changesReadRules: boolean };
 type ChangeRule<Op> = Op extends OperationInChange
-  ? { readonly inChangeSince: number }
+  ? Required<Pick<WriteColumns, 'inChangeSince' | 'checkInChange'>>
   : { readonly inChangeSince?: never };
 
 /** One entry for each operation. */
-export type OperationTable = { readonly [Op in OperationName]: OperationEntry & RouteRule & ChangeRule<Op> };
+export type OperationTable = {
+  readonly [Op in OperationName]: OperationEntry & RouteRule & OperatorRule & ChangeRule<Op>;
+};

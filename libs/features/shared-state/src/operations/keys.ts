@@ -76,6 +76,7 @@ export const KEY_OPERATIONS = {
     audited: 'no',
     route: 'put_key',
     inChangeSince: 3,
+    checkInChange: 'cheap',
     hasUserData: true,
   },
   delete: {
@@ -89,6 +90,7 @@ export const KEY_OPERATIONS = {
     audited: 'no',
     route: 'delete_key',
     inChangeSince: 3,
+    checkInChange: 'cheap',
   },
   delete_prefix: {
     since: 2,
@@ -101,6 +103,7 @@ export const KEY_OPERATIONS = {
     audited: 'no',
     route: 'delete_prefix',
     inChangeSince: 3,
+    checkInChange: 'costly',
     bulk: true,
   },
   txn: {
@@ -114,6 +117,7 @@ export const KEY_OPERATIONS = {
     audited: 'no',
     route: 'run_transaction',
     inChangeSince: 3,
+    checkInChange: 'cheap',
     hasUserData: true,
   },
 } as const satisfies Partial<OperationTable>;

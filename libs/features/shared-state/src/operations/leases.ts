@@ -44,6 +44,7 @@ export const LEASE_OPERATIONS = {
     audited: 'no',
     route: 'revoke_lease',
     inChangeSince: 3,
+    checkInChange: 'cheap',
   },
   acquire: {
     since: 2,

@@ -1,7 +1,7 @@
 import { validateRequest } from '../read-request';
 import type { StateOperation } from '../requests';
 import { Bench } from '../testing/bench';
-import { operationEntry, type NameWith } from './table';
+import { operationEntry, type NameWith, operationNames } from './table';
 import { withSentence } from '../failures/fixed-sentences';
 
 const OF_PROTOCOL_2 =
@@ -50,6 +50,21 @@ describe('the table of state operations', () => {
   ])('keeps the error that members of protocol %i sign for %j', (protocol, request, message) => {
     const failure = validateRequest(request, protocol);
     expect(failure && withSentence(failure)).toEqual({ error: 'INVALID_FIELD', message });
+  });
+
+  it('keeps the operations that change read rules, and those with a costly check', () => {
+    expect(operationNames((entry) => entry.changesReadRules === true)).toEqual([
+      'set_namespace',
+      'set_policy',
+      'deploy_app',
+      'remove_app',
+    ]);
+    expect(operationNames((entry) => entry.checkInChange === 'costly').sort()).toEqual([
+      'delete_prefix',
+      'deploy_app',
+      'replace_client_key',
+      'restore_app',
+    ]);
   });
 
   it.each(Object.entries(PRIVILEGED))('permits %s only to the callers that its entry names', (op, fields) => {

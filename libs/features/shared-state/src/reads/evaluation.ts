@@ -55,7 +55,16 @@ export function unchangedSince(read: UnorderedRead, result: object, last: LastCh
       return Math.max(last.other, last.appWrite(read.app), last.idempotencyRecord);
     case 'list_apps':
       return Math.max(last.other, last.appWrite(undefined));
-    default:
+    case 'get_lock':
+    case 'find_ticket':
+    case 'equal_tickets':
+    case 'list_tickets':
+    case 'get_arguments':
+    case 'get_policy':
+    case 'list_policies':
+    case 'list_halts':
+    case 'get_clients':
+    case 'list_clients':
       return last.other;
   }
 }
