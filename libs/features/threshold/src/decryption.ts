@@ -5,7 +5,7 @@ import { hashToScalar, u16 } from './hashing';
 import type { SharedKey } from './key-generation';
 import type { KeyShare } from './key-share';
 import { interpolateAtZero } from './polynomial';
-import { isThresholdRefusal, refuse, type ThresholdRefusal } from './refusal';
+import { refuse, type ThresholdRefusal } from './refusal';
 
 /**
  * An ElGamal ciphertext of the message M under the public key K: `ephemeral` = r * B and `body` = M + r * K, where B is
@@ -98,33 +98,6 @@ export function verifyPartialDecryption<P>(
       accept(refuse('bad_proof', `the proof of member ${String(index)}'s ${what} is invalid`, index));
     return { index, point };
   });
-}
-
-/**
- * Verifies `threshold` partial decryptions and combines them to decrypt `ciphertext`. Returns a refusal for the first
- * invalid partial decryption.
- */
-export function combineDecryption<P>(
-  key: SharedKey<P>,
-  ciphertext: Ciphertext<P>,
-  parts: readonly Uint8Array[],
-): P | ThresholdRefusal {
-  const { group, threshold } = key;
-  const partials: PartialDecryption<P>[] = [];
-  for (const bytes of parts.slice(0, key.publicShares.length)) {
-    if (partials.length === threshold) break;
-    const partial = verifyPartialDecryption(key, ciphertext, bytes);
-    if (isThresholdRefusal(partial)) return partial;
-    if (partials.some(({ index }) => index === partial.index))
-      return refuse('duplicate', `member ${String(partial.index)} supplied two partial decryptions`, partial.index);
-    partials.push(partial);
-  }
-  if (partials.length < threshold)
-    return refuse(
-      'too_few',
-      `only ${String(partials.length)} partial decryptions were supplied, but ${String(threshold)} are needed`,
-    );
-  return joinDecryptions(group, ciphertext, partials);
 }
 
 /** Decrypts `ciphertext` from exactly `threshold` already verified partial decryptions of distinct members. */

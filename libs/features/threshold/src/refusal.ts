@@ -12,9 +12,7 @@ export const THRESHOLD_REFUSAL_CODES = [
   'duplicate', // a second message from the same member
   'bad_proof', // well formed, but the proof is invalid
   'bad_share', // a secret share that does not match its public share
-  'bad_signature', // well formed, but not valid for the member's share and the message
   'cancels_key', // a dealing that would make the key or a public share the identity
-  'too_few', // fewer parts than the threshold
   'late', // ordered after the key was complete
 ] as const;
 

@@ -4,9 +4,9 @@ import { toHex } from '@concordat/protocol';
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { makeDealing } from './dealing';
-import { combineDecryption, decryptPartially, encryptPoint, verifyPartialDecryption } from './decryption';
+import { decryptPartially, encryptPoint, joinDecryptions, verifyPartialDecryption } from './decryption';
 import { blsGroup, ristrettoGroup } from './group';
-import { combineSignature, signPartially, verifyPartialSignature, verifySignature } from './signature';
+import { decodeSignature, joinParts, signPartially, verifySignature } from './signature';
 import { filled, good, instanceFor, keyOf } from './testing/members';
 
 const blst = createRequire(__filename)('@chainsafe/blst') as typeof Blst;
@@ -15,11 +15,12 @@ describe('a 3-of-4 threshold signature', () => {
   const { key, shares } = keyOf(instanceFor(blsGroup, 4, 1, 3));
   const message = new TextEncoder().encode('checkpoint 7');
   const parts = shares.map((share) => signPartially(share, message));
-  const changed = (bytes: Uint8Array, at: number, value: number) => bytes.with(at, value);
+  const joined = (...indexes: number[]) =>
+    joinParts(indexes.map((index) => ({ index, signature: parts[index - 1]!.slice(5) })));
 
   it('is the same from different sets of partial signatures, and the blst library verifies it', () => {
-    const signature = combineSignature(key, message, [parts[0]!, parts[1]!, parts[2]!]) as Uint8Array;
-    expect(combineSignature(key, message, [parts[3]!, parts[2]!, parts[0]!])).toEqual(signature);
+    const signature = joined(1, 2, 3);
+    expect(joined(4, 3, 1)).toEqual(signature);
     expect(signature).toHaveLength(96);
     const publicKey = blst.PublicKey.fromBytes(blsGroup.encode(key.publicKey), true);
     expect(blst.verify(message, publicKey, blst.Signature.fromBytes(signature, true))).toBe(true);
@@ -30,38 +31,20 @@ describe('a 3-of-4 threshold signature', () => {
   it('has partial signatures that the blst library verifies under the public key shares', () => {
     const part = blst.Signature.fromBytes(parts[1]!.slice(5), true);
     expect(blst.verify(message, blst.PublicKey.fromBytes(blsGroup.encode(key.publicShares[1]!)), part)).toBe(true);
-    expect(verifyPartialSignature(key, message, parts[1]!)).toMatchObject({ index: 2 });
-  });
-
-  it('reports the member whose partial signature is invalid', () => {
-    const bad = changed(parts[0]!, 4, 2);
-    expect(verifyPartialSignature(key, message, bad)).toMatchObject({ code: 'bad_signature', index: 2 });
-    expect(combineSignature(key, message, [parts[0]!, bad, parts[2]!])).toMatchObject([
-      { code: 'bad_signature', index: 2 },
-    ]);
   });
 
   // The compressed point with x = 2. It is on the curve y² = x³ + 4(1 + u), but not in the prime-order subgroup.
   const outside = new Uint8Array(96).with(0, 0x80).with(95, 2);
-  const withPoint = (point: Uint8Array) => new Uint8Array([...parts[0]!.slice(0, 5), ...point]);
   it.each([
-    { name: 'index 0', bytes: changed(parts[0]!, 4, 0), code: 'not_a_member' },
-    { name: 'an unknown member', bytes: changed(parts[0]!, 4, 5), code: 'not_a_member' },
-    { name: 'another version', bytes: changed(parts[0]!, 0, 2), code: 'wrong_version' },
-    { name: 'another kind', bytes: changed(parts[0]!, 1, 1), code: 'wrong_kind' },
-    { name: 'an extra byte', bytes: new Uint8Array([...parts[0]!, 0]), code: 'malformed' },
-    { name: 'an invalid curve point', bytes: withPoint(new Uint8Array(96)), code: 'not_a_point' },
-    { name: 'the identity point', bytes: withPoint(bls12_381.G2.Point.ZERO.toBytes()), code: 'identity_point' },
-    { name: 'a point outside the subgroup', bytes: withPoint(outside), code: 'outside_subgroup' },
-  ])('rejects a partial signature with $name', ({ bytes, code }) => {
-    expect(verifyPartialSignature(key, message, bytes)).toMatchObject({ refused: true, code });
+    { name: 'an invalid curve point', bytes: new Uint8Array(96), code: 'not_a_point' },
+    { name: 'the identity point', bytes: bls12_381.G2.Point.ZERO.toBytes(), code: 'identity_point' },
+    { name: 'a point outside the subgroup', bytes: outside, code: 'outside_subgroup' },
+  ])('rejects a signature with $name', ({ bytes, code }) => {
+    expect(decodeSignature(bytes)).toMatchObject({ refused: true, code });
   });
 
   it('needs three different members', () => {
-    expect(combineSignature(key, message, parts.slice(0, 2))).toMatchObject([{ code: 'too_few' }]);
-    expect(combineSignature(key, message, [parts[0]!, parts[1]!, parts[1]!])).toMatchObject([
-      { code: 'duplicate', index: 2 },
-    ]);
+    expect(verifySignature(key.publicKey, message, joined(1, 2))).toBe(false);
   });
 });
 
@@ -73,14 +56,14 @@ describe('2-of-4 threshold decryption', () => {
   const parts = shares.map((share) => good(decryptPartially(key, share, ciphertext)));
 
   it('returns the plaintext from any two different partial decryptions', () => {
+    const verified = parts.map((part) => good(verifyPartialDecryption(key, ciphertext, part)));
     for (const [a, b] of [
       [0, 1],
       [3, 1],
       [2, 3],
     ] as const)
-      expect(G.equal(good(combineDecryption(key, ciphertext, [parts[a]!, parts[b]!])), vote)).toBe(true);
-    expect(combineDecryption(key, ciphertext, [parts[0]!])).toMatchObject({ code: 'too_few' });
-    expect(combineDecryption(key, ciphertext, [parts[0]!, parts[0]!])).toMatchObject({ code: 'duplicate', index: 1 });
+      expect(G.equal(joinDecryptions(G, ciphertext, [verified[a]!, verified[b]!]), vote)).toBe(true);
+    expect(G.equal(joinDecryptions(G, ciphertext, [verified[0]!]), vote)).toBe(false);
   });
 
   it('rejects a partial decryption that is corrupt, or is for another ciphertext or key', () => {
